@@ -151,11 +151,12 @@ internal sealed class PacketSwitch : IDisposable
         }
         else if (faults.Resets && TcpSegment.TryRead(packet, out TcpSegment segment))
         {
+            // First, so that whoever sees the reset finds it counted.
+            link.Add(PacketFate.Reset);
             segment.WriteResetForReceiver(_reset);
             _ports[to]?.Write(_reset);
             segment.WriteResetForSender(_reset);
             _ports[_reset[LastOfDestination]]?.Write(_reset);
-            link.Add(PacketFate.Reset);
         }
         else
         {
