@@ -13,6 +13,8 @@ internal sealed class BusyUser : IAsyncDisposable
     // What Linux lets a server's socket hold back (the greatest of tcp_wmem): it counts, and has not come yet.
     private const long MostUnderWay = 4 * ByteSource.Megabyte;
 
+    private static readonly TimeSpan Again = TimeSpan.FromMilliseconds(50);
+
     private readonly CancellationTokenSource _stop = new();
     private readonly Task _work;
     private long _received;
@@ -40,8 +42,19 @@ internal sealed class BusyUser : IAsyncDisposable
     {
         // What one engine has sent, and when.
         var passed = new List<(DateTime When, int Bytes)>();
+        bool hasEnded = false;
         void Keep(int bytes)
         {
+            // An engine's last reading may reach the disk after its end, but before the next one starts: so it is looked for when that one answers.
+            if (hasEnded)
+            {
+                DateTime noted = File.GetLastWriteTimeUtc(book);
+                long Since(DateTime moment) => passed.Where(piece => piece.When > moment).Sum(piece => (long)piece.Bytes);
+                Unread = (Unread.Least + Math.Max(0, Since(noted) - MostUnderWay), Unread.Most + Since(noted - LongestReading));
+                passed.Clear();
+                hasEnded = false;
+            }
+
             passed.Add((DateTime.UtcNow, bytes));
             Volatile.Write(ref _received, _received + bytes);
         }
@@ -50,10 +63,8 @@ internal sealed class BusyUser : IAsyncDisposable
         {
             if (!await ByteSource.TryGetAsync(server, user, Megabytes, Keep))
             {
-                DateTime noted = File.GetLastWriteTimeUtc(book);
-                long Since(DateTime moment) => passed.Where(piece => piece.When > moment).Sum(piece => (long)piece.Bytes);
-                Unread = (Unread.Least + Math.Max(0, Since(noted) - MostUnderWay), Unread.Most + Since(noted - LongestReading));
-                passed.Clear();
+                hasEnded = true;
+                await Task.Delay(Again);
             }
         }
     }

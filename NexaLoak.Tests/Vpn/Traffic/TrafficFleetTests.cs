@@ -72,14 +72,20 @@ public sealed class TrafficFleetTests
         ];
         foreach (Func<Task> fault in faults)
         {
-            long[] before = [.. load.Select(user => user.Received)];
-            await Eventually.Holds(() => load.Zip(before).All(user => user.First.Received > user.Second), "the user gets through everywhere");
+            await GetThroughAsync(load);
             await Task.Delay(random.Next(LongestPauseMs));
             await fault();
         }
 
         await Eventually.Holds(
             () => fleet.Nodes.All(node => node.Output.Any(line => line.Contains("has version 2 of the fleet's document", StringComparison.Ordinal))), "all engines have started anew");
+        await GetThroughAsync(load);
+    }
+
+    private static Task GetThroughAsync(BusyUser[] load)
+    {
+        long[] before = [.. load.Select(user => user.Received)];
+        return Eventually.Holds(() => load.Zip(before).All(user => user.First.Received > user.Second), "the user gets through everywhere");
     }
 
     private static long ReceivedBy(JsonNode user) => user["receivedBytes"]!.GetValue<long>();

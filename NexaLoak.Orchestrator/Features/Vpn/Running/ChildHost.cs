@@ -64,8 +64,7 @@ internal sealed class ChildHost(VpnSite site, ChildLauncher launcher, EngineShel
         if (_process is { } process)
         {
             _process = null;
-            await meter.ReadAsync(CancellationToken.None);
-            await process.DisposeAsync();
+            await meter.EndAsync(process);
         }
     }
 }

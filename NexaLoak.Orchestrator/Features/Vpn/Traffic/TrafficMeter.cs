@@ -27,34 +27,32 @@ internal sealed class TrafficMeter(VpnSite site, TrafficBook book, TimeProvider 
 
     /// <summary>Notes down what has passed since the last time.</summary>
     /// <returns>False when the engine does not tell.</returns>
-    public async Task<bool> ReadAsync(CancellationToken cancellationToken)
-    {
-        if (site.UsersSocket.Length == 0 || !File.Exists(site.UsersSocket))
-        {
-            return false;
-        }
+    public Task<bool> ReadAsync(CancellationToken cancellationToken) => ReadAsync(ending: null, cancellationToken);
 
+    /// <summary>Reads an engine for the last time, and ends it before that is saved: what passed while the disk takes its time would count for nobody.</summary>
+    public Task EndAsync(IAsyncDisposable engine) => ReadAsync(engine, CancellationToken.None);
+
+    /// <inheritdoc/>
+    public void Dispose() => _turn.Dispose();
+
+    private async Task<bool> ReadAsync(IAsyncDisposable? ending, CancellationToken cancellationToken)
+    {
         await _turn.WaitAsync(cancellationToken);
         try
         {
-            if (_last is not { } last)
+            QueryStatsResponse? answer;
+            await using (ending)
+            {
+                answer = await AskAsync(cancellationToken);
+            }
+
+            if (answer is null || _last is null)
             {
                 return false;
             }
 
-            using GrpcChannel channel = GrpcChannel.ForAddress(
-                "http://engine", new GrpcChannelOptions { HttpHandler = LocalSocket.HandlerFor(site.UsersSocket), DisposeHttpClient = true, MaxReceiveMessageSize = null });
-            QueryStatsResponse answer = await new StatsService.StatsServiceClient(channel)
-                .QueryStatsAsync(new QueryStatsRequest { Pattern = Users }, deadline: DateTime.UtcNow + Patience, cancellationToken: cancellationToken);
-            Take(answer, last);
+            Take(answer, _last);
             return true;
-        }
-        catch (RpcException)
-        {
-            cancellationToken.ThrowIfCancellationRequested();
-
-            // It is just starting or ending, or has no such service: an operator's document may leave nobody in whom the fleet knows.
-            return false;
         }
         finally
         {
@@ -62,8 +60,30 @@ internal sealed class TrafficMeter(VpnSite site, TrafficBook book, TimeProvider 
         }
     }
 
-    /// <inheritdoc/>
-    public void Dispose() => _turn.Dispose();
+    private async Task<QueryStatsResponse?> AskAsync(CancellationToken cancellationToken)
+    {
+        if (site.UsersSocket.Length == 0 || !File.Exists(site.UsersSocket))
+        {
+            return null;
+        }
+
+        using var patience = new CancellationTokenSource(Patience, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
+        try
+        {
+            using GrpcChannel channel = GrpcChannel.ForAddress(
+                "http://engine", new GrpcChannelOptions { HttpHandler = LocalSocket.HandlerFor(site.UsersSocket), DisposeHttpClient = true, MaxReceiveMessageSize = null });
+            return await new StatsService.StatsServiceClient(channel)
+                .QueryStatsAsync(new QueryStatsRequest { Pattern = Users }, cancellationToken: either.Token);
+        }
+        catch (RpcException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+
+            // It is just starting or ending, or has no such service: an operator's document may leave nobody in whom the fleet knows.
+            return null;
+        }
+    }
 
     private void Take(QueryStatsResponse answer, Dictionary<string, long> last)
     {
