@@ -1,5 +1,6 @@
 using System.Net;
 using System.Runtime.Versioning;
+using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Fleet;
 using NUnit.Framework;
@@ -12,6 +13,7 @@ namespace NexaLoak.Tests.Vpn;
 public sealed class DocumentKeeperTests
 {
     private const string Engine = "echo V2Ray 4.34.0";
+    private const string Last = "{}";
 
     [Test]
     public async Task An_address_that_the_machine_gets_later_is_closed_to_users_by_one_restart()
@@ -48,7 +50,6 @@ public sealed class DocumentKeeperTests
     [Test]
     public async Task A_node_that_dies_while_a_configuration_is_on_trial_goes_back_to_the_last()
     {
-        const string Last = "{}";
         using var engine = new Script(Engine);
         FakeLog log = Fleet(out FakeRaft raft);
         await using (var first = new KeptService(engine, raft, log))
@@ -70,6 +71,24 @@ public sealed class DocumentKeeperTests
         await last.StartAsync();
         await last.Time.AdvanceUntilAsync(() => last.Reporter.Report.DocumentVersion == 1, "the document gets another trial");
         Assert.That(File.ReadAllText(last.Host.File), Is.Not.EqualTo(Last));
+    }
+
+    [Test]
+    public async Task A_configuration_that_fails_is_taken_back_however_long_the_restart_takes()
+    {
+        using var engine = new Script(Engine);
+        FakeLog log = Fleet(out FakeRaft raft);
+        await using var node = new KeptService(engine, raft, log);
+        var start = new TaskCompletionSource();
+        node.Host.OnStart = configuration => configuration == Last ? Task.CompletedTask : start.Task;
+        File.WriteAllText(node.Host.File, Last);
+        await node.StartAsync();
+        await Eventually.Holds(() => node.Host.Starts is [.., not Last], "the restart has begun");
+
+        await node.Time.AdvanceSlowlyAsync(TimeSpan.FromMinutes(1));
+        Assert.That(node.Reporter.Report.DocumentVersion, Is.Zero, "nothing has run by it yet");
+        start.SetException(new OperatorException("The port is taken."));
+        await Eventually.Holds(() => node.Host.Starts is [.., Last], "the service has the last configuration again");
     }
 
     private static FakeLog Fleet(out FakeRaft raft)

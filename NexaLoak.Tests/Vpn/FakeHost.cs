@@ -22,18 +22,21 @@ internal sealed class FakeHost(string folder) : IServiceHost
         }
     }
 
+    /// <summary>What a start by a configuration waits for, or fails by.</summary>
+    public Func<string, Task> OnStart { get; set; } = _ => Task.CompletedTask;
+
     public Task ConfigureAsync(string configuration, CancellationToken cancellationToken) => System.IO.File.WriteAllTextAsync(File, configuration, cancellationToken);
 
     public Task<bool> IsRunningAsync(CancellationToken cancellationToken) => Task.FromResult(Starts.Count > 0);
 
-    public Task StartAsync(CancellationToken cancellationToken)
+    public async Task StartAsync(CancellationToken cancellationToken)
     {
         lock (_gate)
         {
             _starts.Add(System.IO.File.ReadAllText(File));
         }
 
-        return Task.CompletedTask;
+        await OnStart(Starts[^1]).WaitAsync(cancellationToken);
     }
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;

@@ -36,7 +36,7 @@ internal sealed class KeptService : IAsyncDisposable
             certificate,
             Host,
             _service,
-            new ConfigurationTrial(site, Host, _service, Time),
+            new ConfigurationTrial(site, Host, _service),
             new RunningUsers(settings, site, Host, _service, new OpenSessions(Time, NullLogger<OpenSessions>.Instance), Time, NullLogger<RunningUsers>.Instance),
             Reporter,
             raft,

@@ -1,9 +1,11 @@
 using System.Runtime.Versioning;
 using Microsoft.Extensions.Logging.Abstractions;
+using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Processes;
+using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Vpn;
@@ -84,6 +86,27 @@ public sealed class ServiceKeeperTests
         File.WriteAllText(Path.Combine(script.Folder, "broken"), "");
         keeper.Restart();
         await Eventually.Holds(() => reporter.Report.Error.Contains($"systemd can't start {Unit}: Job failed.", StringComparison.Ordinal), "it can't be started");
+        await keeper.StopAsync(CancellationToken.None);
+    }
+
+    [TestCase(false, "The port is taken.", TestName = "A_trial_learns_of_its_end_also_when_somebody_else_asks_for_a_restart")]
+    [TestCase(true, null, TestName = "A_trial_does_not_wait_for_a_service_that_an_operator_has_stopped")]
+    public async Task A_trial(bool isHeld, string? end)
+    {
+        using var folder = new TempDirectory();
+        var time = new ManualTimeProvider();
+        VpnSettings settings = new(443) { Run = VpnRun.Child };
+        await using var host = new FakeHost(folder.Path) { OnStart = _ => throw new OperatorException("The port is taken.") };
+        using var keeper = new ServiceKeeper(settings, host, new VpnReporter(settings), time, NullLogger<ServiceKeeper>.Instance);
+        File.WriteAllText(host.File, "{}");
+
+        keeper.Hold(isHeld);
+        Task<string?> trial = keeper.TryOutAsync(TimeSpan.FromSeconds(3), CancellationToken.None);
+        keeper.Restart();
+        await keeper.StartAsync(CancellationToken.None);
+
+        await time.AdvanceUntilAsync(() => trial.IsCompleted, "the trial is over");
+        Assert.That(await trial, Is.EqualTo(end));
         await keeper.StopAsync(CancellationToken.None);
     }
 

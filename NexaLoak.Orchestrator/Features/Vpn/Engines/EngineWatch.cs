@@ -61,16 +61,13 @@ internal sealed partial class EngineWatch(
         try
         {
             await configurator.TestAsync(await File.ReadAllTextAsync(host.File, stopping), stopping);
-            Task<string> end = service.TryOut();
-            await Task.WhenAny(end, Task.Delay(Probation, time, stopping));
-            stopping.ThrowIfCancellationRequested();
-            if (!end.IsCompleted)
+            if (await service.TryOutAsync(Probation, stopping) is not { } end)
             {
                 LogChanged(next.Name);
                 return;
             }
 
-            why = await end;
+            why = end;
         }
         catch (OperatorException refusal)
         {

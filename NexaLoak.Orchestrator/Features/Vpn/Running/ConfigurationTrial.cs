@@ -7,7 +7,7 @@ namespace NexaLoak.Orchestrator.Features.Vpn.Running;
 /// Gives the service another configuration. The last one stays on the disk until the service has stayed up with the new one: a node that ends before goes back to it
 /// at its next start.
 /// </summary>
-internal sealed class ConfigurationTrial(VpnSite site, IServiceHost host, ServiceKeeper service, TimeProvider time)
+internal sealed class ConfigurationTrial(VpnSite site, IServiceHost host, ServiceKeeper service)
 {
     // An engine accepts a port that is taken and an address that is another server's, and ends when it comes to listen there.
     private static readonly TimeSpan Probation = TimeSpan.FromSeconds(3);
@@ -40,12 +40,9 @@ internal sealed class ConfigurationTrial(VpnSite site, IServiceHost host, Servic
         }
 
         await host.ConfigureAsync(configuration, stopping);
-        Task<string> end = service.TryOut();
-        await Task.WhenAny(end, Task.Delay(Probation, time, stopping));
-        stopping.ThrowIfCancellationRequested();
-        if (end.IsCompleted && last is not null)
+        if (await service.TryOutAsync(Probation, stopping) is { } end && last is not null)
         {
-            _failed = (Core(configuration), $"{await end} Put that right, and set a document that differs or start the node again.");
+            _failed = (Core(configuration), $"{end} Put that right, and set a document that differs or start the node again.");
             await GoBackAsync(stopping);
             throw new OperatorException(_failed.Why);
         }

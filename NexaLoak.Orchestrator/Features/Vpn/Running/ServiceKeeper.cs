@@ -14,10 +14,10 @@ internal sealed partial class ServiceKeeper(
     private readonly Channel<bool> _asked = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite });
 
     // Set by whoever asks for a run by a new configuration, and taken by the loop that starts it.
-    private TaskCompletionSource<string>? _next;
+    private ServiceRun? _next;
 
-    // The loop's own: who waits for the end of this run, and whether a service that runs is another one.
-    private TaskCompletionSource<string>? _end;
+    // The loop's own: the run that was asked for last, and whether a service that runs is another one.
+    private ServiceRun? _run;
     private bool _isStale;
 
     private int _runs;
@@ -39,16 +39,19 @@ internal sealed partial class ServiceKeeper(
     }
 
     /// <summary>Has the service ended if it runs, and started: when it no longer answers.</summary>
-    public void Restart() => _ = TryOut();
+    public void Restart() => AskForRun();
 
-    /// <summary>The same for a new configuration.</summary>
-    /// <returns>Completes when the service that was started then has ended, and says how.</returns>
-    public Task<string> TryOut()
+    /// <summary>The same for a new configuration or engine.</summary>
+    /// <param name="probation">How long it has to stay up. That counts from its start: the last one may take longer than that to end.</param>
+    /// <param name="stopping">Ends the wait.</param>
+    /// <returns>How it has ended; <c>null</c> when it has not.</returns>
+    public async Task<string?> TryOutAsync(TimeSpan probation, CancellationToken stopping)
     {
-        var end = new TaskCompletionSource<string>(TaskCreationOptions.RunContinuationsAsynchronously);
-        Volatile.Write(ref _next, end);
-        Start();
-        return end.Task;
+        ServiceRun run = AskForRun();
+        await Task.WhenAny(run.Begun.Task, run.Ended.Task).WaitAsync(stopping);
+        await Task.WhenAny(run.Ended.Task, Task.Delay(probation, time, stopping));
+        stopping.ThrowIfCancellationRequested();
+        return run.Ended.Task.IsCompleted ? await run.Ended.Task : null;
     }
 
     /// <inheritdoc/>
@@ -71,7 +74,7 @@ internal sealed partial class ServiceKeeper(
 
                 reporter.OnStopped(end);
                 LogEnded(end);
-                _end?.TrySetResult(end);
+                _run?.Ended.TrySetResult(end);
                 await WaitAsync(_delay.After(time.GetElapsedTime(begun)), stoppingToken);
                 stoppingToken.ThrowIfCancellationRequested();
             }
@@ -80,6 +83,15 @@ internal sealed partial class ServiceKeeper(
         {
             await host.DisposeAsync();
         }
+    }
+
+    // All who ask before the start share it, so each of them learns what comes of it.
+    private ServiceRun AskForRun()
+    {
+        var fresh = new ServiceRun();
+        ServiceRun run = Interlocked.CompareExchange(ref _next, fresh, null) ?? fresh;
+        Start();
+        return run;
     }
 
     /// <returns>How the service ended; <c>null</c> when somebody asks for another start first.</returns>
@@ -93,13 +105,16 @@ internal sealed partial class ServiceKeeper(
                 await host.StopAsync(stopping);
                 reporter.OnStopped(Held);
                 LogEnded(Held);
+
+                // Nobody shall wait for a start that only an operator can allow.
+                Volatile.Read(ref _next)?.Begun.TrySetResult();
                 await _asked.Reader.WaitToReadAsync(stopping);
                 return null;
             }
 
             if (Interlocked.Exchange(ref _next, null) is { } next)
             {
-                (_end, _isStale) = (next, true);
+                (_run, _isStale) = (next, true);
             }
 
             if (_isStale || !await host.IsRunningAsync(stopping))
@@ -107,6 +122,7 @@ internal sealed partial class ServiceKeeper(
                 await host.StartAsync(stopping);
                 Interlocked.Increment(ref _runs);
                 _isStale = false;
+                _run?.Begun.TrySetResult();
             }
 
             reporter.OnRunning();
