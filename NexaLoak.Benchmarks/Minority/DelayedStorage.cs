@@ -13,9 +13,13 @@ internal sealed class DelayedStorage : IRaftStorage
 
     public DelayedStorage(TimeSpan sync)
     {
-        _disk = new Thread(() => Run(sync)) { IsBackground = true, Name = "simulated disk" };
+        Sync = sync;
+        _disk = new Thread(Run) { IsBackground = true, Name = "simulated disk" };
         _disk.Start();
     }
+
+    /// <summary>How long the syncs take from now on.</summary>
+    public TimeSpan Sync { get; set; }
 
     /// <inheritdoc/>
     public RecoveredState Recovered => _inner.Recovered;
@@ -48,14 +52,14 @@ internal sealed class DelayedStorage : IRaftStorage
         return ValueTask.CompletedTask;
     }
 
-    private void Run(TimeSpan sync)
+    private void Run()
     {
         foreach (bool _ in _work.GetConsumingEnumerable())
         {
             int writes = _inner.PendingWrites;
             if (writes > 0)
             {
-                Thread.Sleep(sync);
+                Thread.Sleep(Sync);
                 _inner.CompleteWrites(writes);
             }
         }

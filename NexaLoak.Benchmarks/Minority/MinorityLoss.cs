@@ -9,13 +9,14 @@ using Raft.Core.Transport;
 namespace NexaLoak.Benchmarks.Minority;
 
 /// <summary>
-/// Whether a dead minority slows the others down: commit latency of five nodes in one process, with all of them alive and with two cut off, by turns in
+/// Whether a dead minority or a slow disk slows the others down: commit latency of five nodes in one process, with all of them well and with each fault, by turns in
 /// one run, so that the ratio does not depend on the machine. <c>minority [--rounds N] [--commits N]</c>
 /// </summary>
 internal static class MinorityLoss
 {
     private const double Goal = 1.2;
     private static readonly TimeSpan Sync = TimeSpan.FromMilliseconds(1);
+    private static readonly TimeSpan SlowSync = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
 
     public static async Task<int> RunAsync(string[] args)
@@ -32,6 +33,8 @@ internal static class MinorityLoss
         RaftNode[] nodes = [.. ids.Select((id, i) => Start(id, ids, storages[i], network))];
         List<double> healthy = [];
         List<double> crippled = [];
+        List<double> slowFollower = [];
+        List<double> slowLeader = [];
         try
         {
             RaftNode leader = await LeaderAsync(nodes);
@@ -47,6 +50,8 @@ internal static class MinorityLoss
                 await MeasureAsync(leader, options.Commits, crippled);
                 network.Heal();
                 await CaughtUpAsync(leader);
+                await MeasureSlowDiskAsync(leader, storages[Array.FindIndex(nodes, node => node != leader)], options.Commits, slowFollower);
+                await MeasureSlowDiskAsync(leader, storages[Array.IndexOf(nodes, leader)], options.Commits, slowLeader);
             }
         }
         finally
@@ -55,7 +60,7 @@ internal static class MinorityLoss
             await Task.WhenAll(storages.Select(storage => storage.DisposeAsync().AsTask()));
         }
 
-        return Report(options, healthy, crippled);
+        return Report(options, healthy, [("two cut off", crippled), ("a follower's disk slow", slowFollower), ("the leader's disk slow", slowLeader)]);
     }
 
     private static RaftNode Start(NodeId id, NodeId[] ids, DelayedStorage storage, InMemoryNetwork network)
@@ -102,18 +107,27 @@ internal static class MinorityLoss
         }
     }
 
-    private static int Report((int Rounds, int Commits) options, List<double> healthy, List<double> crippled)
+    private static async Task MeasureSlowDiskAsync(RaftNode leader, DelayedStorage disk, int commits, List<double> milliseconds)
     {
-        double ratio = At(crippled, 0.5) / At(healthy, 0.5);
-        Console.WriteLine($"5 nodes, {options.Rounds} rounds of {options.Commits} commits, sync of 1 ms simulated");
-        Print("all alive", healthy);
-        Print("two cut off", crippled);
-        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"ratio of the medians {ratio:F2}, goal at most {Goal:F1}"));
-        return ratio <= Goal ? 0 : 1;
+        disk.Sync = SlowSync;
+        await MeasureAsync(leader, commits, milliseconds);
+        disk.Sync = Sync;
+        await CaughtUpAsync(leader);
     }
 
-    private static void Print(string what, List<double> values)
-        => Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{what,-12} p50 {At(values, 0.5):F2} ms, p99 {At(values, 0.99):F2} ms"));
+    private static int Report((int Rounds, int Commits) options, List<double> healthy, (string What, List<double> Values)[] faults)
+    {
+        Console.WriteLine($"5 nodes, {options.Rounds} rounds of {options.Commits} commits, simulated syncs of {Sync.Milliseconds} ms, slow ones of {SlowSync.Milliseconds} ms");
+        foreach ((string what, List<double> values) in faults.Prepend(("all well", healthy)))
+        {
+            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{what,-23} p50 {At(values, 0.5):F2} ms, p99 {At(values, 0.99):F2} ms, ratio of the medians {Ratio(values):F2}"));
+        }
+
+        Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"goal: at most {Goal:F1}"));
+        return faults.All(fault => Ratio(fault.Values) <= Goal) ? 0 : 1;
+
+        double Ratio(List<double> values) => At(values, 0.5) / At(healthy, 0.5);
+    }
 
     private static double At(List<double> values, double share) => values.Order().ElementAt((int)(share * (values.Count - 1)));
 
