@@ -144,6 +144,7 @@ internal static class FleetCommands
             Command.KindOneofCase.SetMesh => MeshCommands.Set(fleet, command.SetMesh),
             Command.KindOneofCase.ChangeMesh => MeshCommands.Change(fleet, command.ChangeMesh),
             Command.KindOneofCase.ReportMesh => MeshCommands.Report(fleet, command.ReportMesh, origin),
+            Command.KindOneofCase.AnnounceLocalAddress => MeshCommands.AnnounceLocalAddress(fleet, command.AnnounceLocalAddress.Address, origin),
             Command.KindOneofCase.SetWays => MeshCommands.SetWays(fleet, command.SetWays),
             Command.KindOneofCase.SetMeshCost => MeshCommands.SetCost(fleet, command.SetMeshCost),
             Command.KindOneofCase.SetMeshLatency => MeshCommands.SetLatency(fleet, command.SetMeshLatency),

@@ -11,7 +11,7 @@ internal static class MeshCommandGenerator
 {
     /// <summary>A mesh that comes and goes, what servers tell of it, and ways through it.</summary>
     public static Gen<Command> Mesh() =>
-        from kind in Gen.Choose(0, 14)
+        from kind in Gen.Choose(0, 16)
         from one in Gen.Choose(0, 4)
         from other in Gen.Choose(1, 4)
         from number in Gen.Choose(0, 3)
@@ -23,6 +23,7 @@ internal static class MeshCommandGenerator
             4 => new Command { SetMeshLatency = number == 0 ? new SetMeshLatency { To = $"n{one}" } : new SetMeshLatency { From = one == 0 ? "" : $"n{one}", To = $"n{other}", LatencyUs = (uint)number } },
             5 or 6 => new Command { SetWays = new SetWays { Detours = { new DetourRecord { From = (ulong)one, To = (ulong)other, Via = (ulong)number } } } },
             7 or 8 => new Command { ChangeMesh = Change(one, number, other) },
+            9 or 10 => new Command { AnnounceLocalAddress = new AnnounceLocalAddress { Address = one == 0 ? "" : $"10.{78 + number}.0.{one}" } },
             _ => new Command
             {
                 ReportMesh = new ReportMesh { Key = Key(one), WaysVersion = (ulong)number, Links = { new MeshLinkRecord { To = (ulong)other, LatencyUs = (uint)number, Endpoint = number == 2 ? "192.0.2.1:7402" : "" } } },

@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using NexaLoak.Orchestrator.Features.Mesh;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Mesh;
 using NexaLoak.Orchestrator.Protos;
@@ -25,6 +26,10 @@ internal static class MeshFleet
     /// <summary>A server tells whom it reaches.</summary>
     public static CommandReply Tell(this FakeLog log, int server, params (int To, double Ms)[] links) => log.Send(Report(server, links), (ulong)server);
 
+    /// <summary>A server tells which address it has behind its router.</summary>
+    public static CommandReply TellLocalAddress(this FakeLog log, int server, string address) =>
+        log.Send(new Command { AnnounceLocalAddress = new AnnounceLocalAddress { Address = address } }, (ulong)server);
+
     /// <summary>All servers tell of the links between them, which are alike in both directions.</summary>
     public static void Connect(this FakeLog log, params (int One, int Other, double Ms)[] links)
     {
@@ -45,6 +50,8 @@ internal static class MeshFleet
         FleetData fleet = log.State.View.Fleet;
         return [.. LinkTable.Of(fleet).FindDetours(fleet.Mesh.Ways).Select(detour => $"{detour.From} {detour.To} by {detour.Via}")];
     }
+
+    public static MeshSite Site(bool hasIpv6) => new("", [], [], hasIpv6, new OwnMeshSettings());
 
     public static ByteString Key(byte number) => ByteString.CopyFrom(Enumerable.Repeat(number, 32).ToArray());
 }

@@ -142,7 +142,7 @@ public sealed class MeshNetworkTests
         {
             MeshSite site = server == 3 ? new("", [443], [], HasIpv6: false, new()) : new("", [443, 7401], [7400, 7480], HasIpv6: false, new());
             Directory.CreateDirectory(Path.Combine(folder.Path, $"{server}"));
-            await File.WriteAllTextAsync(Path.Combine(folder.Path, $"{server}", "mesh"), MeshPlan.Of(fleet, server, keys[server - 1][0], site, OwnWays.Of(fleet, server), _ => usesIpv6));
+            await File.WriteAllTextAsync(Path.Combine(folder.Path, $"{server}", "mesh"), MeshPlan.Of(fleet, server, keys[server - 1][0], site, OwnWays.Of(fleet, server), _ => usesIpv6 ? PlaceKind.Ipv6 : PlaceKind.Ipv4));
         }
 
         string[] found = await RunAsync("unshare", "--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc", "bash", "-c", World + questions, "world", DebianPackage.Sources, folder.Path);

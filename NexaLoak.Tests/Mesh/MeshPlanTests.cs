@@ -30,26 +30,26 @@ public sealed class MeshPlanTests
     [Test]
     public void Whoever_is_reached_by_all_waits_for_those_behind_routers([Values] bool usesIpv6) => Assert.That(PlaceOf(Of(ByIpv4, ByIpv6), server: 1, other: 3, usesIpv6), Is.EqualTo("-"));
 
-    [Test]
-    public void The_other_family_gets_its_turn_while_nothing_answers_and_each_turn_is_longer()
+    [TestCase("198.51.100.3:7402", "192.168.1.4", "192.168.1.3:7402", TestName = "One_behind_the_same_router_looks_in_the_network_there")]
+    [TestCase("198.51.100.33:7402", "192.168.1.4", ByIpv4, TestName = "One_behind_another_router_learns_no_local_address")]
+    [TestCase("", "192.168.1.4", ByIpv4, TestName = "One_that_no_voter_has_seen_learns_no_local_address")]
+    [TestCase("198.51.100.3:7402", "", ByIpv4, TestName = "One_that_keeps_its_local_address_to_itself_learns_none")]
+    public void With_a_local_address(string ownPlace, string ownAddress, string place)
     {
-        var time = new ManualTimeProvider();
-        var log = new FakeLog();
-        using var meter = new LinkMeter(new FakeRaft(log), log.State, time);
-        var families = new FamilyChoice(Site(hasIpv6: true), meter, time);
-        MeshPeer peer = FleetMesh.PeersOf(Of(ByIpv4, ""), 4).Single(one => one.RaftId == 3);
-        string tried = "";
-        for (int second = 0; second < 35; second++)
-        {
-            tried += families.IsIpv6(peer) ? '6' : '4';
-            time.Advance(TimeSpan.FromSeconds(1));
-        }
-
-        Assert.That(tried, Is.EqualTo("44444" + "6666666666" + "444444444444444" + "66666"));
-        Assert.That(new FamilyChoice(Site(hasIpv6: false), meter, time).IsIpv6(peer), Is.False);
+        FakeLog log = Seeing(ByIpv4);
+        See(log, voter: 2, server: 4, ownPlace);
+        log.TellLocalAddress(3, "192.168.1.3");
+        log.TellLocalAddress(4, "192.168.1.99");
+        log.TellLocalAddress(4, ownAddress);
+        FleetData known = ForExit(BehindRouters(log));
+        var choice = new PlaceChoice(MeshFleet.Site(hasIpv6: true), new ManualTimeProvider());
+        Assert.That(PlaceOf(known, server: 4, other: 3, peer => choice.Choose(peer, answersFrom: null)), Is.EqualTo(place));
+        Assert.That(known.Mesh.LocalAddresses.Keys, Has.No.Member(3));
     }
 
-    private static FleetData Of(params string[] seen)
+    private static FleetData Of(params string[] seen) => BehindRouters(Seeing(seen));
+
+    private static FakeLog Seeing(params string[] seen)
     {
         FakeLog log = MeshFleet.Of(4);
         log.Send(new Command { SetVoters = new SetVoters { RaftIds = { 1, 2 } } });
@@ -57,19 +57,29 @@ public sealed class MeshPlanTests
         log.Connect((1, 4, 1), (2, 4, 1));
         for (int voter = 1; voter <= seen.Length; voter++)
         {
-            Command report = MeshFleet.Report(voter, (3, 1));
-            report.ReportMesh.Links[0].Endpoint = seen[voter - 1];
-            Assert.That(log.Send(report, (ulong)voter).Accepted, Is.True);
+            See(log, voter, server: 3, seen[voter - 1]);
         }
 
+        return log;
+    }
+
+    private static void See(FakeLog log, int voter, int server, string place)
+    {
+        Command report = MeshFleet.Report(voter, (server, 1));
+        report.ReportMesh.Links[0].Endpoint = place;
+        Assert.That(log.Send(report, (ulong)voter).Accepted, Is.True);
+    }
+
+    private static FleetData BehindRouters(FakeLog log)
+    {
         FleetData fleet = log.State.View.Fleet;
         return fleet with { Nodes = fleet.Nodes.SetItems(fleet.Nodes.Values.Where(node => node.RaftId > 2).Select(node => KeyValuePair.Create(node.Name, node with { IsBehindNat = true, Address = PrivateAddress.Of(node.RaftId) }))) };
     }
 
     private static FleetData ForExit(FleetData fleet) => FleetSnapshotCodec.Decode(FleetSnapshotCodec.Encode(new FleetView(0, Extract.For(fleet, "n4")))).Fleet;
 
-    private static MeshSite Site(bool hasIpv6) => new("", [], [], hasIpv6, new OwnMeshSettings());
+    private static string PlaceOf(FleetData fleet, ulong server, ulong other, bool usesIpv6) => PlaceOf(fleet, server, other, _ => usesIpv6 ? PlaceKind.Ipv6 : PlaceKind.Ipv4);
 
-    private static string PlaceOf(FleetData fleet, ulong server, ulong other, bool usesIpv6) =>
-        MeshPlan.Of(fleet, server, "key", Site(hasIpv6: true), [], _ => usesIpv6).Split('\n').Single(line => line.StartsWith($"peer {other} ", StringComparison.Ordinal)).Split(' ')[4];
+    private static string PlaceOf(FleetData fleet, ulong server, ulong other, Func<MeshPeer, PlaceKind> tried) =>
+        MeshPlan.Of(fleet, server, "key", MeshFleet.Site(hasIpv6: true), [], tried).Split('\n').Single(line => line.StartsWith($"peer {other} ", StringComparison.Ordinal)).Split(' ')[4];
 }

@@ -10,7 +10,7 @@ namespace NexaLoak.Orchestrator.Features.Mesh;
 
 /// <summary>Has this server's network be as the fleet's mesh needs it, and tells the fleet of this server's part in it.</summary>
 internal sealed partial class MeshKeeper(
-    MeshSite site, MeshKey key, LinkMeter meter, MeshMessenger messenger, ArrivalWatch arrivals, FamilyChoice families, SeenPlaces places, NetworkChanges network, IRaft raft, FleetState state, FleetProposer proposer, TimeProvider time, ILogger<MeshKeeper> logger) : BackgroundService
+    MeshSite site, MeshKey key, LinkMeter meter, MeshMessenger messenger, ArrivalWatch arrivals, PlaceChoice choice, SeenPlaces places, NetworkChanges network, IRaft raft, FleetState state, FleetProposer proposer, TimeProvider time, ILogger<MeshKeeper> logger) : BackgroundService
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
@@ -26,6 +26,7 @@ internal sealed partial class MeshKeeper(
     private MeshWays _ways = MeshWays.None;
     private string? _applied;
     private long _appliedAt;
+    private Dictionary<string, string> _seen = [];
     private string _trouble = "";
     private long? _failed;
     private MeshMember? _told;
@@ -75,11 +76,11 @@ internal sealed partial class MeshKeeper(
             }
 
             _keys ??= key.Get();
-            string wanted = MeshPlan.Of(fleet, raft.Id.Value, _keys.Value.Private, site, ways, families.IsIpv6);
+            string wanted = MeshPlan.Of(fleet, raft.Id.Value, _keys.Value.Private, site, ways, peer => choice.Choose(peer, meter.Reaches(peer.RaftId) ? _seen.GetValueOrDefault(peer.Key.ToBase64()) : null));
             if (wanted != _applied || !IsThere() || time.GetElapsedTime(_appliedAt) >= (SeesRouters(fleet) && !HasSeenAll(fleet) ? FirstLook : Look))
             {
                 await network.ApplyAsync(NetworkChanges.Mesh, wanted, stopping).ConfigureAwait(false);
-                (_applied, _appliedAt) = (wanted, time.GetTimestamp());
+                (_applied, _appliedAt, _seen) = (wanted, time.GetTimestamp(), places.Read());
             }
 
             (_ways, _trouble, _failed) = (fleet.Mesh.Ways, "", null);
@@ -103,15 +104,12 @@ internal sealed partial class MeshKeeper(
         fleet.NodeByRaftId(raft.Id.Value) is { } self && fleet.Membership.Votes(self) && FleetMesh.PeersOf(fleet, self.RaftId).Any(peer => peer.IsBehindNat);
 
     // Whoever is there, and was not seen yet, waits to hear where others are.
-    private bool HasSeenAll(FleetData fleet)
-    {
-        Dictionary<string, string> seen = places.Read();
-        return FleetMesh.PeersOf(fleet, raft.Id.Value).All(peer => !peer.IsBehindNat || seen.ContainsKey(peer.Key.ToBase64()) || fleet.NodeByRaftId(peer.RaftId) is not { Control: ControlState.Reachable });
-    }
+    private bool HasSeenAll(FleetData fleet) =>
+        FleetMesh.PeersOf(fleet, raft.Id.Value).All(peer => !peer.IsBehindNat || _seen.ContainsKey(peer.Key.ToBase64()) || fleet.NodeByRaftId(peer.RaftId) is not { Control: ControlState.Reachable });
 
     private ImmutableArray<MeshLink> Links(FleetData fleet)
     {
-        Dictionary<string, string> seen = SeesRouters(fleet) ? places.Read() : [];
+        Dictionary<string, string> seen = SeesRouters(fleet) ? _seen : [];
         Dictionary<ulong, MeshPeer> peers = FleetMesh.PeersOf(fleet, raft.Id.Value).ToDictionary(peer => peer.RaftId);
         return
         [

@@ -17,8 +17,8 @@ internal static class MeshPlan
     /// <param name="key">Its private key.</param>
     /// <param name="site">Its ports.</param>
     /// <param name="ways">Whom its packets go through that don't go straight.</param>
-    /// <param name="usesIpv6">Whether another server is tried at its IPv6 address.</param>
-    public static string Of(FleetData fleet, ulong raftId, string key, MeshSite site, IEnumerable<Detour> ways, Func<MeshPeer, bool> usesIpv6)
+    /// <param name="tried">At which of its addresses another server is tried.</param>
+    public static string Of(FleetData fleet, ulong raftId, string key, MeshSite site, IEnumerable<Detour> ways, Func<MeshPeer, PlaceKind> tried)
     {
         var lines = new StringBuilder();
         lines.Append(CultureInfo.InvariantCulture, $"self {raftId} {key}\nports {Ports(site.OpenPorts)} {Ports(site.VoterPorts)}\n");
@@ -26,7 +26,7 @@ internal static class MeshPlan
         foreach (MeshPeer peer in FleetMesh.PeersOf(fleet, raftId))
         {
             int keepAlive = isBehindNat ? KeepAliveSeconds : 0;
-            lines.Append(CultureInfo.InvariantCulture, $"peer {peer.RaftId} {peer.Key.ToBase64()} {peer.SharedKey.ToBase64()} {PlaceOf(peer, isBehindNat, usesIpv6(peer))} {keepAlive} {(peer.Votes ? "voter" : "exit")}\n");
+            lines.Append(CultureInfo.InvariantCulture, $"peer {peer.RaftId} {peer.Key.ToBase64()} {peer.SharedKey.ToBase64()} {PlaceOf(peer, isBehindNat, tried(peer))} {keepAlive} {(peer.Votes ? "voter" : "exit")}\n");
         }
 
         foreach (Detour detour in ways)
@@ -38,9 +38,10 @@ internal static class MeshPlan
     }
 
     // Whoever is reached by all finds out himself where one behind a router is. Two behind routers open the way to each other when both send at once.
-    private static string PlaceOf(MeshPeer peer, bool isBehindNat, bool byIpv6) =>
+    private static string PlaceOf(MeshPeer peer, bool isBehindNat, PlaceKind kind) =>
         peer.IsBehindNat && !isBehindNat ? "-"
-        : byIpv6 ? (peer.Ipv6Endpoint.Length > 0 ? peer.Ipv6Endpoint : $"[{peer.Ipv6}]:{MeshAddresses.LinkPort}")
+        : kind is PlaceKind.Local ? $"{peer.LocalAddress}:{MeshAddresses.LinkPort}"
+        : kind is PlaceKind.Ipv6 ? (peer.Ipv6Endpoint.Length > 0 ? peer.Ipv6Endpoint : $"[{peer.Ipv6}]:{MeshAddresses.LinkPort}")
         : !peer.IsBehindNat ? $"{peer.Address}:{MeshAddresses.LinkPort}"
         : peer.Endpoint.Length > 0 ? peer.Endpoint : "-";
 

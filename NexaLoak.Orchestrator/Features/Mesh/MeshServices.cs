@@ -12,11 +12,12 @@ internal static class MeshServices
         .AddSingleton(site)
         .AddSingleton(new MeshKey(Path.Combine(site.DataDirectory, "mesh.key")))
         .AddSingleton(new SeenPlaces(Path.Combine(site.DataDirectory, "network", "mesh.seen")))
-        .AddSingleton<FamilyChoice>()
+        .AddSingleton<PlaceChoice>()
         .AddSingleton<ArrivalWatch>()
         .AddSingleton<LinkMeter>()
         .AddHostedService(all => all.GetRequiredService<LinkMeter>())
         .AddHostedService<MeshKeeper>()
+        .AddHostedService<LocalAddressReporter>()
         .AddSingleton<MeshMessenger>()
         .AddHostedService(all => all.GetRequiredService<MeshMessenger>());
 

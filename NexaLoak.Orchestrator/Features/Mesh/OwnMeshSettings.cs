@@ -15,6 +15,9 @@ internal sealed record OwnMeshSettings
     /// <summary>Further ports that the other servers may reach through the mesh.</summary>
     public IReadOnlyList<int> Ports { get; init; } = [];
 
+    /// <summary>Whether it keeps the address that it has behind its router to itself, and tries no other server at such a one.</summary>
+    public bool SkipsLocalAddress { get; init; }
+
     /// <summary>Reads the section.</summary>
     /// <exception cref="OperatorException">It can't be used.</exception>
     public static OwnMeshSettings Read(SettingsSection section)
@@ -23,6 +26,7 @@ internal sealed record OwnMeshSettings
         {
             CostUs = section.Has("additionalCostMs") ? (uint)section.Number("additionalCostMs", 0, MostMs, fallback: 0) * Microseconds : null,
             Ports = [.. section.Texts("ports").Select(text => ReadPort(section, text))],
+            SkipsLocalAddress = section.Flag("skipLocalAddress", fallback: false),
         };
         section.Close();
         return settings;

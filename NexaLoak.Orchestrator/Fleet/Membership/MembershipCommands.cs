@@ -70,6 +70,7 @@ internal static class MembershipCommands
             RelayReport.ReportOneofCase.Relays when CommandKinds.IsAgreed(fleet, Command.KindOneofCase.SeekRelays) => RelayCommands.Seek(fleet, relay.Relays, own),
             RelayReport.ReportOneofCase.Relay when CommandKinds.IsAgreed(fleet, Command.KindOneofCase.ReportRelay) => RelayCommands.Report(fleet, relay.Relay, own),
             RelayReport.ReportOneofCase.Mesh when CommandKinds.IsAgreed(fleet, Command.KindOneofCase.ReportMesh) => MeshCommands.Report(fleet, relay.Mesh, own),
+            RelayReport.ReportOneofCase.LocalAddress when CommandKinds.IsAgreed(fleet, Command.KindOneofCase.AnnounceLocalAddress) => MeshCommands.AnnounceLocalAddress(fleet, relay.LocalAddress, own),
             _ => Transition.Refused(fleet, "The server names another key than its own, or a certificate, or this version does not know the kind of report."),
         };
     }

@@ -23,6 +23,9 @@ internal sealed record FleetMesh
     /// <summary>What the servers tell, by Raft id.</summary>
     public ImmutableSortedDictionary<ulong, MeshMember> Members { get; init; } = ImmutableSortedDictionary<ulong, MeshMember>.Empty;
 
+    /// <summary>The addresses that servers have behind their routers, by Raft id.</summary>
+    public ImmutableSortedDictionary<ulong, string> LocalAddresses { get; init; } = ImmutableSortedDictionary<ulong, string>.Empty;
+
     /// <summary>What an operator says that it costs to go through a server, in microseconds, by Raft id.</summary>
     public ImmutableSortedDictionary<ulong, uint> Costs { get; init; } = ImmutableSortedDictionary<ulong, uint>.Empty;
 
@@ -42,6 +45,7 @@ internal sealed record FleetMesh
     public FleetMesh Without(ulong raftId) => this with
     {
         Members = Members.Remove(raftId),
+        LocalAddresses = LocalAddresses.Remove(raftId),
         Costs = Costs.Remove(raftId),
         Latencies = Latencies.RemoveRange(Latencies.Keys.Where(link => link.From == raftId || link.To == raftId)),
         Ways = Ways.Next(Ways.Detours.Where(detour => detour.From != raftId && detour.To != raftId && detour.Via != raftId)),
@@ -60,6 +64,7 @@ internal sealed record FleetMesh
         IsOn = true,
         Settings = fleet.Mesh.Settings,
         Members = None.Members.AddRange(fleet.Mesh.Members.Where(member => member.Key == raftId)),
+        LocalAddresses = None.LocalAddresses.AddRange(fleet.Mesh.LocalAddresses.Where(local => local.Key == raftId)),
         Ways = fleet.Mesh.Ways with { Detours = [.. fleet.Mesh.Ways.Detours.Where(detour => detour.From == raftId)] },
         Peers = PeersOf(fleet, raftId),
     };
@@ -71,6 +76,7 @@ internal sealed record FleetMesh
         Settings = Settings.ToRecord(),
         Secret = Keys.Secret,
         Members = { Members.Select(member => new MeshMemberRecord { RaftId = member.Key, Report = member.Value.ToReport() }) },
+        LocalAddresses = { LocalAddresses.Select(local => new MeshLocalAddressRecord { RaftId = local.Key, Address = local.Value }) },
         Costs = { Costs.Select(cost => new MeshCostRecord { RaftId = cost.Key, CostUs = cost.Value }) },
         Latencies = { Latencies.Select(link => new MeshLatencyRecord { From = link.Key.From, To = link.Key.To, LatencyUs = link.Value }) },
         WaysVersion = Ways.Version,
@@ -86,6 +92,7 @@ internal sealed record FleetMesh
         Settings = MeshSettings.From(record.Settings),
         Keys = new MeshKeys(record.Secret),
         Members = None.Members.AddRange(record.Members.Select(member => KeyValuePair.Create(member.RaftId, MeshMember.From(member.Report)))),
+        LocalAddresses = None.LocalAddresses.AddRange(record.LocalAddresses.Select(local => KeyValuePair.Create(local.RaftId, local.Address))),
         Costs = None.Costs.AddRange(record.Costs.Select(cost => KeyValuePair.Create(cost.RaftId, cost.CostUs))),
         Latencies = None.Latencies.AddRange(record.Latencies.Select(link => KeyValuePair.Create((link.From, link.To), link.LatencyUs))),
         Ways = new MeshWays(record.WaysVersion, record.WaysHash, [.. record.Detours.Select(detour => new Detour(detour.From, detour.To, detour.Via))]),
@@ -99,6 +106,12 @@ internal sealed record FleetMesh
         .SelectMany(voter => fleet.Mesh.Members.GetValueOrDefault(voter.RaftId, MeshMember.Unknown).Links)
         .FirstOrDefault(link => link.To == node.RaftId && link.Endpoint.Length > 0 && link.Endpoint.StartsWith('[') == byIpv6)?.Endpoint ?? "";
 
+    // In another network the same local address is a stranger's. A server that tells none of its own wants no link there.
+    private static bool ShareRouter(FleetData fleet, ulong raftId, FleetNode other) =>
+        fleet.Mesh.LocalAddresses.ContainsKey(raftId) && fleet.NodeByRaftId(raftId) is { } self && RouterOf(fleet, self) is { Length: > 0 } router && router == RouterOf(fleet, other);
+
+    private static string RouterOf(FleetData fleet, FleetNode node) => Seen(fleet, node, byIpv6: false).Split(':')[0];
+
     private static MeshPeer Peer(FleetData fleet, ulong raftId, FleetNode node, MeshMember member) => new()
     {
         RaftId = node.RaftId,
@@ -107,6 +120,7 @@ internal sealed record FleetMesh
         Ipv6 = fleet.Ipv6.GetValueOrDefault(node.Name, ""),
         Endpoint = Seen(fleet, node, byIpv6: false),
         Ipv6Endpoint = Seen(fleet, node, byIpv6: true),
+        LocalAddress = fleet.Mesh.LocalAddresses.TryGetValue(node.RaftId, out string? local) && ShareRouter(fleet, raftId, node) ? local : "",
         Key = member.Key,
         SharedKey = fleet.Mesh.Keys.Of(raftId, node.RaftId),
         Votes = fleet.Membership.Votes(node),

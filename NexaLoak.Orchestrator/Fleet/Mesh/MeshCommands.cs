@@ -40,6 +40,13 @@ internal static class MeshCommands
             : Transition.Accepted(fleet with { Mesh = fleet.Mesh with { Members = fleet.Mesh.Members.SetItem(node.RaftId, MeshMember.From(report)) } });
     }
 
+    /// <summary>A server tells where others behind its router find it.</summary>
+    public static Transition AnnounceLocalAddress(FleetData fleet, string address, CommandOrigin origin) =>
+        !fleet.Mesh.Members.ContainsKey(origin.Proposer) ? Transition.Refused(fleet, "The server has no part in a mesh.")
+        : address.Length == 0 ? Transition.Accepted(fleet with { Mesh = fleet.Mesh with { LocalAddresses = fleet.Mesh.LocalAddresses.Remove(origin.Proposer) } })
+        : !LocalNetworks.Contains(address) ? Transition.Refused(fleet, "No network behind a router has such an address.")
+        : Transition.Accepted(fleet with { Mesh = fleet.Mesh with { LocalAddresses = fleet.Mesh.LocalAddresses.SetItem(origin.Proposer, address) } });
+
     /// <summary>The leader has found better ways.</summary>
     public static Transition SetWays(FleetData fleet, SetWays ways)
     {

@@ -25,6 +25,9 @@ internal sealed record MeshPeer
     /// <summary>The same over IPv6.</summary>
     public required string Ipv6Endpoint { get; init; }
 
+    /// <summary>Its address in the network behind its router, for a server behind the same one; empty for all others.</summary>
+    public required string LocalAddress { get; init; }
+
     /// <summary>Whether nobody reaches it who has not heard from it before.</summary>
     public bool IsBehindNat => Address == PrivateAddress.Of(RaftId);
 
@@ -38,12 +41,15 @@ internal sealed record MeshPeer
     public required bool Votes { get; init; }
 
     /// <summary>What an extract holds of it.</summary>
-    public MeshPeerRecord ToRecord() => new() { RaftId = RaftId, Name = Name, Address = Address, Ipv6 = Ipv6, Endpoint = Endpoint, Ipv6Endpoint = Ipv6Endpoint, Key = Key, SharedKey = SharedKey, Votes = Votes };
+    public MeshPeerRecord ToRecord() => new()
+    {
+        RaftId = RaftId, Name = Name, Address = Address, Ipv6 = Ipv6, Endpoint = Endpoint, Ipv6Endpoint = Ipv6Endpoint, LocalAddress = LocalAddress, Key = Key, SharedKey = SharedKey, Votes = Votes,
+    };
 
     /// <summary>What <see cref="ToRecord"/> was called on.</summary>
     public static MeshPeer From(MeshPeerRecord record) => new()
     {
         RaftId = record.RaftId, Name = record.Name, Address = record.Address, Ipv6 = record.Ipv6, Endpoint = record.Endpoint, Ipv6Endpoint = record.Ipv6Endpoint,
-        Key = record.Key, SharedKey = record.SharedKey, Votes = record.Votes,
+        LocalAddress = record.LocalAddress, Key = record.Key, SharedKey = record.SharedKey, Votes = record.Votes,
     };
 }

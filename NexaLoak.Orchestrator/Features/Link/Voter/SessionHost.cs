@@ -97,6 +97,7 @@ internal sealed class SessionHost(
                 Command.KindOneofCase.SeekRelays => new RelayReport { Relays = report.Report.SeekRelays },
                 Command.KindOneofCase.ReportRelay => new RelayReport { Relay = report.Report.ReportRelay },
                 Command.KindOneofCase.ReportMesh => new RelayReport { Mesh = report.Report.ReportMesh },
+                Command.KindOneofCase.AnnounceLocalAddress => new RelayReport { LocalAddress = report.Report.AnnounceLocalAddress.Address },
                 _ => null,
             };
             if (relay is not null)
