@@ -91,23 +91,15 @@ internal sealed class NetworkFleet(ChildLauncher launcher, NetworkWorld world, s
         string name = NameOf(_servers.Count);
         int network = FirstNetwork + _servers.Count;
         Machine machine = isBehindNat ? await world.AttachBehindRouterAsync(name, network, cancellationToken) : await world.AttachAsync(name, network, cancellationToken);
-        string own = Path.Combine(folder, "fleet", name);
-        var server = new NetworkServer(launcher, machine, own) { IsBehindRouter = isBehindNat };
-        string token = await _servers[0].CommandAsync(cancellationToken, "join-token", "--name", name);
-        string[] join = ["join", token, "--out", own, "--no-start", .. isBehindNat ? (string[])["--behind-nat"] : [], .. country.Length > 0 ? (string[])["--country", country] : []];
-        ProgramOutcome joined = await ProgramOutcome.OfAsync(launcher, machine.Run([.. OwnProgram.Command, .. join]), cancellationToken);
-        if (!joined.IsSuccess)
-        {
-            throw new DemoException($"{name} can't join: {joined.LastLine}");
-        }
-
-        Adjust(server.Configuration);
-        _servers.Add(server);
-        return server;
+        return await JoinAsync(machine, country, cancellationToken);
     }
 
     /// <summary>The same for a machine that does not say where it stands.</summary>
     public Task<NetworkServer> JoinAsync(bool isBehindNat, CancellationToken cancellationToken) => JoinAsync(isBehindNat, country: "", cancellationToken);
+
+    /// <summary>The same for a machine behind the router of another server.</summary>
+    public async Task<NetworkServer> JoinBesideAsync(NetworkServer neighbour, CancellationToken cancellationToken) =>
+        await JoinAsync(await world.AttachBesideAsync(NameOf(_servers.Count), neighbour.Machine, cancellationToken), country: "", cancellationToken);
 
     /// <summary>Connects all servers by the mesh, and waits until each reaches all others.</summary>
     public async Task ConnectAsync(CancellationToken cancellationToken)
@@ -173,6 +165,24 @@ internal sealed class NetworkFleet(ChildLauncher launcher, NetworkWorld world, s
     }
 
     private static string NameOf(int number) => string.Create(CultureInfo.InvariantCulture, $"n{number + 1}");
+
+    private async Task<NetworkServer> JoinAsync(Machine machine, string country, CancellationToken cancellationToken)
+    {
+        string name = machine.Name;
+        string own = Path.Combine(folder, "fleet", name);
+        var server = new NetworkServer(launcher, machine, own);
+        string token = await _servers[0].CommandAsync(cancellationToken, "join-token", "--name", name);
+        string[] join = ["join", token, "--out", own, "--no-start", .. world.IsBehindRouter(machine) ? (string[])["--behind-nat"] : [], .. country.Length > 0 ? (string[])["--country", country] : []];
+        ProgramOutcome joined = await ProgramOutcome.OfAsync(launcher, machine.Run([.. OwnProgram.Command, .. join]), cancellationToken);
+        if (!joined.IsSuccess)
+        {
+            throw new DemoException($"{name} can't join: {joined.LastLine}");
+        }
+
+        Adjust(server.Configuration);
+        _servers.Add(server);
+        return server;
+    }
 
     private async Task AddAsync(Machine machine, string own, CancellationToken cancellationToken)
     {

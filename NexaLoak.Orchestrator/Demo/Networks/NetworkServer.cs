@@ -18,9 +18,6 @@ internal sealed class NetworkServer(ChildLauncher launcher, Machine machine, str
     /// <summary>Where it runs.</summary>
     public Machine Machine => machine;
 
-    /// <summary>Whether nobody can connect to it from outside.</summary>
-    public bool IsBehindRouter { get; init; }
-
     /// <summary>Its configuration.</summary>
     public string Configuration => Path.Combine(folder, FleetFolder.ConfigurationFile);
 

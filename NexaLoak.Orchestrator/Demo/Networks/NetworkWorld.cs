@@ -15,6 +15,9 @@ internal sealed class NetworkWorld : IDisposable
     private readonly ChildLauncher _launcher;
     private readonly List<Machine> _machines = [];
 
+    // By the names of the machines behind them.
+    private readonly Dictionary<string, string> _routers = [];
+
     private NetworkWorld(ChildLauncher launcher) => _launcher = launcher;
 
     /// <summary>The border's own address.</summary>
@@ -81,14 +84,9 @@ internal sealed class NetworkWorld : IDisposable
         await AttachAsync(router, network, cancellationToken);
         await RunAsync(
             $$"""
-            ip netns add {{name}}
-            ip link add inside netns {{router}} type veth peer name wire netns {{name}}
+            ip -n {{router}} link add inside address 02:00:00:00:07:01 type bridge
             ip -n {{router}} link set dev inside {{Wire}} up
             ip -n {{router}} address add 192.168.7.1/24 dev inside
-            ip -n {{name}} link set lo up
-            ip -n {{name}} link set dev wire {{Wire}} up
-            ip -n {{name}} address add 192.168.7.2/24 dev wire
-            ip -n {{name}} route add default via 192.168.7.1
             ip netns exec {{router}} sysctl -qw net.ipv4.ip_forward=1
             ip netns exec {{router}} nft -f - <<'NFT'
             table ip home {
@@ -99,7 +97,31 @@ internal sealed class NetworkWorld : IDisposable
             NFT
             """,
             cancellationToken);
-        return Add(name, "192.168.7.2");
+        return await PlugAsync(name, router, cancellationToken);
+    }
+
+    /// <summary>Adds a machine behind the router of another one.</summary>
+    public Task<Machine> AttachBesideAsync(string name, Machine neighbour, CancellationToken cancellationToken) => PlugAsync(name, _routers[neighbour.Name], cancellationToken);
+
+    /// <summary>Whether a machine has no public address of its own.</summary>
+    public bool IsBehindRouter(Machine machine) => _routers.ContainsKey(machine.Name);
+
+    /// <summary>Has a machine's router pass all that comes from outside on to it.</summary>
+    /// <returns>The router's address.</returns>
+    public async Task<IPAddress> ExposeAsync(Machine machine, CancellationToken cancellationToken)
+    {
+        string router = _routers[machine.Name];
+        await RunAsync(
+            $$"""
+            ip netns exec {{router}} nft -f - <<'NFT'
+            table ip home {
+              chain expose { type nat hook prerouting priority dstnat; iifname "wire" dnat to {{machine.Address}}; }
+              chain pass { ct status dnat accept; }
+            }
+            NFT
+            """,
+            cancellationToken);
+        return _machines.Single(one => one.Name == router).Address;
     }
 
     /// <summary>Has the censor freeze each connection between two machines after 25 packets, or end that.</summary>
@@ -124,6 +146,24 @@ internal sealed class NetworkWorld : IDisposable
 
     private Task ChangeAsync(string set, Machine one, Machine other, bool isOver, CancellationToken cancellationToken) =>
         RunAsync($"nft {(isOver ? "delete" : "add")} element inet censor {set} '{{ {one.Address} . {other.Address} }}'", cancellationToken);
+
+    private async Task<Machine> PlugAsync(string name, string router, CancellationToken cancellationToken)
+    {
+        _routers.Add(name, router);
+        string address = $"192.168.7.{1 + _routers.Values.Count(one => one == router)}";
+        await RunAsync(
+            $"""
+            ip netns add {name}
+            ip link add {name} netns {router} type veth peer name wire netns {name}
+            ip -n {router} link set dev {name} master inside {Wire} up
+            ip -n {name} link set lo up
+            ip -n {name} link set dev wire {Wire} up
+            ip -n {name} address add {address}/24 dev wire
+            ip -n {name} route add default via 192.168.7.1
+            """,
+            cancellationToken);
+        return Add(name, address);
+    }
 
     private Machine Add(string name, string address)
     {

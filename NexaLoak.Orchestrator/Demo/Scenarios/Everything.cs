@@ -102,7 +102,7 @@ internal sealed class Everything : INetworkScenario
                     await victim.StartAsync();
                     fleet.Note($"{victim.Name} is started again");
                 }
-                else if (victim != frozen && !victim.IsBehindRouter)
+                else if (victim != frozen && !fleet.World.IsBehindRouter(victim.Machine))
                 {
                     Machine network = networks[draw.Next(1, networks.Length)];
                     await fleet.World.FreezeAsync(network, victim.Machine, isOver: false, over);

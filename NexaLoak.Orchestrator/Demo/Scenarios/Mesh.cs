@@ -5,7 +5,7 @@ using NexaLoak.Orchestrator.Demo.Networks;
 
 namespace NexaLoak.Orchestrator.Demo.Scenarios;
 
-/// <summary>Servers are connected by a mesh. Its ways change under a stream of packets, a link is cut, and the leader dies: the packets arrive all the same. Two servers behind routers find each other.</summary>
+/// <summary>Servers are connected by a mesh. Its ways change under a stream of packets, a link is cut, and the leader dies: the packets arrive all the same. Servers behind routers find each other.</summary>
 internal sealed class Mesh : INetworkScenario
 {
     private const int Packets = 2_000;
@@ -84,6 +84,11 @@ internal sealed class Mesh : INetworkScenario
         await other.StartAsync();
         await ExpectWayAsync(asked, one, other, through: null, cancellationToken);
         fleet.Note($"{one.Name} and {other.Name} are behind routers that let nobody in, and reach each other straight");
+
+        NetworkServer neighbour = await fleet.JoinBesideAsync(one, cancellationToken);
+        await neighbour.StartAsync();
+        await ExpectWayAsync(asked, one, neighbour, through: null, cancellationToken);
+        fleet.Note($"{one.Name} and {neighbour.Name} are behind the same router, and reach each other straight in the network there");
     }
 
     private static async Task KillLeaderAsync(NetworkFleet fleet, MeshStream stream, CancellationToken cancellationToken)

@@ -11,7 +11,7 @@ using NameClient = NexaLoak.Orchestrator.Demo.Observation.DnsClient;
 namespace NexaLoak.Orchestrator.Demo.Scenarios;
 
 /// <summary>
-/// A server behind a router serves users through two others, one of which dies. Then a censor freezes another server for its users, and nobody does anything about it: the fleet leads them there through
+/// A server behind a router serves users through two others, one of which dies, and by itself once the router lets them in. Then a censor freezes another server for its users, and nobody does anything about it: the fleet leads them there through
 /// a server that they reach.
 /// </summary>
 internal sealed class Relay : INetworkScenario
@@ -40,6 +40,7 @@ internal sealed class Relay : INetworkScenario
         Machine phone = await fleet.World.AttachAsync("c1", network: 11, cancellationToken);
         NetworkServer hidden = await HideAsync(fleet, founder, phone, user, cancellationToken);
         await AskNameAsync(fleet, founder, hidden, phone, cancellationToken);
+        await RevealAsync(fleet, founder, hidden, phone, user, cancellationToken);
         await FreezeAsync(fleet, founder, phone, user, cancellationToken);
     }
 
@@ -115,6 +116,19 @@ internal sealed class Relay : INetworkScenario
         using NameClient client = phone.In(() => new NameClient(place!));
         IReadOnlyList<IPAddress> addresses = await client.QueryAsync("vpn.example.com", Answer, cancellationToken);
         fleet.Note($"a DNS question to {place} by UDP reaches {hidden.Name}, which answers: {string.Join(", ", addresses)}");
+    }
+
+    private static async Task RevealAsync(NetworkFleet fleet, NetworkServer founder, NetworkServer hidden, Machine phone, Guid user, CancellationToken cancellationToken)
+    {
+        var direct = new IPEndPoint(await fleet.World.ExposeAsync(hidden.Machine, cancellationToken), 443);
+        await founder.CommandAsync(cancellationToken, "relay", "disconnect", hidden.Name, direct.Address.ToString());
+        await NetworkFleet.ExpectAsync($"no way leads to {hidden.Name} through others", async () => (await WaysAsync(founder, hidden.Name, "", cancellationToken)).Count == 0, Deadline, cancellationToken);
+        var app = new PhoneApp(phone, user);
+        await NetworkFleet.ExpectAsync(
+            $"the subscription names {direct}, and a page comes from there",
+            async () => await app.ReadAsync(new IPEndPoint(founder.Machine.Address, 443), cancellationToken) && app.Entries.Any(entry => entry.Place.Equals(direct)) && await app.LoadAsync(direct, cancellationToken),
+            Deadline, cancellationToken);
+        fleet.Note($"the router of {hidden.Name} lets users in now. After 'nexaloak relay disconnect' they reach it at {direct}, and its relays are gone");
     }
 
     private static async Task FreezeAsync(NetworkFleet fleet, NetworkServer founder, Machine phone, Guid user, CancellationToken cancellationToken)
