@@ -9,6 +9,11 @@ namespace NexaLoak.Tests.Orchestrator;
 /// <summary>Plans of clusters of one node, which need nobody else to work.</summary>
 internal static class Alone
 {
+    private const int FirstPort = 10_000, Ports = 32_768 - FirstPort;
+
+    // One after the other: a port that was given looks free until its node has started.
+    private static int _given = Random.Shared.Next(Ports);
+
     public static FleetPlan Of(FleetPlan plan) => plan with { Nodes = [plan.Nodes[0]], RaftPort = FreePort(), FleetPort = FreePort(), ApiPort = FreePort() };
 
     /// <summary>The same, with an emulated Cloudflare to talk to.</summary>
@@ -38,7 +43,7 @@ internal static class Alone
             using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
             try
             {
-                socket.Bind(new IPEndPoint(IPAddress.Loopback, Random.Shared.Next(10_000, 32_768)));
+                socket.Bind(new IPEndPoint(IPAddress.Loopback, FirstPort + (Interlocked.Increment(ref _given) % Ports)));
                 return ((IPEndPoint)socket.LocalEndPoint!).Port;
             }
             catch (SocketException)
