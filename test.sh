@@ -73,7 +73,8 @@ results="$(mktemp -d)"
 trap 'rm -rf "$results"' EXIT
 
 dotnet restore NexaLoak.sln -v quiet
-dotnet build NexaLoak.sln -c Release --no-restore -v quiet
+# The compiler ends before it gains from .NET's profiling, which only slows it down.
+DOTNET_TieredPGO=0 dotnet build NexaLoak.sln -c Release --no-restore -v quiet
 code=0
 # More workers than there are processors: many tests wait for a fleet more than they compute.
 dotnet test NexaLoak.Tests -c Release --no-build "${filter[@]}" --results-directory "$results" --logger "trx" --logger "console;verbosity=minimal" -- NUnit.NumberOfTestWorkers=$(($(nproc) + 2)) || code=$?

@@ -13,6 +13,9 @@ public sealed class TrafficFleetTests
     // At this pace nobody waits for the processor, and some megabytes lie between two readings.
     private static readonly TimeSpan PauseAfterMegabyte = TimeSpan.FromMilliseconds(100);
 
+    // Each question starts three processes, and servers report only twice a minute.
+    private static readonly TimeSpan BetweenQuestions = TimeSpan.FromSeconds(3);
+
     // A node reads its engine each five seconds: a fault shall come at any moment between.
     private const int LongestPauseMs = 5_000;
 
@@ -47,6 +50,7 @@ public sealed class TrafficFleetTests
         await Eventually.HoldsAsync(
             async () =>
             {
+                await Task.Delay(BetweenQuestions);
                 answers = await Task.WhenAll(VpnFleet.Numbers.Select(node => UsersAsync(fleet, node)));
                 return answers.All(users => users.Length == 2 && ReceivedBy(users[1]) >= Calm);
             },
