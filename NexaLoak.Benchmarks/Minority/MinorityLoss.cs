@@ -51,8 +51,11 @@ internal static class MinorityLoss
                 network.Heal();
                 await CaughtUpAsync(leader);
                 await MeasureSlowDiskAsync(leader, storages[Array.FindIndex(nodes, node => node != leader)], options.Commits, slowFollower);
-                await MeasureSlowDiskAsync(leader, storages[Array.IndexOf(nodes, leader)], options.Commits, slowLeader);
             }
+
+            // Once: a node waits longer each time before it hands over.
+            storages[Array.IndexOf(nodes, leader)].Sync = SlowSync;
+            await MeasureAsync(await SuccessorAsync(nodes, leader), options.Commits, slowLeader);
         }
         finally
         {
@@ -60,7 +63,7 @@ internal static class MinorityLoss
             await Task.WhenAll(storages.Select(storage => storage.DisposeAsync().AsTask()));
         }
 
-        return Report(options, healthy, [("two cut off", crippled), ("a follower's disk slow", slowFollower), ("the leader's disk slow", slowLeader)]);
+        return Report(options, healthy, [("two cut off", crippled), ("a follower's disk slow", slowFollower), ("after the hand-over", slowLeader)]);
     }
 
     private static RaftNode Start(NodeId id, NodeId[] ids, DelayedStorage storage, InMemoryNetwork network)
@@ -76,6 +79,23 @@ internal static class MinorityLoss
         RaftNode? leader = null;
         await UntilAsync(() => (leader = Array.Find(nodes, node => node.Status.Role == Role.Leader)) is not null, "no leader was elected");
         return leader!;
+    }
+
+    /// <summary>Writes through a leader whose disk is slow until another one leads.</summary>
+    private static async Task<RaftNode> SuccessorAsync(RaftNode[] nodes, RaftNode slow)
+    {
+        long began = Stopwatch.GetTimestamp();
+        try
+        {
+            await MeasureAsync(slow, (int)(Patience / SlowSync), []);
+            throw new InvalidOperationException("The measurement failed: a leader whose disk is slow leads on.");
+        }
+        catch (Exception refusal) when (refusal is NotLeaderException or ProposalDroppedException or OutcomeUnknownException)
+        {
+            RaftNode next = await LeaderAsync([.. nodes.Except([slow])]);
+            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"A leader whose disk got slow has handed over after {Stopwatch.GetElapsedTime(began).TotalSeconds:F1} s."));
+            return next;
+        }
     }
 
     /// <summary>The commits in flight to a member that was away must not burden the next measurement.</summary>

@@ -104,7 +104,7 @@ internal sealed class NodeCluster : IAsyncDisposable
                 await (await LeaderAsync()).ProposeAsync(Command(command)).AsTask().WaitAsync(Eventually.Limit);
                 return;
             }
-            catch (Exception error) when (error is NotLeaderException or OutcomeUnknownException)
+            catch (Exception error) when (error is NotLeaderException or OutcomeUnknownException or ProposalDroppedException { Reason: ProposalStatus.LeadershipTransfer })
             {
                 TestContext.Out.WriteLine($"{command}: {error.Message}");
             }

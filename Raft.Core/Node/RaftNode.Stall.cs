@@ -4,7 +4,7 @@ using Raft.Core.Membership;
 
 namespace Raft.Core.Node;
 
-// A storage or a state machine that hangs without failing. Heartbeats would keep a leader in office that can serve nobody.
+// A storage or a state machine that hangs or drags without failing. Heartbeats would keep a leader in office that can serve nobody.
 public sealed partial class RaftNode
 {
     /// <summary>
@@ -14,6 +14,7 @@ public sealed partial class RaftNode
     private const long SavePatience = 30;
 
     private readonly Queue<WriteUnderWay> _writes = new();
+    private readonly SlowDiskWatch _slowDisk;
     private long _ticksSeen;
     private bool _handsOverForStall;
     private long _ticksBefore;
@@ -44,7 +45,8 @@ public sealed partial class RaftNode
     private void WatchStalls()
     {
         // Ticks that come all at once, after the process was paused, were no time for the state machine either.
-        _turnsTicked += _ticksSeen == _ticksBefore ? 0 : 1;
+        bool hasTicked = _ticksSeen != _ticksBefore;
+        _turnsTicked += hasTicked ? 1 : 0;
         _ticksBefore = _ticksSeen;
         WatchStateMachine();
         _snapshotSaver.GiveUpWhatHangs(_turnsTicked, SavePatience * _options.MaxApplyStallTicks);
@@ -64,6 +66,10 @@ public sealed partial class RaftNode
         {
             LogReturn();
             _core.Return();
+        }
+        else if (hasTicked)
+        {
+            LeaveLeadershipToFasterDisk();
         }
     }
 
@@ -124,6 +130,16 @@ public sealed partial class RaftNode
         }
     }
 
+    /// <summary>A slow leader is better than none: it stays when nobody takes over.</summary>
+    private void LeaveLeadershipToFasterDisk()
+    {
+        if (_core.Role == Role.Leader && _core.TransferTarget.IsNone && _slowDisk.OnTick(_core.Term, _core.StableIndex, _core.CommitIndex, _core.LastLogId.Index)
+            && _core.TransferLeadership(NodeId.None) == TransferStatus.Started)
+        {
+            LogDiskSlow(_core.TransferTarget);
+        }
+    }
+
     /// <summary>What waits here for the state machine can be had elsewhere.</summary>
     private void WithdrawWithStateMachine()
     {
@@ -140,6 +156,9 @@ public sealed partial class RaftNode
 
     [LoggerMessage(Level = LogLevel.Error, Message = "The storage does not answer; the node keeps out of leadership until it does")]
     private partial void LogStorageStalled();
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Commands that the others have committed keep waiting for this node's disk; it hands leadership over to node {Successor}")]
+    private partial void LogDiskSlow(NodeId successor);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Storage and state machine answer again; the node takes part in elections")]
     private partial void LogReturn();

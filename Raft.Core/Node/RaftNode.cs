@@ -64,6 +64,7 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
         ArgumentNullException.ThrowIfNull(stateMachine);
         options.Validate();
         _options = options;
+        _slowDisk = new SlowDiskWatch(options.MaxSlowDiskTicks);
         _storage = storage;
         _transport = transport;
         _time = BootTimeProvider.InPlaceOf(time);

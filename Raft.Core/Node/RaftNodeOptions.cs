@@ -57,6 +57,12 @@ public sealed record RaftNodeOptions
     public int MaxWriteStallTicks { get; init; } = 50;
 
     /// <summary>
+    /// Ticks at which commands that the others have committed may wait for the leader's own disk, before it hands over; each at which its disk keeps up takes three
+    /// back. Twice as many each further time; 0 for never.
+    /// </summary>
+    public int MaxSlowDiskTicks { get; init; } = 50;
+
+    /// <summary>
     /// Ticks that the state machine may take for one step: a command, or a snapshot to restore or capture. Beyond, a leader hands its leadership over as with a storage that
     /// stalls, and does not campaign until the state machine returns: it could commit, and answer nobody. More than its longest sound step.
     /// </summary>
@@ -91,6 +97,7 @@ public sealed record RaftNodeOptions
         Require(MailboxBytes >= Raft.MaxEntryBytes, nameof(MailboxBytes), $"at least {nameof(RaftOptions)}.{nameof(RaftOptions.MaxEntryBytes)}");
         Require(EventCapacity >= 1, nameof(EventCapacity), "at least 1");
         Require(MaxWriteStallTicks >= 1, nameof(MaxWriteStallTicks), "at least 1");
+        Require(MaxSlowDiskTicks >= 0, nameof(MaxSlowDiskTicks), "at least 0");
         Require(MaxApplyStallTicks >= 1, nameof(MaxApplyStallTicks), "at least 1");
         Require(StopTimeout > TimeSpan.Zero, nameof(StopTimeout), "greater than zero");
 

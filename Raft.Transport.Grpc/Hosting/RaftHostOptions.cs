@@ -62,6 +62,9 @@ public sealed class RaftHostOptions
     /// <inheritdoc cref="RaftNodeOptions.MaxWriteStallTicks"/>
     public int MaxWriteStallTicks { get; set; } = 50;
 
+    /// <inheritdoc cref="RaftNodeOptions.MaxSlowDiskTicks"/>
+    public int MaxSlowDiskTicks { get; set; } = 50;
+
     /// <inheritdoc cref="RaftNodeOptions.MaxApplyStallTicks"/>
     public int MaxApplyStallTicks { get; set; } = 100;
 

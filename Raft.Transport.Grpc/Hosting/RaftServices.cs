@@ -87,6 +87,7 @@ public static class RaftServices
         MailboxBytes = options.MailboxBytes,
         EventCapacity = options.EventCapacity,
         MaxWriteStallTicks = options.MaxWriteStallTicks,
+        MaxSlowDiskTicks = options.MaxSlowDiskTicks,
         MaxApplyStallTicks = options.MaxApplyStallTicks,
         StopWhenRemoved = options.StopWhenRemoved,
         StopTimeout = options.StopTimeout,
