@@ -11,6 +11,7 @@ namespace NexaLoak.Tests.Storage;
 internal sealed class SimulatedDisk : IDisk
 {
     private readonly Lock _gate = new();
+    private readonly Lock _syncing = new();
     private readonly Dictionary<string, SimulatedFile> _files = [];
     private readonly Dictionary<string, SimulatedFile> _durableNames = [];
     private readonly List<Action<Dictionary<string, SimulatedFile>>> _changes = [];
@@ -189,6 +190,8 @@ internal sealed class SimulatedDisk : IDisk
     /// </summary>
     private void ChangeDurably(DiskOperation operation, string name, Action<Dictionary<string, SimulatedFile>> change)
     {
+        // One at a time, as on the real disk: a sync beside one that fails would else succeed without the names that this has dropped.
+        using Lock.Scope turn = _syncing.EnterScope();
         try
         {
             if (_failedSync is { } failure)
