@@ -9,7 +9,10 @@ internal sealed class EntryWindow(ulong firstIndex)
     private const int ChunkEntries = 512;
     private const int MaxRetiredChunks = 64;
 
-    private readonly RecycleBin<Chunk> _retired = new(MaxRetiredChunks);
+    // Only whole chunks are given up, so this is by how much the window may be larger than asked for.
+    private const int ChunkBytes = 1 << 20;
+
+    private readonly RecycleBin<Chunk> _retired = new(MaxRetiredChunks, static chunk => chunk.Clear());
     private readonly List<Chunk> _chunks = [];
     private ulong _firstIndex = firstIndex;
     private ulong _nextIndex = firstIndex;
@@ -27,7 +30,7 @@ internal sealed class EntryWindow(ulong firstIndex)
     public void Append(in Entry entry)
     {
         RaftInvariantException.Require(entry.Index == _nextIndex, "the window has no gap");
-        if (_chunks.Count == 0 || _chunks[^1].Count == ChunkEntries)
+        if (_chunks.Count == 0 || _chunks[^1].Count == ChunkEntries || _chunks[^1].Bytes >= ChunkBytes)
         {
             _chunks.Add(NewChunk(entry.Index));
         }
@@ -141,7 +144,7 @@ internal sealed class EntryWindow(ulong firstIndex)
     private Chunk NewChunk(ulong firstIndex)
     {
         Chunk chunk = _retired.Take() ?? new Chunk();
-        chunk.Begin(firstIndex);
+        chunk.FirstIndex = firstIndex;
         return chunk;
     }
 
@@ -149,16 +152,15 @@ internal sealed class EntryWindow(ulong firstIndex)
     {
         public readonly Entry[] Items = new Entry[ChunkEntries];
 
-        public ulong FirstIndex { get; private set; }
+        public ulong FirstIndex { get; set; }
 
         public int Count { get; private set; }
 
         public long Bytes { get; private set; }
 
-        public void Begin(ulong firstIndex)
+        public void Clear()
         {
             Items.AsSpan(0, Count).Clear();
-            FirstIndex = firstIndex;
             Count = 0;
             Bytes = 0;
         }

@@ -13,7 +13,7 @@ internal sealed class RaftLog
     private readonly EntryWindow _window;
     private readonly Queue<PendingWrite> _pending = new();
     private readonly List<Entry> _readBuffer = [];
-    private readonly RecycleBin<List<ReadOnlyMemory<Entry>>> _sliceLists = new(capacity: 16);
+    private readonly RecycleBin<List<ReadOnlyMemory<Entry>>> _sliceLists = new(capacity: 16, static slices => slices.Clear());
     private ulong _unwritten;
     private ulong _durableLast;
     private ulong? _resetBehind;
@@ -191,7 +191,6 @@ internal sealed class RaftLog
     public StorageWrite TakeUnwritten(ulong sequence, HardState state)
     {
         List<ReadOnlyMemory<Entry>> slices = _sliceLists.Take() ?? new List<ReadOnlyMemory<Entry>>(1);
-        slices.Clear();
         for (ulong next = _unwritten; next <= LastIndex;)
         {
             ReadOnlyMemory<Entry> slice = _window.Slice(next, LastIndex, long.MaxValue, out _);
