@@ -110,7 +110,7 @@ internal ref struct FrameDecoder(ReadOnlySpan<byte> frame, long maxMessageSize)
         }
 
         var entries = new Entry[count];
-        Memory<byte> payloads = payloadBytes == 0 ? Memory<byte>.Empty : new byte[payloadBytes];
+        Memory<byte> payloads = payloadBytes == 0 ? Memory<byte>.Empty : GC.AllocateUninitializedArray<byte>(payloadBytes);
         var reader = new ProtoReader(block);
         for (int i = 0; i < count;)
         {

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Runtime.CompilerServices;
 
 namespace Raft.Transport.Grpc.Codec;
 
@@ -19,6 +20,7 @@ internal ref struct ProtoReader(ReadOnlySpan<byte> source)
 
     /// <summary>Moves to the next field; its value must be read or skipped before the one after it.</summary>
     /// <returns>False at the end.</returns>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public bool MoveNext()
     {
         if (_rest.IsEmpty)
@@ -29,7 +31,7 @@ internal ref struct ProtoReader(ReadOnlySpan<byte> source)
         ulong tag = ReadVarint();
         if (tag is < 8 or > uint.MaxValue)
         {
-            throw new WireFormatException($"{tag} is not the tag of a field.");
+            throw NoTag(tag);
         }
 
         Field = (int)(tag >> 3);
@@ -77,23 +79,34 @@ internal ref struct ProtoReader(ReadOnlySpan<byte> source)
                 Take(sizeof(uint));
                 break;
             default:
-                throw new WireFormatException($"Field {Field} has the unknown layout {(int)Type}.");
+                throw UnknownLayout(Field, Type);
         }
     }
 
+    // Messages are put together apart: a method that does so itself sets up room for it at every call.
+    private static WireFormatException NoTag(ulong tag) => new($"{tag} is not the tag of a field.");
+
+    private static WireFormatException UnknownLayout(int field, WireType type) => new($"Field {field} has the unknown layout {(int)type}.");
+
+    private static WireFormatException WrongLayout(int field, WireType type, WireType expected) => new($"Field {field} has the layout {(int)type} where {(int)expected} belongs.");
+
+    private static WireFormatException CutOff(int field, ulong announced, int there) => new($"Field {field} is cut off: {announced} bytes are announced, {there} are there.");
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private readonly void Require(WireType expected)
     {
         if (Type != expected)
         {
-            throw new WireFormatException($"Field {Field} has the layout {(int)Type} where {(int)expected} belongs.");
+            throw WrongLayout(Field, Type, expected);
         }
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private ReadOnlySpan<byte> Take(ulong length)
     {
         if (length > (ulong)_rest.Length)
         {
-            throw new WireFormatException($"Field {Field} is cut off: {length} bytes are announced, {_rest.Length} are there.");
+            throw CutOff(Field, length, _rest.Length);
         }
 
         ReadOnlySpan<byte> taken = _rest[..(int)length];
@@ -101,7 +114,19 @@ internal ref struct ProtoReader(ReadOnlySpan<byte> source)
         return taken;
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private ulong ReadVarint()
+    {
+        if (_rest is [< More and byte only, .. var rest])
+        {
+            _rest = rest;
+            return only;
+        }
+
+        return ReadLongVarint();
+    }
+
+    private ulong ReadLongVarint()
     {
         ulong value = 0;
         for (int i = 0; i < Math.Min(_rest.Length, MaxVarintBytes); i++)

@@ -1,4 +1,6 @@
 using System.Buffers.Binary;
+using System.Numerics;
+using System.Runtime.CompilerServices;
 
 namespace Raft.Transport.Grpc.Codec;
 
@@ -15,9 +17,11 @@ internal ref struct ProtoWriter(Span<byte> destination)
     public int Written { get; private set; }
 
     /// <summary>Bytes of a number.</summary>
-    public static int SizeOf(ulong value) => (int)((uint)(63 - System.Numerics.BitOperations.LeadingZeroCount(value | 1)) / BitsPerByte) + 1;
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static int SizeOf(ulong value) => value < More ? 1 : (int)((uint)BitOperations.Log2(value) / BitsPerByte) + 1;
 
     /// <summary>Bytes of a numeric field.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int SizeOfField(int field, ulong value) => value == 0 ? 0 : SizeOfTag(field) + SizeOf(value);
 
     /// <summary>Bytes of a numeric field that tells zero from nothing (<c>optional</c>).</summary>
@@ -27,6 +31,7 @@ internal ref struct ProtoWriter(Span<byte> destination)
     public static int SizeOfFixed32(int field, uint value) => value == 0 ? 0 : SizeOfTag(field) + sizeof(uint);
 
     /// <summary>Bytes of a field with a content of the given length.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     public static int SizeOfBlock(int field, int length) => SizeOfTag(field) + SizeOf((uint)length) + length;
 
     /// <summary>Bytes of a field of bytes.</summary>
@@ -81,10 +86,12 @@ internal ref struct ProtoWriter(Span<byte> destination)
         }
     }
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private static int SizeOfTag(int field) => SizeOf((uint)field << 3);
 
     private void WriteTag(int field, WireType type) => WriteVarint(((uint)field << 3) | (uint)type);
 
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private void WriteVarint(ulong value)
     {
         while (value >= More)
