@@ -17,12 +17,13 @@ internal sealed class Mailbox(int capacity, long maxCommandBytes, EntryLimit? en
 {
     private readonly Channel<NodeInput> _inputs = Channel.CreateUnbounded<NodeInput>(new UnboundedChannelOptions { SingleReader = true });
     private readonly ConcurrentQueue<Action> _notices = new();
-    private readonly Channel<bool> _wake = Channel.CreateBounded<bool>(new BoundedChannelOptions(1) { FullMode = BoundedChannelFullMode.DropWrite, SingleReader = true });
+    private readonly WakeSignal _wake = new();
     private int _calls;
     private int _fromPeers;
     private long _commandBytes;
     private long _refused;
     private int _ticks;
+    private volatile bool _mayTickWait;
     private ulong _persisted;
 
     /// <summary>Highest write sequence that the storage reported durable.</summary>
@@ -75,9 +76,14 @@ internal sealed class Mailbox(int capacity, long maxCommandBytes, EntryLimit? en
 
     public void PostTick()
     {
-        Interlocked.Increment(ref _ticks);
-        Wake();
+        if (Interlocked.Increment(ref _ticks) > 1 || !_mayTickWait)
+        {
+            Wake();
+        }
     }
+
+    /// <summary>Whether a single tick waits for whatever wakes the loop next, which is the following tick at the latest.</summary>
+    public void LetTickWait(bool may) => _mayTickWait = may;
 
     public int TakeTicks() => Interlocked.Exchange(ref _ticks, 0);
 
@@ -88,9 +94,9 @@ internal sealed class Mailbox(int capacity, long maxCommandBytes, EntryLimit? en
     }
 
     /// <summary>Makes the loop look again.</summary>
-    public void Wake() => _wake.Writer.TryWrite(true);
+    public void Wake() => _wake.Set();
 
-    public ValueTask<bool> WaitAsync() => _wake.Reader.ReadAsync();
+    public WakeSignal WaitAsync() => _wake;
 
     /// <summary>Refuses everything from now on; what is inside can still be taken.</summary>
     public void Close() => _inputs.Writer.TryComplete();

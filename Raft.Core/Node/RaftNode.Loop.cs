@@ -30,7 +30,7 @@ public sealed partial class RaftNode
                 {
                 }
 
-                await _mailbox.WaitAsync().ConfigureAwait(false);
+                await _mailbox.WaitAsync();
             }
         }
         catch (Exception error)
@@ -61,6 +61,7 @@ public sealed partial class RaftNode
     /// <summary>Feeds the core with what waits, and does what it asks. Returns true when there may be more to do at once.</summary>
     private bool RunOnce()
     {
+        _mailbox.LetTickWait(false);
         int ticks = TakeTicks();
         ulong persisted = _mailbox.Persisted;
         NoteDurableWrites(persisted);
@@ -139,6 +140,7 @@ public sealed partial class RaftNode
                 }
 
                 OnContact(input.Message.From);
+                _mailbox.LetTickWait(IsHeartbeatAmongGroups(input.Message));
                 break;
             case NodeInput.InputKind.Proposal:
                 Propose(input.Command, input.Proposer, input.MayBeForwarded);
@@ -162,6 +164,13 @@ public sealed partial class RaftNode
                 break;
         }
     }
+
+    /// <summary>
+    /// No timeout ends with the first tick after the leader's heartbeat, so it can be counted when the next heartbeat comes. An idle follower then has one
+    /// turn a tick and not two, which tells where a process has many.
+    /// </summary>
+    private bool IsHeartbeatAmongGroups(in Message message)
+        => message.Type == MessageType.HeartbeatRequest && message.From == _core.Leader && _options.Ticker is not null;
 
     private void Propose(ReadOnlyMemory<byte> command, PooledCompletion<ProposalResult>? proposer, bool mayBeForwarded)
     {
