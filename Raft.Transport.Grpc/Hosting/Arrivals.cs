@@ -2,6 +2,7 @@ using System.IO.Pipelines;
 using System.Net;
 using System.Net.Security;
 using Microsoft.AspNetCore.Connections;
+using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
 using Raft.Transport.Grpc.Peers;
 using Raft.Transport.Grpc.Security;
@@ -35,6 +36,7 @@ internal sealed class Arrivals(PeerAuthentication authentication, RefusalLog ref
         });
         connection.Features.Set(arrival);
         connection.Features.Set(peer);
+        connection.Features.Set<IMemoryPoolFeature>(LargeBlocks.Instance);
         Enter(arrival);
         try
         {

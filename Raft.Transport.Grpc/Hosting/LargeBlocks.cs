@@ -1,0 +1,24 @@
+using System.Buffers;
+using Microsoft.AspNetCore.Connections.Features;
+
+namespace Raft.Transport.Grpc.Hosting;
+
+/// <summary>
+/// The memory through which TLS and HTTP/2 pass on what a node sends. With Kestrel's own blocks of 4 KiB each record of TLS takes four reads, and as many
+/// turns of the layers above. The application's other addresses keep those.
+/// </summary>
+internal sealed class LargeBlocks : MemoryPool<byte>, IMemoryPoolFeature
+{
+    public static LargeBlocks Instance { get; } = new();
+
+    public MemoryPool<byte> MemoryPool => this;
+
+    public override int MaxBufferSize => 64 << 10;
+
+    public override IMemoryOwner<byte> Rent(int minBufferSize = -1) => Shared.Rent(Math.Max(minBufferSize, MaxBufferSize));
+
+    protected override void Dispose(bool disposing)
+    {
+        // The blocks are the shared pool's.
+    }
+}
