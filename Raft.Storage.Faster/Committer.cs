@@ -30,17 +30,19 @@ internal sealed class Committer : IDisposable
     private readonly uint _incarnation;
     private readonly PageStarts _starts;
     private readonly FileRemover _remover;
+    private readonly SpareFiles _spares;
     private readonly List<WrittenEntry> _written = [];
 
     private Checkpoint _last;
     private uint _link;
     private long _discardedTo;
 
-    public Committer(SegmentFiles files, MarkerFile marker, PageStarts starts, FileRemover remover, int memoryBytes)
+    public Committer(SegmentFiles files, MarkerFile marker, PageStarts starts, FileRemover remover, SpareFiles spares, int memoryBytes)
     {
         _files = files;
         _starts = starts;
         _remover = remover;
+        _spares = spares;
         _marker = marker;
         _last = marker.Current.Checkpoint;
         _link = _last.Link;
@@ -233,7 +235,7 @@ internal sealed class Committer : IDisposable
         {
             _last = _last with { Begin = begin };
             Mark();
-            _remover.RemoveSoon(_files.ForgetBefore(_files.SegmentOf(begin.Address)));
+            _spares.Add(_files.ForgetBefore(_files.SegmentOf(begin.Address)));
         }
     }
 

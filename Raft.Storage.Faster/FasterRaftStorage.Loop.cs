@@ -17,9 +17,10 @@ public sealed partial class FasterRaftStorage
         }
         finally
         {
-            _remover.Dispose();
             _committer.Dispose();
             _files.Dispose();
+            _spares.Dispose();
+            _remover.Dispose();
             _marker.Dispose();
             _disk.Dispose();
         }

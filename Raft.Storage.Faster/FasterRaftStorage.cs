@@ -20,7 +20,7 @@ namespace Raft.Storage.Faster;
 /// when the log is read again. Each record carries a CRC-32C and that of the record before it; opening verifies all of them. When the log's base moves,
 /// files that hold nothing behind it are deleted, and the pages before it in the first one are given back (by a hole in the file, where the file system can),
 /// so at most two files' worth of the disk is used beside what is live: the rest of the last file, and one that is prepared. With files of one page it is
-/// three.
+/// three. Before they are deleted, up to five files wait a minute for a busy log to use them again.
 /// </para>
 /// <para>
 /// Each snapshot is a file. Every commit names the newest one, so that log, hard state and snapshot can't disagree after a crash. A failure in writing a
@@ -44,6 +44,7 @@ public sealed partial class FasterRaftStorage : IRaftStorage
     private readonly EntryIndex _index;
     private readonly SnapshotFiles _snapshots;
     private readonly FileRemover _remover;
+    private readonly SpareFiles _spares;
     private readonly SyncFailures _syncFailures;
     private readonly ILogger _logger;
     private readonly uint _salt;
@@ -65,6 +66,7 @@ public sealed partial class FasterRaftStorage : IRaftStorage
         DirectoryReading read,
         Committer committer,
         FileRemover remover,
+        SpareFiles spares,
         SyncFailures syncFailures,
         ILogger logger)
     {
@@ -74,6 +76,7 @@ public sealed partial class FasterRaftStorage : IRaftStorage
         _index = read.Log.Index;
         _committer = committer;
         _remover = remover;
+        _spares = spares;
         _syncFailures = syncFailures;
         syncFailures.Reported = Wake;
         _logger = logger;
@@ -127,16 +130,17 @@ public sealed partial class FasterRaftStorage : IRaftStorage
                 logger.GeometryKept(options.Directory, marker.Current.Geometry.PageBytes, marker.Current.Geometry.SegmentBytes);
             }
 
-            SegmentFiles files = Own(new SegmentFiles(disk, marker.Current.Geometry));
+            var syncFailures = new SyncFailures();
+            FileRemover remover = Own(new FileRemover(disk, syncFailures, logger));
+            SpareFiles spares = Own(new SpareFiles(disk, remover, TimeProvider.System));
+            SegmentFiles files = Own(new SegmentFiles(disk, marker.Current.Geometry, spares));
             files.OpenExisting();
             DirectoryReading read = Recoverer.Recover(disk, files, marker, logger);
             DirectoryOwnership.Adopt(disk, marker.Current, options);
-            var syncFailures = new SyncFailures();
-            FileRemover remover = Own(new FileRemover(disk, syncFailures, logger));
-            Committer committer = Own(new Committer(files, marker, read.Log.Starts, remover, options.MemoryBytes));
+            Committer committer = Own(new Committer(files, marker, read.Log.Starts, remover, spares, options.MemoryBytes));
             Checkpoint last = read.Log.Last;
             logger.Opened(options.Directory, last.LastIndex - last.Base.Index, last.LastIndex, last.HardState.Term, marker.Current.Incarnation);
-            return new FasterRaftStorage(disk, files, marker, read, committer, remover, syncFailures, logger);
+            return new FasterRaftStorage(disk, files, marker, read, committer, remover, spares, syncFailures, logger);
         }
         catch
         {

@@ -10,6 +10,7 @@ namespace Raft.Storage.Faster.Disk;
 internal sealed class FileRemover(IDisk disk, SyncFailures failures, ILogger logger) : IDisposable
 {
     private readonly Lock _gate = new();
+    private readonly List<string> _discarding = [];
     private Task _last = Task.CompletedTask;
 
     /// <summary>Deletes files soon, in their order.</summary>
@@ -26,7 +27,21 @@ internal sealed class FileRemover(IDisk disk, SyncFailures failures, ILogger log
     {
         if (length > 0)
         {
+            lock (_gate)
+            {
+                _discarding.Add(name);
+            }
+
             DoSoon(() => Discard(name, length));
+        }
+    }
+
+    /// <summary>Whether a part of a file is yet to be given back.</summary>
+    public bool IsDiscarding(string name)
+    {
+        lock (_gate)
+        {
+            return _discarding.Contains(name);
         }
     }
 
@@ -50,14 +65,10 @@ internal sealed class FileRemover(IDisk disk, SyncFailures failures, ILogger log
         }
     }
 
-    /// <summary>Waits until nothing is left to do.</summary>
-    public void Dispose()
-    {
-        lock (_gate)
-        {
-            _last.Wait();
-        }
-    }
+    /// <summary>Waits until all that was asked for so far is done.</summary>
+    public void WaitUntilIdle() => Volatile.Read(ref _last).Wait();
+
+    public void Dispose() => WaitUntilIdle();
 
     private void DoSoon(Action work)
     {
@@ -76,6 +87,11 @@ internal sealed class FileRemover(IDisk disk, SyncFailures failures, ILogger log
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             logger.NotDiscarded(e, length, disk.PathOf(name));
+        }
+
+        lock (_gate)
+        {
+            _discarding.Remove(name);
         }
     }
 }

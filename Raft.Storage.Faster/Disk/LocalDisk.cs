@@ -44,7 +44,17 @@ internal sealed class LocalDisk : IDisk
 
     public IDiskFile Open(string name) => OpenFile(name, FileMode.Open);
 
-    public INewFile Begin(string name, long length) => new LocalNewFile(CreateFile(name), length, SyncDirectory);
+    public INewFile Begin(string name, long length)
+    {
+        LocalFile file = CreateFile(name);
+        return new ZeroedFile(file, length, SyncName, () => RemoveUnfinished(file.Path));
+
+        IDiskFile SyncName()
+        {
+            SyncDirectory();
+            return file;
+        }
+    }
 
     public IDiskFile CreateEmpty(string name) => CreateFile(name);
 
@@ -102,6 +112,19 @@ internal sealed class LocalDisk : IDisk
     }
 
     public void Dispose() => _lock.Dispose();
+
+    /// <summary>What there is of the file would only keep a full disk full. If it stays, the next opening removes it.</summary>
+    private static void RemoveUnfinished(string path)
+    {
+        try
+        {
+            File.Delete(path);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // Why the file was not finished is what must be told.
+        }
+    }
 
     private LocalFile CreateFile(string name)
     {

@@ -6,9 +6,9 @@ namespace Raft.Storage.Faster.Disk;
 /// <summary>
 /// The log's address space, cut into files of one size. Each file is filled with zeros before its first use. That takes long, so the next one is filled in
 /// the background, from when the current one's first page is full to when the log has come to three quarters of it. Its owner says when: the disk that is
-/// busy with zeros delays a sync. A file is never used twice.
+/// busy with zeros delays a sync. It is made of one of the <paramref name="spares"/> while there are any.
 /// </summary>
-internal sealed class SegmentFiles(IDisk disk, LogGeometry geometry) : IDisposable
+internal sealed class SegmentFiles(IDisk disk, LogGeometry geometry, SpareFiles? spares = null) : IDisposable
 {
     private const string Prefix = "log.";
 
@@ -221,6 +221,7 @@ internal sealed class SegmentFiles(IDisk disk, LogGeometry geometry) : IDisposab
         }
         catch (IOException)
         {
+            spares?.MakeRoom();
             return Prepare(id, again: true).Open();
         }
     }
@@ -252,11 +253,13 @@ internal sealed class SegmentFiles(IDisk disk, LogGeometry geometry) : IDisposab
 
             if (file is null || (again && file.Opened.IsFaulted))
             {
-                file = new SegmentFile(() => disk.Begin(NameOf(id), geometry.SegmentBytes), geometry.SegmentBytes);
+                file = new SegmentFile(() => Begin(NameOf(id)), geometry.SegmentBytes);
                 _files[id] = file;
             }
 
             return file;
         }
     }
+
+    private INewFile Begin(string name) => spares?.Begin(name, geometry.SegmentBytes) ?? disk.Begin(name, geometry.SegmentBytes);
 }

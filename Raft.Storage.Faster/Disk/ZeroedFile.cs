@@ -1,7 +1,11 @@
 namespace Raft.Storage.Faster.Disk;
 
-/// <summary>A file of zeros in the making, on a <see cref="LocalDisk"/>.</summary>
-internal sealed class LocalNewFile(LocalFile file, long length, Action syncDirectory) : INewFile
+/// <summary>A file of zeros in the making: an empty one, or one whose content is overwritten.</summary>
+/// <param name="file">What is filled.</param>
+/// <param name="length">How far.</param>
+/// <param name="publish">Makes its name durable, when the zeros are, and returns the file of that name.</param>
+/// <param name="remove">Deletes it, closed and unfinished. Does not throw.</param>
+internal sealed class ZeroedFile(IDiskFile file, long length, Func<IDiskFile> publish, Action remove) : INewFile
 {
     private static readonly byte[] Zeros = new byte[64 << 10];
 
@@ -25,9 +29,9 @@ internal sealed class LocalNewFile(LocalFile file, long length, Action syncDirec
     {
         ZeroTo(length);
         file.SyncAll();
-        syncDirectory();
+        IDiskFile published = publish();
         _finished = true;
-        return file;
+        return published;
     }
 
     public void Dispose()
@@ -35,20 +39,7 @@ internal sealed class LocalNewFile(LocalFile file, long length, Action syncDirec
         if (!_finished)
         {
             file.Dispose();
-            Remove();
-        }
-    }
-
-    /// <summary>What there is of the file would only keep a full disk full. If it stays, the next opening removes it.</summary>
-    private void Remove()
-    {
-        try
-        {
-            File.Delete(file.Path);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            // Why the file was not finished is what must be told.
+            remove();
         }
     }
 }
