@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Runtime;
 using Raft.Core.Membership;
 
 namespace NexaLoak.Benchmarks.Groups;
@@ -11,6 +12,7 @@ namespace NexaLoak.Benchmarks.Groups;
 internal static class IdleGroups
 {
     private const int Hosts = 3;
+    private const int MaxWatches = 5;
     private const double CpuGoal = 1.0;
     private const double HeapGoal = 50;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
@@ -54,11 +56,25 @@ internal static class IdleGroups
 
             await AllLedByFirstAsync(hosts, groups);
             await Task.Delay(Settling);
-            return await WatchAsync(hosts, [.. peers.Keys], heapBefore, idle);
+            return await WhenCompiledAsync(() => WatchAsync(hosts, [.. peers.Keys], heapBefore, idle), idle);
         }
         finally
         {
             await Task.WhenAll(hosts.Select(static host => host.DisposeAsync().AsTask()));
+        }
+    }
+
+    /// <summary>.NET compiles a method again after so many calls, which idle groups take a minute to make. A watch in which it did much of that is repeated.</summary>
+    private static async Task<IdleGroupFigures> WhenCompiledAsync(Func<Task<IdleGroupFigures>> watch, TimeSpan idle)
+    {
+        for (int i = 1; ; i++)
+        {
+            TimeSpan before = JitInfo.GetCompilationTime();
+            IdleGroupFigures seen = await watch();
+            if (i == MaxWatches || 100 * (JitInfo.GetCompilationTime() - before) / idle / Hosts < CpuGoal / 20)
+            {
+                return seen;
+            }
         }
     }
 
