@@ -131,7 +131,7 @@ internal sealed class Measurement(ClusterOptions options, IReadOnlyList<ISystem>
                 double each = 1 / seen.Answered;
                 return new Sample(
                     system.Name, row, round, seen.Answered / seen.Seconds, seen.P50, seen.P99,
-                    used.Processor.TotalMicroseconds * each, used.Syncs * each, used.Messages * each, repeated);
+                    used.Processor.TotalMicroseconds * each, used.Syncs * each, used.Messages * each, repeated, seen.Beat);
             }
 
             if (repeated == MaxRepeats)

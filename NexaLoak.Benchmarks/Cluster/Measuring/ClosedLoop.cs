@@ -9,22 +9,24 @@ internal static class ClosedLoop
     /// <param name="request">Sends one request; false when it failed, which ends its line of requests.</param>
     /// <param name="inFlight">Lines of requests.</param>
     /// <param name="time">How long new ones are sent.</param>
-    public static async Task<LoadResult> RunAsync(Func<ValueTask<bool>> request, int inFlight, TimeSpan time)
+    /// <param name="findBeat">Whether to look for a <see cref="HostBeat"/> afterwards.</param>
+    public static async Task<LoadResult> RunAsync(Func<ValueTask<bool>> request, int inFlight, TimeSpan time, bool findBeat = false)
     {
         long began = Stopwatch.GetTimestamp();
         long end = began + (long)(time.TotalSeconds * Stopwatch.Frequency);
-        List<double>[] answered = await Task.WhenAll(Enumerable.Range(0, inFlight).Select(_ => Task.Run(() => SendAsync(request, end))));
+        Line[] lines = await Task.WhenAll(Enumerable.Range(0, inFlight).Select(_ => Task.Run(() => SendAsync(request, end))));
         double seconds = Stopwatch.GetElapsedTime(began).TotalSeconds;
-        double[] microseconds = [.. answered.SelectMany(static times => times.Where(static one => one >= 0))];
-        int failed = answered.Count(static times => times[^1] < 0);
-        return microseconds.Length == 0 ? new LoadResult(0, seconds, 0, 0, failed) : LoadResult.Of(microseconds, seconds, failed);
+        double[] microseconds = [.. lines.SelectMany(static line => line.Microseconds.Where(static one => one >= 0))];
+        int failed = lines.Count(static line => line.Microseconds[^1] < 0);
+        LoadResult seen = microseconds.Length == 0 ? new LoadResult(0, seconds, 0, 0, failed) : LoadResult.Of(microseconds, seconds, failed);
+        return findBeat && failed == 0 ? seen with { Beat = HostBeat.Of(lines.SelectMany(static line => line.Requests()), seen.P99) } : seen;
     }
 
-    /// <summary>Microseconds of each request; a negative one at the end stands for a failure.</summary>
-    private static async Task<List<double>> SendAsync(Func<ValueTask<bool>> request, long end)
+    private static async Task<Line> SendAsync(Func<ValueTask<bool>> request, long end)
     {
         List<double> microseconds = [];
-        long now = Stopwatch.GetTimestamp();
+        long began = Stopwatch.GetTimestamp();
+        long now = began;
         do
         {
             long sent = now;
@@ -37,6 +39,20 @@ internal static class ClosedLoop
             }
         }
         while (now < end);
-        return microseconds;
+        return new Line(began, microseconds);
+    }
+
+    /// <summary>Requests that followed each other, and how long each took; a negative time at the end stands for a failure.</summary>
+    private sealed record Line(long Began, List<double> Microseconds)
+    {
+        public IEnumerable<(long Ended, double Microseconds)> Requests()
+        {
+            double now = Stopwatch.GetElapsedTime(0, Began).TotalMicroseconds;
+            foreach (double one in Microseconds)
+            {
+                now += one;
+                yield return ((long)now / TimeSpan.MicrosecondsPerMillisecond, one);
+            }
+        }
     }
 }

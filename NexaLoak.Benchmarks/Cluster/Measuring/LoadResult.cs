@@ -6,7 +6,8 @@ namespace NexaLoak.Benchmarks.Cluster.Measuring;
 /// <param name="P50">Median of their times, in microseconds.</param>
 /// <param name="P99">What one of a hundred exceeds.</param>
 /// <param name="Failed">Requests that failed.</param>
-internal sealed record LoadResult(double Answered, double Seconds, double P50, double P99, double Failed)
+/// <param name="Beat">Where it was looked for.</param>
+internal sealed record LoadResult(double Answered, double Seconds, double P50, double P99, double Failed, HostBeat? Beat = null)
 {
     public static LoadResult Of(double[] microseconds, double seconds, int failed)
     {

@@ -8,6 +8,9 @@ namespace NexaLoak.Benchmarks.Cluster.Measuring;
 /// </summary>
 internal static class NodeCommands
 {
+    // With more in flight, looking for the beat would show in the processor time of a write.
+    private const int MostWithBeat = 64;
+
     public static async Task ServeAsync(IReadOnlyList<IMeasuredNode> nodes)
     {
         Console.WriteLine("started");
@@ -31,18 +34,19 @@ internal static class NodeCommands
                 return [nodes.Sum(static node => node.Syncs), nodes.Sum(static node => node.Messages)];
             case ["write", string bytes, string inFlight, string milliseconds]:
                 byte[] command = new byte[Number(bytes)];
-                return await LoadAsync(() => node.WriteAsync(command), inFlight, milliseconds);
+                return await LoadAsync(() => node.WriteAsync(command), inFlight, milliseconds, findBeat: Number(inFlight) <= MostWithBeat);
             case ["read", _, string inFlight, string milliseconds]:
-                return await LoadAsync(node.ReadAsync, inFlight, milliseconds);
+                return await LoadAsync(node.ReadAsync, inFlight, milliseconds, findBeat: false);
             default:
                 throw new ArgumentException($"'{request[0]}' is nothing to ask for.", nameof(request));
         }
     }
 
-    private static async Task<double[]> LoadAsync(Func<ValueTask<bool>> request, string inFlight, string milliseconds)
+    private static async Task<double[]> LoadAsync(Func<ValueTask<bool>> request, string inFlight, string milliseconds, bool findBeat)
     {
-        LoadResult seen = await ClosedLoop.RunAsync(request, Number(inFlight), TimeSpan.FromMilliseconds(Number(milliseconds)));
-        return [seen.Answered, seen.Seconds, seen.P50, seen.P99, seen.Failed];
+        LoadResult seen = await ClosedLoop.RunAsync(request, Number(inFlight), TimeSpan.FromMilliseconds(Number(milliseconds)), findBeat);
+        double[] figures = [seen.Answered, seen.Seconds, seen.P50, seen.P99, seen.Failed];
+        return seen.Beat is { } beat ? [.. figures, beat.At, beat.Share, beat.P99Apart] : figures;
     }
 
     private static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);

@@ -39,7 +39,7 @@ internal sealed class ProcessCluster : ICluster
         NodeProcess leader = await LeaderAsync();
         string verb = row.Kind == RowKind.Write ? "write" : "read";
         double[] seen = await leader.AskAsync(string.Create(CultureInfo.InvariantCulture, $"{verb} {row.Payload} {row.InFlight} {time.TotalMilliseconds:0}"));
-        return new LoadResult(seen[0], seen[1], seen[2], seen[3], seen[4]);
+        return new LoadResult(seen[0], seen[1], seen[2], seen[3], seen[4], seen.Length > 5 ? new HostBeat(seen[5], seen[6], seen[7]) : null);
     }
 
     /// <inheritdoc/>

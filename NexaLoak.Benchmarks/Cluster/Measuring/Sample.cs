@@ -11,5 +11,6 @@ namespace NexaLoak.Benchmarks.Cluster.Measuring;
 /// <param name="Syncs">Syncs of a disk an operation, of all nodes.</param>
 /// <param name="Messages">Messages an operation, of all nodes.</param>
 /// <param name="Repeated">Runs before this one that did not count, because the leader was lost.</param>
+/// <param name="Beat">Where it was looked for.</param>
 internal sealed record Sample(
-    string System, Row Row, int Round, double Rate, double P50, double P99, double Processor, double Syncs, double Messages, int Repeated);
+    string System, Row Row, int Round, double Rate, double P50, double P99, double Processor, double Syncs, double Messages, int Repeated, HostBeat? Beat = null);

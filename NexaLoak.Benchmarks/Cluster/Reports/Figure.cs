@@ -13,8 +13,9 @@ namespace NexaLoak.Benchmarks.Cluster.Reports;
 /// <param name="Syncs">Median of syncs an operation.</param>
 /// <param name="Messages">Median of messages an operation.</param>
 /// <param name="Repeated">Runs that did not count.</param>
+/// <param name="Beat">Medians, where it was looked for.</param>
 internal sealed record Figure(
-    Row Row, string System, Spread Value, Spread Ratio, double P50, double P99, double Processor, double Syncs, double Messages, int Repeated)
+    Row Row, string System, Spread Value, Spread Ratio, double P50, double P99, double Processor, double Syncs, double Messages, int Repeated, HostBeat? Beat)
 {
     /// <summary>Sums up measurements. The first system of a row is ours.</summary>
     public static IReadOnlyList<Figure> Of(IReadOnlyList<Sample> samples, IEnumerable<string> systems) =>
@@ -34,8 +35,16 @@ internal sealed record Figure(
                Spread.Of(rounds.Select(static sample => sample.Processor)).Median,
                Spread.Of(rounds.Select(static sample => sample.Syncs)).Median,
                Spread.Of(rounds.Select(static sample => sample.Messages)).Median,
-               rounds.Sum(static sample => sample.Repeated)),
+               rounds.Sum(static sample => sample.Repeated),
+               MedianOf([.. rounds.Select(static sample => sample.Beat).OfType<HostBeat>()])),
     ];
+
+    private static HostBeat? MedianOf(HostBeat[] rounds)
+    {
+        return rounds is [] ? null : new HostBeat(Median(static beat => beat.At), Median(static beat => beat.Share), Median(static beat => beat.P99Apart));
+
+        double Median(Func<HostBeat, double> figure) => Spread.Of(rounds.Select(figure)).Median;
+    }
 
     private static double ValueOf(Sample sample) => sample.Row.IsSingle ? sample.P50 : sample.Rate;
 }

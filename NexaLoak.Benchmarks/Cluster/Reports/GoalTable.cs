@@ -76,7 +76,8 @@ internal sealed class GoalTable(TimeSpan electionTimeout)
     private static string Tail(Figure ours, Figure? floor, string goal, double limit, string beside)
     {
         bool met = ours.P99 < limit;
-        return Line(ours, $"99th percentile below {goal}", $"{Text(ours.P99 / Milli, "0.00")} ms", beside, Text(ours.P99 / limit, "0.00") + Bound(floor?.P99 / limit, "0.00", met), met);
+        string apart = !met && ours.Beat is { } beat ? $"; off the host's beat: {Text(beat.P99Apart / limit, "0.00")}" : "";
+        return Line(ours, $"99th percentile below {goal}", $"{Text(ours.P99 / Milli, "0.00")} ms", beside, Text(ours.P99 / limit, "0.00") + Bound(floor?.P99 / limit, "0.00", met) + apart, met);
     }
 
     /// <summary>The disk takes at least what it is given by plain sockets, which write and sync the same bytes three times.</summary>

@@ -22,7 +22,7 @@ internal static class ResultTable
             Console.WriteLine(row.Key);
             Console.WriteLine(row.Key.IsSingle
                 ? $"  {"",-10} {"ms",24} {"beside ours",18}"
-                : $"  {"",-10} {"a second",24} {"beside ours",18} {"p50 ms",7} {"p99 ms",7} {"CPU µs",7} {"syncs",6} {"messages",8}");
+                : $"  {"",-10} {"a second",24} {"beside ours",18} {"p50 ms",7} {"p99 ms",7} {"CPU µs",7} {"syncs",6} {"messages",8}  the slowest 1 % end");
             foreach (Figure figure in row)
             {
                 Console.WriteLine($"  {figure.System,-10} {(row.Key.IsSingle ? Single(figure) : Load(figure))}");
@@ -34,9 +34,10 @@ internal static class ResultTable
 
     private static string Load(Figure figure)
     {
+        string beat = figure.Beat is { } seen ? $"  {Text(seen.Share, "0 %"),5} within 10 ms from {Text(seen.At, "0")} of each 100" : "";
         string repeated = figure.Repeated > 0 ? $"  {figure.Repeated} runs repeated, because it lost its leader" : "";
         return $"{figure.Value.ToString("0"),24} {figure.Ratio.ToString("0.00"),18} {Text(figure.P50 / Milli, "0.00"),7} {Text(figure.P99 / Milli, "0.00"),7} "
-            + $"{Text(figure.Processor, "0.0"),7} {Text(figure.Syncs, "0.00"),6} {Text(figure.Messages, "0.00"),8}{repeated}";
+            + $"{Text(figure.Processor, "0.0"),7} {Text(figure.Syncs, "0.00"),6} {Text(figure.Messages, "0.00"),8}{beat}{repeated}";
     }
 
     private static string Text(double value, string format) => double.IsNaN(value) ? "–" : value.ToString(format, CultureInfo.InvariantCulture);
