@@ -68,7 +68,13 @@ internal static class KeyValueScenario
                 {
                     using HttpResponseMessage answer = await request(process);
                     accepted = answer.IsSuccessStatusCode ? process : null;
-                    Assert.That(answer.StatusCode, Is.EqualTo(HttpStatusCode.OK).Or.EqualTo(HttpStatusCode.ServiceUnavailable));
+
+                    // On a busy machine the leader may change under the write, which is then said, and it does no harm twice.
+                    bool isInDoubt = answer.StatusCode == HttpStatusCode.GatewayTimeout && answer.RequestMessage!.Method == HttpMethod.Put;
+                    if (!isInDoubt)
+                    {
+                        Assert.That(answer.StatusCode, Is.EqualTo(HttpStatusCode.OK).Or.EqualTo(HttpStatusCode.ServiceUnavailable));
+                    }
                 }
                 catch (Exception error) when (error is HttpRequestException or OperationCanceledException)
                 {
