@@ -22,13 +22,15 @@ internal static class CommonServices
     private static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>Begins to put a server together: its log, its API, and the features that work for the fleet everywhere.</summary>
-    public static WebApplicationBuilder CreateBuilder(NodeConfiguration configuration, Standing standing, LogFormat logFormat)
+    /// <remarks>Services start in the order in which they are added: <paramref name="addFirst"/> adds what those features may call from their first moment.</remarks>
+    public static WebApplicationBuilder CreateBuilder(NodeConfiguration configuration, Standing standing, LogFormat logFormat, Action<IServiceCollection>? addFirst = null)
     {
         // An empty builder: nothing but the configuration file decides how a node behaves, not even an environment variable.
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         var log = new RecentLog(TimeProvider.System);
         AddLogging(builder.Logging, logFormat);
         builder.Logging.AddProvider(log);
+        addFirst?.Invoke(builder.Services);
         builder.Services
             .AddSingleton(configuration)
             .AddSingleton(standing)

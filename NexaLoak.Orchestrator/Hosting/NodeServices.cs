@@ -57,8 +57,7 @@ internal static class NodeServices
     /// <summary>Puts a node together that votes. Nothing is opened yet.</summary>
     public static WebApplication Build(NodeConfiguration configuration, Standing standing, LogFormat logFormat)
     {
-        WebApplicationBuilder builder = CommonServices.CreateBuilder(configuration, standing, logFormat);
-        AddRaft(builder.Services, configuration);
+        WebApplicationBuilder builder = CommonServices.CreateBuilder(configuration, standing, logFormat, services => AddRaft(services, configuration));
         AddFleet(builder.Services, configuration);
         builder.WebHost.ConfigureKestrel(kestrel =>
         {

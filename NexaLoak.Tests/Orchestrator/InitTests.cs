@@ -1,5 +1,11 @@
 using System.Runtime.Versioning;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using NexaLoak.Orchestrator.Features;
+using NexaLoak.Orchestrator.Hosting;
 using NUnit.Framework;
+using Raft.Transport.Grpc.Hosting;
 using Raft.Transport.Grpc.Security;
 
 namespace NexaLoak.Tests.Orchestrator;
@@ -54,6 +60,18 @@ public sealed class InitTests
         Assert.That((await File.ReadAllTextAsync(Path.Combine(Out, "n1/cloudflare.token"))).Trim(), Is.EqualTo(token));
         Assert.That(await File.ReadAllTextAsync(Path.Combine(Out, "n1/nexaloak.json")), Does.Not.Contain(token));
         Assert.That(string.Join('\n', result.Output), Does.Not.Contain(token));
+    }
+
+    [Test]
+    public async Task A_founder_starts_its_Raft_node_before_whatever_may_call_it()
+    {
+        await InitAsync();
+        NodeConfiguration configuration = NodeConfigurationReader.Read(Path.Combine(Out, "n1"));
+        var standing = new Standing(configuration.DataDirectory, isFounder: true, configuration.Tls.Certificate);
+        await using WebApplication node = NodeServices.Build(configuration, standing, LogFormat.Json);
+
+        IEnumerable<IHostedService> earlier = node.Services.GetServices<IHostedService>().TakeWhile(static service => service is not RaftHostedService);
+        Assert.That(earlier.Where(static service => service.GetType().Assembly == typeof(NodeServices).Assembly), Is.Empty);
     }
 
     [Test]
