@@ -9,10 +9,12 @@ internal sealed class Measurement(ClusterOptions options, IReadOnlyList<ISystem>
     private const int MaxRepeats = 5;
     private const int MinWarmUps = 2;
     private const int MaxWarmUps = 10;
+    private const int MaxRests = 20;
     private const double Steady = 1.05;
     private static readonly TimeSpan QuietElectionTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Settling = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(50);
 
     private readonly List<Sample> _samples = [];
     private int _clusters;
@@ -126,6 +128,7 @@ internal sealed class Measurement(ClusterOptions options, IReadOnlyList<ISystem>
             Usage before = await cluster.UsageAsync();
             LoadResult seen = await cluster.LoadAsync(row, options.Time);
             Usage used = await cluster.UsageAsync() - before;
+            await RestAsync(cluster);
             if (seen.Failed == 0)
             {
                 double each = 1 / seen.Answered;
@@ -141,6 +144,23 @@ internal sealed class Measurement(ClusterOptions options, IReadOnlyList<ISystem>
 
             await cluster.WriteOnceAsync();
         }
+    }
+
+    /// <summary>What a system has put off, for the processor or the disk, must not fall into the next one's turn.</summary>
+    private static async Task RestAsync(ICluster cluster)
+    {
+        for (int i = 0; i < MaxRests; i++)
+        {
+            Usage before = await cluster.UsageAsync();
+            await Task.Delay(Rest);
+            if ((await cluster.UsageAsync() - before).Processor < Rest / 3)
+            {
+                break;
+            }
+        }
+
+        using var sync = Process.Start("sync");
+        await sync.WaitForExitAsync();
     }
 
     /// <summary>A cluster's whole life: it starts, works until it is warm, and loses its leader.</summary>
