@@ -43,7 +43,8 @@ internal static class CommandLine
         return Failed;
     }
 
-    private static RootCommand Build() => new("Keeps the domain of a VPN fleet pointing at the servers that are alive.")
+    /// <summary>Builds the tree of all commands.</summary>
+    public static RootCommand Build() => new("Keeps the domain of a VPN fleet pointing at the servers that are alive.")
     {
         InitCommand.Build(),
         ServeCommand.Build(),

@@ -94,7 +94,7 @@ public sealed class PackageTests
     public async Task The_sample_of_a_released_version_runs_with_the_packages(string version)
         => await KeyValueScenario.RunAsync(await BuildAsync($"sample-{version}", ReleasedVersions.PathOf(version, "KeyValue")));
 
-    [TestCaseSource(typeof(ReleasedVersions), nameof(ReleasedVersions.All))]
+    [TestCaseSource(typeof(ReleasedVersions), nameof(ReleasedVersions.With), new object[] { "Programs" })]
     public async Task Programs_for_a_released_version_run_with_the_packages(string version)
     {
         string program = await BuildAsync($"programs-{version}", ReleasedVersions.PathOf(version, "Programs"));

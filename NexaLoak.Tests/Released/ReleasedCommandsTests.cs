@@ -1,4 +1,6 @@
+using System.CommandLine;
 using System.Text.RegularExpressions;
+using NexaLoak.Orchestrator.Commands;
 using NexaLoak.Tests.Orchestrator;
 using NUnit.Framework;
 
@@ -7,6 +9,9 @@ namespace NexaLoak.Tests.Released;
 /// <summary>Scripts that call the commands of a released version still can.</summary>
 public sealed partial class ReleasedCommandsTests
 {
+    private static readonly RootCommand Nexaloak = CommandLine.Build();
+    private static readonly Lock Parsing = new();
+
     private static IEnumerable<TestCaseData> Commands => ReleasedVersions.All.SelectMany(
         version => File.ReadAllText(ReleasedVersions.PathOf(version, "commands.txt")).Split("\n\n"),
         (version, command) =>
@@ -18,9 +23,8 @@ public sealed partial class ReleasedCommandsTests
     [TestCaseSource(nameof(Commands))]
     public async Task A_command_takes_the_options_that_it_took(string command, string[] options)
     {
-        string[] words = [.. command.Split(' ').TakeWhile(word => !word.StartsWith('<'))];
-        using ProgramRun run = ProgramRun.StartFile($"{words[0]}.dll", [.. words[1..], "--help"]);
-        ProgramResult help = await run.WaitAsync(Eventually.Limit);
+        string[] words = [.. command.Split(' ').Where(word => char.IsAsciiLetter(word[0]))];
+        ProgramResult help = await RunAsync(words[0], [.. words[1..], "--help"]);
         Assert.That(help.ExitCode, Is.Zero, string.Join('\n', help.Errors));
         Match[] offered = [.. help.Output.Select(line => OptionLine().Match(line)).Where(line => line.Success)];
         Dictionary<string, string> values = offered.ToDictionary(line => line.Groups["name"].Value, line => line.Groups["value"].Value);
@@ -38,7 +42,29 @@ public sealed partial class ReleasedCommandsTests
 
         IEnumerable<string> demanded = offered.Where(line => line.Groups["required"].Success).Select(line => line.Groups["name"].Value);
         Assert.That(demanded, Is.SubsetOf(options.Select(line => line.Split(' ')[0])), "an option that did not exist is not required");
-        Assert.That(help.Output, Has.Some.EqualTo($"  {command} [options]"), "the arguments are the same");
+        Assert.That(
+            help.Output,
+            Has.Some.AnyOf($"  {command} [options]", $"  {command} [command] [options]"),
+            "the arguments are the same");
+    }
+
+    private static async Task<ProgramResult> RunAsync(string program, string[] arguments)
+    {
+        if (program != "nexaloak")
+        {
+            using ProgramRun run = ProgramRun.StartFile($"{program}.dll", arguments);
+            return await run.WaitAsync(Eventually.Limit);
+        }
+
+        // In this process: starting one for each of a hundred commands takes half a minute.
+        lock (Parsing)
+        {
+            using var output = new StringWriter();
+            using var errors = new StringWriter();
+            int code = Nexaloak.Parse(arguments).Invoke(new InvocationConfiguration { Output = output, Error = errors });
+            string text = output.ToString().Replace(Nexaloak.Name, program, StringComparison.Ordinal);
+            return new ProgramResult(code, text.Split(Environment.NewLine), [errors.ToString()]);
+        }
     }
 
     [GeneratedRegex(@"^  (-\w, )*(?<name>--[\w-]+)( (?<value><.+?>))?(?<required> \(REQUIRED\))?(  |$)")]

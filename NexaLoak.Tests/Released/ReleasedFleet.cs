@@ -21,6 +21,8 @@ internal sealed class ReleasedFleet : IDisposable
 
     public string[] Nodes { get; } = ["n1", "n2", "n3"];
 
+    public string Cluster => (string)JsonNode.Parse(File.ReadAllText(ConfigurationOf("n1")))!["cluster"]!;
+
     public string ConfigurationOf(string node) => Path.Combine(_root, "fleet", node, "nexaloak.json");
 
     public string StorageOf(string node) => Path.Combine(_root, "fleet", node, "data", "raft");

@@ -17,6 +17,9 @@ public sealed class ReleasedFleetTests
     [TestCase("0893640", "n1", 3ul, 21ul, 20ul)]
     [TestCase("0893640", "n2", 4ul, 27ul, 26ul)]
     [TestCase("0893640", "n3", 4ul, 27ul, 26ul)]
+    [TestCase("a0c6518", "n1", 4ul, 263ul, 262ul)]
+    [TestCase("a0c6518", "n2", 4ul, 263ul, 262ul)]
+    [TestCase("a0c6518", "n3", 4ul, 263ul, 262ul)]
     public async Task A_nodes_data_opens_whole(string version, string node, ulong term, ulong index, ulong commit)
     {
         using var fleet = new ReleasedFleet(version);
@@ -24,7 +27,7 @@ public sealed class ReleasedFleetTests
         {
             Assert.That(inspection.Findings.Where(finding => finding.Kind == StorageFindingKind.Damage), Is.Empty);
             StorageContents contents = inspection.Contents!;
-            Assert.That((contents.Identity, contents.TermRuns[^1].Term, contents.LastIndex), Is.EqualTo(($"demo/{node}", term, index)));
+            Assert.That((contents.Identity, contents.TermRuns[^1].Term, contents.LastIndex), Is.EqualTo(($"{fleet.Cluster}/{node}", term, index)));
             Assert.That(contents.ReadAll(contents.Base.Index + 1, index).Count(), Is.EqualTo((int)(index - contents.Base.Index)));
         }
 

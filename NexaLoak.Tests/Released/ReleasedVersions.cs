@@ -7,6 +7,9 @@ internal static class ReleasedVersions
 
     public static IEnumerable<string> All => Directory.EnumerateDirectories(Root).Select(folder => Path.GetFileName(folder)).Order(StringComparer.Ordinal);
 
+    /// <summary>The versions that have a file or directory of this name.</summary>
+    public static IEnumerable<string> With(string name) => All.Where(version => Path.Exists(PathOf(version, name)));
+
     /// <summary>Path of something that is kept of a version.</summary>
     public static string PathOf(string version, string name) => Path.Combine(Root, version, name);
 }

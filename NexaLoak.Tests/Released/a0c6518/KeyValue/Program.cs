@@ -1,0 +1,23 @@
+using KeyValue;
+using Raft.Core.Node;
+using Raft.Storage.Faster;
+using Raft.Transport.Grpc.Hosting;
+
+// Without the first argument .NET looks at every write in this folder for news of its settings, and the log lies here.
+var builder = WebApplication.CreateBuilder(["--hostBuilder:reloadConfigOnChange=false", .. args]);
+builder.Services.AddRaft(builder.Configuration.GetSection("Raft"))
+    .UseGrpcTransport()
+    .UseFasterStorage(builder.Configuration["Data"] ?? "data/raft")
+    .UseStateMachine<KeyValueStore>();
+
+var app = builder.Build();
+app.UseLeaderRedirect();
+app.MapRaft();
+app.MapPut("/kv/{key}", async (string key, string value, IRaft raft, CancellationToken ct)
+    => (await raft.ForwardAsync(KeyValueStore.Put(key, value), ct)).Index);
+app.MapGet("/kv/{key}", async (string key, IRaft raft, KeyValueStore store, CancellationToken ct) =>
+{
+    await raft.ReadBarrierAsync(ReadConsistency.Linearizable, ct);
+    return store.Get(key) is { } value ? Results.Text(value) : Results.NotFound();
+});
+app.Run();
