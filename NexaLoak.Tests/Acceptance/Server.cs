@@ -1,0 +1,72 @@
+using System.Text;
+
+namespace NexaLoak.Tests.Acceptance;
+
+/// <summary>A Debian machine of a <see cref="World"/>. Scripts run over SSH as root in <c>/root</c>, with <c>set -e</c>.</summary>
+internal sealed class Server(World world, string name, string address)
+{
+    public string Name => name;
+
+    public string Address => address;
+
+    /// <summary>Runs a script, whatever its exit code.</summary>
+    public Task<CommandResult> TryAsync(string script) => world.TryAsync(Command("ssh", script));
+
+    /// <summary>Runs a script and returns its standard output. A non-zero exit code fails the test.</summary>
+    public async Task<string> RunAsync(string script) => (await TryAsync(script)).Require($"{name}: {script}");
+
+    /// <summary>Repeats a script until it succeeds, and returns its standard output.</summary>
+    public Task<string> WaitAsync(string script) => Poll.UntilSuccessAsync(() => TryAsync(script), $"{name}: {script}");
+
+    /// <summary>Waits until <c>nexaloak status</c> prints a text, wherever it breaks its lines.</summary>
+    public Task WaitForStatusAsync(string text) => Poll.UntilAsync(
+        () => RunAsync("nexaloak status 2>&1 | tr -s '[:space:]' ' '"),
+        status => status.Contains(text, StringComparison.Ordinal),
+        $"the status on {name} has '{text}'");
+
+    public async Task<string> InstalledVersionAsync() => (await RunAsync("dpkg-query -W -f '${Version}' nexaloak")).Trim();
+
+    public Task WriteAsync(string path, string text) => UploadAsync(path, Encoding.UTF8.GetBytes(text));
+
+    public async Task CopyAsync(string hostFile, string path) => await UploadAsync(path, await File.ReadAllBytesAsync(hostFile));
+
+    /// <summary>Installs the package under test, and these of Debian's.</summary>
+    public Task InstallAsync(params string[] packages) => RunAsync($"apt-get install ./nexaloak_*.deb {string.Join(' ', packages)}");
+
+    /// <summary>Copies the package under test with another version, and optionally another program. Returns the copy's path.</summary>
+    public async Task<string> RepackAsync(string version, string? program = null)
+    {
+        await RunAsync($"""
+            dpkg-deb --raw-extract nexaloak_*.deb repack
+            sed -i 's/^Version: .*/Version: {version}/' repack/DEBIAN/control
+            {(program is null ? "" : $"cp '{program}' repack/usr/bin/nexaloak")}
+            dpkg-deb -Znone --build repack '{version}.deb'
+            rm -r repack
+            """);
+        return $"/root/{version}.deb";
+    }
+
+    /// <summary>Disconnects the machine, then kills its processes. Its disk keeps all writes, synced or not.</summary>
+    public Task CutPowerAsync() => world.RunAsync(Command("cut"));
+
+    public Task BootAsync() => world.RunAsync(Command("boot"));
+
+    public async Task RebootAsync()
+    {
+        await RunAsync("touch /run/before-reboot; systemd-run --on-active=1 --timer-property=AccuracySec=100ms systemctl reboot");
+        await WaitAsync("test ! -e /run/before-reboot");
+    }
+
+    /// <summary>Boots the machine with an empty disk.</summary>
+    public async Task WipeAsync()
+    {
+        await world.RunAsync(Command("create", name));
+        await world.RunAsync(Command("equip"));
+        await BootAsync();
+    }
+
+    private async Task UploadAsync(string path, byte[] content) =>
+        (await world.TryAsync(Command("ssh", $"mkdir -p \"$(dirname '{path}')\"; cat >'{path}'"), content)).Require($"{name}: {path}");
+
+    private string[] Command(string action, params string[] arguments) => [World.Script("server"), action, address, .. arguments];
+}

@@ -1,0 +1,110 @@
+using System.Collections.Specialized;
+using System.Text;
+using System.Web;
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Acceptance;
+
+/// <summary>A real V2Ray client that knows only what a user's app knows, and verifies certificates.</summary>
+internal sealed class VpnClient : IAsyncDisposable
+{
+    private const string Authority = $"{World.Files}/ca.crt";
+
+    private static int _lastPort = 10_000;
+
+    private readonly World _world;
+    private readonly int _port;
+    private readonly HostProcess _v2ray;
+
+    private VpnClient(World world, int port, string config)
+    {
+        _world = world;
+        _port = port;
+        _v2ray = world.Start("env", $"SSL_CERT_FILE={Authority}", "v2ray", "-config", config);
+    }
+
+    /// <summary>Connects by the subscription's first link, or waits until it has a link to the given address.</summary>
+    public static async Task<VpnClient> SubscribeAsync(World world, Uri subscription, string? address = null)
+    {
+        string links = await Poll.UntilAsync(
+            () => FetchLinksAsync(world, subscription), links => Choose(links) is not null, $"a link to {address ?? "any server"}");
+        return await ConnectAsync(world, Choose(links)!);
+
+        Uri? Choose(string links) => links.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(link => new Uri(link))
+            .FirstOrDefault(link => address is null || link.Host == address);
+    }
+
+    /// <summary>Connects by a single VLESS link.</summary>
+    public static async Task<VpnClient> ConnectAsync(World world, Uri link)
+    {
+        int port = Interlocked.Increment(ref _lastPort);
+        string config = $"{World.Files}/client-{port}.json";
+        string address = link.HostNameType == UriHostNameType.Dns ? (await ResolveAsync(world, link.Host))[0] : link.Host;
+        (await world.TryAsync(["tee", config], Encoding.UTF8.GetBytes(Configure(link, address, port)))).Require(config);
+        var client = new VpnClient(world, port, config);
+        await Poll.UntilAsync(
+            () => Task.FromResult(client._v2ray.Output + client._v2ray.Error),
+            log => log.Contains(" started", StringComparison.Ordinal),
+            "the V2Ray client starts");
+        return client;
+    }
+
+    /// <summary>Waits until the page loads, and returns the address from which the site saw the request.</summary>
+    public async Task<string> LoadPageAsync() =>
+        (await Poll.UntilSuccessAsync(RequestPageAsync, "the page loads through the VPN")).Trim();
+
+    /// <summary>Tries once: returns the address from which the site saw the request, or <c>null</c>.</summary>
+    public async Task<string?> TryLoadPageAsync() => await RequestPageAsync() is { ExitCode: 0 } page ? page.Output.Trim() : null;
+
+    /// <summary>Starts a download that the site never ends, and waits for its first data.</summary>
+    public async Task<HostProcess> StartDownloadAsync()
+    {
+        await LoadPageAsync();
+        HostProcess download = _world.Start(Curl("--no-buffer", "http://site.test/download"));
+        await Eventually.Holds(() => download.HasExited || download.Output.Length > 0, "the download starts");
+        Assert.That(download.HasExited, Is.False, download.Error);
+        return download;
+    }
+
+    public ValueTask DisposeAsync() => _v2ray.DisposeAsync();
+
+    private static Task<string[]> ResolveAsync(World world, string name) =>
+        Poll.UntilAsync(() => world.ResolveAsync(name), addresses => addresses.Length > 0, $"{name} is in DNS");
+
+    private static async Task<string> FetchLinksAsync(World world, Uri subscription)
+    {
+        return Encoding.UTF8.GetString(Convert.FromBase64String(await Poll.UntilSuccessAsync(FetchAsync, $"{subscription} answers")));
+
+        async Task<CommandResult> FetchAsync() => await world.TryAsync(
+        [
+            "curl", "-fsS", "--max-time", "20", "--cacert", Authority, "--user-agent", "v2rayNG", subscription.AbsoluteUri,
+            "--resolve", $"{subscription.Host}:{subscription.Port}:{string.Join(',', await ResolveAsync(world, subscription.Host))}",
+        ]);
+    }
+
+    private static string Configure(Uri link, string address, int port)
+    {
+        NameValueCollection query = HttpUtility.ParseQueryString(link.Query);
+        Assert.That((link.Scheme, query["type"]), Is.EqualTo(("vless", "tcp")), "the test client reads links for VLESS over TCP only");
+        string alpn = query["alpn"] is { } names ? string.Join(',', names.Split(',').Select(name => $"\"{name}\"")) : "";
+        return $$"""
+            {
+              "inbounds": [{ "listen": "127.0.0.1", "port": {{port}}, "protocol": "socks" }],
+              "outbounds": [{
+                "protocol": "vless",
+                "settings": { "vnext": [{
+                  "address": "{{address}}", "port": {{link.Port}},
+                  "users": [{ "id": "{{link.UserInfo}}", "encryption": "{{query["encryption"]}}" }]
+                }] },
+                "streamSettings": {
+                  "security": "{{query["security"]}}", "tlsSettings": { "serverName": "{{query["sni"] ?? link.Host}}", "alpn": [{{alpn}}] }
+                }
+              }]
+            }
+            """;
+    }
+
+    private Task<CommandResult> RequestPageAsync() => _world.TryAsync(Curl("--max-time", "10", "http://site.test/"));
+
+    private string[] Curl(params string[] arguments) => ["curl", "-fsS", "--socks5-hostname", $"127.0.0.1:{_port}", .. arguments];
+}

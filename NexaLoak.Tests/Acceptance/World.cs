@@ -1,0 +1,147 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Net;
+using System.Text;
+using NUnit.Framework;
+using NUnit.Framework.Interfaces;
+
+namespace NexaLoak.Tests.Acceptance;
+
+/// <summary>A closed network of Debian servers, with DNS, a certificate authority, emulated providers and a web site.</summary>
+internal sealed class World : IAsyncDisposable
+{
+    public const string Domain = "vpn.example.com";
+
+    /// <summary>The world's working directory, which only its own processes can see.</summary>
+    public const string Files = "/run/world";
+
+    private const int CannotBoot = 77;
+
+    // Proxies and NEXALOAK_* variables of the host must not reach the world.
+    private static readonly string[] CleanEnvironment =
+        ["env", "-i", $"PATH=/usr/sbin:/usr/bin:/sbin:/bin:{Environment.GetEnvironmentVariable("PATH")}", $"HOME={Files}"];
+
+    private readonly ConcurrentDictionary<string, Lazy<Task<Server>>> _servers = new();
+    private readonly string _name = TestContext.CurrentContext.Test.ClassName!.Split('.')[^1];
+    private readonly Stopwatch _age = Stopwatch.StartNew();
+    private readonly HostProcess _process;
+
+    private World(string image, string package) => _process = new HostProcess([.. CleanEnvironment, Script("world"), image, package]);
+
+    public static string Script(string name) => Path.Combine(Repository.Root, "NexaLoak.Tests", "Acceptance", "Scripts", name);
+
+    /// <summary>Starts a world without servers, or skips the test if this machine cannot boot containers.</summary>
+    public static async Task<World> StartAsync()
+    {
+        CommandResult probe = await HostProcess.RunAsync([Script("probe")]);
+        if (probe.ExitCode == CannotBoot)
+        {
+            Assert.Ignore(probe.Output.Trim());
+        }
+
+        probe.Require("checking whether containers can boot");
+        string? package = Environment.GetEnvironmentVariable("NEXALOAK_PACKAGE");
+        if (package is null)
+        {
+            Assert.Ignore("A plain 'dotnet test' has no package to install. Run ./test.sh --acceptance, or set NEXALOAK_PACKAGE.");
+        }
+
+        Assert.That(package, Does.Exist, "NEXALOAK_PACKAGE must be the absolute path of a Debian package");
+        CommandResult image = await HostProcess.RunAsync([Script("image")], timeout: TimeSpan.FromMinutes(15));
+        var world = new World(image.Require("creating the Debian image").Trim(), Path.GetFullPath(package));
+        HostProcess process = world._process;
+        await Eventually.Holds(() => process.HasExited || process.Output.Length > 0, "the world starts", 2 * Eventually.Limit);
+        if (process.HasExited)
+        {
+            await using (process)
+            {
+                Assert.Fail($"The world did not start: {await process.FinishAsync()}");
+            }
+        }
+
+        return world;
+    }
+
+    /// <summary>The machine <c>workstation</c> or <c>nK</c>. The first call boots it with an empty disk.</summary>
+    public Task<Server> ServerAsync(string name) => _servers.GetOrAdd(name, new Lazy<Task<Server>>(async () =>
+    {
+        var server = new Server(this, name, AddressOf(name));
+        await server.WipeAsync();
+        return server;
+    })).Value;
+
+    /// <summary>Carries out a procedure of the manual without delays or retries, and returns what its commands printed.</summary>
+    public async Task<string> FollowAsync(string page, string procedure, params (string Placeholder, string Value)[] replacements)
+    {
+        ManualStep[] steps = Manual.Procedure(page, procedure, replacements);
+        await Task.WhenAll(steps.SelectMany(step => step.Machines).Select(ServerAsync));
+        var printed = new StringBuilder();
+        foreach (ManualStep step in steps)
+        {
+            foreach (string machine in step.Machines)
+            {
+                Server server = await ServerAsync(machine);
+                Report($"{page} on {machine}: {step.File ?? step.Text.Split('\n')[0]}");
+                if (step.File is null)
+                {
+                    printed.Append(await server.RunAsync($"set -o pipefail\n{step.Text}"));
+                }
+                else
+                {
+                    await server.WriteAsync(step.File, step.Text);
+                }
+            }
+        }
+
+        return printed.ToString();
+    }
+
+    /// <summary>The IPv4 addresses that the world's resolver, which caches nothing, returns for a name, sorted.</summary>
+    public async Task<string[]> ResolveAsync(string name = Domain)
+    {
+        string answer = await RunAsync("dig", "+short", "@203.0.113.254", name, "A");
+        return [.. answer.Split('\n').Where(line => IPAddress.TryParse(line, out _)).Order(StringComparer.Ordinal)];
+    }
+
+    /// <summary>Waits until the domain has the addresses of exactly these machines.</summary>
+    public Task WaitForDnsAsync(params string[] machines)
+    {
+        string expected = string.Join(' ', machines.Select(AddressOf).Order(StringComparer.Ordinal));
+        return Poll.UntilAsync(async () => string.Join(' ', await ResolveAsync()), found => found == expected, $"DNS has {expected}");
+    }
+
+    /// <summary>Starts a program of the host on the world's network, outside all servers.</summary>
+    public HostProcess Start(params string[] command) => new(Enter(command));
+
+    /// <summary>Runs a program of the host on the world's network, outside all servers.</summary>
+    public Task<CommandResult> TryAsync(string[] command, byte[]? input = null) => HostProcess.RunAsync(Enter(command), input);
+
+    /// <summary>Like <see cref="TryAsync"/>, but returns the standard output and fails the test on a non-zero exit code.</summary>
+    public async Task<string> RunAsync(params string[] command) => (await TryAsync(command)).Require(string.Join(' ', command));
+
+    /// <summary>Prints a line of progress at once.</summary>
+    public void Report(string text) => TestContext.Progress.WriteLine($"{_name} {_age.Elapsed:m\\:ss} {text}");
+
+    public async ValueTask DisposeAsync()
+    {
+        await using (_process)
+        {
+            TestContext.ResultAdapter result = TestContext.CurrentContext.Result;
+            if (!_process.HasExited && (result.Outcome.Status == TestStatus.Failed || result.Assertions.Any()))
+            {
+                CommandResult logs = await TryAsync([Script("logs")]);
+                Report($"failed. The logs end with:\n{logs.Output}{logs.Error}");
+            }
+
+            (await _process.FinishAsync()).Require("removing the world");
+        }
+    }
+
+    private static string AddressOf(string machine) => $"203.0.113.{(machine == "workstation" ? "100" : machine[1..])}";
+
+    private string[] Enter(string[] command)
+    {
+        Assert.That(_process.HasExited, Is.False, $"The world has ended: {_process.Error}");
+        return [.. CleanEnvironment, "nsenter", "--target", _process.Output.Trim(), "--pid", "--mount", "--net", .. command];
+    }
+}
