@@ -1,23 +1,33 @@
 #!/usr/bin/env bash
 # Builds everything and runs the tests. Real programs from Debian take part in some of them: missing ones are installed where that is possible
-# (as root, with apt-get), and named where it is not.
+# (as root, with apt-get), and named where it is not. Every phase has a time limit, and one that does not finish counts as a failed test.
 #
-#   ./test.sh            all but scenarios of half a minute and more; ten minutes
-#   ./test.sh --quick    only what needs no processes, fleets or disks of its own; two minutes
-#   ./test.sh --long     only the scenarios that the first leaves out
-#   ./test.sh --all      everything
+#   ./test.sh               all but long scenarios and acceptance tests; ten minutes
+#   ./test.sh --quick       only what needs no processes, fleets or disks of its own; two minutes
+#   ./test.sh --long        only the scenarios of half a minute and more
+#   ./test.sh --acceptance  only the native package and the manual on Debian servers; as root. NEXALOAK_PACKAGE names a prebuilt package
+#   ./test.sh --all         everything
 set -euo pipefail
+[ -z "${NEXALOAK_PACKAGE:-}" ] || NEXALOAK_PACKAGE="$(realpath -m "$NEXALOAK_PACKAGE")"
 cd "$(dirname "$0")"
-export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
+export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 MSBUILDTERMINALLOGGER=off
 
-long="scenarios and searches of half a minute and more: ./test.sh --long"
-case "${1:-}" in
-    "") filter=(--filter "TestCategory!=Long") left="$long" ;;
-    --quick) filter=(--filter "TestCategory!=Long&TestCategory!=Slow") left="tests with processes, fleets, disks or builds: ./test.sh; and $long" ;;
-    --long) filter=(--filter "TestCategory=Long") left="all others: ./test.sh" ;;
-    --all) filter=() left="" ;;
-    *) sed -n '5,8s/^#  *//p' "$0" >&2; exit 2 ;;
+# When no test starts or finishes for this long, the test assembly names the hung tests, kills their processes and fails.
+export NEXALOAK_HANG_SECONDS="${NEXALOAK_HANG_SECONDS:-600}"
+
+mode="$*"
+filter="TestCategory!=Acceptance"
+long="scenarios and searches of half a minute and more: ./test.sh --long; the package on Debian servers: ./test.sh --acceptance"
+case "$mode" in
+    "") filter+="&TestCategory!=Long" left="$long" ;;
+    --quick) filter+="&TestCategory!=Long&TestCategory!=Slow" left="tests with processes, fleets, disks or builds: ./test.sh; $long" ;;
+    --long) filter+="&TestCategory=Long" left="all others: ./test.sh --all" ;;
+    --acceptance) left="all others: ./test.sh --all" ;;
+    --all) left="" ;;
+    *) sed -n 's/^#   //p' test.sh >&2; exit 2 ;;
 esac
+
+. .ci/phases
 
 has_v2ray() { command -v v2ray; }
 has_dig() { command -v dig; }
@@ -39,18 +49,10 @@ has_grpcio() { /usr/bin/python3 -c 'import grpc'; }
 # install PACKAGE CHECK WHAT_FOR
 install() {
     "$2" >/dev/null 2>&1 && return
-    if [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null; then
-        echo "installing $1"
-        if [ -z "${updated:-}" ]; then
-            apt-get -o DPkg::Lock::Timeout=300 -qq update || true
-            updated=1
-        fi
-        DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=300 -qq install -y --no-install-recommends "$1" >/dev/null || true
-    fi
-    "$2" >/dev/null 2>&1 || echo "skipped: $3 (package $1 is missing and can't be installed here)"
+    apt_install "$1" || echo "skipped: $3 (package $1 is missing and can't be installed here)"
 }
 
-if [ "${1:-}" != --quick ]; then
+install_test_programs() {
     install v2ray has_v2ray "a real V2Ray behind the demo's VPN ports; plain listeners stand in"
     install bind9-dnsutils has_dig "asking the emulator's name server with dig"
     install gcc has_cc "disks and clocks that go wrong under the nodes of a run"
@@ -67,30 +69,79 @@ if [ "${1:-}" != --quick ]; then
     install wireguard-tools has_wg "a mesh of real links"
     install wireguard-go has_wireguard_go "a mesh of real links, where the kernel has none"
     install python3-grpcio has_grpcio "talking to another implementation of gRPC"
+}
+
+# count FILE ATTRIBUTE: one of the counters in a results file; 0 without the file.
+count() { { grep -so "<Counters [^>]*" "$1" || true; } | sed "s/.* $2=\"\([0-9]*\)\".*/\1/" | awk '{ sum += $1 } END { print sum + 0 }'; }
+
+# run_tests NAME SECONDS FILTER WORKERS
+run_tests() {
+    local file="$results/$1.trx" code=0 total good bad
+    # The test platform's own hang timeout is the fallback for a frozen test host.
+    phase "running the $1 tests" "$2" dotnet test NexaLoak.Tests -c Release --no-build --filter "$3" --results-directory "$results" \
+        --blame-hang-timeout "$((NEXALOAK_HANG_SECONDS + 120))s" --blame-hang-dump-type none \
+        --logger "trx;LogFileName=$1.trx" --logger "console;verbosity=minimal" -- "NUnit.NumberOfTestWorkers=$4" || code=$?
+    total="$(count "$file" total)"
+    good="$(count "$file" passed)"
+    bad=$(($(count "$file" failed) + $(count "$file" error) + $(count "$file" timeout) + $(count "$file" aborted)))
+    passed=$((passed + good)) failed=$((failed + bad)) skipped=$((skipped + total - good - bad))
+    if [ "$bad" = 0 ] && { [ "$code" != 0 ] || [ "$total" = 0 ]; }; then
+        echo "the $1 tests were aborted, or none ran: see above" >&2
+        failed=$((failed + 1))
+    fi
+}
+
+# Where containers cannot boot it prepares nothing, and the tests report themselves as skipped.
+prepare_acceptance() {
+    local scripts=NexaLoak.Tests/Acceptance/Scripts code=0 architecture version
+    if can_install; then require iproute2; fi
+    phase "checking that containers can boot" 120 "$scripts/probe" || code=$?
+    [ "$code" != 77 ] || { echo "skipped: the acceptance tests, for the reason above"; return; }
+    [ "$code" = 0 ] || exit "$code"
+
+    require bind9-dnsutils curl debian-archive-keyring debootstrap dnsmasq-base haproxy jq openssh-client openssl pebble socat \
+        systemd-container v2ray
+    phase "preparing the Debian image" 1200 "$scripts/image"
+    [ -z "${NEXALOAK_PACKAGE:-}" ] || return 0
+    require gcc libc6-dev
+    architecture="$(dpkg --print-architecture)"
+    phase "building the native package" 1800 flock -o . NexaLoak.Orchestrator/Packaging/build "$architecture"
+    version="$(timeout 300 dotnet msbuild NexaLoak.Orchestrator -getProperty:Version | tr - '~')"
+
+    # A copy, because another run may build in this directory meanwhile.
+    export NEXALOAK_PACKAGE="$results/nexaloak.deb"
+    flock -w 1800 . cp "artifacts/nexaloak_${version}_$architecture.deb" "$NEXALOAK_PACKAGE"
+}
+
+finish() {
+    stop_phase
+    rm -rf "$results"
+    if [ -z "$completed" ]; then
+        echo "the run was aborted while $phase_name" >&2
+        failed=$((failed + 1))
+    fi
+    [ -z "$left" ] || echo "left out: $left"
+    echo "$passed passed, $failed failed$([ "$skipped" = 0 ] || echo ", $skipped skipped")"
+    exit $((failed > 0))
+}
+
+if [ -n "${NEXALOAK_PACKAGE:-}" ] && [ ! -f "$NEXALOAK_PACKAGE" ]; then
+    echo "NEXALOAK_PACKAGE: there is no file $NEXALOAK_PACKAGE. Name a Debian package, or unset the variable to build one." >&2
+    exit 2
 fi
 
+passed=0 failed=0 skipped=0 completed=""
 results="$(mktemp -d)"
-trap 'rm -rf "$results"' EXIT
+trap finish EXIT
 
-dotnet restore NexaLoak.sln -v quiet
+[ "$mode" = --quick ] || [ "$mode" = --acceptance ] || install_test_programs
 # The compiler ends before it gains from .NET's profiling, which only slows it down.
-DOTNET_TieredPGO=0 dotnet build NexaLoak.sln -c Release --no-restore -v quiet
-code=0
+phase "restoring and building" 1800 flock -o . env DOTNET_TieredPGO=0 dotnet build NexaLoak.sln -c Release -v quiet
+
 # More workers than there are processors: many tests wait for a fleet more than they compute.
-dotnet test NexaLoak.Tests -c Release --no-build "${filter[@]}" --results-directory "$results" --logger "trx" --logger "console;verbosity=minimal" -- NUnit.NumberOfTestWorkers=$(($(nproc) + 2)) || code=$?
-
-# Adds up one attribute of the counters that each results file has.
-count() { { grep -ho "<Counters [^>]*" "$results"/*.trx || true; } | { grep -o " $1=\"[0-9]*\"" || true; } | grep -o '[0-9]*' | awk '{ sum += $1 } END { print sum + 0 }'; }
-total="$(count total)"
-passed="$(count passed)"
-failed="$(($(count failed) + $(count error) + $(count timeout) + $(count aborted)))"
-skipped="$((total - passed - failed))"
-if [ "$total" = 0 ]; then
-    echo "no test was run" >&2
-    code=1
+[ "$mode" = --acceptance ] || run_tests regular 3600 "$filter" $(($(nproc) + 2))
+if [ "$mode" = --acceptance ] || [ "$mode" = --all ]; then
+    prepare_acceptance
+    run_tests acceptance 1800 "TestCategory=Acceptance" $(($(nproc) + 4))
 fi
-
-[ -z "$left" ] || echo "left out: $left"
-[ "$failed" = 0 ] || [ "$code" != 0 ] || code=1
-echo "$passed passed, $failed failed$([ "$skipped" -gt 0 ] && echo ", $skipped skipped" || true)"
-exit "$code"
+completed=yes
