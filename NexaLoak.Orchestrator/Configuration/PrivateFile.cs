@@ -15,6 +15,9 @@ internal static class PrivateFile
     /// <summary>The same for a text.</summary>
     public static void Write(string file, string text) => Write(file, Encoding.UTF8.GetBytes(text));
 
+    /// <summary>Appends to a log file, without waiting for the disk.</summary>
+    public static void Append(string file, string text) => Write(file, Encoding.UTF8.GetBytes(text), FileMode.Append);
+
     /// <summary>Makes a folder that only its owner may open, unless it is there.</summary>
     public static void CreateFolder(string folder)
     {
@@ -49,6 +52,6 @@ internal static class PrivateFile
 
         using var stream = new FileStream(file, options);
         stream.Write(content);
-        stream.Flush(flushToDisk: true);
+        stream.Flush(flushToDisk: mode is not FileMode.Append);
     }
 }

@@ -63,6 +63,6 @@ public sealed class ChildHostTests
         var site = new VpnSite("n1", IPAddress.Loopback, engine.Folder, engine.Folder, []);
         return new ChildHost(
             site, launcher, new EngineShelf(new VpnSettings(443) { Program = engine.Program }, site, launcher, new FleetState()), new OpenSessions(TimeProvider.System, NullLogger<OpenSessions>.Instance),
-            new TrafficMeter(site, new TrafficBook([], 1, _ => { }), TimeProvider.System));
+            new TrafficMeter(site, new TrafficBook([], 1, _ => { }), TimeProvider.System), new EngineLog(NullLogger<EngineLog>.Instance));
     }
 }

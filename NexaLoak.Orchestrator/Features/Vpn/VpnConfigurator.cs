@@ -49,6 +49,7 @@ internal sealed class VpnConfigurator(VpnSettings settings, VpnSite site, ChildL
         if (seats.Length > 0 && site.UsersSocket.Length > 0)
         {
             EngineApi.Open(root, site.UsersSocket);
+            AccessLog.Enable(root);
         }
 
         if (site.GateSocket.Length > 0)

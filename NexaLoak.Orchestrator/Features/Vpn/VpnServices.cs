@@ -37,6 +37,7 @@ internal static class VpnServices
             .AddSingleton<ServiceKeeper>()
             .AddSingleton<ConfigurationTrial>()
             .AddSingleton<OpenSessions>()
+            .AddSingleton<EngineLog>()
             .AddSingleton<RunningUsers>()
             .AddHostedService(all => all.GetRequiredService<ServiceKeeper>())
             .AddHostedService<DocumentKeeper>()

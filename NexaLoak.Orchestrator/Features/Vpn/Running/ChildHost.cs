@@ -8,7 +8,8 @@ using NexaLoak.Orchestrator.Processes;
 namespace NexaLoak.Orchestrator.Features.Vpn.Running;
 
 /// <summary>Runs the service as a child of this process, which ends with it.</summary>
-internal sealed class ChildHost(VpnSite site, ChildLauncher launcher, EngineShelf engines, OpenSessions sessions, TrafficMeter meter) : IServiceHost
+internal sealed class ChildHost(
+    VpnSite site, ChildLauncher launcher, EngineShelf engines, OpenSessions sessions, TrafficMeter meter, EngineLog log) : IServiceHost
 {
     // Not every engine can be made to end with this process: see ChildLauncher.
     private readonly ChildRecord _record = new(Path.Combine(site.DataDirectory, "vpn.pid"));
@@ -42,8 +43,10 @@ internal sealed class ChildHost(VpnSite site, ChildLauncher launcher, EngineShel
         }
 
         await meter.BeginAsync();
+        log.Configure(File);
         _process = await launcher.StartAsync("The VPN service", engine.Run(File));
         sessions.Follow(_process);
+        _process.Said += log.Write;
         _record.Write(_process.Pid);
     }
 
@@ -54,7 +57,7 @@ internal sealed class ChildHost(VpnSite site, ChildLauncher launcher, EngineShel
     public async Task<string> WaitForEndAsync(CancellationToken cancellationToken)
     {
         int code = await _process!.Exited.WaitAsync(cancellationToken);
-        string words = new ProgramOutcome(code == 0, _process.LastLines).LastLine;
+        string words = new ProgramOutcome(code == 0, log.Diagnostics(_process.LastLines)).LastLine;
         return $"The VPN service ended with exit code {code}: {PrivateValues.Hide(words, await System.IO.File.ReadAllTextAsync(File, cancellationToken))}";
     }
 
