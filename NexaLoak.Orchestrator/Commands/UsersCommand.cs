@@ -38,7 +38,7 @@ internal static class UsersCommand
 
     private static readonly Option<int> Days = new("--days")
     {
-        Description = "Days for which the old link still works.",
+        Description = "Days for which the old links work and the old subscription returns the new ones. Use 0 for a leaked link.",
         HelpName = "N",
         DefaultValueFactory = _ => 3,
     };
@@ -66,7 +66,7 @@ internal static class UsersCommand
                 result.AddError("--off and --on contradict each other");
             }
         });
-        Command renew = Post("renew", "Give a user new links. The old ones still work for some days.", Days, Qr);
+        Command renew = Post("renew", "Replace a user's links. For a leaked link, add --days 0.", Days, Qr);
         var import = new Command("import", "Take over the users of another panel, with their UUIDs: Marzban's db.sqlite3 or its answer at /api/users, or the x-ui.db of 3x-ui.") { From, LocalNode.Config, LocalNode.Json };
         import.SetAction(async (arguments, cancellation) =>
         {
@@ -193,6 +193,12 @@ internal static class UsersCommand
             using QRCodeData code = QRCodeGenerator.GenerateQrCode(link, QRCodeGenerator.ECCLevel.L);
             using var picture = new AsciiQRCode(code);
             await output.WriteLineAsync(picture.GetGraphicSmall());
+        }
+
+        if (arguments.CommandResult.Command.Options.Contains(Days) && arguments.GetValue(Days) > 0)
+        {
+            await arguments.InvocationConfiguration.Error.WriteLineAsync(
+                "The old links still work, and the old subscription returns the new ones. If a link has leaked, repeat with --days 0.");
         }
 
         return 0;

@@ -51,6 +51,32 @@ internal sealed class SubscriptionTests : VpnNodeTests
     }
 
     [Test]
+    public async Task The_documented_remedy_for_a_leaked_link_never_reveals_the_new_one()
+    {
+        string row = File.ReadLines(Path.Combine(Repository.Root, "docs", "security.md"))
+            .Single(line => line.StartsWith("| a user's link", StringComparison.Ordinal));
+        string[] remedy = row.Split('`')[1].Replace("NAME", "anna", StringComparison.Ordinal).Split(' ');
+        await using WebApplication website = await OpenWebsiteAsync();
+        using ProgramRun node = await ServeAsync();
+        await SetAsync(Write(Document(new Uri(website.Urls.Single()).Port)));
+        using HttpClient http = Client();
+        ProgramResult added = await RunAsync("users", "add", "anna");
+        ProgramResult rotated = await RunAsync("users", "renew", "anna");
+        Assert.That(rotated.Errors, Has.One.Contains("--days 0"));
+
+        ProgramResult revoked = await RunAsync(remedy[1], remedy[2], remedy[3..]);
+
+        await Eventually.HoldsAsync(
+            async () => (await TryAsync(http, PathIn(revoked)))?.Headers.Contains("profile-title") is true, "the new link answers");
+        foreach (string leaked in (string[])[PathIn(added), PathIn(rotated)])
+        {
+            Assert.That(await http.GetStringAsync(new Uri(http.BaseAddress!, leaked)), Is.EqualTo($"the website at {leaked}"));
+        }
+
+        static string PathIn(ProgramResult result) => new Uri(result.Output[0]).AbsolutePath;
+    }
+
+    [Test]
     public async Task The_old_address_of_another_panel_leads_there_and_the_website_hears_who_comes()
     {
         using var website = new TcpListener(IPAddress.Loopback, 0);
