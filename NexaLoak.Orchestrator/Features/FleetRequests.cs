@@ -15,6 +15,10 @@ namespace NexaLoak.Orchestrator.Features;
 /// </summary>
 internal sealed class FleetRequests(FleetState state, FleetProposer proposer, TimeProvider time)
 {
+    /// <summary>The error for a change that no leader has received.</summary>
+    public const string NoLeader =
+        "The fleet has no leader, and changes nothing without one. Look at 'nexaloak status', and try again when there is one.";
+
     private const int IdBytes = 16;
 
     // A new fleet agrees within a second or two of its first leader.
@@ -79,7 +83,7 @@ internal sealed class FleetRequests(FleetState state, FleetProposer proposer, Ti
 
         throw new OperatorException(sent
             ? $"The fleet did not answer within {patience.TotalSeconds:0} s; the command may still be carried out. Look at 'nexaloak status', then try again."
-            : "The fleet has no leader, and changes nothing without one. Look at 'nexaloak status', and try again when there is one.");
+            : NoLeader);
     }
 
     private async Task<(CommandReply? Answer, bool IsLost)> TryAsync(Command command, CancellationToken cancellationToken)

@@ -61,6 +61,11 @@ internal static class FleetCommands
 
     private static Transition CarryOut(FleetData fleet, Command command, ulong committedTerm)
     {
+        if (Revisions.IsStale(fleet, command))
+        {
+            return Transition.Refused(fleet, "Another change to the same item came first, so this one was not applied. Try again.");
+        }
+
         var origin = new CommandOrigin(command.Proposer, committedTerm, command.TimeUnixMs);
         return command.KindCase switch
         {
@@ -115,6 +120,7 @@ internal static class FleetCommands
             Command.KindOneofCase.TakeAddress => MachineCommands.TakeAddress(fleet, command.TakeAddress.Address, origin),
             Command.KindOneofCase.ReportLoad => CloudCommands.ReportLoad(fleet, command.ReportLoad, origin),
             Command.KindOneofCase.SaveUsers => UserCommands.Save(fleet, command.SaveUsers, origin),
+            Command.KindOneofCase.PatchUser => UserCommands.Patch(fleet, command.PatchUser, origin),
             Command.KindOneofCase.RemoveUsers => UserCommands.Remove(fleet, command.RemoveUsers),
             Command.KindOneofCase.ReportDevices => DeviceCommands.Report(fleet, command.ReportDevices, origin),
             Command.KindOneofCase.OfferEngine => EngineCommands.Offer(fleet, command.OfferEngine, origin),
@@ -128,6 +134,7 @@ internal static class FleetCommands
             Command.KindOneofCase.NoteChat => AlertCommands.Note(fleet, command.NoteChat),
             Command.KindOneofCase.ConfirmNodes => MembershipCommands.Confirm(fleet, command.ConfirmNodes),
             Command.KindOneofCase.SavePool => PoolCommands.Save(fleet, command.SavePool),
+            Command.KindOneofCase.PatchPool => PoolCommands.Save(fleet, Patches.Expand(fleet, command.PatchPool)),
             Command.KindOneofCase.RemovePool => PoolCommands.Remove(fleet, command.RemovePool),
             Command.KindOneofCase.AssignServer => PoolCommands.Assign(fleet, command.AssignServer, origin),
             Command.KindOneofCase.Announce => AnnouncementCommands.Announce(fleet, command.Announce, command.Author, origin),

@@ -41,6 +41,7 @@ internal static class CommonServices
             .Configure<HostOptions>(options => options.ShutdownTimeout = ShutdownTimeout)
             .AddSingleton<FleetProposer>()
             .AddSingleton<FleetRequests>()
+            .AddSingleton<FleetUpdates>()
             .AddSingleton<Contacts>()
             .AddSingleton(all => ActivatorUtilities.CreateInstance<NetworkChanges>(all, configuration.DataDirectory))
             .AddApi(Describe(configuration, standing.Votes))

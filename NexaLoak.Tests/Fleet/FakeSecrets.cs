@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using NexaLoak.Orchestrator.Features;
+using NexaLoak.Orchestrator.Fleet;
 
 namespace NexaLoak.Tests.Fleet;
 
@@ -15,4 +16,7 @@ internal sealed class FakeSecrets : IFleetSecrets
         Texts[name] = text;
         return Task.CompletedTask;
     }
+
+    public Task ReplaceAsync(FleetData basis, string name, string text, string author, CancellationToken cancellationToken) =>
+        SetAsync(name, text, author, cancellationToken);
 }

@@ -33,6 +33,10 @@ internal static class FleetBuilder
 
     public static Command Agree() => new() { AgreeOnKinds = new AgreeOnKinds { Kinds = { CommandKinds.Known } } };
 
+    /// <summary>The agreement of a version that did not have a kind of command yet.</summary>
+    public static Command AgreeBefore(Command.KindOneofCase kind) =>
+        new() { AgreeOnKinds = new AgreeOnKinds { Kinds = { CommandKinds.Known.Where(known => known < (uint)kind) } } };
+
     public static Command Observe(int target, bool isUp, bool answers = false) => new()
     {
         ReportServices = new ReportServices

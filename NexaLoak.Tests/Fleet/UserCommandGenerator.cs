@@ -10,7 +10,7 @@ internal static class UserCommandGenerator
     private static readonly Gen<string> Name = Gen.Elements("anna", "Анна", " anna", "", "two\nlines", "bob");
 
     /// <summary>Users that are added, changed and removed, and come and go.</summary>
-    public static Gen<Command> Users() => Gen.OneOf(Save(), Save(), Remove(), Report(), Traffic());
+    public static Gen<Command> Users() => Gen.OneOf(Save(), Save(), Patch(), Remove(), Report(), Traffic());
 
     private static Gen<Command> Remove() => Name.Select(name => new Command { RemoveUsers = new RemoveUsers { Names = { name } } });
 
@@ -34,6 +34,17 @@ internal static class UserCommandGenerator
                     },
                 },
             },
+        };
+
+    private static Gen<Command> Patch() =>
+        from name in Name
+        from hold in Gen.Elements(0L, 1_000, -1)
+        from quota in Gen.Elements(0UL, 10UL)
+        from id in Gen.Elements("", "x", "00000000-0000-4000-8000-000000000001", "00000000-0000-4000-8000-000000000009")
+        from days in Gen.Elements(0U, 3U, uint.MaxValue)
+        select new Command
+        {
+            PatchUser = new PatchUser { Name = name, HoldMs = hold, QuotaBytes = quota, NewId = id, GraceDays = days },
         };
 
     private static Gen<Command> Traffic() =>

@@ -40,6 +40,37 @@ internal sealed class UserCommandTests : VpnNodeTests
         Assert.That((await RunAsync("users", "show", "Anna Ж & co")).Errors, Has.One.Contains("There is no user"));
     }
 
+    [TestCase(null)]
+    [TestCase("""{ "access": "none" }""")]
+    [TestCase("""{ "LogLevel": "None" }""")]
+    [TestCase("""{ "access": "${folder}/access.log" }""")]
+    public async Task Devices_are_counted_and_a_removed_user_is_disconnected_whatever_the_log_settings(string? log)
+    {
+        using ProgramRun node = await ServeAsync();
+        using var source = new ByteSource();
+        JsonObject document = Document(source);
+        document.Remove("log");
+        if (log is not null)
+        {
+            document["log"] = JsonNode.Parse(log);
+        }
+
+        await SetAsync(Write(document));
+        await Eventually.HoldsAsync(IsServingAsync, "V2Ray listens");
+        string anna = (await RunAsync("users", "add", "anna", "--devices", "1")).Output[0].Substring("vless://".Length, 36);
+        using TcpClient session = await GetThroughAsync(anna);
+        await Eventually.HoldsAsync(
+            async () => (await RunAsync("users", "list")).Output.Single().EndsWith("1 of 1 devices connected", StringComparison.Ordinal),
+            "the device is counted");
+
+        await RunAsync("users", "remove", "anna");
+
+        await Eventually.HoldsAsync(async () => !await ReadAsync(session), "the open connection ends");
+        Assert.That(
+            Directory.GetFiles(Files.Root, "access.log", SearchOption.AllDirectories).Select(File.ReadAllText),
+            log?.Contains("access.log", StringComparison.Ordinal) is true ? Has.One.Contains(" accepted ") : Is.Empty);
+    }
+
     [Test]
     public async Task The_device_that_came_first_makes_room_and_the_time_of_who_was_on_hold_begins()
     {
@@ -64,7 +95,7 @@ internal sealed class UserCommandTests : VpnNodeTests
         using var source = new ByteSource();
         using (ProgramRun node = await ServeAsync())
         {
-            Assert.That((await RunAsync("users", "add", "anna")).Output, Has.One.Contains("No server lets the fleet's users in yet"));
+            Assert.That((await RunAsync("users", "add", "anna")).Output, Has.One.Contains("anna was added, but has no link. No server lets the fleet's users in yet"));
             await SetAsync(Write(Document(source)));
             Assert.That(await node.TerminateAsync(), Is.Zero);
         }

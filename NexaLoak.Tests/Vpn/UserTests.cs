@@ -125,6 +125,24 @@ public sealed class UserTests
         Assert.That(state.View.Fleet.Devices.Devices, Is.Empty, "nothing is known of who has no limit");
     }
 
+    [TestCase(0UL, true, false)]
+    [TestCase(1UL, true, true)]
+    [TestCase(1UL, false, false)]
+    public void The_first_counted_byte_starts_an_on_hold_period_but_not_in_an_old_log(ulong bytes, bool hasPatches, bool starts)
+    {
+        var state = new FleetState();
+        state.Send(hasPatches ? FleetBuilder.Agree() : FleetBuilder.AgreeBefore(Command.KindOneofCase.PatchUser));
+        state.Send(FleetBuilder.Register(1));
+        Save(state, new UserRecord { Name = "anna", Id = First, HoldMs = 1_000 });
+        var part = new TrafficPart { Hour = uint.MaxValue, Users = { 1 }, UsersUp = { 0 }, UsersDown = { bytes } };
+
+        CommandReply reply = state.Send(new Command { ReportTraffic = new ReportTraffic { Epoch = 1, Number = 1, Parts = { part } } });
+
+        FleetUser anna = state.View.Fleet.Users.Users["anna"];
+        Assert.That(reply.Reason, Is.Empty);
+        Assert.That((anna.HoldMs, anna.ExpiresUnixMs), Is.EqualTo(starts ? (0L, Now + 1_000) : (1_000L, 0L)));
+    }
+
     [Test]
     public void A_panels_address_ends_with_the_UUID_that_the_user_had_there()
     {

@@ -37,7 +37,7 @@ internal sealed partial class BanDetection(
 
             foreach (JudgeBan verdict in BanJudge.Judge(fleet, plan.Current.Rules, proposer.NowUnixMs))
             {
-                await proposer.ProposeAsync(new Command { JudgeBan = verdict }, term, lost).ConfigureAwait(false);
+                await proposer.ProposeAsync(new Command { JudgeBan = verdict }.BasedOn(fleet), term, lost).ConfigureAwait(false);
                 LogJudged(verdict.Name, verdict.State, string.Join(", ", verdict.Networks));
             }
         }

@@ -22,15 +22,15 @@ internal sealed partial class CertificateKeeper(IRaft raft, FleetState state, IF
         while (true)
         {
             TimeSpan rest = Interval;
+            FleetData fleet = state.View.Fleet;
             if (office.IsDue && office.Account is { } account)
             {
                 try
                 {
-                    FleetData fleet = state.View.Fleet;
                     if (fleet.Membership.IsKnownToTaker(fleet.Secrets.Secrets.GetValueOrDefault(SecretNames.Acme)?.SetUnixMs ?? long.MaxValue))
                     {
                         account = CertificateAccount.Create(account.Authority, account.Email);
-                        await secrets.SetAsync(SecretNames.Acme, account.ToString(), "the fleet", lost).ConfigureAwait(false);
+                        await secrets.ReplaceAsync(fleet, SecretNames.Acme, account.ToString(), "the fleet", lost).ConfigureAwait(false);
                     }
 
                     await office.RenewAsync(account, lost).ConfigureAwait(false);

@@ -47,6 +47,8 @@ internal sealed class CertificateOffice(ICertificateAuthority authority, ITextRe
     /// <exception cref="OperatorException">There is none.</exception>
     public async Task RenewAsync(CertificateAccount account, CancellationToken cancellationToken)
     {
+        // Issuing takes a while. A certificate that the operator sets meanwhile must stay.
+        FleetData basis = state.View.Fleet;
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         using var own = ECDsa.Create();
         own.ImportFromPem(account.Key);
@@ -61,7 +63,8 @@ internal sealed class CertificateOffice(ICertificateAuthority authority, ITextRe
                     await records.SetAsync(name, Purpose, texts, cancellationToken).ConfigureAwait(false);
                 },
                 cancellationToken).ConfigureAwait(false);
-            await secrets.SetAsync(SecretNames.DomainTls, $"{chain.Trim()}\n{key.ExportPkcs8PrivateKeyPem()}\n", Author, cancellationToken).ConfigureAwait(false);
+            string pem = $"{chain.Trim()}\n{key.ExportPkcs8PrivateKeyPem()}\n";
+            await secrets.ReplaceAsync(basis, SecretNames.DomainTls, pem, Author, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception error) when (error is CertificateAuthorityException or DnsException)
         {

@@ -49,7 +49,8 @@ internal sealed partial class WayKeeper(IRaft raft, FleetState state, FleetPropo
             used = next.Count == wanted.Count && !next.Except(wanted).Any() ? (table, ways.Version, Time.GetTimestamp()) : null;
             if (ways != mesh.Ways)
             {
-                await proposer.ProposeAsync(new Command { SetWays = new SetWays { Detours = { MeshWays.ToRecords(next) } } }, term, lost).ConfigureAwait(false);
+                var set = new Command { SetWays = new SetWays { Detours = { MeshWays.ToRecords(next) } } };
+                await proposer.ProposeAsync(set.BasedOn(fleet), term, lost).ConfigureAwait(false);
                 changedAt = Time.GetTimestamp();
                 LogFound(state.View.Fleet.Mesh.Ways.Version, next.Count.ToString(CultureInfo.InvariantCulture));
             }

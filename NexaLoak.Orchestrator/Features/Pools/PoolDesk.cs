@@ -8,7 +8,7 @@ using NexaLoak.Orchestrator.Protos;
 namespace NexaLoak.Orchestrator.Features.Pools;
 
 /// <summary>Gives countries names of their own when an operator says so, and says by what servers are ranked.</summary>
-internal sealed class PoolDesk(FleetState state, FleetRequests requests, NodeDescription self)
+internal sealed class PoolDesk(FleetState state, FleetUpdates updates, NodeDescription self)
 {
     /// <summary>What stands for the fleet as a whole.</summary>
     public const string All = "all";
@@ -18,38 +18,33 @@ internal sealed class PoolDesk(FleetState state, FleetRequests requests, NodeDes
     public async Task<string> SetAsync(string typed, PoolWish wish, CancellationToken cancellationToken)
     {
         string country = Read(typed);
-        SavePool save = (state.View.Fleet.Pools.Pools.GetValueOrDefault(country) ?? new Pool(country, country.Length == 0 ? "" : $"{country}.{self.Domain}", 0, 0, Strategy.Unspecified)).ToCommand();
-        save.Name = wish.Name is null ? save.Name : NameIn(wish.Name);
-        save.Least = Number(wish.Least, save.Least);
-        save.Most = Number(wish.Most, save.Most);
-        save.ForUsers = wish.ForUsers ?? save.ForUsers;
-        save.Strategy = wish.Strategy is null ? save.Strategy
-            : StrategyWords.TryParse(wish.Strategy, out Strategy strategy) ? strategy
-            : throw new OperatorException($"There is no strategy {FleetRules.ToText(wish.Strategy)}. Take {string.Join(", ", StrategyWords.All)}.");
-        return await SendAsync(new Command { SavePool = save }, wish.DryRun ?? false, Describe(save), cancellationToken).ConfigureAwait(false);
+        var patch = new PatchPool { Country = country, DefaultName = country.Length == 0 ? "" : $"{country}.{self.Domain}" };
+        wish.Name.IfGiven(value => patch.Name = NameIn(value));
+        wish.Least.IfGiven(value => patch.Least = Number(value));
+        wish.Most.IfGiven(value => patch.Most = Number(value));
+        wish.ForUsers.IfGiven(value => patch.ForUsers = value);
+        if (wish.Strategy is { } word)
+        {
+            patch.Strategy = StrategyWords.TryParse(word, out Strategy strategy) ? strategy : throw new OperatorException(
+                $"There is no strategy {FleetRules.ToText(word)}. Take {string.Join(", ", StrategyWords.All)}.");
+        }
+
+        await updates.SendAsync(new Command { PatchPool = patch }, wish.DryRun ?? false, cancellationToken).ConfigureAwait(false);
+        return Answer(wish.DryRun ?? false, Describe(Patches.Expand(state.View.Fleet, patch)));
     }
 
     /// <summary>Gives a country's name up.</summary>
     /// <exception cref="OperatorException">It has none.</exception>
-    public Task<string> RemoveAsync(string typed, bool isDryRun, CancellationToken cancellationToken)
+    public async Task<string> RemoveAsync(string typed, bool isDryRun, CancellationToken cancellationToken)
     {
         string country = Read(typed);
         string name = state.View.Fleet.Pools.Pools.GetValueOrDefault(country)?.Name ?? "";
-        return SendAsync(
-            new Command { RemovePool = new RemovePool { Country = country } }, isDryRun, name.Length == 0 ? "Servers are ranked as at first." : $"{name} loses its records. The servers stay.", cancellationToken);
+        await updates.SendAsync(new Command { RemovePool = new RemovePool { Country = country } }, isDryRun, cancellationToken);
+        return Answer(isDryRun, name.Length == 0 ? "Servers are ranked as at first." : $"{name} loses its records. The servers stay.");
     }
 
-    private async Task<string> SendAsync(Command command, bool isDryRun, string outcome, CancellationToken cancellationToken)
-    {
-        if (isDryRun)
-        {
-            requests.Try(command);
-            return $"Nothing is changed yet. This would come: {outcome}";
-        }
-
-        await requests.SendAsync(command, cancellationToken).ConfigureAwait(false);
-        return outcome;
-    }
+    private static string Answer(bool isDryRun, string outcome) =>
+        isDryRun ? $"Nothing is changed yet. This would come: {outcome}" : outcome;
 
     private static string Read(string typed) => typed.Equals(All, StringComparison.OrdinalIgnoreCase) ? ""
         : Countries.Of(typed) is { Length: > 0 } country ? country
@@ -59,8 +54,7 @@ internal sealed class PoolDesk(FleetState state, FleetRequests requests, NodeDes
     private string NameIn(string typed) => DomainName.TryParse(typed, out string name) && DomainName.IsWithin(name, self.Zone) ? name
         : throw new OperatorException($"{FleetRules.ToText(typed)} is no name in {self.Zone}.");
 
-    private static uint Number(int? wanted, uint known) => wanted is null ? known
-        : wanted is >= 0 and <= FleetLimits.Nodes ? (uint)wanted
+    private static uint Number(int wanted) => wanted is >= 0 and <= FleetLimits.Nodes ? (uint)wanted
         : throw new OperatorException($"A number of servers is 0 to {FleetLimits.Nodes}.");
 
     private string Describe(SavePool save)

@@ -16,7 +16,14 @@ internal sealed class FleetSecretBox(SecretStore store, FleetRequests requests) 
     public string? Read(string name) => store.Read(name);
 
     /// <inheritdoc/>
-    public async Task SetAsync(string name, string text, string author, CancellationToken cancellationToken)
+    public Task SetAsync(string name, string text, string author, CancellationToken cancellationToken) =>
+        SendAsync(basis: null, name, text, author, cancellationToken);
+
+    /// <inheritdoc/>
+    public Task ReplaceAsync(FleetData basis, string name, string text, string author, CancellationToken cancellationToken) =>
+        SendAsync(basis, name, text, author, cancellationToken);
+
+    private async Task SendAsync(FleetData? basis, string name, string text, string author, CancellationToken cancellationToken)
     {
         await requests.WaitForAgreementAsync(Command.KindOneofCase.SetSecret, cancellationToken);
         await requests.WaitAsync(_ => store.Seal(name, text) is not null, Patience, cancellationToken);
@@ -28,7 +35,8 @@ internal sealed class FleetSecretBox(SecretStore store, FleetRequests requests) 
             {
                 ByteString content = text.Length == 0 ? ByteString.Empty : sealedText;
                 var set = new SetSecret { Name = name, Author = FleetRules.ToText(author), KeyNumber = keyNumber, Sealed = content };
-                await requests.SendAsync(new Command { SetSecret = set }, cancellationToken);
+                var command = new Command { SetSecret = set };
+                await requests.SendAsync(basis is null ? command : command.BasedOn(basis), cancellationToken);
                 return;
             }
             catch (OperatorException) when (tries < Tries && store.Seal(name, text)?.KeyNumber != keyNumber)

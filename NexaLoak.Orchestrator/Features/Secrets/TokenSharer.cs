@@ -25,10 +25,11 @@ internal sealed partial class TokenSharer(
         using var timer = new PeriodicTimer(Interval, Time);
         while (file.Token is { } token && await timer.WaitForNextTickAsync(lost).ConfigureAwait(false))
         {
-            if (IsNeeded(state.View.Fleet) && await ReadAsync(token, lost).ConfigureAwait(false) is { } text && store.Seal(SecretNames.Cloudflare, text) is { } secret)
+            FleetData fleet = state.View.Fleet;
+            if (IsNeeded(fleet) && await ReadAsync(token, lost).ConfigureAwait(false) is { } text && store.Seal(SecretNames.Cloudflare, text) is { } secret)
             {
                 var set = new SetSecret { Name = SecretNames.Cloudflare, Author = "the founders", KeyNumber = secret.KeyNumber, Sealed = secret.Sealed };
-                await proposer.ProposeAsync(new Command { SetSecret = set }, term, lost).ConfigureAwait(false);
+                await proposer.ProposeAsync(new Command { SetSecret = set }.BasedOn(fleet), term, lost).ConfigureAwait(false);
                 LogShared(token.Source);
             }
         }

@@ -56,7 +56,7 @@ internal sealed partial class RolloutKeeper(IRaft raft, FleetState state, FleetP
             FleetData fleet = state.View.Fleet;
             if (fleet.Rollout is { State: RolloutState.Running } rollout && Next(fleet, rollout, Raft.Id.Value, proposer.NowUnixMs) is { } step)
             {
-                await proposer.ProposeAsync(new Command { StepRollout = step }, term, lost).ConfigureAwait(false);
+                await proposer.ProposeAsync(new Command { StepRollout = step }.BasedOn(fleet), term, lost).ConfigureAwait(false);
                 LogStep(rollout.Version, step.Next.Length > 0 ? step.Next : step.Done ? "nobody: all have it" : $"nobody: {step.Failure}");
             }
         }

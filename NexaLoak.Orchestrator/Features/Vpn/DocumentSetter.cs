@@ -5,7 +5,8 @@ using NexaLoak.Orchestrator.Protos;
 namespace NexaLoak.Orchestrator.Features.Vpn;
 
 /// <summary>Makes an operator's document the fleet's, once this node's engine has accepted it.</summary>
-internal sealed class DocumentSetter(VpnSettings settings, VpnConfigurator configurator, FleetState state, FleetRequests requests)
+internal sealed class DocumentSetter(
+    VpnSettings settings, VpnConfigurator configurator, FleetState state, FleetRequests requests, FleetUpdates updates)
 {
     private const int Tries = 5;
 
@@ -29,7 +30,8 @@ internal sealed class DocumentSetter(VpnSettings settings, VpnConfigurator confi
             await requests.WaitForAgreementAsync(Command.KindOneofCase.ReportDevices, cancellationToken);
         }
 
-        return state.View.Fleet.Vpn.Text == text
+        // A voter that lags may still hold this text when the fleet has another.
+        return state.View.Fleet.Vpn.Text == text && (await updates.ReadAsync(cancellationToken)).Vpn.Text == text
             ? $"The fleet has this document already, as version {state.View.Fleet.Vpn.Version}."
             : $"Version {await ProposeAsync(text, author, cancellationToken)} of the document is the fleet's from now on. {test}";
     }

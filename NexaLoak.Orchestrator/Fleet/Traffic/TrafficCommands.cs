@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Fleet.Versions;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Traffic;
@@ -37,6 +38,7 @@ internal static class TrafficCommands
         ImmutableSortedDictionary<ulong, UserTraffic>.Builder users = fleet.Traffic.Users.ToBuilder();
         Dictionary<ulong, FleetUser> known = fleet.Users.Users.Values.ToDictionary(user => user.Number);
         var named = new HashSet<ulong>();
+        bool activates = CommandKinds.IsAgreed(fleet, Command.KindOneofCase.PatchUser);
         foreach (TrafficPart part in report.Parts)
         {
             long hour = Math.Min(part.Hour, now);
@@ -49,6 +51,7 @@ internal static class TrafficCommands
                 {
                     users[number] = Count(users.GetValueOrDefault(number, UserTraffic.None), user, hour, part.UsersUp[i], part.UsersDown[i], origin.TimeUnixMs);
                     named.Add(number);
+                    known[number] = activates && (part.UsersUp[i] > 0 || part.UsersDown[i] > 0) ? user.Activated(origin.TimeUnixMs) : user;
                 }
             }
         }
@@ -60,8 +63,8 @@ internal static class TrafficCommands
         };
         KeyValuePair<string, FleetUser>[] judged =
         [
-            .. named.Select(number => known[number]).Select(user => (Before: user, After: Quota.Judge(user, traffic, origin.TimeUnixMs)))
-                .Where(user => user.After != user.Before).Select(user => KeyValuePair.Create(user.After.Name, user.After)),
+            .. named.Select(number => Quota.Judge(known[number], traffic, origin.TimeUnixMs))
+                .Where(user => user != fleet.Users.Users[user.Name]).Select(user => KeyValuePair.Create(user.Name, user)),
         ];
         return Transition.Accepted(fleet with
         {

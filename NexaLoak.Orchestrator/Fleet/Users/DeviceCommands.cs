@@ -33,7 +33,7 @@ internal static class DeviceCommands
             devices = devices.With(node.Name, reported.User, user is { Devices: > 0 } ? reported.Devices : []);
             if (user is { HoldMs: > 0 } && reported.Devices.Count > 0)
             {
-                begun.Add(KeyValuePair.Create(user.Name, user with { HoldMs = 0, ExpiresUnixMs = origin.TimeUnixMs + user.HoldMs }));
+                begun.Add(KeyValuePair.Create(user.Name, user.Activated(origin.TimeUnixMs)));
             }
         }
 

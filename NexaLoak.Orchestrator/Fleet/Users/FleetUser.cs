@@ -83,6 +83,9 @@ internal sealed record FleetUser
     /// <summary>Whether the user's time is over.</summary>
     public bool IsExpired(long nowUnixMs) => ExpiresUnixMs != 0 && nowUnixMs >= ExpiresUnixMs;
 
+    /// <summary>The user after the first use: an on-hold period starts to run.</summary>
+    public FleetUser Activated(long nowUnixMs) => HoldMs == 0 ? this : this with { HoldMs = 0, ExpiresUnixMs = nowUnixMs + HoldMs };
+
     /// <summary>What a snapshot holds of it.</summary>
     public UserRecord ToRecord() => new()
     {

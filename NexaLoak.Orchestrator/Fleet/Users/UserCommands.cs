@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using NexaLoak.Orchestrator.Fleet.Traffic;
+using NexaLoak.Orchestrator.Fleet.Versions;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Users;
@@ -46,6 +47,12 @@ internal static class UserCommands
                 return Transition.Refused(fleet, $"There is a user {record.Name} already. 'nexaloak users edit' changes it.");
             }
 
+            // A repeated import must not undo the changes since the first one.
+            if (save.AreNew && known is not null && CommandKinds.IsAgreed(fleet, Command.KindOneofCase.PatchUser))
+            {
+                continue;
+            }
+
             if (owners.GetValueOrDefault(record.Id, record.Name) is var owner && owner != record.Name)
             {
                 return Transition.Refused(fleet, $"The UUID of {record.Name} belongs to {owner} already.");
@@ -70,6 +77,15 @@ internal static class UserCommands
             ? Transition.Refused(fleet, $"A fleet has at most {MostUsers} users.")
             : Follow(fleet, new FleetUsers { Users = users.ToImmutable(), NumbersGiven = given });
     }
+
+    /// <summary>An operator changes some fields of a user.</summary>
+    public static Transition Patch(FleetData fleet, PatchUser patch, CommandOrigin origin) =>
+        Patches.Expand(fleet, patch, origin.TimeUnixMs) is { } save
+            ? Save(fleet, save, origin)
+            : Transition.Refused(fleet, NoUser(patch.Name));
+
+    /// <summary>The error for a name that no user has.</summary>
+    public static string NoUser(string name) => $"There is no user {FleetRules.ToText(name)}. 'nexaloak users list' names all.";
 
     /// <summary>An operator removes users. Those that are not there are gone already.</summary>
     public static Transition Remove(FleetData fleet, RemoveUsers remove) => remove.Names.Count is 0 or > MostAtOnce

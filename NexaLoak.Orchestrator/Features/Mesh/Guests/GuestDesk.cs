@@ -35,13 +35,15 @@ internal sealed class GuestDesk(FleetState state, FleetRequests requests)
 
     /// <summary>Sends one away.</summary>
     /// <exception cref="OperatorException">It can't be done.</exception>
-    public Task RemoveAsync(Guest guest, CancellationToken cancellationToken) => requests.SendAsync(new Command { RemoveGuest = new RemoveGuest { Id = guest.Id } }, cancellationToken);
+    public Task RemoveAsync(Guest guest, CancellationToken cancellationToken) => requests.SendAsync(
+        new Command { RemoveGuest = new RemoveGuest { Id = guest.Id }, ExpectedRevision = Revisions.Of(guest) }, cancellationToken);
 
     /// <summary>Has one come through another server.</summary>
     /// <exception cref="OperatorException">It can't be done.</exception>
     public async Task<Guest> MoveAsync(Guest guest, string gate, CancellationToken cancellationToken)
     {
-        await requests.SendAsync(new Command { MoveGuest = new MoveGuest { Id = guest.Id, Gate = gate } }, cancellationToken).ConfigureAwait(false);
+        var move = new Command { MoveGuest = new MoveGuest { Id = guest.Id, Gate = gate }, ExpectedRevision = Revisions.Of(guest) };
+        await requests.SendAsync(move, cancellationToken).ConfigureAwait(false);
         return await FindAsync(known => known.Id == guest.Id && state.View.Fleet.NodeByRaftId(known.Gate)?.Name == gate, guest.Name, cancellationToken).ConfigureAwait(false);
     }
 

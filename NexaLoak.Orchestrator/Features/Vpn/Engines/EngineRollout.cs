@@ -22,7 +22,7 @@ internal sealed partial class EngineRollout(IRaft raft, FleetState state, FleetP
             FleetData fleet = state.View.Fleet;
             if (CommandKinds.IsAgreed(fleet, Command.KindOneofCase.PinEngine) && EnginePlanner.Next(fleet, proposer.NowUnixMs) is { } pin)
             {
-                await proposer.ProposeAsync(new Command { PinEngine = pin }, term, lost).ConfigureAwait(false);
+                await proposer.ProposeAsync(new Command { PinEngine = pin }.BasedOn(fleet), term, lost).ConfigureAwait(false);
                 LogPinned(pin.Name, pin.Tried.Length > 0 ? $"{pin.Server} tries {pin.Tried}" : "nobody tries another one");
             }
         }

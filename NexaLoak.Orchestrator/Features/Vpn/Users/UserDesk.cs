@@ -10,8 +10,9 @@ using QRCoder;
 namespace NexaLoak.Orchestrator.Features.Vpn.Users;
 
 /// <summary>Adds, shows and removes users when an operator says so.</summary>
-internal sealed class UserDesk(FleetState state, FleetRequests requests, VpnConfigurator configurator, VpnSite site, NodeDescription self, TimeProvider time)
+internal sealed class UserDesk(FleetState state, FleetUpdates updates, VpnConfigurator configurator, VpnSite site, NodeDescription self, TimeProvider time)
 {
+    private const string Unchanged = "Nothing was changed.";
     private const string NoSeat =
         "No server lets the fleet's users in yet: give one inbound of the VPN document the client { \"id\": \"${user}\" }, and set it with 'nexaloak vpn set FILE'.";
 
@@ -19,53 +20,50 @@ internal sealed class UserDesk(FleetState state, FleetRequests requests, VpnConf
 
     /// <summary>Adds a user.</summary>
     /// <returns>The user's links.</returns>
-    public async Task<string> AddAsync(string name, UserWish wish, CancellationToken cancellationToken)
+    public async Task<string> AddAsync(string name, UserWish wish, bool isDryRun, CancellationToken cancellationToken)
     {
         if (!UserCommands.IsName(name))
         {
             throw new OperatorException($"'{FleetRules.ToText(name)}' is not a user's name: 1 to {UserCommands.NameLength} characters on one line, without spaces at its ends.");
         }
 
-        await SaveAsync(wish.Apply(new UserRecord { Name = name, Id = Guid.NewGuid().ToString() }), isNew: true, cancellationToken).ConfigureAwait(false);
-        return LinksOf(Find(name));
+        UserRecord user = Patches.Apply(new UserRecord { Name = name, Id = Guid.NewGuid().ToString() }, wish.ToPatch(name), NowUnixMs);
+        await updates.SendAsync(new Command { SaveUsers = new SaveUsers { Users = { user }, AreNew = true } }, isDryRun, cancellationToken);
+        return isDryRun ? $"{name} would be added. {Unchanged}"
+            : LinksOf(Find(name)) is var links and not NoSeat ? links
+            : $"{name} was added, but has no link. {NoSeat}";
     }
 
     /// <summary>Changes what is given.</summary>
-    public async Task<string> EditAsync(string name, UserWish wish, CancellationToken cancellationToken)
+    public async Task<string> EditAsync(string name, UserWish wish, bool isDryRun, CancellationToken cancellationToken)
     {
-        await SaveAsync(wish.Apply(Find(name).ToRecord()), isNew: false, cancellationToken).ConfigureAwait(false);
-        return Describe(Find(name));
+        await updates.SendAsync(new Command { PatchUser = wish.ToPatch(name) }, isDryRun, cancellationToken);
+        return isDryRun ? $"{name} would be updated. {Unchanged}" : Describe(Find(name));
     }
 
-    /// <summary>Gives a user another UUID. The old one still counts for a while.</summary>
+    /// <summary>Gives a user another UUID. During the grace period the old one works, and its subscription returns the new one.</summary>
     /// <returns>The new links.</returns>
-    public async Task<string> RenewAsync(string name, int graceDays, CancellationToken cancellationToken)
+    public async Task<string> RenewAsync(string name, int graceDays, bool isDryRun, CancellationToken cancellationToken)
     {
-        UserRecord user = Find(name).ToRecord();
-
-        // Addresses that another panel gave the user end with the UUID from before.
-        user.PanelToken = graceDays == 0 || user.LastId.Length > 0 ? "" : user.PanelToken;
-        (user.LastId, user.LastIdUntilUnixMs) = graceDays == 0 ? ("", 0) : (user.Id, NowUnixMs + (long)TimeSpan.FromDays(graceDays).TotalMilliseconds);
-        user.Id = Guid.NewGuid().ToString();
-        await SaveAsync(user, isNew: false, cancellationToken).ConfigureAwait(false);
-        return LinksOf(Find(name));
+        var patch = new PatchUser { Name = name, NewId = Guid.NewGuid().ToString(), GraceDays = (uint)graceDays };
+        await updates.SendAsync(new Command { PatchUser = patch }, isDryRun, cancellationToken);
+        return isDryRun ? $"{name} would get new links. {Unchanged}" : LinksOf(Find(name));
     }
 
     /// <summary>Lets a user's limit begin anew.</summary>
-    public async Task<string> ResetAsync(string name, CancellationToken cancellationToken)
+    public async Task<string> ResetAsync(string name, bool isDryRun, CancellationToken cancellationToken)
     {
-        UserRecord user = Find(name).ToRecord();
-        (user.CountedFromUnixMs, user.UsedBytes) = (NowUnixMs, 0);
-        await SaveAsync(user, isNew: false, cancellationToken).ConfigureAwait(false);
-        return Describe(Find(name));
+        await updates.SendAsync(new Command { PatchUser = new PatchUser { Name = name, ResetsUsage = true } }, isDryRun, cancellationToken);
+        return isDryRun ? $"The used traffic of {name} would be reset. {Unchanged}" : Describe(Find(name));
     }
 
     /// <summary>Removes users.</summary>
-    public async Task<string> RemoveAsync(string name, CancellationToken cancellationToken)
+    public async Task<string> RemoveAsync(string name, bool isDryRun, CancellationToken cancellationToken)
     {
+        await updates.ReadAsync(cancellationToken);
         Find(name);
-        await requests.SendAsync(new Command { RemoveUsers = new RemoveUsers { Names = { name } } }, cancellationToken).ConfigureAwait(false);
-        return $"{name} is let in no more, and open connections end.";
+        await updates.SendAsync(new Command { RemoveUsers = new RemoveUsers { Names = { name } } }, isDryRun, cancellationToken);
+        return isDryRun ? $"{name} would be removed and disconnected. {Unchanged}" : $"{name} is let in no more, and open connections end.";
     }
 
     /// <summary>One user with all links.</summary>
@@ -92,11 +90,8 @@ internal sealed class UserDesk(FleetState state, FleetRequests requests, VpnConf
     /// <summary>The same for programs.</summary>
     public JsonNode ListAsJson() => new JsonArray([.. state.View.Fleet.Users.Users.Values.Select(user => UserText.ToJson(user, state.View.Fleet, NowUnixMs))]);
 
-    private async Task SaveAsync(UserRecord user, bool isNew, CancellationToken cancellationToken) =>
-        await requests.SendAsync(new Command { SaveUsers = new SaveUsers { Users = { user }, AreNew = isNew } }, cancellationToken);
-
     private FleetUser Find(string name) => state.View.Fleet.Users.Users.GetValueOrDefault(name)
-        ?? throw new OperatorException($"There is no user {FleetRules.ToText(name)}. 'nexaloak users list' names all.");
+        ?? throw new OperatorException(UserCommands.NoUser(name));
 
     private string LinksOf(FleetUser user)
     {

@@ -10,7 +10,7 @@ using NexaLoak.Orchestrator.Protos;
 namespace NexaLoak.Orchestrator.Features.Vpn.Users;
 
 /// <summary>Takes over the users of another panel.</summary>
-internal sealed class UserImport(FleetState state, FleetRequests requests, IFleetSecrets secrets)
+internal sealed class UserImport(FleetUpdates updates, FleetRequests requests, IFleetSecrets secrets)
 {
     // Each thousand of them is work for all servers.
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
@@ -22,7 +22,7 @@ internal sealed class UserImport(FleetState state, FleetRequests requests, IFlee
     public async Task<string> RunAsync(byte[] file, CancellationToken cancellationToken)
     {
         PanelUsers panel = PanelFile.Read(file, "The file");
-        ImmutableSortedDictionary<string, FleetUser> known = state.View.Fleet.Users.Users;
+        ImmutableSortedDictionary<string, FleetUser> known = (await updates.ReadAsync(cancellationToken)).Users.Users;
         HashSet<string> ids = [.. known.Values.Select(user => user.Id)];
         var refused = new List<string>(panel.Others);
         var taken = new List<UserRecord>();

@@ -30,22 +30,20 @@ internal sealed record UserWish
     /// <summary>Days of a period; 0 for one that never ends.</summary>
     public uint? Reset { get; init; }
 
-    /// <summary>Changes a user.</summary>
+    /// <summary>The patch that makes these changes to a user.</summary>
     /// <exception cref="OperatorException">A group has a name that none can have.</exception>
-    public UserRecord Apply(UserRecord user)
+    public PatchUser ToPatch(string name)
     {
-        if (Expires is not null || Hold is not null)
-        {
-            (user.ExpiresUnixMs, user.HoldMs) = (Expires ?? 0, Hold ?? 0);
-        }
-
-        user.IsOff = Off ?? user.IsOff;
-        user.Note = Note is null ? user.Note : FleetRules.ToText(Note);
-        user.Devices = Devices ?? user.Devices;
-        user.QuotaBytes = Quota ?? user.QuotaBytes;
-        user.ResetDays = Reset ?? user.ResetDays;
-        user.Groups = Groups is null ? user.Groups : ReadGroups(Groups);
-        return user;
+        var patch = new PatchUser { Name = name };
+        Expires.IfGiven(value => patch.ExpiresUnixMs = value);
+        Hold.IfGiven(value => patch.HoldMs = value);
+        Off.IfGiven(value => patch.IsOff = value);
+        Note.IfGiven(value => patch.Note = FleetRules.ToText(value));
+        Devices.IfGiven(value => patch.Devices = value);
+        Quota.IfGiven(value => patch.QuotaBytes = value);
+        Reset.IfGiven(value => patch.ResetDays = value);
+        Groups.IfGiven(value => patch.Groups = ReadGroups(value));
+        return patch;
     }
 
     private static string ReadGroups(string typed)
