@@ -1,6 +1,3 @@
-using System.Security.Cryptography;
-using System.Text;
-using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Orchestrator.Features;
@@ -21,11 +18,10 @@ internal sealed class NetworkChanges(string dataDirectory, ChildLauncher launche
     public const string Mesh = "mesh";
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
-    private readonly string _folder = Path.Combine(dataDirectory, "network");
+    private readonly RootRequests _requests = new(Path.Combine(dataDirectory, "network"));
 
     /// <summary>Whether a part was ever asked for, by an earlier run perhaps.</summary>
-    public bool HasAsked(string part) => File.Exists(Path.Combine(_folder, part));
+    public bool HasAsked(string part) => File.Exists(_requests.PathOf(part));
 
     /// <summary>Has one part of the network be as it is wanted from now on.</summary>
     /// <param name="part">Name of the script's function that reads it.</param>
@@ -34,51 +30,43 @@ internal sealed class NetworkChanges(string dataDirectory, ChildLauncher launche
     /// <exception cref="OperatorException">It can't be done.</exception>
     public async Task ApplyAsync(string part, string wanted, CancellationToken cancellationToken)
     {
-        string file = Path.Combine(_folder, part);
         try
         {
-            PrivateFile.CreateFolder(_folder);
-            File.Delete($"{file}.done");
-            PrivateFile.Replace(file, wanted);
+            _requests.Write(part, wanted);
+            if (!Environment.IsPrivilegedProcess)
+            {
+                _requests.Submit();
+            }
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new OperatorException($"{file} can't be written: {error.Message}", error);
+            throw new OperatorException($"{_requests.PathOf(part)} can't be written: {error.Message}", error);
         }
 
         if (Environment.IsPrivilegedProcess)
         {
-            ProgramOutcome run = await ProgramOutcome.OfAsync(launcher, ["/bin/bash", "-c", Script(), "change-network", _folder, part], cancellationToken).ConfigureAwait(false);
+            string script = Script("requests.sh") + Script("change-network");
+            string[] command = ["/bin/bash", "-c", script, "change-network", _requests.Directory, part];
+            ProgramOutcome run = await ProgramOutcome.OfAsync(launcher, command, cancellationToken).ConfigureAwait(false);
             if (!run.IsSuccess)
             {
                 throw new OperatorException($"This server's network can't be changed: {run.LastLine}");
             }
         }
 
-        string trouble = await WaitAsync($"{file}.done", Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(wanted))), cancellationToken).ConfigureAwait(false);
+        string trouble = await _requests.WaitForAnswerAsync(part, wanted, Patience, time, cancellationToken).ConfigureAwait(false)
+            ?? $"the node is not root, and its request in {_requests.Directory} got no answer. The Debian package answers requests in "
+            + "/var/lib/nexaloak: see 'systemctl status nexaloak-network.path'. Without the package, run the node as root.";
         if (trouble.Length > 0)
         {
             throw new OperatorException($"This server's network can't be changed: {trouble}");
         }
     }
 
-    private static string Script()
+    private static string Script(string name)
     {
-        using Stream script = typeof(NetworkChanges).Assembly.GetManifestResourceStream("change-network")!;
+        using Stream script = typeof(NetworkChanges).Assembly.GetManifestResourceStream(name)!;
         using var reader = new StreamReader(script);
         return reader.ReadToEnd();
-    }
-
-    private async Task<string> WaitAsync(string file, string hash, CancellationToken cancellationToken)
-    {
-        for (long begun = time.GetTimestamp(); time.GetElapsedTime(begun) < Patience; await Task.Delay(Pause, time, cancellationToken).ConfigureAwait(false))
-        {
-            if (File.Exists(file) && await File.ReadAllLinesAsync(file, cancellationToken).ConfigureAwait(false) is [var done, var trouble, ..] && done == hash)
-            {
-                return trouble;
-            }
-        }
-
-        return "the node is not root, and nobody does it for it. Install NexaLoak by its Debian package, which has a service for that (nexaloak-network.path), or run the node as root.";
     }
 }

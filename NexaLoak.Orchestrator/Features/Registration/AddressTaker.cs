@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Machines;
 using NexaLoak.Orchestrator.Protos;
@@ -20,7 +19,7 @@ namespace NexaLoak.Orchestrator.Features.Registration;
 internal sealed class AddressTaker(string dataDirectory, IRaft raft, FleetState state, FleetProposer proposer, TimeProvider time) : BackgroundService
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
-    private readonly string _wanted = Path.Combine(dataDirectory, "address", "wanted");
+    private readonly AddressRequests _requests = new(dataDirectory, time);
 
     /// <inheritdoc/>
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
@@ -38,11 +37,9 @@ internal sealed class AddressTaker(string dataDirectory, IRaft raft, FleetState 
             {
                 proposer.TryForward(new Command { TakeAddress = new TakeAddress { Address = next } });
             }
-            else if (!File.Exists(_wanted) || !(await File.ReadAllLinesAsync(_wanted, stoppingToken).ConfigureAwait(false)).Contains(next))
+            else
             {
-                PrivateFile.CreateFolder(Path.GetDirectoryName(_wanted)!);
-                string[] known = File.Exists(_wanted) ? await File.ReadAllLinesAsync(_wanted, stoppingToken).ConfigureAwait(false) : [];
-                PrivateFile.Replace(_wanted, string.Join('\n', [.. known, next]) + "\n");
+                _requests.Ask(next);
             }
         }
     }

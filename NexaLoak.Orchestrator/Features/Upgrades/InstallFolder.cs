@@ -1,5 +1,3 @@
-using NexaLoak.Orchestrator.Configuration;
-
 namespace NexaLoak.Orchestrator.Features.Upgrades;
 
 /// <summary>
@@ -10,32 +8,31 @@ internal sealed class InstallFolder(string dataDirectory)
 {
     private const string Failed = "failed ";
 
-    private readonly string _folder = Path.Combine(dataDirectory, "upgrade");
+    private readonly RootRequests _requests = new(Path.Combine(dataDirectory, "upgrade"));
 
     /// <summary>Hash of the package that was installed this way last; empty for none.</summary>
     public string Installed => Read("installed");
 
     /// <summary>Whether the system is at work, or has not begun yet.</summary>
-    public bool IsBusy => File.Exists(PathOf("request"));
+    public bool IsBusy => _requests.IsPending;
 
     /// <summary>Why the package that was asked for in a rollout could not be installed; <c>null</c> when it was not asked for, or there is no answer.</summary>
     public string? FailureOf(string rollout) =>
         Read("asked") == rollout && Read("outcome") is var outcome && outcome.StartsWith(Failed, StringComparison.Ordinal) ? outcome[Failed.Length..] : null;
 
-    /// <summary>Whether a package was asked for in a rollout.</summary>
-    public bool HasAsked(string rollout) => Read("asked") == rollout;
+    /// <summary>Whether a rollout's request is pending or answered. One that a crash cut short is neither, and must be repeated.</summary>
+    public bool HasAsked(string rollout) => Read("asked") == rollout && (IsBusy || Read("outcome").Length > 0);
 
     /// <summary>Asks the system to install a package.</summary>
     public void Ask(string package, string hash, string rollout)
     {
-        PrivateFile.CreateFolder(_folder);
+        _requests.Copy(package, "next.deb");
         File.Delete(PathOf("outcome"));
-        File.Copy(package, PathOf("next.deb"), overwrite: true);
-        PrivateFile.Replace(PathOf("asked"), rollout);
-        PrivateFile.Replace(PathOf("request"), hash);
+        _requests.Write("asked", rollout);
+        _requests.Submit(hash);
     }
 
-    private string PathOf(string name) => Path.Combine(_folder, name);
+    private string PathOf(string name) => _requests.PathOf(name);
 
     private string Read(string name) => File.Exists(PathOf(name)) ? File.ReadAllText(PathOf(name)).Trim() : "";
 }

@@ -33,7 +33,9 @@ internal static class VpnServices
         return settings.Run is VpnRun.Elsewhere ? services : services
             .AddSingleton<IServiceHost>(all => settings.Run is VpnRun.Child
                 ? ActivatorUtilities.CreateInstance<ChildHost>(all)
-                : new UnitHost(settings, all.GetRequiredService<ChildLauncher>(), all.GetRequiredService<TimeProvider>(), all.GetRequiredService<ILogger<UnitHost>>()))
+                : new UnitHost(
+                    settings, all.GetRequiredService<ChildLauncher>(), all.GetRequiredService<TimeProvider>(),
+                    all.GetRequiredService<ILogger<UnitHost>>(), requests: UnitHost.PackageRequests))
             .AddSingleton<ServiceKeeper>()
             .AddSingleton<ConfigurationTrial>()
             .AddSingleton<OpenSessions>()

@@ -34,7 +34,7 @@ public sealed class ChangeNetworkTests
         mount -t tmpfs none /run
         mkdir -p /run/systemd/system /run/bin
         ln -s /bin/true /run/bin/deb-systemd-invoke
-        sed "s|/var/lib/nexaloak/network|$2|; s|/usr/lib/nexaloak|$1|" "$1/debian/prerm" >/run/prerm
+        sed "s|/usr/lib/nexaloak|$1|" "$1/debian/prerm" >/run/prerm
         PATH="/run/bin:$PATH" sh /run/prerm remove
         nft list tables
         sysctl -n net.ipv4.conf.wire.forwarding

@@ -22,8 +22,11 @@ public sealed class DebianPackageTests
             [
                 "./usr/bin/nexaloak",
                 "./usr/lib/nexaloak/change-network",
+                "./usr/lib/nexaloak/control-unit",
                 "./usr/lib/nexaloak/install-upgrade",
                 "./usr/lib/nexaloak/pack-installed",
+                "./usr/lib/nexaloak/requests.sh",
+                "./usr/lib/nexaloak/roll-back",
                 "./usr/lib/nexaloak/take-address",
                 "./usr/lib/systemd/system/nexaloak.service",
                 "./usr/lib/systemd/system/nexaloak-address.path",
@@ -32,6 +35,8 @@ public sealed class DebianPackageTests
                 "./usr/lib/systemd/system/nexaloak-network.service",
                 "./usr/lib/systemd/system/nexaloak-upgrade.path",
                 "./usr/lib/systemd/system/nexaloak-upgrade.service",
+                "./usr/lib/systemd/system/nexaloak-vpn@.path",
+                "./usr/lib/systemd/system/nexaloak-vpn@.service",
                 "./usr/share/doc/nexaloak/copyright",
                 "./usr/share/doc/nexaloak/installing.md",
             ]));
@@ -53,6 +58,7 @@ public sealed class DebianPackageTests
         Assert.That(first.AsSpan().SequenceEqual(second), Is.True);
     }
 
+    [TestCase("preinst")]
     [TestCase("postinst")]
     [TestCase("prerm")]
     [TestCase("postrm")]

@@ -44,14 +44,45 @@ public sealed class InstallUpgradeTests : IDisposable
         Assert.That(await VersionOfAsync("installed.deb"), Is.EqualTo("1.0"));
     }
 
+    [TestCase("1.1")]
+    [TestCase("1.0")]
+    public async Task The_first_upgrade_rolls_back(string version)
+    {
+        await _site.InstallManuallyAsync(await _site.PackageAsync("1.0", "well 1.0"));
+        await InstallAsync(version, "broken");
+
+        Assert.That(_site.Outcome, Does.EndWith("1.0 is installed again\n"));
+        Assert.That(_site.Program, Is.EqualTo("well 1.0"));
+    }
+
     [Test]
-    public async Task Without_the_last_package_the_operator_has_to_help()
+    public async Task A_rollback_restores_the_installed_build_rather_than_a_cached_one()
     {
         await InstallAsync("1.0", "well 1.0");
-        Directory.Delete(Path.Combine(_site.Root, "var/cache/nexaloak"), recursive: true);
+        await _site.InstallManuallyAsync(await _site.PackageAsync("1.0", "well, and patched"));
         await InstallAsync("1.1", "broken");
 
-        Assert.That(_site.Outcome, Does.EndWith("The package of 1.0 is not on this server: install it by hand\n"));
+        Assert.That(_site.Program, Is.EqualTo("well, and patched"));
+    }
+
+    [TestCase("KILL", 1, "broken", "failed 1.1 does not start", "well 1.0")]
+    [TestCase("TERM", 1, "broken", "failed 1.1 does not start", "well 1.0")]
+    [TestCase("TERM", 1, "well 1.1", "ok 1.1", "well 1.1")]
+    [TestCase("KILL", 3, "well 1.1", "failed the installation of 1.1 was interrupted 3 times", "well 1.0")]
+    public async Task An_interrupted_upgrade_continues(string signal, int times, string program, string outcome, string installed)
+    {
+        await _site.InstallManuallyAsync(await _site.PackageAsync("1.0", "well 1.0"));
+        await _site.RequestAsync(await _site.PackageAsync("1.1", program));
+        for (int i = 0; i < times; i++)
+        {
+            await _site.InstallAsync(signal);
+            Assert.That(_site.Program, Is.EqualTo(program));
+        }
+
+        await _site.InstallAsync();
+
+        Assert.That(_site.Outcome, Does.StartWith(outcome));
+        Assert.That(_site.Program, Is.EqualTo(installed));
     }
 
     [Test]

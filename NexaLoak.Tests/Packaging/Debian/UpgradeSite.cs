@@ -22,7 +22,11 @@ internal sealed class UpgradeSite : IDisposable
 
         // The service is active as long as the installed program says so.
         string systemctl = Path.Combine(Root, "bin", "systemctl");
-        File.WriteAllText(systemctl, $"#!/bin/sh\ngrep -q well {Root}/usr/bin/nexaloak\n");
+        File.WriteAllText(systemctl, $"""
+            #!/bin/sh
+            [ -z "$SIGNAL" ] || grep -q 1.0 {Root}/usr/bin/nexaloak || kill -s "$SIGNAL" "$PPID"
+            [ "$1" != is-active ] || grep -q well {Root}/usr/bin/nexaloak
+            """);
         File.SetUnixFileMode(systemctl, UnixFileMode.UserRead | UnixFileMode.UserExecute);
     }
 
@@ -46,13 +50,20 @@ internal sealed class UpgradeSite : IDisposable
         await File.WriteAllTextAsync(Path.Combine(Upgrade, "request"), hash);
     }
 
+    /// <summary>Installs a package as an operator does, which leaves no copy of it.</summary>
+    public Task InstallManuallyAsync(string package) =>
+        DebianPackage.RunAsync("env", "PATH=/usr/sbin:/usr/bin:/sbin:/bin", "dpkg", $"--root={Root}", "--force-not-root", "-i", package);
+
     /// <summary>Runs the script as systemd would.</summary>
-    public async Task<ProgramResult> InstallAsync()
+    /// <param name="signal">Sent to the script once it has replaced version 1.0.</param>
+    public async Task<ProgramResult> InstallAsync(string signal = "")
     {
         using ProgramRun run = ProgramRun.StartCommand(
             "env",
             $"PATH={Root}/bin:/usr/sbin:/usr/bin:/sbin:/bin",
             $"NEXALOAK_ROOT={Root}",
+            $"TMPDIR={Root}",
+            $"SIGNAL={signal}",
             "NEXALOAK_PATIENCE=0",
             "NEXALOAK_STEADY=0",
             "DPKG_FORCE=not-root",
