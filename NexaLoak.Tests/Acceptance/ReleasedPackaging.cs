@@ -1,0 +1,36 @@
+using NexaLoak.Tests.Storage;
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Acceptance;
+
+/// <summary>The scripts and units of a released package, around the program under test, which saves a second native build.</summary>
+internal static class ReleasedPackaging
+{
+    public const string Package = "/root/released.deb";
+    public const string Version = "0.0.1";
+
+    private const string Commit = "a0c6518";
+
+    /// <summary>Creates <see cref="Package"/> on a server and installs it, with these of Debian's packages.</summary>
+    public static async Task InstallAsync(Server server, params string[] packages)
+    {
+        using var folder = new TempDirectory();
+        string archive = Path.Combine(folder.Path, "released.tar");
+        string[] paths = ["NexaLoak.Orchestrator/Packaging", "LICENSE", "docs/installing.md"];
+        CommandResult git = await HostProcess.RunAsync(["git", "-C", Repository.Root, "archive", "-o", archive, Commit, .. paths]);
+        if (git.ExitCode != 0)
+        {
+            Assert.Ignore($"This clone does not have {Commit} in its history: {git.Error}");
+        }
+
+        await server.CopyAsync(archive, "released/source.tar");
+        await server.RunAsync($"""
+            cd released
+            tar -xf source.tar
+            dpkg-deb --extract ../nexaloak_*.deb current
+            sed -i s/-Zxz/-Znone/ {paths[0]}/make-deb
+            SOURCE_DATE_EPOCH=1 {paths[0]}/make-deb "$(dpkg --print-architecture)" current/usr/bin/nexaloak {Version} {Package}
+            apt-get install {Package} {string.Join(' ', packages)}
+            """);
+    }
+}
