@@ -11,13 +11,16 @@ internal static class UpgradeCommand
 
     private static readonly Argument<string?> Package = new("FILE.deb")
     {
-        Description = "The package to install. That of the version before leads back.",
+        Description = "The package to install. The previous package rolls back. Without one, shows how far the upgrade is.",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
     public static Command Build()
     {
-        var finish = new Command("finish", "Be content with the new version: from then on the fleet uses what the one before would not understand.") { LocalNode.Config, LocalNode.Json };
+        var finish = new Command("finish", "Activate the new version's features, also after a manual upgrade. Rules out a rollback.")
+        {
+            LocalNode.Config, LocalNode.Json,
+        };
         finish.SetAction(async (arguments, cancellation) =>
         {
             using OperatorClient node = LocalNode.Connect(arguments);
@@ -31,7 +34,11 @@ internal static class UpgradeCommand
 
     private static async Task<int> RunAsync(ParseResult arguments, CancellationToken cancellationToken)
     {
-        string file = arguments.GetValue(Package) ?? throw new OperatorException("Name the package to install, such as nexaloak_1.2.0_amd64.deb, or run 'nexaloak upgrade finish'.");
+        if (arguments.GetValue(Package) is not { } file)
+        {
+            return await LocalNode.AskAsync(arguments, voter => voter.GetAsync("upgrade", cancellationToken));
+        }
+
         if (!File.Exists(file))
         {
             throw new OperatorException($"{file}: there is no such file. Give the path of the package.");

@@ -5,6 +5,7 @@ using Google.Protobuf;
 using NexaLoak.Orchestrator.Features.Link;
 using NexaLoak.Orchestrator.Features.Upgrades;
 using NexaLoak.Orchestrator.Fleet.Membership;
+using NexaLoak.Orchestrator.Fleet.Versions;
 using NexaLoak.Orchestrator.Sealing;
 
 namespace NexaLoak.Orchestrator.Hosting;
@@ -12,15 +13,13 @@ namespace NexaLoak.Orchestrator.Hosting;
 /// <summary>Makes what a server tells the fleet of itself out of its configuration and files.</summary>
 internal sealed class ProfileReader(NodeConfiguration configuration, bool votes, SealKey sealKey, InstallFolder installs)
 {
-    private static readonly string Version = typeof(ProfileReader).Assembly.GetName().Version?.ToString(3) ?? "";
-
     private readonly ServerProfile _steady = new()
     {
         FleetAddress = votes ? configuration.Self.Fleet?.ToString() ?? "" : "",
         Country = configuration.Country,
         Provider = configuration.Provider,
         SealKey = ByteString.CopyFrom(sealKey.Public),
-        Version = Version,
+        Version = ServerVersion.Own,
         Architecture = RuntimeInformation.ProcessArchitecture switch
         {
             System.Runtime.InteropServices.Architecture.X64 => "amd64",

@@ -85,7 +85,12 @@ internal sealed class Upgrade : IScenario
             await context.HealthyAsync(Deadline, cancellationToken);
         }
 
-        // The nodes agree on what only this version knows once all of them run it.
+        // A fleet of version 0893640 activates the new command kinds by itself; a later one asks for this command.
+        if (context.Fleet.Board.Leader?.Verdict?.You.Contains("upgrade finish", StringComparison.Ordinal) == true)
+        {
+            await ScenarioContext.CommandAsync(cancellationToken, "upgrade", "finish", "--config", last.Configuration);
+        }
+
         await Join.LetJoinAsync(context, cancellationToken);
     }
 

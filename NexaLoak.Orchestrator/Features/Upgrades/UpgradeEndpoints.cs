@@ -1,6 +1,7 @@
 using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
+using NexaLoak.Orchestrator.Fleet.Summary;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.Upgrades;
@@ -19,13 +20,15 @@ internal static class UpgradeEndpoints
             string hash = await shelf.TakeInAsync(request.Body, cancellation);
             var begin = new BeginRollout { Hash = hash, Version = version, Architecture = architecture, Author = FleetRules.ToText(visitor.Name) };
             await requests.SendAsync(new Command { BeginRollout = begin }, cancellation);
-            return $"The fleet installs version {version} on one server after the other. 'nexaloak status' shows how far it is. A failure stops it.";
+            return $"The fleet installs version {version} on one server after the other. 'nexaloak status' shows how far it is."
+                + " A failure stops it. When all servers have it, run 'nexaloak upgrade finish'.";
         }).WithMetadata(new Admission(Scopes.Read, Scopes.Admin) { MaxRequestBodySize = PackageShelf.MostBytes })
             .WithSummary("Installs a package, which the request holds, on one server after the other.");
-        group.MapPost("/upgrade/finish", async (FleetRequests requests, CancellationToken cancellation) =>
-        {
-            await requests.SendAsync(new Command { EndRollout = new EndRollout() }, cancellation);
-            return "The upgrade is over. From now on the fleet may use what the version before would not understand.";
-        }).WithSummary("Is content with the new version.");
+        group.MapGet("/upgrade", (FleetState state) => UpgradeFindings.Of(state.View.Fleet).FirstOrDefault() is { } found
+            ? $"{found.Headline}. {found.Doing} {found.You}"
+            : "No upgrade is under way. To start one, name the package: 'nexaloak upgrade nexaloak_1.2.0_amd64.deb'.")
+            .WithSummary("Shows how far the upgrade is.");
+        group.MapPost("/upgrade/finish", (UpgradeFinisher finisher, CancellationToken cancellation) => finisher.FinishAsync(cancellation))
+            .WithSummary("Activates the new version's features. No rollback is possible afterwards.");
     }
 }

@@ -11,6 +11,8 @@ internal static class UpgradeServices
         .AddSingleton(new InstallFolder(dataDirectory))
         .AddHostedService<PackageInstaller>();
 
-    /// <summary>Registers what only the leader does: it says whose turn it is. The routes are added by <see cref="UpgradeEndpoints.MapUpgrades"/>.</summary>
-    public static IServiceCollection AddUpgrades(this IServiceCollection services) => services.AddLeaderWork<RolloutKeeper>();
+    /// <summary>Registers what voters do. The routes are added by <see cref="UpgradeEndpoints.MapUpgrades"/>.</summary>
+    public static IServiceCollection AddUpgrades(this IServiceCollection services) => services
+        .AddSingleton<UpgradeFinisher>()
+        .AddLeaderWork<RolloutKeeper>();
 }

@@ -6,7 +6,10 @@ using Raft.Core.Node;
 
 namespace NexaLoak.Orchestrator.Features.Versions;
 
-/// <summary>Lets the fleet use a new kind of command as soon as every member knows it.</summary>
+/// <summary>
+/// Makes a fleet's first agreement: activates the command kinds that every member knows. Later kinds wait for
+/// <c>nexaloak upgrade finish</c>, so that the operator can roll back until then.
+/// </summary>
 internal sealed partial class KindAgreement(
     IRaft raft, FleetState state, FleetProposer proposer, TimeProvider time, ILogger<KindAgreement> logger) : LeaderDuty(raft, time, logger)
 {
@@ -19,13 +22,11 @@ internal sealed partial class KindAgreement(
     protected override async Task LeadAsync(ulong term, CancellationToken lost)
     {
         using var timer = new PeriodicTimer(Interval, Time);
-        while (!CommandKinds.Known.IsSubsetOf(state.View.Fleet.AgreedKinds))
+        while (!CommandKinds.IsEstablished(state.View.Fleet))
         {
             ImmutableSortedSet<uint> common = state.Announcements.CommonTo(Raft.Status.Configuration.Members.Select(member => member.Value), term);
             ImmutableSortedSet<uint> fresh = common.Except(state.View.Fleet.AgreedKinds);
-
-            // The version before would not understand them, and an operator may want to go back to it.
-            if (fresh.IsEmpty || state.View.Fleet.Rollout is not null)
+            if (fresh.IsEmpty)
             {
                 await timer.WaitForNextTickAsync(lost).ConfigureAwait(false);
                 continue;

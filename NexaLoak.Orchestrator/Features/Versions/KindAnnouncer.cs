@@ -5,7 +5,7 @@ using Raft.Core.Node;
 
 namespace NexaLoak.Orchestrator.Features.Versions;
 
-/// <summary>Tells the leader of each term which kinds of commands this node knows, until the fleet has agreed on all of them.</summary>
+/// <summary>Tells the leader of each term which kinds of commands this node knows, until the fleet's first agreement.</summary>
 internal sealed class KindAnnouncer(IRaft raft, FleetState state, FleetProposer proposer, TimeProvider time) : BackgroundService
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
@@ -16,7 +16,7 @@ internal sealed class KindAnnouncer(IRaft raft, FleetState state, FleetProposer 
         using var timer = new PeriodicTimer(Interval, time);
         do
         {
-            if (CommandKinds.Known.IsSubsetOf(state.View.Fleet.AgreedKinds))
+            if (CommandKinds.IsEstablished(state.View.Fleet))
             {
                 return;
             }

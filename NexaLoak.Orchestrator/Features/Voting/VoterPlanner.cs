@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Nodes;
+using NexaLoak.Orchestrator.Fleet.Versions;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.Voting;
@@ -55,6 +56,7 @@ internal static class VoterPlanner
     private static bool IsSpare(FleetData fleet, FleetNode node, long nowUnixMs, VotingOptions options) =>
         fleet.Membership.Admissions.ContainsKey(node.Name)
         && !node.Profile.SealKey.IsEmpty
+        && !ServerVersion.IsTooOldFor(node, fleet.AgreedKinds)
         && node is { Health: NodeHealth.Healthy, Control: ControlState.Reachable, DrainedUnixMs: 0 }
         && nowUnixMs - Math.Max(node.HealthSinceUnixMs, node.ControlSinceUnixMs) >= options.ProvenAfter.TotalMilliseconds;
 }

@@ -79,7 +79,7 @@ internal static class Findings
     // A node that has not said what it knows since the term began, though it has been heard for longer than that takes, can't say it.
     private static IEnumerable<Verdict> OldVersions(FleetData fleet, NodeView view)
     {
-        ImmutableSortedSet<uint> wanted = CommandKinds.Known.Except(fleet.AgreedKinds);
+        ImmutableSortedSet<uint> wanted = CommandKinds.Baseline.Except(fleet.AgreedKinds);
         if (wanted.IsEmpty || fleet.Rollout is not null || view.Announcements.Term != view.Term)
         {
             return [];

@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Fleet.Nodes;
+using NexaLoak.Orchestrator.Fleet.Versions;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Summary;
@@ -11,7 +12,7 @@ internal static class UpgradeFindings
     {
         if (fleet.Rollout is not { } rollout)
         {
-            return [];
+            return WithoutRollout(fleet) is { } finding ? [finding] : [];
         }
 
         FleetNode[] open = [.. fleet.Nodes.Values.Where(node => !rollout.IsSettled(node))];
@@ -39,4 +40,31 @@ internal static class UpgradeFindings
             },
         ];
     }
+
+    private static Verdict? WithoutRollout(FleetData fleet)
+    {
+        const string Pending = "New features stay off, so every server can still return to the previous version.";
+        if (ServerVersion.TooOldFor(fleet, fleet.AgreedKinds) is { Count: > 0 } behind)
+        {
+            List<string> voters = [.. behind.Where(name => fleet.Membership.Votes(fleet.Nodes[name]))];
+            return voters.Count == 0
+                ? Older(behind, "An exit with an older version serves users, but gets no vote.", "")
+                : Older(
+                    voters,
+                    "A voter with an older version skips changes, so its copy of the state may be wrong.",
+                    " Then remove each of these voters from the fleet, and let it join again.");
+        }
+
+        return !CommandKinds.AwaitsFinish(fleet) ? null
+            : ServerVersion.TooOldFor(fleet, CommandKinds.Known) is { Count: > 0 } old
+                ? Older(old, Pending, " Then run 'nexaloak upgrade finish'.")
+            : new(VerdictLevel.NeedsYou, "The upgrade is not finished", 0, Pending, "If all is well, run 'nexaloak upgrade finish'.");
+    }
+
+    private static Verdict Older(List<string> servers, string effect, string nextStep) => new(
+        VerdictLevel.NeedsYou,
+        $"{Words.List(servers)} {(servers.Count == 1 ? "runs" : "run")} an older version",
+        0,
+        effect,
+        $"Update nexaloak on {Words.List(servers)}.{nextStep}");
 }

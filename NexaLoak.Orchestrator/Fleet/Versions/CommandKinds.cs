@@ -14,11 +14,20 @@ internal static class CommandKinds
         .. Enum.GetValues<Command.KindOneofCase>().Where(kind => kind > Command.KindOneofCase.AgreeOnKinds).Select(kind => (uint)kind),
     ];
 
+    /// <summary>The kinds of version a0c6518. A fleet that lacks any of them is new, or comes from version 0893640.</summary>
+    public static ImmutableSortedSet<uint> Baseline { get; } = [.. Known.Where(kind => kind <= (uint)Command.KindOneofCase.SetNextHops)];
+
+    /// <summary>Whether the fleet has made its first agreement, the only one that needs no operator.</summary>
+    public static bool IsEstablished(FleetData fleet) => Baseline.IsSubsetOf(fleet.AgreedKinds);
+
+    /// <summary>Whether this version knows kinds that only <c>nexaloak upgrade finish</c> activates.</summary>
+    public static bool AwaitsFinish(FleetData fleet) => IsEstablished(fleet) && !Known.IsSubsetOf(fleet.AgreedKinds);
+
     /// <summary>Whether the fleet carries out commands of this kind.</summary>
     public static bool IsAgreed(FleetData fleet, Command.KindOneofCase kind) =>
         kind is Command.KindOneofCase.AnnounceKinds or Command.KindOneofCase.AgreeOnKinds or <= LastOfFirst || fleet.AgreedKinds.Contains((uint)kind);
 
-    /// <summary>The leader found that all nodes know further kinds. Those that this version does not know are noted all the same: the state is one for all.</summary>
+    /// <summary>Activates kinds. Those that this version does not know are recorded too, so all nodes keep one state.</summary>
     public static Transition Agree(FleetData fleet, AgreeOnKinds agreed) =>
         agreed.Kinds.Count is 0 or > FleetLimits.CommandKinds || agreed.Kinds.Any(kind => kind <= (uint)Command.KindOneofCase.AgreeOnKinds)
             ? Transition.Refused(fleet, "The kinds are none, too many, or not ones to agree on.")
