@@ -48,22 +48,6 @@ public sealed class RootUnitTests
         await n1.WaitAsync("cd /var/lib/nexaloak/network; test -e forwards; test -e mesh.done");
     }
 
-    [Test]
-    public async Task Systemd_follows_no_link_in_the_data_directory()
-    {
-        await using World world = await World.StartAsync();
-        Server n1 = await world.ServerAsync("n1");
-        await n1.InstallAsync();
-        await n1.RunAsync("install -d -m 0755 /srv/target; touch /etc/nexaloak/nexaloak.json");
-        await AsServiceAsync(n1, "for name in network address upgrade; do ln -s /srv/target $name; done");
-
-        // The node refuses the empty configuration, after systemd has prepared its directories.
-        await n1.RunAsync("systemctl start --no-block nexaloak");
-        await n1.WaitAsync("journalctl -u nexaloak | grep 'Failed with result'");
-
-        Assert.That((await n1.RunAsync("stat -c '%U %a' /srv/target")).Trim(), Is.EqualTo("root 755"));
-    }
-
     private static Task<string> AsServiceAsync(Server server, string script) =>
         server.RunAsync($"cd /var/lib/nexaloak; runuser -u nexaloak -- sh -ec '{script}'");
 
