@@ -13,7 +13,7 @@ namespace NexaLoak.Orchestrator.Features;
 /// Takes an operator's commands to the leader from whichever node he asked, and brings back what the fleet's state made of them. A command of which nobody knows what
 /// became is sent again, so it may be carried out twice: it has to be one for which that makes no difference.
 /// </summary>
-internal sealed class FleetRequests(FleetState state, FleetProposer proposer, TimeProvider time)
+internal sealed class FleetRequests(FleetState state, FleetProposer proposer, TimeProvider time, IVoterReferral? referral = null)
 {
     /// <summary>The error for a change that no leader has received.</summary>
     public const string NoLeader =
@@ -27,13 +27,19 @@ internal sealed class FleetRequests(FleetState state, FleetProposer proposer, Ti
     private static readonly TimeSpan Again = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Waits until the fleet carries out commands of a kind.</summary>
-    /// <exception cref="OperatorException">It does not soon.</exception>
+    /// <exception cref="OperatorException">It does not soon, or this is an exit node.</exception>
     public async Task WaitForAgreementAsync(Command.KindOneofCase kind, CancellationToken cancellationToken)
     {
+        if (referral is not null)
+        {
+            throw new OperatorException(referral.Message);
+        }
+
         if (!await WaitAsync(fleet => CommandKinds.IsAgreed(fleet, kind), Agreeing, cancellationToken).ConfigureAwait(false))
         {
             throw new OperatorException(
-                "The nodes have not agreed yet that all of them know this command: run the same version on all of them, and have them all up once, with a leader.");
+                "This command is not active in the fleet yet. The servers must agree on it: run the same version on all of them, "
+                + "with a leader, and after an upgrade run 'nexaloak upgrade finish'.");
         }
     }
 

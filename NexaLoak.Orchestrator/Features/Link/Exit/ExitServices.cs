@@ -10,6 +10,8 @@ internal static class ExitServices
     public static IServiceCollection AddSessions(this IServiceCollection services, ExitSite site, ulong raftId, VoterList voters) => services
         .AddSingleton(site)
         .AddSingleton(voters)
+        .AddSingleton<IVoterReferral, VoterReferral>()
+        .AddSingleton<IStartupFilter, VoterReferral>()
         .AddSingleton<FleetState>()
         .AddSingleton(all => new RemoteCluster(raftId, all.GetRequiredService<FleetState>(), voters, all.GetRequiredService<TimeProvider>()))
         .AddSingleton<IRaft>(all => all.GetRequiredService<RemoteCluster>())
