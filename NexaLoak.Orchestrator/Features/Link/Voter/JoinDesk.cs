@@ -10,7 +10,9 @@ using Raft.Core.Node;
 namespace NexaLoak.Orchestrator.Features.Link.Voter;
 
 /// <summary>Lets new servers in, and tells them what they need to begin.</summary>
-internal sealed partial class JoinDesk(LinkSite site, CommonConfiguration common, IRaft raft, FleetState state, FleetRequests requests, ILogger<JoinDesk> logger)
+internal sealed partial class JoinDesk(
+    LinkSite site, CommonConfiguration common, IRaft raft, FleetState state, FleetRequests requests, TimeProvider time,
+    ILogger<JoinDesk> logger)
 {
     /// <summary>Whom to trust.</summary>
     public HelloReply Introduce() => new()
@@ -25,6 +27,7 @@ internal sealed partial class JoinDesk(LinkSite site, CommonConfiguration common
     {
         string address = (from.IsIPv4MappedToIPv6 ? from.MapToIPv4() : from).ToString();
         var hash = ByteString.CopyFrom(SHA256.HashData(request.Secret.Span));
+        await PendingRemoval.WaitAsync(requests, request.Name, address, time, cancellationToken);
         var join = new JoinFleet
         {
             SecretHash = hash,

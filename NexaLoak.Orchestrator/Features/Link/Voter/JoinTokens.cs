@@ -18,6 +18,7 @@ internal sealed class JoinTokens(LinkSite site, FleetState state, FleetRequests 
     public async Task<string> MakeAsync(string name, string address, TimeSpan validity, byte[]? secret, CancellationToken cancellationToken)
     {
         await requests.WaitForAgreementAsync(Command.KindOneofCase.OfferJoin, cancellationToken);
+        await PendingRemoval.WaitAsync(requests, name, address, time, cancellationToken);
 
         // When a fleet has just started, who votes and where the ports are is told a moment later.
         await requests.WaitAsync(fleet => fleet.ReachableVoters.Any(), Patience, cancellationToken);
