@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Diagnostics;
 using System.Net;
 using System.Security.Cryptography;
 using System.Text.Json;
@@ -14,6 +15,11 @@ namespace NexaLoak.Orchestrator.Commands;
 /// <summary><c>nexaloak admit</c>: says which servers may vote, and renews the certificates of those that do.</summary>
 internal static class AdmitCommand
 {
+    private const int FaultTolerantVoters = 3;
+
+    private static readonly TimeSpan VoteTimeout = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
+
     private static readonly Argument<string[]> Names = new("NAME")
     {
         Description = "The servers. Without any, all of them are listed and nothing is changed.",
@@ -33,11 +39,20 @@ internal static class AdmitCommand
         HelpName = "IP:PORT",
     };
 
+    private static readonly Option<bool> Wait = new("--wait")
+    {
+        Description = "Wait until these servers vote or the fleet has three voters, for at most five minutes.",
+    };
+
     public static Command Build()
     {
         Ask.Validators.Add(static result =>
             CheckedOption.Require(result, typed => IPEndPoint.TryParse(typed, out IPEndPoint? place) && place.Port != 0, "is not an address with a port, such as 203.0.113.1:7401."));
-        var command = new Command("admit", "Where ca.key lies: let servers vote that have joined, or renew the certificates of those that do.") { Names, Authority, Ask };
+        var command = new Command(
+            "admit", "Where ca.key lies: let servers vote that have joined, or renew the certificates of those that do.")
+        {
+            Names, Authority, Ask, Wait,
+        };
         command.SetAction(RunAsync);
         return command;
     }
@@ -57,7 +72,14 @@ internal static class AdmitCommand
             try
             {
                 using var admitter = new Admitter(Load(folder), voter);
-                await AdmitAsync(admitter, arguments.GetValue(Names) ?? [], arguments.InvocationConfiguration.Output, cancellationToken);
+                string[] names = arguments.GetValue(Names) ?? [];
+                TextWriter output = arguments.InvocationConfiguration.Output;
+                await AdmitAsync(admitter, names, output, cancellationToken);
+                if (arguments.GetValue(Wait))
+                {
+                    await output.WriteLineAsync(await WaitForVotesAsync(admitter, names, cancellationToken));
+                }
+
                 return 0;
             }
             catch (RpcException refusal) when (refusal.StatusCode is StatusCode.FailedPrecondition)
@@ -99,8 +121,32 @@ internal static class AdmitCommand
         }
 
         await output.WriteLineAsync(names.Length > 0
-            ? "The fleet lets them vote when it needs them. 'nexaloak status' shows who does."
+            ? "The fleet lets them vote when it needs them, once their VPN service has been up for a minute (voting.provenAfterMs). "
+                + "This command without names lists the voters."
             : "To let servers vote, run the command again with their names.");
+    }
+
+    private static async Task<string> WaitForVotesAsync(Admitter admitter, string[] names, CancellationToken cancellationToken)
+    {
+        long started = Stopwatch.GetTimestamp();
+        while (true)
+        {
+            IReadOnlyList<ServerEntry> servers = await admitter.ListAsync(cancellationToken);
+            string[] voters = [.. servers.Where(server => server.Votes).Select(server => server.Name)];
+            if (voters.Length >= FaultTolerantVoters || names.All(voters.Contains))
+            {
+                return $"Voters: {string.Join(", ", voters)}.";
+            }
+
+            if (Stopwatch.GetElapsedTime(started) > VoteTimeout)
+            {
+                throw new OperatorException(
+                    $"Admitted, but not voting yet: {string.Join(", ", names.Except(voters))}. Check with 'nexaloak status' on a voter "
+                    + "that their VPN service is up, and open the Raft port (7400 by default) between all servers.");
+            }
+
+            await Task.Delay(PollInterval, cancellationToken);
+        }
     }
 
     private static string Fingerprint(ServerEntry server) => server.Key.IsEmpty ? "unknown" : Convert.ToHexStringLower(SHA256.HashData(server.Key.Span))[..16];

@@ -47,6 +47,7 @@ internal static class CommandLine
     public static RootCommand Build() => new("Keeps the domain of a VPN fleet pointing at the servers that are alive.")
     {
         InitCommand.Build(),
+        InstallCommand.Build(),
         ServeCommand.Build(),
         JoinTokenCommand.Build(),
         JoinCommand.Build(),

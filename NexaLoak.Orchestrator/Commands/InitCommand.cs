@@ -48,7 +48,8 @@ internal static class InitCommand
 
     private static readonly Option<string> Data = new("--data")
     {
-        Description = "The nodes' data folder: beside the configuration, or an absolute path such as /var/lib/nexaloak, which the Debian package makes.",
+        Description = "The nodes' data directory: relative to the configuration, or absolute. "
+            + $"'nexaloak install' changes it to {PackageLayout.DataDirectory}, which the Debian package needs.",
         HelpName = "DIR",
         DefaultValueFactory = _ => "data",
     };
@@ -58,13 +59,25 @@ internal static class InitCommand
     private static readonly Option<int> ApiPort = CheckedOption.Port("--api-port", "TCP port of the status API, on loopback.", 7480);
     private static readonly Option<int> VpnPort = CheckedOption.Port("--vpn-port", "TCP port of the VPN service.", 443);
 
+    private static readonly Option<string> VpnRun = new Option<string>("--vpn-run")
+    {
+        Description = "What runs the VPN engine: the node (child; subscriptions and limits need it), "
+            + "its own systemd unit (unit; set it up as installing.md describes), or you (elsewhere).",
+        DefaultValueFactory = _ => "child",
+    }.AcceptOnlyFromAmong("child", "unit", "elsewhere");
+
+    private static readonly Option<string> Engine = new Option<string>("--engine")
+    {
+        Description = "The VPN engine on the servers; v2ray by default.",
+    }.AcceptOnlyFromAmong("v2ray", "xray");
+
     public static Command Build()
     {
         Cluster.Validators.Add(static result => CheckedOption.Require(result, Identifier.IsValid, $"is not a cluster id. {Identifier.Rule}"));
         Zone.Required = Domain.Required = true;
         var command = new Command("init", "Write the configuration, certificates and keys of a new fleet.")
         {
-            Out, Nodes, Domain, Zone, Cluster, TokenFile, Data, RaftPort, FleetPort, ApiPort, VpnPort,
+            Out, Nodes, Domain, Zone, Cluster, TokenFile, Data, RaftPort, FleetPort, ApiPort, VpnPort, VpnRun, Engine,
         };
         command.Validators.Add(static result =>
         {
@@ -93,13 +106,17 @@ internal static class InitCommand
             FleetPort = arguments.GetValue(FleetPort),
             ApiPort = arguments.GetValue(ApiPort),
             VpnPort = arguments.GetValue(VpnPort),
+            VpnRun = arguments.GetValue(VpnRun),
+            VpnEngine = arguments.GetValue(Engine),
         };
         FleetFolder.Write(folder, plan);
         Describe(arguments.InvocationConfiguration.Output, folder, plan);
         return 0;
     }
 
-    private static async Task<string> ReadTokenAsync(string file, CancellationToken cancellationToken)
+    /// <summary>Reads the file that <c>--token-file</c> names.</summary>
+    /// <exception cref="OperatorException">It holds no token.</exception>
+    public static async Task<string> ReadTokenAsync(string file, CancellationToken cancellationToken)
     {
         try
         {
@@ -126,8 +143,21 @@ internal static class InitCommand
         output.WriteLine(plan.Token is null
             ? $"  1. Put a Cloudflare API token (Zone:Read and DNS:Edit on {plan.Zone}) into each {FleetFolder.TokenFile}."
             : "  1. The Cloudflare token is in place.");
-        output.WriteLine("  2. Copy each node's folder to its server, over a channel you trust: it holds the node's key.");
-        output.WriteLine($"  3. On each server run: nexaloak serve --config {FleetFolder.ConfigurationFile}");
+        output.WriteLine($"  2. Open TCP port {plan.VpnPort} to users, and {plan.RaftPort} and {plan.FleetPort} between the servers.");
+        output.WriteLine("  3. With the Debian package and the VPN engine on each server, install its directory, which holds its key:");
+        foreach (PlannedNode node in plan.Nodes)
+        {
+            output.WriteLine(InstallCommand.Steps(Path.Combine(folder, node.Name), node.Name, node.Address));
+        }
+
+        output.WriteLine($"     Without the package, run in that directory: nexaloak serve --config {FleetFolder.ConfigurationFile}");
+        output.WriteLine(plan.VpnRun == "elsewhere" ? $"  4. Start your VPN service on port {plan.VpnPort} of each server." : $"""
+              4. On {plan.Nodes[0].Name}, get a certificate (--agree accepts Let's Encrypt's terms), start the VPN and add a user:
+                   nexaloak certificate get --agree
+                   nexaloak vpn example > service.json
+                   nexaloak vpn set service.json
+                   nexaloak users add alice
+            """);
         output.WriteLine("  More servers join later: 'nexaloak join-token' on one of these, then 'nexaloak join TOKEN' on the new one.");
     }
 
@@ -152,6 +182,12 @@ internal static class InitCommand
             }
 
             nodes.Add(new PlannedNode(pair[0], address));
+        }
+
+        if (nodes.Count == 0)
+        {
+            result.AddError("--nodes names no server. Give at least one, such as n1=203.0.113.7.");
+            return null;
         }
 
         if (nodes.Count > MostFounders)

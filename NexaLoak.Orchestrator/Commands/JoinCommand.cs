@@ -10,9 +10,6 @@ namespace NexaLoak.Orchestrator.Commands;
 /// <summary><c>nexaloak join</c>: takes this machine into a fleet.</summary>
 internal static class JoinCommand
 {
-    private const string SystemFolder = "/etc/nexaloak";
-    private const string SystemData = "/var/lib/nexaloak";
-
     private static readonly Argument<string> Token = new("TOKEN")
     {
         Description = "What 'nexaloak join-token' printed on a server that votes; - reads it from the standard input.",
@@ -22,12 +19,12 @@ internal static class JoinCommand
     {
         Description = "Folder for the server's configuration and key.",
         HelpName = "DIR",
-        DefaultValueFactory = _ => SystemFolder,
+        DefaultValueFactory = _ => PackageLayout.ConfigurationDirectory,
     };
 
     private static readonly Option<string?> Data = new("--data")
     {
-        Description = $"The server's data folder, {SystemData} by default, or data in the folder of --out when that is another one.",
+        Description = $"The server's data directory: {PackageLayout.DataDirectory} by default, or data in the directory of another --out.",
         HelpName = "DIR",
     };
 
@@ -64,8 +61,9 @@ internal static class JoinCommand
             throw new OperatorException("The token is damaged: copy all of it, from nexaloak1- to its end, or make a new one with 'nexaloak join-token'.");
         }
 
-        string folder = Path.GetFullPath(arguments.GetRequiredValue(Out));
-        string data = arguments.GetValue(Data) is { } named ? Path.GetFullPath(named) : folder == SystemFolder ? SystemData : "data";
+        string folder = Path.TrimEndingDirectorySeparator(Path.GetFullPath(arguments.GetRequiredValue(Out)));
+        bool isPackaged = folder == PackageLayout.ConfigurationDirectory;
+        string data = arguments.GetValue(Data) is { } named ? Path.GetFullPath(named) : isPackaged ? PackageLayout.DataDirectory : "data";
         var wish = new JoinWish(
             arguments.GetValue(Name) ?? "",
             arguments.GetValue(Address) is { } address ? IPAddress.Parse(address) : null,
@@ -76,16 +74,24 @@ internal static class JoinCommand
             IsBehindNat = arguments.GetValue(BehindNat),
         };
         using var launcher = new ChildLauncher();
-        var files = new ServerFiles(folder, launcher);
+        NodeUnit? unit = isPackaged ? await NodeUnit.FindAsync(launcher, cancellationToken) : null;
+        var files = new ServerFiles(folder, launcher, unit);
+        await files.RequireUnusedAsync(data, cancellationToken);
         JoinedServer server = await new Joiner(token, wish, files.PrepareKey(), data).JoinAsync(cancellationToken);
         await files.WriteAsync(server, cancellationToken);
         TextWriter output = arguments.InvocationConfiguration.Output;
         await output.WriteLineAsync($"This server is {server.Name} of the fleet now, at {server.Address}.");
-        bool started = !arguments.GetValue(NoStart) && await files.StartAsync(cancellationToken);
-        await output.WriteLineAsync(started
-            ? arguments.GetValue(BehindNat) ? "It is running. Users reach it through the servers that 'nexaloak relay serve' has named."
-            : "It is running. 'nexaloak status' tells how it is; its address comes into the domain once its VPN service answers."
-            : $"Start it with: nexaloak serve --config {Path.Combine(folder, FleetFolder.ConfigurationFile)}");
+        if (unit is null || arguments.GetValue(NoStart))
+        {
+            string serve = $"nexaloak serve --config {Path.Combine(folder, FleetFolder.ConfigurationFile)}";
+            await output.WriteLineAsync($"Start it with: {(unit is null ? serve : "systemctl start nexaloak")}");
+            return 0;
+        }
+
+        await unit.StartAsync(cancellationToken);
+        await output.WriteLineAsync(arguments.GetValue(BehindNat)
+            ? "It is running. Users reach it through the servers that 'nexaloak relay serve' has named."
+            : "It is running. 'nexaloak status' tells how it is; its address comes into the domain once its VPN service answers.");
         return 0;
     }
 }

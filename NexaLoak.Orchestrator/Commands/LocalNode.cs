@@ -8,7 +8,7 @@ namespace NexaLoak.Orchestrator.Commands;
 /// <summary>The node of this machine, as the commands that ask it find it.</summary>
 internal static class LocalNode
 {
-    private const string SystemFolder = "/etc/nexaloak";
+    private const string SystemFolder = PackageLayout.ConfigurationDirectory;
 
     /// <summary>The option that names its configuration.</summary>
     public static Option<string?> Config { get; } = new("--config")
@@ -47,6 +47,7 @@ internal static class LocalNode
     {
         string[] places = [Path.GetFullPath(FleetFolder.ConfigurationFile), Path.Combine(SystemFolder, FleetFolder.ConfigurationFile)];
         return places.FirstOrDefault(File.Exists) ?? throw new OperatorException(
-            $"There is no configuration at {string.Join(" or ", places)}. Say which node to ask, with --config FILE.");
+            $"There is no configuration at {string.Join(" or ", places)}. Run the command as root on a server of the fleet, "
+            + "or say which node to ask, with --config FILE.");
     }
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Hosting;
 using Raft.Core.Membership;
 using Raft.Core.Node.Recovery;
@@ -44,8 +45,13 @@ internal static class RecoverCommand
         bool confirmed = arguments.GetValue(Confirmed);
         QuorumRecoveryPlan plan = await RecoverAsync(node, confirmed);
         await output.WriteLineAsync(Describe(node, plan));
+
+        // The files that root has just written into the log's directory are not the service user's.
+        string start = node.File == PackageLayout.ConfigurationFile
+            ? $"chown -R --reference={node.DataDirectory} {node.DataDirectory} && systemctl start nexaloak"
+            : $"nexaloak serve --config {node.File}";
         await output.WriteLineAsync(confirmed
-            ? $"Done: {node.Self.Name} is the cluster. Start it with 'nexaloak serve --config {node.File}'."
+            ? $"Done: {node.Self.Name} is the cluster. Start it with '{start}'."
             : $"Nothing was changed. To do all this, run the command again with {Consent}.");
         return confirmed ? 0 : NotConfirmed;
     }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
 using System.Security.Cryptography;
+using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
@@ -41,7 +42,7 @@ internal sealed class SavedFleet(string file, string keyFile, string authorityFo
     /// <summary>Writes the files of a server that goes on alone with the fleet's state.</summary>
     /// <returns>What to do next.</returns>
     /// <exception cref="OperatorException">A key does not fit, or something can't be written.</exception>
-    public async Task<string> RestoreAsync(string name, IPAddress address, string folder)
+    public async Task<string> RestoreAsync(string name, IPAddress address, string folder, string? token)
     {
         if (Directory.Exists(folder) && Directory.EnumerateFileSystemEntries(folder).Any())
         {
@@ -54,6 +55,11 @@ internal sealed class SavedFleet(string file, string keyFile, string authorityFo
         FleetData fleet = FleetSnapshotCodec.Decode(backup.State).Fleet;
         var id = new NodeId(JoinCommands.NextId(fleet, fleet.Membership.Voters.IsEmpty ? 0 : fleet.Membership.Voters.Max));
         FleetData restored = Restoration.Of(fleet, id.Value, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+        if (restored.Nodes.ContainsKey(name))
+        {
+            throw new OperatorException($"The backup has an exit node named {name}. Give the new server another name with --node.");
+        }
+
         try
         {
             string data = Path.Combine(folder, DataFolder);
@@ -61,10 +67,15 @@ internal sealed class SavedFleet(string file, string keyFile, string authorityFo
             PrivateFile.CreateFolder(data);
             using (SealKey own = SealKey.In(data))
             {
-                restored = restored with { Secrets = Reseal(fleet.Secrets, backup, key, name, own) };
+                restored = restored with { Secrets = Reseal(fleet.Secrets, backup, key, name, own, token) };
             }
 
             WriteFiles(folder, backup, authority, restored, id, name, address);
+            if (!restored.Secrets.Secrets.ContainsKey(SecretNames.Cloudflare))
+            {
+                PrivateFile.Write(Path.Combine(folder, FleetFolder.TokenFile), token is null ? "" : token + "\n");
+            }
+
             NodeConfiguration node = NodeConfigurationReader.Read(Path.Combine(folder, FleetFolder.ConfigurationFile));
             await using (FasterRaftStorage storage = FasterRaftStorage.Open(NodeServices.Storage(node)))
             {
@@ -80,9 +91,14 @@ internal sealed class SavedFleet(string file, string keyFile, string authorityFo
         }
 
         string others = restored.Membership.Unconfirmed.IsEmpty ? "" : $"\n  3. The others find it within minutes. Remove those that are not yours any more, then run 'nexaloak confirm' there: {string.Join(", ", restored.Membership.Unconfirmed)}.";
-        string token = restored.Secrets.Secrets.ContainsKey(SecretNames.Cloudflare) ? "" : $"\n     Put a Cloudflare API token into {FleetFolder.TokenFile} first: the backup has none.";
+        string missing = token is not null || restored.Secrets.Secrets.ContainsKey(SecretNames.Cloudflare)
+            ? ""
+            : $"  First put a Cloudflare API token into {Path.Combine(folder, FleetFolder.TokenFile)}: the backup has none.\n";
         return $"{folder} holds {name}, which goes on with the fleet of {Fleet.Summary.Words.Moment(backup.TimeUnixMs)}. All servers that voted are locked out.\nNext:\n"
-            + $"  1. Copy the folder to {address}, over a channel you trust, as /etc/nexaloak, and delete it here.{token}\n  2. Start it there: 'nexaloak serve --config /etc/nexaloak/nexaloak.json', or the unit.{others}";
+            + $"{missing}  1. With the Debian package and the VPN engine on the server, install the directory:\n"
+            + $"{InstallCommand.Steps(folder, name, address)}\n"
+            + $"     Without the package, run in that directory: nexaloak serve --config {FleetFolder.ConfigurationFile}\n"
+            + $"  2. Delete the directory here: it holds the fleet's secrets.{others}";
     }
 
     private static void WriteFiles(string folder, FleetBackup backup, ClusterCertificateAuthority authority, FleetData fleet, NodeId id, string name, IPAddress address)
@@ -104,7 +120,6 @@ internal sealed class SavedFleet(string file, string keyFile, string authorityFo
         configuration["members"] = new JsonArray(self);
         if (!fleet.Secrets.Secrets.ContainsKey(SecretNames.Cloudflare))
         {
-            PrivateFile.Write(Path.Combine(folder, FleetFolder.TokenFile), "");
             configuration["dns"]!["tokenFile"] = FleetFolder.TokenFile;
         }
 
@@ -112,7 +127,8 @@ internal sealed class SavedFleet(string file, string keyFile, string authorityFo
     }
 
     // Whoever had the old state key can read nothing that is set from now on.
-    private static FleetSecrets Reseal(FleetSecrets secrets, FleetBackup backup, ECDiffieHellman key, string name, SealKey own)
+    private static FleetSecrets Reseal(
+        FleetSecrets secrets, FleetBackup backup, ECDiffieHellman key, string name, SealKey own, string? token)
     {
         if (backup.KeyBox.IsEmpty)
         {
@@ -128,9 +144,13 @@ internal sealed class SavedFleet(string file, string keyFile, string authorityFo
             Boxes = FleetSecrets.None.Boxes.Add(name, new KeyBox(ByteString.CopyFrom(own.Public), ByteString.CopyFrom(next.BoxFor(own.Public, backup.Cluster, name)))),
             Secrets = secrets.Secrets.ToImmutableSortedDictionary(
                 secret => secret.Key,
-                secret => secret.Value with { Sealed = ByteString.CopyFrom(next.Seal(old.Unseal(secret.Value.Sealed.Span, backup.Cluster, secret.Key), backup.Cluster, secret.Key)) },
+                secret => secret.Value with { Sealed = ByteString.CopyFrom(next.Seal(Content(secret.Key), backup.Cluster, secret.Key)) },
                 StringComparer.Ordinal),
         };
+
+        byte[] Content(string secret) => secret == SecretNames.Cloudflare && token is not null
+            ? Encoding.UTF8.GetBytes(token)
+            : old.Unseal(secrets.Secrets[secret].Sealed.Span, backup.Cluster, secret);
     }
 
     private static ECDiffieHellman ReadKey(string keyFile)

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Hosting;
 
 namespace NexaLoak.Orchestrator.Commands;
@@ -27,7 +28,26 @@ internal static class ServeCommand
 
     private static async Task<int> RunAsync(ParseResult arguments, CancellationToken cancellationToken)
     {
-        await NodeHost.RunAsync(NodeConfigurationReader.Read(arguments.GetRequiredValue(Config)), arguments.GetValue(Logs));
+        NodeConfiguration node = NodeConfigurationReader.Read(arguments.GetRequiredValue(Config));
+        RequireReadableCredentials(node);
+        await NodeHost.RunAsync(node, arguments.GetValue(Logs));
         return 0;
+    }
+
+    // The TLS code reports a file with the wrong owner like a damaged one, whose remedy is to replace it.
+    private static void RequireReadableCredentials(NodeConfiguration node)
+    {
+        foreach (string file in ((string[])[node.Tls.Authority, node.Tls.Certificate, node.Tls.Key]).Where(File.Exists))
+        {
+            try
+            {
+                File.OpenHandle(file).Dispose();
+            }
+            catch (UnauthorizedAccessException error)
+            {
+                throw new OperatorException(
+                    $"The user {Environment.UserName} cannot read {file}. {PackageLayout.AccessRemedy(node.File)}", error);
+            }
+        }
     }
 }

@@ -26,6 +26,12 @@ internal static class SnapshotCommand
     private static readonly Option<string> Node = new("--node") { Description = "The server that the fleet goes on with: a name and its public IPv4 address.", HelpName = "NAME=IP", Required = true };
     private static readonly Argument<string?> Name = new("NAME") { Description = "One server. Without a name all are meant.", Arity = ArgumentArity.ZeroOrOne };
 
+    private static readonly Option<string?> TokenFile = new("--token-file")
+    {
+        Description = "File with the current Cloudflare API token. Needed when the backup has none, or one that was revoked.",
+        HelpName = "FILE",
+    };
+
     public static Command Build()
     {
         var key = new Command("key", "Make the key that opens backups, on your own machine, and print what the fleet needs to know of it.") { KeyFile };
@@ -41,7 +47,11 @@ internal static class SnapshotCommand
         save.SetAction(SaveAsync);
         var inspect = new Command("inspect", "Say what a backup holds.") { Backup, Key, LocalNode.Json };
         inspect.SetAction(InspectAsync);
-        var restore = new Command("restore", "Write the files of a server that goes on with a backup, when all servers that voted are lost.") { Backup, Key, Authority, Node, Out };
+        var restore = new Command(
+            "restore", "Write the files of a server that goes on with a backup, when all servers that voted are lost.")
+        {
+            Backup, Key, Authority, Node, Out, TokenFile,
+        };
         restore.SetAction(RestoreAsync);
         return new Command("snapshot", "Keep backups of the fleet, and bring it back from one.") { key, schedule, save, inspect, restore };
     }
@@ -102,7 +112,9 @@ internal static class SnapshotCommand
 
         var saved = new SavedFleet(arguments.GetRequiredValue(Backup), arguments.GetRequiredValue(Key), arguments.GetRequiredValue(Authority));
         string folder = Path.GetFullPath(arguments.GetRequiredValue(Out));
-        await arguments.InvocationConfiguration.Output.WriteLineAsync(await saved.RestoreAsync(name, IPAddress.Parse(address), folder));
+        string? token = arguments.GetValue(TokenFile) is { } file ? await InitCommand.ReadTokenAsync(file, cancellationToken) : null;
+        string steps = await saved.RestoreAsync(name, IPAddress.Parse(address), folder, token);
+        await arguments.InvocationConfiguration.Output.WriteLineAsync(steps);
         return 0;
     }
 

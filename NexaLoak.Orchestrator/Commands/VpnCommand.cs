@@ -20,6 +20,8 @@ internal static class VpnCommand
     {
         var set = new Command("set", "Make a file the configuration of all VPN services of the fleet.") { Document, LocalNode.Config, LocalNode.Json, DryRun };
         set.SetAction(SetAsync);
+        var example = new Command("example", "Print a configuration for 'vpn set': VLESS over TLS for all users, with subscriptions.");
+        example.SetAction(arguments => arguments.InvocationConfiguration.Output.WriteLine(ExampleDocument.Text));
         var show = new Command("show", "Print the configuration of this node's VPN service.") { LocalNode.Config, LocalNode.Json, Operator };
         show.SetAction(ShowAsync);
         var engine = new Command("engine", "Show which version of the engine serves, or have all servers that have a version run by it at once.") { Version, LocalNode.Config, LocalNode.Json };
@@ -28,7 +30,7 @@ internal static class VpnCommand
             : node.GetAsync("engine/", cancellation)));
         return new Command("vpn", "Set or show the configuration of the fleet's VPN services, and the version of their engine; stop and start them.")
         {
-            set, show, engine,
+            example, set, show, engine,
             Steer("restart", "Start a server's VPN service anew. Whoever is connected there has to connect again."),
             Steer("stop", "Stop a server's VPN service. Its address leaves the domain."),
             Steer("start", "Start one again that was stopped."),

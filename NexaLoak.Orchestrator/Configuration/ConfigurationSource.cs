@@ -50,7 +50,7 @@ internal sealed class ConfigurationSource
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             throw new OperatorException(
-                $"{path}: the configuration can't be read: {error.Message} Check the path and its permissions.", error);
+                $"{path}: the configuration can't be read: {error.Message} {PackageLayout.AccessRemedy(path)}", error);
         }
     }
 

@@ -22,7 +22,7 @@ internal static class FleetFolder
     /// <exception cref="OperatorException">There is something already, or it can't be written.</exception>
     public static void Write(string folder, FleetPlan plan)
     {
-        folder = Path.GetFullPath(folder);
+        folder = Path.TrimEndingDirectorySeparator(Path.GetFullPath(folder));
         if (File.Exists(folder) || (Directory.Exists(folder) && Directory.EnumerateFileSystemEntries(folder).Any()))
         {
             throw new OperatorException($"{folder} is there already, and nothing in it is overwritten. Name a new folder with --out.");
@@ -79,6 +79,16 @@ internal static class FleetFolder
         if (node.Country.Length > 0)
         {
             configuration["country"] = node.Country;
+        }
+
+        if (plan.VpnRun is { } run)
+        {
+            configuration["vpn"]!["run"] = run;
+        }
+
+        if (plan.VpnEngine is { } engine)
+        {
+            configuration["vpn"]!["engine"] = engine;
         }
 
         if (plan.ReplaceAfter is { } silence)

@@ -38,6 +38,12 @@ internal sealed record FleetPlan
     /// <summary>TCP port of the VPN service.</summary>
     public int VpnPort { get; init; } = 443;
 
+    /// <summary>The value of <c>vpn.run</c>; <c>null</c> leaves the key out.</summary>
+    public string? VpnRun { get; init; }
+
+    /// <summary>The value of <c>vpn.engine</c>; <c>null</c> leaves the key out.</summary>
+    public string? VpnEngine { get; init; }
+
     /// <summary>Another base address of the DNS provider's API.</summary>
     public Uri? DnsApi { get; init; }
 

@@ -35,6 +35,13 @@ internal static class PrivateFile
     public static void Replace(string file, ReadOnlySpan<byte> content)
     {
         string next = $"{file}.new";
+
+        // Root also writes into the service user's directories, and must not follow a link left under this name.
+        if (new FileInfo(next).LinkTarget is not null)
+        {
+            File.Delete(next);
+        }
+
         Write(next, content);
         File.Move(next, file, overwrite: true);
     }

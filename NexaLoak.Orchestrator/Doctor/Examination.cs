@@ -1,3 +1,6 @@
+using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Processes;
+
 namespace NexaLoak.Orchestrator.Doctor;
 
 /// <summary>All checks, one line each.</summary>
@@ -7,6 +10,11 @@ internal static class Examination
     /// <returns>The findings, in the same order each time.</returns>
     public static async Task<IReadOnlyList<(string Check, Finding Finding)>> RunAsync(Patient patient, TimeProvider time, CancellationToken cancellationToken)
     {
+        using var launcher = new ChildLauncher();
+        IDoctorCheck[] ofPackage = patient.Configuration.File == PackageLayout.ConfigurationFile
+            && await NodeUnit.FindAsync(launcher, cancellationToken) is { } unit
+                ? [new FilesCheck(unit, launcher), new DataDirectoryCheck(), new UnitCheck(unit, launcher)]
+                : [];
         IDoctorCheck[] checks =
         [
             new ClockCheck(time),
@@ -17,6 +25,7 @@ internal static class Examination
             new CertificateCheck(time),
             new VpnCheck(time),
             new MemoryCheck(),
+            .. ofPackage,
         ];
         return await Task.WhenAll(checks.Select(async check => (check.Name, await LookAsync(check, patient, cancellationToken))));
     }

@@ -43,6 +43,11 @@ public sealed class RestoredFleetTests
         await fleet.RunOf(3).WaitAsync(Eventually.Limit);
         await fleet.CrashAsync(1);
 
+        ProgramResult taken = await ProgramRun.RunAsync(
+            "snapshot", "restore", backup, "--key", key, "--authority", fleet.Authority,
+            "--node", $"n2={fleet.AddressOf(4)}", "--out", fleet.FolderOf(4));
+        Assert.That(string.Concat(taken.Errors), Does.Contain("has an exit node named n2"));
+
         string told = await RunAsync("snapshot", "restore", backup, "--key", key, "--authority", fleet.Authority, "--node", $"n4={fleet.AddressOf(4)}", "--out", fleet.FolderOf(4));
         Assert.That(told, Does.Contain("nexaloak confirm"));
         await fleet.GiveRuntimeFolderAsync(4);

@@ -15,7 +15,7 @@ public sealed partial class ArchitectureTests
         ["Hosting"] = ["Api", "Configuration", "Dashboard", "Features", "Fleet", "Providers", "Sealing"],
         ["Emulators"] = ["Providers"],
         ["Demo"] = ["Api", "Configuration", "Emulators", "Features", "Processes", "Providers"],
-        ["Doctor"] = ["Api", "Features", "Hosting", "Processes", "Providers"],
+        ["Doctor"] = ["Api", "Configuration", "Features", "Hosting", "Processes", "Providers"],
         ["Probe"] = ["Configuration", "Features.Page", "Fleet"],
         ["Dashboard"] = ["Api"],
         ["Features"] = ["Api", "Configuration", "Fleet", "Processes", "Providers.Certificates", "Providers.Chats", "Providers.Clouds", "Providers.Dns", "Providers.Reach", "Providers.Shell", "Sealing"],

@@ -42,6 +42,27 @@ public sealed class InitTests
         Assert.That(certificate.Identity.NodeId.Value, Is.EqualTo(2));
     }
 
+    [TestCase("Child", "V2Ray")]
+    [TestCase("Elsewhere", "V2Ray", "--vpn-run", "elsewhere")]
+    [TestCase("Child", "Xray", "--engine", "xray")]
+    public async Task A_new_fleet_runs_its_engine_by_default(string run, string engine, params string[] options)
+    {
+        await InitAsync(options);
+
+        NodeConfiguration node = NodeConfigurationReader.Read(Path.Combine(Out, "n2"));
+        Assert.That(($"{node.Vpn.Run}", $"{node.Vpn.Engine}"), Is.EqualTo((run, engine)));
+        Assert.That($"{node.Shared["vpn"]!["run"]}", Is.EqualTo(run).IgnoreCase, "joining and restored servers inherit it");
+    }
+
+    [Test]
+    public async Task The_printed_steps_fit_a_directory_typed_with_a_space_and_a_final_slash()
+    {
+        ProgramResult result = await InitAsync("--out", $"{Out} one/");
+
+        Assert.That(result.Output, Has.Some.EndsWith($"scp -r '{Out} one/n2' root@10.0.0.2:"), string.Concat(result.Errors));
+        Assert.That(result.Output, Has.Some.EndsWith("ssh root@10.0.0.2 'nexaloak install n2 && rm -r n2'"));
+    }
+
     [Test]
     public async Task Secrets_are_readable_by_their_owner_alone_and_never_in_the_configuration()
     {
@@ -107,6 +128,8 @@ public sealed class InitTests
     [TestCase("--domain", "vpn.example.org", "does not lie in the zone")]
     [TestCase("--cluster", "My Cluster", "is not a cluster id")]
     [TestCase("--raft-port", "0", "is not a port")]
+    [TestCase("--nodes", ",", "names no server")]
+    [TestCase("--vpn-run", "systemd", "'elsewhere'")]
     [TestCase("--bogus", "1", "'--bogus'")]
     public async Task A_wrong_argument_is_one_line(string option, string value, string cause)
     {

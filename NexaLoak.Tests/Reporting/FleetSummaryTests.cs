@@ -122,6 +122,16 @@ internal sealed class FleetSummaryTests
     }
 
     [Test]
+    public void A_service_that_never_had_a_config_needs_one_and_no_restart()
+    {
+        FleetData down = Without(Build(FleetBuilder.See(3, ServiceState.Down), FleetBuilder.See(3, ServiceState.Down)), 3);
+
+        Verdict verdict = FleetSummary.Of(down, View with { Vpn = Serving with { State = VpnServiceState.Unconfigured } }).Verdict;
+
+        Assert.That(verdict.You, Does.Contain("certificate get --agree").And.Contain("vpn example").And.Not.Contain("again"));
+    }
+
+    [Test]
     public void A_silent_server_is_said_to_serve_only_when_most_of_the_others_say_so()
     {
         Command silence = FleetBuilder.Judge(3, NodeHealth.Healthy, ControlState.Unreachable);

@@ -22,4 +22,14 @@ public sealed class VpnCommandLineTests
         Assert.That(string.Join('\n', result.Output.Concat(result.Errors)), Does.Contain(text));
         Assert.That(result.Errors, Has.Count.EqualTo(exitCode == 0 ? 0 : 1));
     }
+
+    [Test]
+    public async Task The_shipped_example_is_the_first_one_in_the_manual()
+    {
+        string page = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "docs", "vpn.md"));
+
+        ProgramResult result = await ProgramRun.RunAsync("vpn", "example");
+
+        Assert.That(string.Join('\n', result.Output), Is.EqualTo(page.Split("```json\n")[1].Split("\n```")[0]));
+    }
 }

@@ -85,7 +85,8 @@ internal sealed class CertificateOffice(ICertificateAuthority authority, ITextRe
         string whose = Account is { } account ? $" It is renewed by {account.Authority.Host}." : "";
         return Read() is { } certificate
             ? string.Create(CultureInfo.InvariantCulture, $"The certificate for {string.Join(" and ", NamesOf(certificate))} is good until {certificate.NotAfter.ToUniversalTime():yyyy-MM-dd HH:mm} UTC.{whose}")
-            : "The fleet has no certificate for its domain. Get one with 'nexaloak certificate get', or set your own with 'nexaloak secrets set domain-tls'.";
+            : "The fleet has no certificate for its domain. Get one with 'nexaloak certificate get --agree', "
+                + "or set your own with 'nexaloak secrets set domain-tls'.";
     }
 
     // What is left over does no harm, and goes with the next certificate.

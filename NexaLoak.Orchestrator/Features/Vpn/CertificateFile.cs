@@ -19,7 +19,9 @@ internal sealed class CertificateFile(VpnSite site, IDomainCertificate certifica
         string content = Content;
         if (content.Length == 0)
         {
-            throw new OperatorException("The document names ${tls}, and the fleet has no certificate for its domain. Set it with 'nexaloak secrets set domain-tls'.");
+            throw new OperatorException(
+                "The document names ${tls}, and the fleet has no certificate for its domain. On a voter, get one with "
+                + "'nexaloak certificate get --agree', or set your own with 'nexaloak secrets set domain-tls --file FILE'.");
         }
 
         string file = Path.Combine(site.RuntimeDirectory, $"tls-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(content)))[..NameDigits]}.pem");

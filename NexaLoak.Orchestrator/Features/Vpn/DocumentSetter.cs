@@ -17,7 +17,8 @@ internal sealed class DocumentSetter(
     {
         OperatorDocument document = OperatorDocument.Parse(text, "the document");
         string test = settings.Run is VpnRun.Elsewhere
-            ? "No engine has tested it, since this node does not run its VPN service (vpn.run)."
+            ? "No engine has tested it, since this node does not run its VPN service (vpn.run). "
+                + "To start the service with it, set vpn.run to \"child\" in each server's nexaloak.json and restart the nodes."
             : $"{await configurator.TestAsync(configurator.Merge(document, configurator.Inside(state.View.Fleet), state.View.Fleet), cancellationToken)} accepts it on this server.";
         if (isDryRun)
         {

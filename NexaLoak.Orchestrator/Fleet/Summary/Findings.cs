@@ -16,7 +16,9 @@ internal static class Findings
     /// <summary>The verdict: as grave as the gravest finding, which stands first.</summary>
     public static Verdict Sum(FleetData fleet, NodeView view, ImmutableArray<ServerSummary> servers)
     {
-        IEnumerable<Verdict> found = view.IsFresh ? [.. ServerFindings.Of(fleet, servers), .. Beside(fleet, view, servers)] : [WithoutLeader(view)];
+        IEnumerable<Verdict> found = view.IsFresh
+            ? [.. ServerFindings.Of(fleet, view, servers), .. Beside(fleet, view, servers)]
+            : [WithoutLeader(view)];
         List<Verdict> findings = [.. Trouble(view).Concat(VpnFindings.Of(fleet, view)).Concat(found).OrderByDescending(finding => finding.Level)];
         if (findings.Count == 0)
         {

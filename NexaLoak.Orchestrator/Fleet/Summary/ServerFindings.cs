@@ -8,7 +8,7 @@ namespace NexaLoak.Orchestrator.Fleet.Summary;
 internal static class ServerFindings
 {
     /// <summary>One finding for each kind of trouble, with all servers that have it.</summary>
-    public static IEnumerable<Verdict> Of(FleetData fleet, ImmutableArray<ServerSummary> servers)
+    public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view, ImmutableArray<ServerSummary> servers)
     {
         List<ServerSummary> back = [.. In(ServerState.Crashed).Where(server => fleet.Nodes[server.Name].Control == ControlState.Reachable)];
         List<ServerSummary> rented = fleet.Machines.Limits is null ? [] : [.. In(ServerState.Crashed).Except(back).Where(server => fleet.Machines.Of(server.Name) is not null)];
@@ -17,7 +17,7 @@ internal static class ServerFindings
         [
             .. Find([.. In(ServerState.Crashed).Except(back).Except(rented)], Crashed),
             .. Find(rented, Replaced),
-            .. Find([.. In(ServerState.Down).Except(answering)], Down),
+            .. Find([.. In(ServerState.Down).Except(answering)], down => Down(fleet, view, down)),
             .. Find(In(ServerState.Silent), silent => Silent(fleet, silent)),
             .. Find(In(ServerState.Unknown), Missing),
             .. Find([.. back, .. answering, .. In(ServerState.New)], tested => Tested(fleet, tested)),
@@ -49,12 +49,12 @@ internal static class ServerFindings
         $"{Whereabouts(servers)} The fleet rents another server if that lasts.",
         Findings.NothingToDo);
 
-    private static Verdict Down(List<ServerSummary> servers) => new(
+    private static Verdict Down(FleetData fleet, NodeView view, List<ServerSummary> servers) => new(
         VerdictLevel.NeedsYou,
         $"The VPN service of {Names(servers)} is down",
         Since(servers),
         Whereabouts(servers),
-        $"Start the VPN service of {Names(servers)} again.");
+        VpnFindings.AwaitsFirstDocument(fleet, view) ? VpnFindings.SetFirstDocument : $"Start the VPN service of {Names(servers)} again.");
 
     private static Verdict Silent(FleetData fleet, List<ServerSummary> servers)
     {

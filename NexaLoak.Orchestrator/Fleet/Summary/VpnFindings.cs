@@ -6,6 +6,14 @@ namespace NexaLoak.Orchestrator.Fleet.Summary;
 /// <summary>Finds what is the matter with the VPN services that the fleet runs, beyond whether their ports answer.</summary>
 internal static class VpnFindings
 {
+    /// <summary>What starts the VPN services of a new fleet.</summary>
+    public const string SetFirstDocument = "On a voter, run 'nexaloak certificate get --agree', 'nexaloak vpn example > service.json' "
+        + "and 'nexaloak vpn set service.json'.";
+
+    /// <summary>Whether the node would run its VPN service if the fleet had a config for it.</summary>
+    public static bool AwaitsFirstDocument(FleetData fleet, NodeView view) =>
+        view.Vpn.State is VpnServiceState.Unconfigured && fleet.Vpn.Version == 0;
+
     /// <summary>What there is to say of all documents, and of the asked node's own service.</summary>
     public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view)
     {
@@ -33,14 +41,14 @@ internal static class VpnFindings
                 $"Install another version, or end this with 'nexaloak vpn engine \"{fleet.Engine.Name}\"'.");
         }
 
-        if (view.Vpn.State is VpnServiceState.Unconfigured && view.IsFresh && fleet.Vpn.Version == 0)
+        if (view.IsFresh && AwaitsFirstDocument(fleet, view))
         {
             yield return new Verdict(
                 VerdictLevel.NeedsYou,
                 "The fleet has no VPN document yet",
                 0,
                 $"{view.Name} starts its VPN service once there is one.",
-                "Set the document with 'nexaloak vpn set'.");
+                SetFirstDocument);
         }
 
         // Whether it stays down is the fleet's verdict, which calls for the operator.

@@ -32,7 +32,9 @@ public sealed class ServerConfigurationTests
         using var launcher = new ChildLauncher();
         var site = new VpnSite("n1", IPAddress.Parse("203.0.113.1"), folder.Path, "/data", []) { Machine = () => [], Page = "/data/page.sock", UsersSocket = "/data/users.sock", GateSocket = "/data/gate.sock" };
         var settings = new VpnSettings(443) { Engine = isXray ? EngineKind.Xray : EngineKind.V2Ray };
-        var configurator = new VpnConfigurator(settings, site, launcher, new EngineShelf(settings, site, launcher, new FleetState()), new CertificateFile(site, new FakeCertificate()), TimeProvider.System);
+        var certificate = new CertificateFile(site with { RuntimeDirectory = folder.Path }, new FakeCertificate { Pem = "PEM" });
+        var configurator = new VpnConfigurator(
+            settings, site, launcher, new EngineShelf(settings, site, launcher, new FleetState()), certificate, TimeProvider.System);
 
         string configuration = configurator.Merge(OperatorDocument.Parse(document, "docs/vpn.md"), ["10.0.0.0/8"], Fleet);
 

@@ -1,0 +1,66 @@
+using System.CommandLine;
+using System.Net;
+using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Features.Link.Joining;
+using NexaLoak.Orchestrator.Hosting;
+using NexaLoak.Orchestrator.Processes;
+
+namespace NexaLoak.Orchestrator.Commands;
+
+/// <summary><c>nexaloak install</c>: puts a node's files where the Debian package expects them, and starts the node.</summary>
+internal static class InstallCommand
+{
+    private static readonly Argument<string> Source = new("DIR")
+    {
+        Description = "This server's directory, as 'nexaloak init' or 'nexaloak snapshot restore' wrote it. "
+            + $"Its files are copied to {PackageLayout.ConfigurationDirectory}, and its data to {PackageLayout.DataDirectory}.",
+    };
+
+    public static Command Build()
+    {
+        var command = new Command("install", "On a server with the Debian package: install a founding or restored node, and start it.")
+        {
+            Source,
+        };
+        command.SetAction(RunAsync);
+        return command;
+    }
+
+    /// <summary>The shell commands that install a node from the operator's machine, indented as part of a numbered step.</summary>
+    public static string Steps(string directory, string name, IPAddress address)
+    {
+        bool isPlain = directory.All(letter => char.IsLetterOrDigit(letter) || letter is '/' or '.' or '-' or '_');
+        string quoted = isPlain ? directory : $"'{directory.Replace("'", @"'\''", StringComparison.Ordinal)}'";
+        string rename = Path.GetFileName(directory) == name ? "" : name;
+        return $"       scp -r {quoted} root@{address}:{rename}\n       ssh root@{address} 'nexaloak install {name} && rm -r {name}'";
+    }
+
+    private static async Task<int> RunAsync(ParseResult arguments, CancellationToken cancellationToken)
+    {
+        string source = arguments.GetRequiredValue(Source);
+        if (!File.Exists(source) && !File.Exists(Path.Combine(source, FleetFolder.ConfigurationFile)))
+        {
+            throw new OperatorException(
+                $"There is no {FleetFolder.ConfigurationFile} in '{source}'. Name the directory of one server, such as fleet/n1.");
+        }
+
+        NodeConfiguration node = NodeConfigurationReader.Read(source);
+        if (node.File == PackageLayout.ConfigurationFile)
+        {
+            throw new OperatorException($"{node.File} is in its place already. 'nexaloak doctor' shows what is left to do.");
+        }
+
+        using var launcher = new ChildLauncher();
+        NodeUnit unit = await NodeUnit.FindAsync(launcher, cancellationToken) ?? throw new OperatorException(
+            $"This machine has no systemd with {NodeUnit.Name}. Install the Debian package, or run 'nexaloak serve --config {node.File}'.");
+        var files = new ServerFiles(PackageLayout.ConfigurationDirectory, launcher, unit);
+        await files.RequireUnusedAsync(PackageLayout.DataDirectory, cancellationToken);
+        NodeDirectory.Copy(node.File, node.DataDirectory, PackageLayout.ConfigurationDirectory, PackageLayout.DataDirectory);
+        await files.SetOwnerAsync([PackageLayout.ConfigurationDirectory, PackageLayout.DataDirectory], cancellationToken);
+        await unit.StartAsync(cancellationToken);
+        await arguments.InvocationConfiguration.Output.WriteLineAsync(
+            $"{node.Self.Name} is running, with its configuration in {PackageLayout.ConfigurationDirectory} "
+            + $"and its data in {PackageLayout.DataDirectory}. 'nexaloak status' shows what to do next.");
+        return 0;
+    }
+}
