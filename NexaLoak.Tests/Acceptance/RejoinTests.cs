@@ -1,0 +1,42 @@
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Acceptance;
+
+/// <summary>The manual's procedure for rejoining a server, on servers whose firewall opens only the documented ports.</summary>
+[Acceptance]
+public sealed class RejoinTests
+{
+    [Test]
+    public async Task A_removed_voter_rejoins_serves_and_votes_again()
+    {
+        await using World world = await World.StartAsync();
+        foreach (string name in (string[])["n1", "n2", "n3"])
+        {
+            await (await world.ServerAsync(name)).RunAsync("apt install ufw; ufw allow 22/tcp; ufw --force enable");
+        }
+
+        await world.FollowAsync("operating.md", "firewall");
+        Uri link = await FirstFleet.SetUpAsync(world);
+        Server n1 = await world.ServerAsync("n1"), n3 = await world.ServerAsync("n3");
+
+        await world.FollowAsync("operating.md", "rejoin");
+
+        await FirstFleet.AssertServesAsync(world, link, FirstFleet.Servers);
+        foreach (string command in (string[])["vpn set <(nexaloak vpn example)", "upgrade nexaloak_*.deb"])
+        {
+            Assert.That((await n3.TryAsync($"nexaloak {command}")).Error, Does.Contain($"a server that votes: n1 ({n1.Address})"));
+        }
+
+        // The root-side units have to notice requests in a data directory that was deleted under them.
+        await n1.RunAsync("apt install nftables wireguard-tools wireguard-go");
+        await n3.RunAsync("apt install nftables wireguard-tools wireguard-go");
+        await n1.RunAsync("nexaloak mesh on");
+        await n3.WaitAsync("ip -brief link | grep nexamesh");
+
+        await world.FollowAsync("vpn.md", "reality-key");
+        Assert.That(await n3.RunAsync("runuser -u nexaloak cat /etc/nexaloak/reality.key"), Does.Match("^[A-Za-z0-9_-]{43}$"));
+
+        Assert.That(await world.FollowAsync("operating.md", "readmit"), Does.Contain("Voters: n1, n2, n3."));
+        await FirstFleet.AssertServesAsync(world, link, FirstFleet.Servers);
+    }
+}
