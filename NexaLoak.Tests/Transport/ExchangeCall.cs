@@ -25,9 +25,17 @@ internal sealed class ExchangeCall : IDisposable
 
     public async Task WriteAsync(byte[] message)
     {
+        // A write can outlive its call, and then only its own token ends it: see BlockedWriteTests.
+        using var end = new CancellationTokenSource();
         try
         {
-            await _call.RequestStream.WriteAsync(message);
+            Task write = _call.RequestStream.WriteAsync(message, end.Token);
+            if (await Task.WhenAny(write, Completion).WaitAsync(Eventually.Limit) != write)
+            {
+                await end.CancelAsync();
+            }
+
+            await write;
         }
         catch (Exception e) when (e is RpcException or InvalidOperationException)
         {

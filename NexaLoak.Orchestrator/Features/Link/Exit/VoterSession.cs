@@ -31,7 +31,10 @@ internal sealed class VoterSession(RemoteCluster cluster, RecentLog log, TimePro
     public async Task RunAsync(GrpcChannel channel, CancellationToken stopping)
     {
         using var round = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-        using AsyncDuplexStreamingCall<SessionReport, SessionNews> call = new FleetLink.FleetLinkClient(channel).Session(cancellationToken: round.Token);
+
+        // The reads and writes get the token, and the call must not: gRPC ignores a write's token if it is also the call's, and stops
+        // observing the call's once the voter has ended the call. A write in progress could then wait for flow-control credit forever.
+        using AsyncDuplexStreamingCall<SessionReport, SessionNews> call = new FleetLink.FleetLinkClient(channel).Session(new CallOptions());
         Task reporting = ReportAsync(call.RequestStream, round.Token);
         try
         {
