@@ -34,20 +34,35 @@ internal sealed class LeaseReadTests
     [Test]
     public async Task It_misses_nothing_that_is_committed_and_not_applied()
     {
-        await using NodeCluster cluster = Create(static _ => BootTimeProvider.Instance);
-        RaftNode leader = await cluster.LeaderAsync();
+        using var clock = new PausableClock();
         using var gate = new ManualResetEventSlim();
-        cluster.Machines[leader.Id].BeforeApply = _ => gate.Wait();
-        ulong before = leader.Status.CommitIndex;
-        Task write = leader.ProposeAsync(NodeCluster.Command("slow")).AsTask();
-        await Eventually.Holds(() => leader.Status.CommitIndex > before, "the command is committed");
+        await using NodeCluster cluster = Create(_ => clock.Time);
+        try
+        {
+            // While the clock is paused the lease holds, so only the unapplied command can delay the read.
+            await Eventually.Holds(() => clock.PauseIf(() => cluster.Nodes.Any(HoldsLease)), "the lease holds");
+            RaftNode leader = cluster.Nodes.Single(HoldsLease);
+            var applying = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            cluster.Machines[leader.Id].BeforeApply = _ =>
+            {
+                applying.SetResult();
+                gate.Wait();
+            };
+            Task write = leader.ProposeAsync(NodeCluster.Command("slow")).AsTask();
+            await applying.Task.WaitAsync(Eventually.Limit);
 
-        Task read = leader.ReadBarrierAsync(ReadConsistency.Linearizable).AsTask();
-        Assert.That(read.IsCompleted, Is.False);
-        gate.Set();
-        await read;
-        Assert.That(cluster.Machines[leader.Id].Commands, Is.EqualTo(new[] { "slow" }));
-        await write;
+            Task read = leader.ReadBarrierAsync(ReadConsistency.Linearizable).AsTask();
+            Assert.That(read.IsCompleted, Is.False);
+            gate.Set();
+            await read.WaitAsync(Eventually.Limit);
+            Assert.That(cluster.Machines[leader.Id].Commands, Is.EqualTo(new[] { "slow" }));
+            await write.WaitAsync(Eventually.Limit);
+        }
+        finally
+        {
+            gate.Set();
+            clock.Resume();
+        }
     }
 
     /// <summary>Whatever else the node has not noticed yet.</summary>
@@ -76,6 +91,8 @@ internal sealed class LeaseReadTests
 
         return GC.GetAllocatedBytesForCurrentThread() - before;
     }
+
+    private static bool HoldsLease(RaftNode node) => node.Status.Role == Role.Leader && IsServedAtOnce(node);
 
     private static bool IsServedAtOnce(RaftNode node, ReadConsistency consistency = ReadConsistency.Linearizable)
         => node.ReadBarrierAsync(consistency).AsTask().IsCompletedSuccessfully;
