@@ -1,5 +1,8 @@
 using System.CommandLine;
+using System.Diagnostics;
 using System.Net;
+using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Features.Link.Joining;
 using NexaLoak.Orchestrator.Hosting;
@@ -10,6 +13,9 @@ namespace NexaLoak.Orchestrator.Commands;
 /// <summary><c>nexaloak install</c>: puts a node's files where the Debian package expects them, and starts the node.</summary>
 internal static class InstallCommand
 {
+    private static readonly TimeSpan ElectionTimeout = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
+
     private static readonly Argument<string> Source = new("DIR")
     {
         Description = "This server's directory, as 'nexaloak init' or 'nexaloak snapshot restore' wrote it. "
@@ -58,9 +64,38 @@ internal static class InstallCommand
         NodeDirectory.Copy(node.File, node.DataDirectory, PackageLayout.ConfigurationDirectory, PackageLayout.DataDirectory);
         await files.SetOwnerAsync([PackageLayout.ConfigurationDirectory, PackageLayout.DataDirectory], cancellationToken);
         await unit.StartAsync(cancellationToken);
+        if (node.Members.Count == 1)
+        {
+            // The operator's next command needs a leader. One of several founders has none until the others are installed.
+            await WaitForLeaderAsync(cancellationToken);
+        }
+
         await arguments.InvocationConfiguration.Output.WriteLineAsync(
             $"{node.Self.Name} is running, with its configuration in {PackageLayout.ConfigurationDirectory} "
             + $"and its data in {PackageLayout.DataDirectory}. 'nexaloak status' shows what to do next.");
         return 0;
+    }
+
+    private static async Task WaitForLeaderAsync(CancellationToken cancellationToken)
+    {
+        const string Remedy = "The files are in place: see 'nexaloak doctor' and 'journalctl -u nexaloak'.";
+        using var client = new StatusClient(ElectionTimeout, OperatorSocket.PathIn(PackageLayout.DataDirectory));
+        long started = Stopwatch.GetTimestamp();
+        try
+        {
+            while (await client.GetAsync(new Uri("http://operator/"), cancellationToken) is not { Picture.Fresh: true })
+            {
+                if (Stopwatch.GetElapsedTime(started) > ElectionTimeout)
+                {
+                    throw new OperatorException($"The node has started, but has not become the leader. {Remedy}");
+                }
+
+                await Task.Delay(PollInterval, cancellationToken);
+            }
+        }
+        catch (IOException error)
+        {
+            throw new OperatorException($"The node has started, but does not answer. {Remedy}", error);
+        }
     }
 }
