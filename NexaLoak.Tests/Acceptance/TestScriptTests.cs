@@ -1,0 +1,48 @@
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Acceptance;
+
+/// <summary>How <c>test.sh</c> ends when its phases go wrong. A script takes the place of <c>dotnet</c>.</summary>
+[Slow]
+public sealed class TestScriptTests
+{
+    private const string WriteResults = """
+        [ "$1" = test ] || exit 0
+        while [ "$1" != --results-directory ]; do shift; done
+        echo '<Counters total="3" passed="2" failed="0" error="0" timeout="0" aborted="0" />' >"$2/regular.trx"
+
+        """;
+
+    [TestCase(WriteResults, 0, "2 passed, 0 failed, 1 skipped", TestName = "A_complete_run_passes")]
+    [TestCase(WriteResults + "exit 1", 1, "2 passed, 1 failed, 1 skipped", TestName = "An_aborted_test_host_counts_as_a_failure")]
+    [TestCase("exit 1", 1, "0 passed, 1 failed", TestName = "A_failed_build_counts_as_a_failure")]
+    [TestCase("exit 0", 1, "0 passed, 1 failed", TestName = "A_run_without_results_counts_as_a_failure")]
+    public async Task The_closing_line_agrees_with_the_exit_code(string dotnet, int exitCode, string closingLine)
+    {
+        CommandResult run = await RunInCopyAsync($"""
+            cat >dotnet <<'END'
+            #!/bin/sh
+            {dotnet}
+            END
+            chmod +x dotnet
+            PATH="$PWD:$PATH" ./test.sh --quick
+            """);
+
+        Assert.That((run.ExitCode, run.Output.TrimEnd().Split('\n')[^1]), Is.EqualTo((exitCode, closingLine)), run.Error);
+    }
+
+    [Test]
+    public async Task A_phase_that_hangs_is_named_and_ended_with_its_children()
+    {
+        // A surviving child would keep the output open, and this call would time out.
+        CommandResult run = await RunInCopyAsync(". .ci/phases; phase waiting 1 sh -c 'sleep 600 & wait'");
+
+        Assert.That((run.ExitCode, run.Error), Is.EqualTo((124, "timed out after 1 s while waiting\n")));
+    }
+
+    private static Task<CommandResult> RunInCopyAsync(string script) => HostProcess.RunAsync(
+    [
+        "env", "-C", Repository.Root, "bash", "-ec",
+        $"""copy="$(mktemp -d)"; trap 'rm -r "$copy"' EXIT; cp -r test.sh .ci "$copy"; cd "$copy"; {script}""",
+    ]);
+}
