@@ -5,8 +5,6 @@ using NUnit.Framework;
 namespace NexaLoak.Tests.Acceptance;
 
 /// <summary>What users get from three empty servers and the manual's commands.</summary>
-/// <remarks>Runs alone, because it checks promised times.</remarks>
-[NonParallelizable]
 public sealed class FirstFleetTests : FleetFixture
 {
     private static readonly TimeSpan Promised = TimeSpan.FromSeconds(15);

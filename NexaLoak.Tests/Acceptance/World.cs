@@ -119,8 +119,8 @@ internal sealed class World : IAsyncDisposable
     /// <summary>Like <see cref="TryAsync"/>, but returns the standard output and fails the test on a non-zero exit code.</summary>
     public async Task<string> RunAsync(params string[] command) => (await TryAsync(command)).Require(string.Join(' ', command));
 
-    /// <summary>Prints a line of progress at once.</summary>
-    public void Report(string text) => TestContext.Progress.WriteLine($"{_name} {_age.Elapsed:m\\:ss} {text}");
+    /// <summary>Prints a line of progress at once. At its default verbosity the runner shows only the error stream.</summary>
+    public void Report(string text) => TestContext.Error.WriteLine($"{_name} {_age.Elapsed:m\\:ss} {text}");
 
     public async ValueTask DisposeAsync()
     {
