@@ -91,9 +91,10 @@ run_tests() {
     fi
 }
 
+# prepare_acceptance SECONDS NICENESS: installs the tools, and starts to create the image and the package in the background.
 # Where containers cannot boot it prepares nothing, and the tests report themselves as skipped.
 prepare_acceptance() {
-    local scripts=NexaLoak.Tests/Acceptance/Scripts code=0 architecture version
+    local scripts=NexaLoak.Tests/Acceptance/Scripts code=0
     if can_install; then require iproute2; fi
     phase "checking that containers can boot" 120 "$scripts/probe" || code=$?
     [ "$code" != 77 ] || { echo "skipped: the acceptance tests, for the reason above"; return; }
@@ -101,20 +102,28 @@ prepare_acceptance() {
 
     require bind9-dnsutils curl debian-archive-keyring debootstrap dnsmasq-base haproxy jq openssh-client openssl pebble socat \
         systemd-container v2ray
-    phase "preparing the Debian image" 1200 "$scripts/image"
-    [ -z "${NEXALOAK_PACKAGE:-}" ] || return 0
-    require gcc libc6-dev
-    architecture="$(dpkg --print-architecture)"
-    phase "building the native package" 1800 flock -o . NexaLoak.Orchestrator/Packaging/build "$architecture"
-    version="$(timeout 300 dotnet msbuild NexaLoak.Orchestrator -getProperty:Version | tr - '~')"
-
-    # A copy, because another run may build in this directory meanwhile.
-    export NEXALOAK_PACKAGE="$results/nexaloak.deb"
-    flock -w 1800 . cp "artifacts/nexaloak_${version}_$architecture.deb" "$NEXALOAK_PACKAGE"
+    [ -n "${NEXALOAK_PACKAGE:-}" ] || require gcc libc6-dev
+    package="${NEXALOAK_PACKAGE:-$results/nexaloak.deb}"
+    (
+        trap stop_phase EXIT
+        phase "$preparing" "$1" nice -n "$2" "$scripts/prepare" "$package"
+    ) &
+    preparation=$!
 }
+
+run_acceptance_tests() {
+    phase_name="$preparing"
+    [ -z "$preparation" ] || wait "$preparation"
+    NEXALOAK_PACKAGE="$package" run_tests acceptance 1800 "TestCategory=Acceptance" $(($(nproc) + 6))
+}
+
+# More workers than there are processors: many tests wait for a fleet more than they compute.
+run_regular_tests() { run_tests regular 3600 "$filter" $(($(nproc) + 2)); }
 
 finish() {
     stop_phase
+    jobs -pr | xargs -r kill || true
+    wait
     rm -rf "$results"
     if [ -z "$completed" ]; then
         echo "the run was aborted while $phase_name" >&2
@@ -131,6 +140,7 @@ if [ -n "${NEXALOAK_PACKAGE:-}" ] && [ ! -f "$NEXALOAK_PACKAGE" ]; then
 fi
 
 passed=0 failed=0 skipped=0 completed=""
+preparing="preparing the Debian image and the native package" preparation="" package=""
 results="$(mktemp -d)"
 trap finish EXIT
 
@@ -138,10 +148,10 @@ trap finish EXIT
 # The compiler ends before it gains from .NET's profiling, which only slows it down.
 phase "restoring and building" 1800 flock -o . env DOTNET_TieredPGO=0 dotnet build NexaLoak.sln -c Release -v quiet
 
-# More workers than there are processors: many tests wait for a fleet more than they compute.
-[ "$mode" = --acceptance ] || run_tests regular 3600 "$filter" $(($(nproc) + 2))
-if [ "$mode" = --acceptance ] || [ "$mode" = --all ]; then
-    prepare_acceptance
-    run_tests acceptance 1800 "TestCategory=Acceptance" $(($(nproc) + 4))
-fi
+case "$mode" in
+    --acceptance) prepare_acceptance 2700 0; run_acceptance_tests ;;
+    # The native build uses the CPU time that the regular tests leave.
+    --all) prepare_acceptance 4500 19; run_regular_tests; run_acceptance_tests ;;
+    *) run_regular_tests ;;
+esac
 completed=yes
