@@ -18,6 +18,7 @@ internal static class ApiDocument
         .AddOpenApi(Name, static options =>
     {
         options.ShouldInclude = static route => $"/{route.RelativePath}".StartsWith(CommandRoutes.Prefix, StringComparison.Ordinal);
+        options.AddOperationTransformer(new OperationDescriber());
         options.AddDocumentTransformer(static (document, _, _) =>
         {
             document.Info = new OpenApiInfo
