@@ -1,4 +1,6 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
+using NexaLoak.Orchestrator.Api.Access;
 
 namespace NexaLoak.Orchestrator.Commands;
 
@@ -20,6 +22,13 @@ internal static class CommandLine
                 ? $"'{unknown}' is not a command or option of {command}"
                 : parsed.Errors[0].Message.TrimEnd('.');
             Report($"{problem}. See '{command} --help'.");
+            return Misused;
+        }
+
+        if (MisreadDryRun(parsed) is { } flag)
+        {
+            string command = PathOf(parsed.CommandResult.Command);
+            Report($"{command} would read '{flag}' as a value, not as a dry run, so nothing was done. See '{command} --help'.");
             return Misused;
         }
 
@@ -87,6 +96,13 @@ internal static class CommandLine
         DemoCommand.Build(),
         EmulateCommand.Build(),
     };
+
+    // The parser accepts an unknown option wherever a name or a text may stand. After "--" the operator means it so.
+    private static string? MisreadDryRun(ParseResult parsed) => parsed.Tokens
+        .TakeWhile(token => token.Type != TokenType.DoubleDash)
+        .Where(token => token.Type == TokenType.Argument)
+        .Select(token => token.Value)
+        .FirstOrDefault(word => word is ['-' or '–' or '—', ..] && DryRunFlag.IsName(word.Split('=')[0]));
 
     private static string PathOf(Command command) =>
         command.Parents.OfType<Command>().FirstOrDefault() is { } parent ? $"{PathOf(parent)} {command.Name}" : "nexaloak";

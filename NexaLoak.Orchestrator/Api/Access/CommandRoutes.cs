@@ -44,9 +44,9 @@ internal static class CommandRoutes
         return next(context);
     });
 
-    /// <summary>Lets nobody in whom a route does not want. Needed between routing and the endpoints.</summary>
+    /// <summary>Enforces each route's scope, then the dry-run rule. Needed between routing and the endpoints.</summary>
     public static void UseGate(this IApplicationBuilder app) => app.Use(static (context, next) =>
         context.GetEndpoint()?.Metadata.GetMetadata<Admission>() is { } admission
             ? context.RequestServices.GetRequiredService<Gate>().HandleAsync(context, admission, next)
-            : next(context));
+            : next(context)).Use(DryRunGuard.HandleAsync);
 }

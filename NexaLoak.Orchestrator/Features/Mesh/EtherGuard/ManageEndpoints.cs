@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Security.Cryptography;
 using Google.Protobuf;
+using Microsoft.AspNetCore.Mvc;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Features.Mesh.Guests;
@@ -20,12 +21,14 @@ internal static class ManageEndpoints
     public const string Prefix = "/eg_net/eg_api/manage";
 
     private const int IdBytes = 16;
+    private const long LargestForm = 1 << 20;
     private static readonly string[] Methods = ["GET", "POST"];
 
     /// <summary>Adds the routes, and those by which an operator sets their passwords and the ways by hand.</summary>
     public static void MapManage(this IEndpointRouteBuilder routes)
     {
-        RouteGroupBuilder group = routes.MapGroup(Prefix).RequireKnownHost().ExcludeFromDescription();
+        RouteGroupBuilder group = routes.MapGroup(Prefix).RequireKnownHost().ExcludeFromDescription()
+            .WithMetadata(new RequestSizeLimitAttribute(LargestForm));
         Map(group, "/super/state", ManageSettings.ShowState, (_, services) => Task.FromResult(new SuperState(services.GetRequiredService<FleetState>().View.Fleet).ToJson().ToJsonString()), "application/json");
         Map(group, "/super/update", ManageSettings.UpdateSuper, UpdateSuperAsync);
         Map(group, "/peer/add", ManageSettings.AddPeer, AddAsync);

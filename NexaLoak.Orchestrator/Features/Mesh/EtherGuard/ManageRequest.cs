@@ -1,7 +1,6 @@
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
-using Microsoft.AspNetCore.Http.Features;
 using NexaLoak.Orchestrator.Api.Access;
 
 namespace NexaLoak.Orchestrator.Features.Mesh.EtherGuard;
@@ -10,7 +9,6 @@ namespace NexaLoak.Orchestrator.Features.Mesh.EtherGuard;
 internal sealed class ManageRequest
 {
     private const string Password = "Password";
-    private const long LargestForm = 1 << 20;
     private const int PerSecond = 5;
     private const int AtOnce = 50;
 
@@ -27,11 +25,6 @@ internal sealed class ManageRequest
         if (!context.Request.IsHttps && context.Connection.RemoteIpAddress is { } remote && !IPAddress.IsLoopback(remote))
         {
             throw new ManageRefusalException(StatusCodes.Status403Forbidden, "A password that comes in clear over a network is known to others now: change it. Set api.certificate and api.key, or come through SSH.");
-        }
-
-        if (context.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } limit)
-        {
-            limit.MaxRequestBodySize = LargestForm;
         }
 
         try
