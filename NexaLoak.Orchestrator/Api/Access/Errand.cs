@@ -26,6 +26,11 @@ internal sealed class Errand(string author, string action, byte[] id)
     /// <summary>What.</summary>
     public string Action => action;
 
+    /// <summary>The error for a repeated request that creates a credential: the fleet has stored only the first one.</summary>
+    public static OperatorException Repeated(string credential) => new(
+        $"An earlier request with this Idempotency-Key already created the {credential}, which can't be shown again. "
+        + "If its response was lost, repeat the request with a new key.");
+
     /// <summary>Id of the next command.</summary>
     public byte[] NextId()
     {

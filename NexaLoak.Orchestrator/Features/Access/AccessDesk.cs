@@ -106,6 +106,10 @@ internal sealed class AccessDesk(FleetState state, FleetRequests requests, TimeP
             ExpiresUnixMs = validity is { } length ? NowUnixMs + (long)length.TotalMilliseconds : 0,
         };
         await requests.SendAsync(new Command { SaveToken = new SaveToken { Token = record } }, cancellationToken);
+        if (state.View.Fleet.Access.Tokens.GetValueOrDefault(name)?.Hash != record.Hash)
+        {
+            throw Errand.Repeated("token");
+        }
     }
 
     private static string Describe(string name, ApiToken token) => string.Create(

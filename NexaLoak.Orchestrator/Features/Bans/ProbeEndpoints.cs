@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Google.Protobuf;
 using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Protos;
@@ -32,6 +33,11 @@ internal static class ProbeEndpoints
             var admit = new AdmitProbe { Name = name, Key = ByteString.CopyFrom(key.ExportSubjectPublicKeyInfo()), Network = network ?? name, Country = country ?? "" };
             await requests.SendAsync(new Command { AdmitProbe = admit }, cancellation);
             FleetData fleet = state.View.Fleet;
+            if (fleet.Bans.Probes.GetValueOrDefault(name)?.Key != admit.Key)
+            {
+                throw Errand.Repeated("probe token");
+            }
+
             return new ProbeToken(
                 name, key.ExportPkcs8PrivateKey(), node.Domain, fleet.Nodes[node.Name].ServicePort, fleet.Bans.Page, port.IsTls, Some(fleet), Pin(certificate.Pem)).ToString();
         }).WithSummary("Makes a token for an agent that tries the servers from inside a country.");

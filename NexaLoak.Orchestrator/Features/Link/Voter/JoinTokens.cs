@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Google.Protobuf;
+using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership;
@@ -28,6 +29,10 @@ internal sealed class JoinTokens(LinkSite site, FleetState state, FleetRequests 
         {
             var offer = new OfferJoin { SecretHash = hash, Name = name, Address = address, ExpiresUnixMs = (time.GetUtcNow() + validity).ToUnixTimeMilliseconds() };
             await requests.SendAsync(new Command { OfferJoin = offer }, cancellationToken);
+            if (secret is null && !state.View.Fleet.Membership.Offers.ContainsKey(JoinCommands.Digits(hash)))
+            {
+                throw Errand.Repeated("join token");
+            }
         }
 
         return token.ToString();
