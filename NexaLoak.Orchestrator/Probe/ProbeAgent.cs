@@ -26,7 +26,9 @@ internal sealed class ProbeAgent(ProbeToken token, TextWriter output)
     /// <returns>Whether a server took what was found.</returns>
     public async Task<bool> TryAllAsync(CancellationToken cancellationToken)
     {
-        await FindAsync(cancellationToken);
+        using var key = ECDsa.Create();
+        key.ImportPkcs8PrivateKey(token.Key, out _);
+        await FindAsync(key, cancellationToken);
         var sights = new ConcurrentBag<ReachSight>();
         var check = new TransferCheck(_page);
         var options = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancellationToken };
@@ -40,19 +42,24 @@ internal sealed class ProbeAgent(ProbeToken token, TextWriter output)
             await output.WriteLineAsync($"{sight.Node}  {sight.Address}  {Fleet.Bans.Ban.Word(sight.Reach)}{(sight.Evidence.Length > 0 ? $": {sight.Evidence}" : "")}");
         }
 
-        return await TellAsync(sights, cancellationToken);
+        return await TellAsync(key, sights, cancellationToken);
     }
 
     // The domain names some servers, and each of them knows more. What was known before stays: a server that is banned now is asked for again.
-    private async Task FindAsync(CancellationToken cancellationToken)
+    private async Task FindAsync(ECDsa key, CancellationToken cancellationToken)
     {
+        var lists = new List<ProbeWork>();
         IEnumerable<IPEndPoint> named = [.. await ResolveAsync(cancellationToken), .. token.Servers.Select(IPEndPoint.Parse)];
         foreach (IPEndPoint server in named.Concat(_known.Values).Distinct().ToArray())
         {
-            PageAnswer? answer = await AskAsync(server, "GET", ObserversPage.Work, ReadOnlyMemory<byte>.Empty, cancellationToken);
+            long now = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
+            PageAddress signed = _page with { Authorization = ProbeSignature.Create(token.Name, key, server.Address.ToString(), now) };
+            PageAnswer? answer = await AskAsync(server, signed, "GET", ObserversPage.Work, ReadOnlyMemory<byte>.Empty, cancellationToken);
             if (answer is { Status: 200 })
             {
-                foreach (ProbeTarget target in ProbeWork.Parser.ParseFrom(answer.Body).Servers)
+                ProbeWork work = ProbeWork.Parser.ParseFrom(answer.Body);
+                lists.Add(work);
+                foreach (ProbeTarget target in work.Servers)
                 {
                     // A server that somebody else has must not lead the agent into the network of the home where it runs.
                     var address = IPAddress.Parse(target.Address);
@@ -62,6 +69,13 @@ internal sealed class ProbeAgent(ProbeToken token, TextWriter output)
                     }
                 }
             }
+        }
+
+        if (lists.Count > 0 && lists.TrueForAll(work => work.IsRestricted))
+        {
+            await output.WriteLineAsync(
+                "No server accepted this probe's signature. Check this computer's clock, "
+                + $"or create a new token with 'nexaloak ban probe {token.Name}'.");
         }
     }
 
@@ -79,15 +93,14 @@ internal sealed class ProbeAgent(ProbeToken token, TextWriter output)
         }
     }
 
-    private async Task<bool> TellAsync(IReadOnlyCollection<ReachSight> sights, CancellationToken cancellationToken)
+    private async Task<bool> TellAsync(ECDsa key, IReadOnlyCollection<ReachSight> sights, CancellationToken cancellationToken)
     {
-        using var key = ECDsa.Create();
-        key.ImportPkcs8PrivateKey(token.Key, out _);
         ByteString round = new ProbeRound { Number = (ulong)DateTimeOffset.UtcNow.ToUnixTimeSeconds(), Sights = { sights } }.ToByteString();
         var report = new ReportProbe { Name = token.Name, Round = round, Signature = ByteString.CopyFrom(key.SignData(round.Span, HashAlgorithmName.SHA256)) };
         foreach (ReachSight reached in sights.OrderBy(sight => sight.Reach == ReachClass.Ok ? 0 : 1))
         {
-            if (await AskAsync(_known[reached.Node], "POST", ObserversPage.Sights, report.ToByteArray(), cancellationToken) is { Status: 202 })
+            IPEndPoint server = _known[reached.Node];
+            if (await AskAsync(server, _page, "POST", ObserversPage.Sights, report.ToByteArray(), cancellationToken) is { Status: 202 })
             {
                 return true;
             }
@@ -96,14 +109,15 @@ internal sealed class ProbeAgent(ProbeToken token, TextWriter output)
         return false;
     }
 
-    private async Task<PageAnswer?> AskAsync(IPEndPoint server, string method, string purpose, ReadOnlyMemory<byte> body, CancellationToken cancellationToken)
+    private static async Task<PageAnswer?> AskAsync(
+        IPEndPoint server, PageAddress page, string method, string purpose, ReadOnlyMemory<byte> body, CancellationToken cancellationToken)
     {
         if (await PageConnection.ConnectAsync(server, cancellationToken) is not { } socket)
         {
             return null;
         }
 
-        await using PageConnection? connection = await PageConnection.SecureAsync(socket, _page, _page.Name, mustBeTrusted: true, cancellationToken);
-        return connection is null ? null : await connection.AskAsync(method, _page, purpose, body, Patience, cancellationToken);
+        await using PageConnection? connection = await PageConnection.SecureAsync(socket, page, page.Name, mustBeTrusted: true, cancellationToken);
+        return connection is null ? null : await connection.AskAsync(method, page, purpose, body, Patience, cancellationToken);
     }
 }

@@ -101,7 +101,13 @@ public sealed class ProbeTests
         await Eventually.HoldsAsync(async () => (tried = await ProgramRun.RunAsync("probe", token, "--once")).ExitCode == 0, "the probe reaches the server");
 
         Assert.That(tried.Output, Has.Some.Match("^n1  .*  reached$"), string.Join('\n', tried.Output));
+        Assert.That(tried.Output, Has.None.Contains("signature"));
         await Eventually.HoldsAsync(async () => (await AskAsync("ban", "list")).Output.Contains("  probe/home in AS64501: reached"), "the fleet knows");
+
+        await AskAsync("ban", "probe", "home", "--revoke");
+        ProgramResult revoked = await ProgramRun.RunAsync("probe", token, "--once");
+        Assert.That(revoked.Output, Has.One.Contains("No server accepted this probe's signature"));
+        Assert.That(revoked.ExitCode, Is.EqualTo(1));
         Assert.That(await node.TerminateAsync(), Is.Zero);
 
         Task<ProgramResult> AskAsync(params string[] command) => ProgramRun.RunAsync([.. command, "--config", files.Config]);

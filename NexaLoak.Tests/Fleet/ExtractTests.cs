@@ -85,7 +85,12 @@ public sealed class ExtractTests
         Engine = FleetEngine.None with { Name = fleet.Engine.On(name), Offers = fleet.Engine.Offers.RemoveRange(fleet.Engine.Offers.Keys.Where(node => node != name)) },
         Traffic = fleet.Traffic.OnlyMark(name),
         Devices = FleetDevices.None with { Refused = fleet.Devices.Refused },
-        Bans = FleetBans.None with { Page = fleet.Bans.Page },
+        Bans = FleetBans.None with
+        {
+            Page = fleet.Bans.Page,
+            Probes = fleet.Bans.Probes.SetItems(
+                fleet.Bans.Probes.Select(probe => KeyValuePair.Create(probe.Key, probe.Value with { Network = "other", Country = "XX" }))),
+        },
         DocumentUses = fleet.DocumentUses.RemoveRange(fleet.DocumentUses.Keys.Where(node => node != name)),
         Membership = fleet.Membership with { Offers = FleetMembership.None.Offers, Admissions = FleetMembership.None.Admissions, Seizures = FleetMembership.None.Seizures },
     };

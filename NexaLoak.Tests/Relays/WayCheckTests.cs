@@ -20,11 +20,15 @@ public sealed class WayCheckTests
 {
     private const string Page = "abc";
 
+    private static readonly NodeDescription Self =
+        new("c1", "n1", "vpn.example.com", "example.com", Path.GetTempPath(), "", new Dictionary<NodeId, string>());
+
     [Test]
     public async Task A_way_to_a_service_with_a_page_has_to_bring_the_whole_page()
     {
         FleetState state = State();
-        Assert.That(await TryAsync(state, new ObserversPage(state, new FleetProposer(new FakeRaft(new FakeLog()), TimeProvider.System)).AnswerAsync), Is.True);
+        var page = new ObserversPage(state, new FleetProposer(new FakeRaft(new FakeLog()), TimeProvider.System), Self);
+        Assert.That(await TryAsync(state, page.AnswerAsync), Is.True);
         Assert.That(await TryAsync(state, context => context.Response.WriteAsync("Welcome to some other server!")), Is.False);
     }
 
@@ -53,7 +57,7 @@ public sealed class WayCheckTests
     }
 
     private static WayCheck Check(FleetState state, bool hasPage) => new(
-        state, new ServedPort(IsTls: false, hasPage), new NodeDescription("c1", "n1", "vpn.example.com", "example.com", Path.GetTempPath(), "", new Dictionary<NodeId, string>()));
+        state, new ServedPort(IsTls: false, hasPage), Self);
 
     private static async Task<bool> TryAsync(FleetState state, RequestDelegate answer)
     {

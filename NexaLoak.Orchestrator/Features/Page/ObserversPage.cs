@@ -1,7 +1,10 @@
 using System.Globalization;
 using System.Text;
 using Google.Protobuf;
+using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Fleet.Nodes;
 using NexaLoak.Orchestrator.Protos;
 
@@ -9,9 +12,9 @@ namespace NexaLoak.Orchestrator.Features.Page;
 
 /// <summary>
 /// What observers load from each server. The page comes drop by drop: a censor that freezes connections counts packets, and lets a short page pass. The agents among them also learn here
-/// which servers there are, and leave what they have found.
+/// which servers there are, and leave what they have found. Third-party probes know the path, so both need an agent's signature.
 /// </summary>
-internal sealed class ObserversPage(FleetState state, FleetProposer proposer)
+internal sealed class ObserversPage(FleetState state, FleetProposer proposer, NodeDescription self)
 {
     /// <summary>Bytes of the page.</summary>
     public const int Length = Drops * DropBytes;
@@ -43,6 +46,8 @@ internal sealed class ObserversPage(FleetState state, FleetProposer proposer)
         return (context.Request.Method, context.Request.Headers[Purpose].ToString()) switch
         {
             ("GET", Work) when isPage => TellWorkAsync(context),
+            ("POST", Sights) when isPage && context.Request.Query.Keys.Any(DryRunFlag.IsName) =>
+                RefuseAsync(context, StatusCodes.Status400BadRequest),
             ("POST", Sights) when isPage => TakeSightsAsync(context),
             ("GET", _) when isPage => DripAsync(context),
             ("POST", _) when isPage => CountAsync(context),
@@ -73,8 +78,17 @@ internal sealed class ObserversPage(FleetState state, FleetProposer proposer)
     // An exit knows the servers that it watches. An agent asks another server each time, and so comes to know all.
     private Task TellWorkAsync(HttpContext context)
     {
-        var work = new ProbeWork();
-        work.Servers.AddRange(state.View.Fleet.Nodes.Values.Where(node => node is { RemovalDueUnixMs: 0, IsBehindNat: false }).Select(Server));
+        FleetData fleet = state.View.Fleet;
+        bool isAgent = fleet.Nodes.GetValueOrDefault(self.Name) is { } own
+            && ProbeSignature.IsValid(context.Request.Headers.Authorization.ToString(), fleet.Bans, own.Address, proposer.NowUnixMs / 1000);
+
+        // Older agents do not sign, and still test the servers that they find in DNS. An unpublished server does not even name itself:
+        // the client may have come through a relay, or to an address that the server had before a ban.
+        var work = new ProbeWork { IsRestricted = !isAgent };
+        work.Servers.AddRange(fleet.Nodes.Values
+            .Where(node => node is { RemovalDueUnixMs: 0, IsBehindNat: false })
+            .Where(node => isAgent || (node.Name == self.Name && fleet.Published.ContainsKey(node.Address)))
+            .Select(Server));
         return WriteAsync(context, work.ToByteArray());
     }
 
@@ -83,14 +97,22 @@ internal sealed class ObserversPage(FleetState state, FleetProposer proposer)
         byte[]? body = await ReadAsync(context, LongestReport);
         try
         {
-            // Whether the agent is one of the fleet's, and has signed this, the fleet's state decides.
-            bool isTaken = body is not null && proposer.TryForward(new Command { ReportProbe = ReportProbe.Parser.ParseFrom(body) });
-            context.Response.StatusCode = isTaken ? StatusCodes.Status202Accepted : StatusCodes.Status503ServiceUnavailable;
+            context.Response.StatusCode = body is null ? StatusCodes.Status413PayloadTooLarge : Forward(ReportProbe.Parser.ParseFrom(body));
         }
         catch (InvalidProtocolBufferException)
         {
             context.Response.StatusCode = StatusCodes.Status400BadRequest;
         }
+    }
+
+    private int Forward(ReportProbe report)
+    {
+        // Older voters send no keys to an exit node. The check is then left to the voter.
+        FleetData fleet = state.View.Fleet;
+        bool canVerify = !self.IsExit || !fleet.Bans.Probes.IsEmpty;
+        return canVerify && !ProbeCommands.IsSigned(fleet, report) ? StatusCodes.Status403Forbidden
+            : proposer.TryForward(new Command { ReportProbe = report }) ? StatusCodes.Status202Accepted
+            : StatusCodes.Status503ServiceUnavailable;
     }
 
     private static ProbeTarget Server(FleetNode node) => new() { Node = node.Name, Address = node.Address, Port = (uint)node.ServicePort };

@@ -77,9 +77,11 @@ internal sealed class PageConnection : IAsyncDisposable
         bool isStalled = false;
         try
         {
+            string authorization = page.Authorization.Length > 0 ? $"Authorization: {page.Authorization}\r\n" : "";
             string head = string.Create(
                 CultureInfo.InvariantCulture,
-                $"{method} /{page.Path} HTTP/1.1\r\nHost: {page.Name}\r\n{ObserversPage.Purpose}: {purpose}\r\nContent-Length: {body.Length}\r\nConnection: close\r\n\r\n");
+                $"{method} /{page.Path} HTTP/1.1\r\nHost: {page.Name}\r\n{ObserversPage.Purpose}: {purpose}\r\n{authorization}"
+                + $"Content-Length: {body.Length}\r\nConnection: close\r\n\r\n");
             await _stream.WriteAsync(Encoding.ASCII.GetBytes(head), patience.Token);
             await _stream.WriteAsync(body, patience.Token);
             await _stream.CopyToAsync(received, patience.Token);

@@ -36,10 +36,14 @@ internal static class ProbeCommands
         });
     }
 
+    /// <summary>Whether a registered agent has signed a report.</summary>
+    public static bool IsSigned(FleetData fleet, ReportProbe report) =>
+        fleet.Bans.Probes.GetValueOrDefault(report.Name) is { } probe && probe.HasSigned(report.Round, report.Signature);
+
     /// <summary>An agent's round, by whichever server it came.</summary>
     public static Transition Report(FleetData fleet, ReportProbe report, CommandOrigin origin)
     {
-        if (fleet.Bans.Probes.GetValueOrDefault(report.Name) is not { } probe || !probe.HasSigned(report.Round, report.Signature))
+        if (!IsSigned(fleet, report))
         {
             return Transition.Refused(fleet, "The fleet does not know the probe, or it has not signed this.");
         }
@@ -55,6 +59,7 @@ internal static class ProbeCommands
             return Transition.Refused(fleet, "The probe's clock is ahead of the fleet's by more than an hour.");
         }
 
+        Probe probe = fleet.Bans.Probes[report.Name];
         return BanCommands.Report(
             fleet,
             new ReportReach

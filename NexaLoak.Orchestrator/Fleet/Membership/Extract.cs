@@ -40,12 +40,20 @@ internal static class Extract
             Traffic = fleet.Traffic.OnlyMark(name),
             Engine = FleetEngine.None with { Name = fleet.Engine.On(name), Offers = FleetEngine.None.Offers.AddRange(fleet.Engine.Offers.Where(offer => offer.Key == name)) },
             Relays = fleet.Relays.Of(name),
-            Bans = FleetBans.None with { Page = fleet.Bans.Page },
+            Bans = PageAccess(fleet.Bans),
             Mesh = FleetMesh.Extract(fleet, self.RaftId),
             Guests = FleetGuests.Extract(fleet.Guests, self.RaftId),
             Membership = FleetMembership.None with { Revocations = fleet.Membership.Revocations },
         };
     }
+
+    // The public keys that verify probe agents, and nothing of where the agents are.
+    private static FleetBans PageAccess(FleetBans bans) => FleetBans.None with
+    {
+        Page = bans.Page,
+        Probes = FleetBans.None.Probes.AddRange(
+            bans.Probes.Select(probe => KeyValuePair.Create(probe.Key, probe.Value with { Network = "", Country = "" }))),
+    };
 
     // The address that it is to take, and nothing of who rents it out and why.
     private static FleetMachines Rented(Machine? machine) => machine is not { NextAddress.Length: > 0 } ? FleetMachines.None : FleetMachines.None.With(new Machine

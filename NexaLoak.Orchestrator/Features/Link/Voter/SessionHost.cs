@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Grpc.Core;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Fleet.Nodes;
 using NexaLoak.Orchestrator.Protos;
 using Raft.Core.Node;
@@ -86,7 +87,8 @@ internal sealed class SessionHost(
                 Command.KindOneofCase.DescribeNode => new RelayReport { Description = report.Report.DescribeNode },
                 Command.KindOneofCase.ReportInstall => new RelayReport { Install = report.Report.ReportInstall },
                 Command.KindOneofCase.ReportConnections => new RelayReport { Connections = report.Report.ReportConnections },
-                Command.KindOneofCase.ReportProbe => new RelayReport { Probe = report.Report.ReportProbe },
+                Command.KindOneofCase.ReportProbe when ProbeCommands.IsSigned(state.View.Fleet, report.Report.ReportProbe) =>
+                    new RelayReport { Probe = report.Report.ReportProbe },
                 Command.KindOneofCase.AnnounceIpv6 => new RelayReport { Ipv6 = report.Report.AnnounceIpv6.Address },
                 Command.KindOneofCase.TakeAddress => new RelayReport { Address = report.Report.TakeAddress.Address },
                 Command.KindOneofCase.ReportLoad => new RelayReport { Load = report.Report.ReportLoad },
