@@ -128,7 +128,8 @@ internal sealed class OperatorClient : IDisposable
         SocketException { SocketErrorCode: SocketError.AccessDenied } => $"{socket} is closed to this user. Run the command as root.",
         _ when !OperatorSocket.Fits(socket) =>
             $"{socket} is too long a path for a socket, so the node runs without one. Move dataDirectory to a shorter path, and start the node again.",
-        _ when !File.Exists(socket) => $"{socket} is not there: no node runs on this data folder. Start it with 'nexaloak serve'.",
+        _ when !File.Exists(socket) => $"{socket} is not there: no node runs on this data folder. "
+            + "Start it with 'systemctl start nexaloak' or, without the package, 'nexaloak serve --config FILE'.",
         _ => $"The node can't be asked through {socket}: {error.Message} Check that 'nexaloak serve' runs, and run the command as root.",
     };
 }
