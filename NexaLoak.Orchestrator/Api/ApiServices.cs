@@ -11,6 +11,7 @@ internal static class ApiServices
         .AddSingleton(DataDisk.Of(node.DataDirectory))
         .AddSingleton<FloodGuard>()
         .AddSingleton<Gate>()
+        .AddSingleton<DnsAccessReport>()
         .AddSingleton<OwnSightings>()
         .AddSingleton<StatusReader>()
         .AddSingleton<StatusCache>()

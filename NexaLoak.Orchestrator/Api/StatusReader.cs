@@ -16,7 +16,9 @@ using Raft.Core.Node;
 namespace NexaLoak.Orchestrator.Api;
 
 /// <summary>Puts together what this node knows, for the API. Safe to use from any thread.</summary>
-internal sealed class StatusReader(NodeDescription node, IRaft raft, FleetState state, OwnSightings sightings, IVpnReporter vpn, DataDisk disk, TimeProvider time)
+internal sealed class StatusReader(
+    NodeDescription node, IRaft raft, FleetState state, OwnSightings sightings, IVpnReporter vpn, DataDisk disk, DnsAccessReport dns,
+    TimeProvider time)
 {
     /// <summary>Version of this program.</summary>
     public static readonly string Version = typeof(StatusReader).Assembly.GetName().Version?.ToString(3) ?? "0.0.0";
@@ -39,7 +41,7 @@ internal sealed class StatusReader(NodeDescription node, IRaft raft, FleetState 
             UptimeSeconds = Math.Round(time.GetElapsedTime(_started).TotalSeconds, 1),
             Role = node.IsExit ? "exit" : Word(status.Role),
             Ready = status.IsReady,
-            Trouble = NullIfEmpty(Joined(RaftHealth.Evaluate(status).Reason, disk.Trouble)),
+            Trouble = NullIfEmpty(Joined(RaftHealth.Evaluate(status).Reason, disk.Trouble, DnsTrouble())),
             Term = status.Term,
             Leader = NameOf(status.Leader),
             LastIndex = status.LastIndex,
@@ -213,8 +215,11 @@ internal sealed class StatusReader(NodeDescription node, IRaft raft, FleetState 
     private string OwnTrouble(RaftStatus status)
     {
         RaftHealth health = RaftHealth.Evaluate(status with { SinceLeaderContact = TimeSpan.Zero, Leader = status.Id });
-        return Joined(health.Reason, disk.Trouble);
+        return Joined(health.Reason, disk.Trouble, DnsTrouble());
     }
+
+    // When the leader fails too, the domain's own status reports it.
+    private string DnsTrouble() => state.View.Fleet.Domain.Error.Length > 0 ? "" : dns.Refusal;
 
     private static string Joined(params string?[] texts) => string.Join(' ', texts.Where(text => !string.IsNullOrEmpty(text)));
 

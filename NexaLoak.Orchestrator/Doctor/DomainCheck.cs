@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Features.Secrets;
 using NexaLoak.Orchestrator.Providers.Dns;
 using NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
 
@@ -15,7 +16,7 @@ internal sealed class DomainCheck(TimeProvider time) : IDoctorCheck
     public async Task<Finding> LookAsync(Patient patient, CancellationToken cancellationToken)
     {
         CloudflareSettings settings = patient.Configuration.Dns;
-        if (settings.TokenFile is not { } file)
+        if (settings.TokenFile is not { } file || !patient.Votes || FleetTokenMarker.IsSet(patient.Configuration.DataDirectory))
         {
             return Finding.Ok("The fleet keeps the token: 'nexaloak status' says whether the domain can be changed.");
         }

@@ -19,6 +19,9 @@ internal sealed class Standing(string dataDirectory, bool isFounder, string cert
     /// <summary>Whether it is to vote.</summary>
     public bool Votes => File.Exists(_file) ? File.ReadAllText(_file).Trim() == Voter : isFounder;
 
+    /// <summary>Whether the fleet has ever promoted or demoted it. It has then run before, even if its log is empty.</summary>
+    public bool HasChanged => File.Exists(_file);
+
     /// <summary>From its next start it votes.</summary>
     /// <param name="certificate">The certificate for that, in PEM.</param>
     public void Rise(string certificate)

@@ -80,7 +80,8 @@ internal static partial class NodeHost
                 _ = app.Services.GetRequiredService<RaftNode>();
                 if (configuration.Dns.TokenFile is not null)
                 {
-                    await app.Services.GetRequiredService<DomainAccess>().CheckAsync(isFirstStart: storage.Recovered.IsEmpty);
+                    bool isFirstStart = storage.Recovered.IsEmpty && !standing.HasChanged;
+                    await app.Services.GetRequiredService<DomainAccess>().CheckAsync(isFirstStart);
                 }
 
                 return app;

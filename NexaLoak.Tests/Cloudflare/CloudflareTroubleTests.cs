@@ -6,8 +6,10 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator;
+using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Features.Domain;
 using NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
+using NexaLoak.Tests.Fleet;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Cloudflare;
@@ -29,24 +31,23 @@ public sealed class CloudflareTroubleTests
     public async Task An_error_that_may_pass_ends_the_first_start_only()
     {
         await using CannedServer server = Refusing(403, 10000, "Authentication error");
-        DomainAccess access = Access(server.BaseAddress);
+        using DomainAccess access = Access(server.BaseAddress);
 
         Assert.That(() => access.CheckAsync(isFirstStart: false), Throws.Nothing);
         Assert.That(() => access.CheckAsync(isFirstStart: true), Throws.TypeOf<OperatorException>().With.Message.Contains("cloudflarestatus.com"));
     }
 
     [Test]
-    public async Task An_error_about_the_token_ends_every_start()
+    public async Task An_error_about_the_token_ends_the_first_start_only()
     {
         await using CannedServer server = Refusing(400, 10001, "Unable to authenticate request");
-        DomainAccess access = Access(server.BaseAddress);
+        using DomainAccess access = Access(server.BaseAddress);
 
-        foreach (bool isFirst in (bool[])[true, false])
-        {
-            Assert.That(
-                () => access.CheckAsync(isFirst),
-                Throws.TypeOf<OperatorException>().With.Message.Contains("API Tokens").And.Message.Contains(_token).And.Message.Contains("Global API Key"));
-        }
+        Assert.That(() => access.CheckAsync(isFirstStart: false), Throws.Nothing);
+        Assert.That(
+            () => access.CheckAsync(isFirstStart: true),
+            Throws.TypeOf<OperatorException>()
+                .With.Message.Contains("API Tokens").And.Message.Contains(_token).And.Message.Contains("Global API Key"));
     }
 
     [TestCase(-2, -1)]
@@ -75,6 +76,7 @@ public sealed class CloudflareTroubleTests
 
     private DomainAccess Access(Uri api) => new(
         new CloudflareServiceDomains(Client(api), new CloudflareSettings(api, "example.com", null, "vpn.example.com", TimeSpan.FromSeconds(60), _token)),
+        new CloudflareTokenFile(_token), new FakeRaft(new FakeLog()), new DnsAccessReport(), TimeProvider.System,
         NullLogger<DomainAccess>.Instance);
 
     private CloudflareClient Client(Uri api) => new(new CloudflareOptions { BaseAddress = api, Token = new CloudflareTokenFile(_token), ReadRetries = 0 });

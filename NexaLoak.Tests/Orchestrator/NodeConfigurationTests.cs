@@ -46,7 +46,6 @@ public sealed class NodeConfigurationTests
         Mistake("$.dns.ttlSeconds", "from 60 to 86400", root => root["dns"]!["ttlSeconds"] = 59),
         Mistake("$.dns.api", "is not an https:// address", root => root["dns"]!["api"] = "http://api.example.com/client/v4/"),
         Mistake("$.dns.zoneId", "is not the id of a zone", root => root["dns"]!["zoneId"] = "example.com"),
-        Mistake("$.dns.tokenFile", "there is no file", root => root["dns"]!["tokenFile"] = "nowhere"),
         Mistake("$.detection.contactTimeoutMs", "from 1000 to", root => root["detection"]!["contactTimeoutMs"] = 999),
         Mistake("$.detection.contactTimeoutMs", "1000 is too short for a heartbeat every 2000 ms", root =>
         {

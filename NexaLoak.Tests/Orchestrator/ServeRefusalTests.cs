@@ -62,6 +62,16 @@ public sealed class ServeRefusalTests
     }
 
     [Test]
+    public async Task A_missing_token_file_at_the_first_start()
+    {
+        await using CloudflareEmulator cloud = await StartCloudAsync();
+        using var files = new FleetFiles(plan => Alone.Reaching(cloud, plan));
+        files.Edit(root => root["dns"]!["tokenFile"] = "nowhere");
+
+        AssertRefused(await ServeAsync(files), 1, "nowhere can't be read: there is no such file", "or correct the path");
+    }
+
+    [Test]
     public async Task A_token_that_Cloudflare_refuses()
     {
         string wrong = new('w', 40);
@@ -101,7 +111,8 @@ public sealed class ServeRefusalTests
         using ProgramRun run = ProgramRun.Start("serve", "--config", files.Config);
         await Eventually.HoldsAsync(() => Alone.IsServingAsync(files.Api), "the node leads its cluster of one");
 
-        Assert.That(run.Output, Has.Some.Contains("the node starts all the same"));
+        await Eventually.Holds(
+            () => run.Output.Any(line => line.Contains("the node starts all the same", StringComparison.Ordinal)), "the node warns");
         Assert.That(await run.TerminateAsync(), Is.Zero);
     }
 

@@ -1,49 +1,97 @@
+using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Providers.Dns;
+using Raft.Core.Node;
 
 namespace NexaLoak.Orchestrator.Features.Domain;
 
 /// <summary>
-/// Looks at start whether the DNS provider lets this node do its work. A refusal (token, zone) ends the start: only the operator can help.
-/// A provider that can't be reached, or has trouble of its own, ends the first start of a node, when a wrong configuration is the likely reason; later on the
-/// cluster needs the node's vote whether or not the provider answers, so it is a warning then.
+/// Checks that a node with a token file can use the DNS provider. A failure ends the node's first start, when the configuration is the
+/// likely cause. A node with data starts regardless, because the fleet needs its vote and its VPN service. It checks in the background once
+/// it has caught up, since the fleet may hold a newer token than the file, and shows a refusal in its status.
 /// </summary>
-internal sealed partial class DomainAccess(IServiceDomains domains, ILogger<DomainAccess> logger)
+internal sealed partial class DomainAccess(
+    IServiceDomains domains, IProviderToken token, IRaft raft, DnsAccessReport report, TimeProvider time, ILogger<DomainAccess> logger)
+    : BackgroundService
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(60);
 
-    /// <summary>Lists the domain once.</summary>
+    private bool _isDeferred;
+
+    /// <summary>Lists the domain now at a first start, and otherwise schedules the check. Called before the host starts.</summary>
     /// <exception cref="OperatorException">The node must not start.</exception>
     public async Task CheckAsync(bool isFirstStart)
     {
-        using var patience = new CancellationTokenSource(Patience);
-        string trouble;
+        _isDeferred = !isFirstStart;
+        if (isFirstStart && await TryListAsync(CancellationToken.None) is { } failure)
+        {
+            const string Remedy =
+                "A new node needs the DNS provider once: check the network and dns.api in the configuration, then start it again.";
+            throw new OperatorException(NeedsOperator(failure) ? failure.Message : $"{failure.Message} {Remedy}", failure);
+        }
+    }
+
+    /// <inheritdoc/>
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        (string Token, long Time)? last = null;
+        using var timer = new PeriodicTimer(PollInterval, time);
+        while (_isDeferred && await timer.WaitForNextTickAsync(stoppingToken))
+        {
+            string current = await ReadTokenAsync(stoppingToken);
+            if (!raft.Status.IsReady || (last is { } tried && tried.Token == current && time.GetElapsedTime(tried.Time) < RetryInterval))
+            {
+                continue;
+            }
+
+            DnsException? failure = await TryListAsync(stoppingToken);
+            report.Refusal = failure is null or { Failure: DnsFailure.Transient or DnsFailure.RateLimited } ? "" : failure.Message;
+            if (failure is null)
+            {
+                return;
+            }
+
+            LogFailure(failure.Message);
+            last = (current, time.GetTimestamp());
+        }
+    }
+
+    private static bool NeedsOperator(DnsException failure) =>
+        failure.Failure is not (DnsFailure.Transient or DnsFailure.RateLimited or DnsFailure.Unauthenticated);
+
+    // Only to notice a new token. The listing reports why there is none.
+    private async Task<string> ReadTokenAsync(CancellationToken cancellationToken)
+    {
         try
         {
-            await domains.Main.ListAsync(patience.Token);
-            return;
+            return await token.ReadAsync(cancellationToken);
         }
-        catch (DnsException refusal) when (refusal.Failure is not (DnsFailure.Transient or DnsFailure.RateLimited or DnsFailure.Unauthenticated))
+        catch (InvalidDataException)
         {
-            throw new OperatorException(refusal.Message, refusal);
+            return "";
+        }
+    }
+
+    private async Task<DnsException?> TryListAsync(CancellationToken cancellationToken)
+    {
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(RequestTimeout);
+        try
+        {
+            await domains.Main.ListAsync(timeout.Token);
+            return null;
         }
         catch (DnsException failure)
         {
-            trouble = failure.Message;
+            return failure;
         }
-        catch (OperationCanceledException)
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            trouble = $"The DNS provider did not answer within {Patience.TotalSeconds:0} s.";
+            return new DnsException(DnsFailure.Transient, $"The DNS provider did not answer within {RequestTimeout.TotalSeconds:0} s.");
         }
-
-        if (isFirstStart)
-        {
-            throw new OperatorException(
-                $"{trouble} A new node needs the DNS provider once: check the network and dns.api in the configuration, then start it again.");
-        }
-
-        LogUnreachable(trouble);
     }
 
     [LoggerMessage(LogLevel.Warning, "The domain can't be looked at now; the node starts all the same: {Trouble}")]
-    private partial void LogUnreachable(string trouble);
+    private partial void LogFailure(string trouble);
 }

@@ -9,6 +9,7 @@ internal static class DomainServices
     public static IServiceCollection AddDomain(this IServiceCollection services, string cluster, int mostPublished) => services
         .AddSingleton(new ReconcilerOptions { Cluster = cluster, MostPublished = mostPublished })
         .AddSingleton<DomainAccess>()
+        .AddHostedService(all => all.GetRequiredService<DomainAccess>())
         .AddSingleton<DomainOperator>()
         .AddHostedService<NameAnnouncer>()
         .AddLeaderWork<Reconciler>()

@@ -3,6 +3,8 @@ using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
+using NexaLoak.Orchestrator.Fleet.Secrets;
+using NexaLoak.Orchestrator.Providers.Dns;
 
 namespace NexaLoak.Orchestrator.Features.Secrets;
 
@@ -20,7 +22,7 @@ internal static class SecretEndpoints
         group.MapPost("/secrets/{name}", async (string name, Visitor visitor, HttpRequest request, IFleetSecrets secrets, CancellationToken cancellation) =>
         {
             using var body = new StreamReader(request.Body);
-            await secrets.SetAsync(name, await body.ReadToEndAsync(cancellation), visitor.Name, cancellation);
+            await secrets.SetAsync(name, Normalize(name, await body.ReadToEndAsync(cancellation)), visitor.Name, cancellation);
             return $"The fleet has the secret {name}: sealed, for the servers that vote.";
         }).WithSummary("Sets a secret, which the request holds.");
         group.MapDelete("/secrets/{name}", async (string name, Visitor visitor, IFleetSecrets secrets, CancellationToken cancellation) =>
@@ -29,6 +31,10 @@ internal static class SecretEndpoints
             return $"The fleet has forgotten the secret {name}.";
         }).WithSummary("Forgets a secret.");
     }
+
+    private static string Normalize(string name, string text) => name != SecretNames.Cloudflare || text.Length == 0 ? text
+        : ProviderTokenText.Parse(text) ?? throw new OperatorException(
+            $"The secret {name} must be one API token and nothing else, so it was not changed. Copy only the token from Cloudflare.");
 
     private static string List(FleetData fleet) => fleet.Secrets.Secrets.IsEmpty
         ? "The fleet has no secrets. Set one with 'nexaloak secrets set NAME'."

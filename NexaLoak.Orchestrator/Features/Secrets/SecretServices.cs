@@ -16,6 +16,7 @@ internal static class SecretServices
         .AddSingleton<IFleetSecrets, FleetSecretBox>()
         .AddSingleton<IDomainCertificate>(all => all.GetRequiredService<SecretStore>())
         .AddSingleton<IStateKeyBoxes>(all => all.GetRequiredService<SecretStore>())
+        .AddHostedService<FleetTokenMarker>()
         .AddLeaderWork<KeyKeeper>()
         .AddLeaderWork<TokenSharer>();
 }

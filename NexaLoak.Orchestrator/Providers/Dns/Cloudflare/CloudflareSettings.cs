@@ -31,7 +31,7 @@ internal sealed record CloudflareSettings(Uri Api, string Zone, string? ZoneId, 
             ReadZoneId(section),
             section.Domain("domain"),
             TimeSpan.FromSeconds(section.Number("ttlSeconds", 60, 86_400, fallback: 60)),
-            section.Text("tokenFile", "").Length > 0 ? section.ExistingFile("tokenFile") : null)
+            section.Text("tokenFile", "").Length > 0 ? section.PathOf("tokenFile") : null)
         {
             MostServers = section.Number("maxServers", 1, 1_000, UsualMostServers),
             Resolver = section.Text("resolver", "").Length > 0 ? section.EndPoint("resolver") : null,
