@@ -1,9 +1,9 @@
 using System.Formats.Tar;
 using System.IO.Compression;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Emulators.Cloudflare;
-using Raft.Core.Membership;
-using Raft.Transport.Grpc.Security;
 
 namespace NexaLoak.Tests.Released;
 
@@ -12,9 +12,9 @@ internal sealed class ReleasedFleet : IDisposable
 {
     private readonly string _root = Directory.CreateTempSubdirectory("released-fleet-").FullName;
 
-    public ReleasedFleet(string version)
+    public ReleasedFleet(string version, string archive = "fleet.tar.gz")
     {
-        using FileStream packed = File.OpenRead(ReleasedVersions.PathOf(version, "fleet.tar.gz"));
+        using FileStream packed = File.OpenRead(ReleasedVersions.PathOf(version, archive));
         using var unpacked = new GZipStream(packed, CompressionMode.Decompress);
         TarFile.ExtractToDirectory(unpacked, _root, overwriteFiles: false);
     }
@@ -22,6 +22,15 @@ internal sealed class ReleasedFleet : IDisposable
     public string[] Nodes { get; } = ["n1", "n2", "n3"];
 
     public string Cluster => (string)JsonNode.Parse(File.ReadAllText(ConfigurationOf("n1")))!["cluster"]!;
+
+    public string PathOf(string name) => Path.Combine(_root, "fleet", name);
+
+    public void Configure(string node, string key, JsonNode value)
+    {
+        JsonNode configuration = JsonNode.Parse(File.ReadAllText(ConfigurationOf(node)))!;
+        configuration[key] = value;
+        File.WriteAllText(ConfigurationOf(node), configuration.ToJsonString());
+    }
 
     public string ConfigurationOf(string node) => Path.Combine(_root, "fleet", node, "nexaloak.json");
 
@@ -42,20 +51,26 @@ internal sealed class ReleasedFleet : IDisposable
         }
     }
 
-    /// <summary>Issues certificates by the fleet's own authority where those of the nodes have expired: two years is what a node's last.</summary>
+    /// <summary>Reissues the certificates that are not valid today, with the same keys, names and extensions.</summary>
     public void RenewWhatExpired()
     {
-        string fleet = Path.Combine(_root, "fleet");
-        using ClusterCertificateAuthority authority = ClusterCertificateAuthority.Load(Path.Combine(fleet, "ca.crt"), Path.Combine(fleet, "ca.key"));
-        for (int i = 0; i < Nodes.Length; i++)
+        using X509Certificate2 authority = X509Certificate2.CreateFromPemFile(PathOf("ca.crt"), PathOf("ca.key"));
+        using ECDsa key = authority.GetECDsaPrivateKey()!;
+        DateTimeOffset now = DateTimeOffset.UtcNow;
+        foreach (string file in Directory.GetFiles(_root, "*.crt", SearchOption.AllDirectories))
         {
-            (string certificate, string key) = (Path.Combine(fleet, Nodes[i], "node.crt"), Path.Combine(fleet, Nodes[i], "node.key"));
-            using NodeCertificate issued = NodeCertificate.Load(certificate, key);
-            if (issued.Certificate.NotAfter < DateTime.Now.AddDays(1))
+            using X509Certificate2 old = X509Certificate2.CreateFromPem(File.ReadAllText(file));
+            if (old.Issuer != authority.Subject || (old.NotBefore < now && old.NotAfter > now.AddDays(100)))
             {
-                using NodeCertificate renewed = authority.IssueNode(new NodeId((ulong)i + 1));
-                renewed.Save(certificate, key);
+                continue;
             }
+
+            var request = new CertificateRequest(old.SubjectName, old.PublicKey, HashAlgorithmName.SHA256);
+            old.Extensions.ToList().ForEach(request.CertificateExtensions.Add);
+            DateTimeOffset end = now + (old.NotAfter - old.NotBefore);
+            using X509Certificate2 renewed = request.Create(
+                authority.SubjectName, X509SignatureGenerator.CreateForECDsa(key), now.AddDays(-1), end, old.SerialNumberBytes.Span);
+            File.WriteAllText(file, renewed.ExportCertificatePem());
         }
     }
 

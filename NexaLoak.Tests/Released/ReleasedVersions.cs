@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+
 namespace NexaLoak.Tests.Released;
 
 /// <summary>The versions that people use, and what is kept of them in this folder.</summary>
@@ -9,6 +11,8 @@ internal static class ReleasedVersions
 
     /// <summary>The versions that have a file or directory of this name.</summary>
     public static IEnumerable<string> With(string name) => All.Where(version => Path.Exists(PathOf(version, name)));
+
+    public static JsonNode JsonOf(string version, string name) => JsonNode.Parse(File.ReadAllText(PathOf(version, name)))!;
 
     /// <summary>Path of something that is kept of a version.</summary>
     public static string PathOf(string version, string name) => Path.Combine(Root, version, name);

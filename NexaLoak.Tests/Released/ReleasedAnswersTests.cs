@@ -1,0 +1,112 @@
+using System.Text.Json.Nodes;
+using NexaLoak.Tests.Orchestrator;
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Released;
+
+/// <summary>Today's program, started on the data or the backup of a0c6518, answers operators and users as a0c6518 did.</summary>
+[Platform("Linux")]
+[Long]
+internal sealed class ReleasedAnswersTests : SandboxedFleetTests
+{
+    private static readonly Dictionary<string, Func<string, bool>> StableKeys = new()
+    {
+        ["users list"] = IsStableForUser,
+        ["users show anna"] = key => key is not ("qr" or "links") && IsStableForUser(key),
+        ["tokens list"] = _ => true,
+        ["secrets list"] = _ => true,
+        ["audit"] = _ => true,
+        ["vpn show --operator"] = _ => true,
+        ["relay"] = _ => true,
+        ["alerts"] = _ => true,
+        ["mesh"] = key => key != "hash",
+        ["countries"] = key => key is not ("serving" or "users" or "next"),
+        ["status"] = key => key is "cluster" or "name" or "raftId" or "servicePort" or "country" or "provider",
+    };
+
+    [Test]
+    public async Task The_fleet_answers_and_serves_as_before()
+    {
+        await ServeAsync(Current, [.. Voters, "n4"]);
+        await PublishesAsync("127.0.1.1", "127.0.1.2", "127.0.1.4");
+        foreach ((string command, Func<string, bool> isStable) in StableKeys)
+        {
+            await AnswersAsync("n1", command, isStable);
+        }
+
+        Assert.That(JsonCompatibility.Losses(Stored("api incidents"), await GetAsync("n3", "incidents"), _ => true), Is.Empty);
+        await AssertCredentialsAsync(JsonNode.Parse(await File.ReadAllTextAsync(Files.PathOf("given-out.json")))!);
+
+        // Stored announcements and traffic age out, so fresh ones may have to show the keys. The replay tests cover the stored values.
+        await RunAsync("n1", "announce hello");
+        await AnswersAsync("n1", "announce", _ => false);
+        await AnswersAsync("n1", "traffic", _ => false);
+
+        JsonNode routes = JsonNode.Parse(await Sandbox.OutputOfAsync("curl", "-fsS", "http://127.0.1.1:7480/api/v1/openapi.json"))!;
+        Assert.That(RoutesOf(ReleasedVersions.JsonOf(Version, "openapi.json")).Except(RoutesOf(routes)), Is.Empty);
+    }
+
+    [Test]
+    public async Task The_backup_is_restored_and_its_upgrade_can_be_finished()
+    {
+        string[] backup = [Files.PathOf("fleet.backup"), "--key", Files.PathOf("backup.key")];
+        JsonNode? summary = JsonNode.Parse(await Sandbox.OutputOfAsync([.. Current, "snapshot", "inspect", .. backup, "--json"]));
+        Assert.That(JsonCompatibility.Losses(Stored("snapshot inspect"), summary, _ => true), Is.Empty);
+
+        string[] target = ["--authority", Files.PathOf(""), "--node", "n9=127.0.1.9", "--out", Files.PathOf("n9")];
+        await Sandbox.OutputOfAsync([.. Current, "snapshot", "restore", .. backup, .. target]);
+        Files.Configure("n9", "runtimeDirectory", "run");
+        await ServeAsync(Current, "n9");
+        await AnswersAsync("n9", "users list", IsStableForUser);
+        await ServesAsync("127.0.1.9", await IdOfAsync("n9", "late"));
+
+        Assert.That(await RunAsync("n9", "upgrade"), Does.StartWith("n4 runs an older version"));
+        await RunAsync("n9", "remove n4 --wait 0");
+        Assert.That(await RunAsync("n9", "upgrade finish"), Does.StartWith("The upgrade is over."));
+    }
+
+    // The first quota reset or expiry of a stored user is due in December 2036.
+    private static bool IsStableForUser(string key) =>
+        DateTime.UtcNow.Year < 2036 || key is not ("state" or "sentBytes" or "receivedBytes");
+
+    private static JsonNode Stored(string command) =>
+        ReleasedVersions.JsonOf(Version, $"answers/{command.Replace("--", "", StringComparison.Ordinal).Replace(' ', '-')}.json");
+
+    private static IEnumerable<string> RoutesOf(JsonNode description) =>
+        from path in description["paths"]!.AsObject()
+        from method in path.Value!.AsObject()
+        from parameter in (method.Value!["parameters"]?.AsArray() ?? []).Select(one => (string)one!["name"]!).Append("")
+        select $"{method.Key} {path.Key} {parameter.ToUpperInvariant()}";
+
+    private Task AnswersAsync(string node, string command, Func<string, bool> isStable) => SettlesAsync(command, async () =>
+    {
+        ProgramResult answer = await Sandbox.RunAsync(CommandAt(node, $"{command} --json"));
+        return answer.ExitCode == 0
+            ? JsonCompatibility.Losses(Stored(command), JsonNode.Parse(string.Join('\n', answer.Output)), isStable)
+            : [$"exit code {answer.ExitCode}", .. answer.Errors];
+    });
+
+    private async Task AssertCredentialsAsync(JsonNode given)
+    {
+        foreach ((string token, string code) in new[] { ("boss", "200"), ("shop", "200"), ("watcher", "403"), ("revoked", "401") })
+        {
+            string[] request = ["-H", $"Authorization: Bearer {given["tokens"]![token]}", "http://127.0.1.2:7480/api/v1/users"];
+            Assert.That(await CurlAsync(["-o", "/dev/null", "-w", "%{http_code}", .. request]), Is.EqualTo(code), token);
+        }
+
+        await ServesAsync("127.0.1.4", await IdOfAsync("n1", "late"));
+        string[] disabled = [await IdOfAsync("n1", "off"), await IdOfAsync("n1", "expired"), await IdOfAsync("n1", "usedup")];
+        foreach (string id in given["voidIds"]!.AsObject().Select(pair => (string)pair.Value!).Concat(disabled))
+        {
+            Assert.That(await CurlAsync(await StartClientAsync("127.0.1.4", id)), Is.Empty, id);
+        }
+
+        foreach ((string user, JsonNode? path) in given["subscriptions"]!.AsObject())
+        {
+            await RunAsync("n1", $"users edit {user} --expires never");
+            string id = await IdOfAsync("n1", user);
+            string[] request = ["--insecure", "--resolve", "vpn.example.com:443:127.0.1.4", $"https://vpn.example.com/{path}/xray"];
+            await HoldsAsync($"the subscription of {user}", async () => (await CurlAsync(request)).Contains(id, StringComparison.Ordinal));
+        }
+    }
+}

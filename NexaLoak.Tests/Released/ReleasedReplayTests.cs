@@ -1,0 +1,85 @@
+using System.Globalization;
+using System.IO.Compression;
+using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Commands;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Versions;
+using NexaLoak.Orchestrator.Protos;
+using NUnit.Framework;
+using Raft.Core.Log;
+using Raft.Core.Node.Snapshots;
+using Raft.Storage.Faster;
+
+namespace NexaLoak.Tests.Released;
+
+/// <summary>Snapshots, log entries and backups of a0c6518 yield the state hash that a0c6518 computed.</summary>
+public sealed class ReleasedReplayTests
+{
+    private const string Version = "a0c6518";
+    private const string Rule = "A change of what a command does needs a new command kind.";
+
+    private static JsonNode StoredState => ReleasedVersions.JsonOf(Version, "answers/status.json")["state"]!;
+
+    [Test]
+    public async Task A_snapshot_and_the_log_behind_it_yield_the_same_state([Values("n1", "n2", "n3")] string node)
+    {
+        using var fleet = new ReleasedFleet(Version);
+        await AssertReplaysAsync(fleet, node, StoredState);
+    }
+
+    [Test]
+    public async Task A_log_with_provisioning_a_ban_and_a_mesh_yields_the_same_state()
+    {
+        using var fleet = new ReleasedFleet(Version, "provisioned/fleet.tar.gz");
+        await AssertReplaysAsync(fleet, "n1", ReleasedVersions.JsonOf(Version, "provisioned/answers.json")["status"]!["state"]!);
+    }
+
+    [Test]
+    public void The_backup_holds_the_same_state()
+    {
+        using var fleet = new ReleasedFleet(Version);
+        FleetView view = FleetSnapshotCodec.Decode(SavedFleet.Read(fleet.PathOf("fleet.backup"), fleet.PathOf("backup.key")).State);
+        Assert.That(view.StateHash, Is.EqualTo((string)StoredState["hash"]!));
+        Assert.That(CommandKinds.Baseline, Is.EqualTo(view.Fleet.AgreedKinds), "A new kind needs a number above all released ones.");
+    }
+
+    [Test]
+    public void Random_commands_have_the_same_outcomes()
+    {
+        using FileStream file = File.OpenRead(ReleasedVersions.PathOf(Version, "random-log.txt.gz"));
+        using var log = new StreamReader(new GZipStream(file, CompressionMode.Decompress));
+        string[] lines = log.ReadToEnd().Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        Assert.That(lines, Is.Not.Empty);
+        var state = new FleetState();
+        foreach (string[] fields in lines.Select(line => line.Split(' ', 4)))
+        {
+            ulong index = ulong.Parse(fields[0], CultureInfo.InvariantCulture), term = ulong.Parse(fields[1], CultureInfo.InvariantCulture);
+            byte[] payload = Convert.FromBase64String(fields[2]);
+            state = index == 1 ? new FleetState() : state;
+            CommandReply reply = CommandReply.Parser.ParseFrom(state.Apply(new Entry(term, index, EntryType.Command, payload)).Span);
+            string outcome = $"{(reply.Accepted ? "accepted" : "refused")} {state.View.StateHash[..8]}";
+            Assert.That(outcome, Is.EqualTo(fields[3]), () => $"{Rule} Entry {index}: {Command.Parser.ParseFrom(payload)} {reply.Reason}");
+        }
+    }
+
+    private static async Task AssertReplaysAsync(ReleasedFleet fleet, string node, JsonNode expected)
+    {
+        await using var storage = FasterRaftStorage.Open(new() { Directory = fleet.StorageOf(node), Identity = $"{fleet.Cluster}/{node}" });
+        var state = new FleetState();
+        if (storage.Recovered.Snapshot is { } snapshot)
+        {
+            await using Stream content = storage.OpenSnapshot(snapshot);
+            Assert.That(content.ReadByte(), Is.EqualTo(SnapshotSaver.ContentVersion));
+            state.Restore(content);
+        }
+
+        List<Entry> entries = [];
+        storage.Read((storage.Recovered.Snapshot?.Id.Index ?? 0) + 1, (ulong)expected["appliedIndex"]!, long.MaxValue, entries);
+        foreach (Entry entry in entries.Where(entry => entry.Type == EntryType.Command))
+        {
+            state.Apply(entry);
+        }
+
+        Assert.That(state.View.StateHash, Is.EqualTo((string)expected["hash"]!), Rule);
+    }
+}
