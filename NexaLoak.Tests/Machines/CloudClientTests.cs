@@ -51,6 +51,7 @@ public sealed class CloudClientTests(string vendor, string region, long cents)
         await cloud.DeleteAsync(server, default);
         Assert.That(await cloud.ListAsync(default), Is.Empty);
         Assert.That(_emulator.Datacenter.Machines, Is.Empty);
+        Assert.That(_emulator.Addresses.Of(vendor), Is.Empty, "no address is billed on");
     }
 
     [Test]

@@ -41,4 +41,17 @@ public sealed class ExecCloudTests
     public void What_a_script_does_wrong_is_named(string script, string failure, string reason) => Assert.That(
         async () => await new ExecCloud("mine", "c1", script, ["x"], 500, hasFurtherAddresses: false).ListAsync(default),
         Throws.TypeOf<CloudException>().With.Message.Contains(reason).And.Property(nameof(CloudException.Failure)).EqualTo(Enum.Parse<CloudFailure>(failure)));
+
+    [TestCase(""" "cluster": "c2", "order": "a" """, 0)]
+    [TestCase(""" "cluster": "c1", "order": "b", "name": 5 """, 1)]
+    public async Task The_labels_that_a_script_returns_are_checked(string labels, int listed)
+    {
+        string script = $$"""echo '{ "servers": [{ "id": "7", {{labels}} }] }'""";
+        var cloud = new ExecCloud("mine", "c1", script, ["x"], 500, hasFurtherAddresses: false);
+
+        Assert.That(await cloud.ListAsync(default), Has.Count.EqualTo(listed));
+        await Assert.ThatAsync(
+            () => cloud.CreateAsync(new ServerOrder("a", "one-1", "x", ""), default),
+            Throws.TypeOf<CloudException>().With.Message.Contains("without the fleet's labels"));
+    }
 }

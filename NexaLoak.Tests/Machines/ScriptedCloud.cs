@@ -4,7 +4,7 @@ using NexaLoak.Orchestrator.Providers.Clouds;
 namespace NexaLoak.Tests.Machines;
 
 /// <summary>A provider in memory that takes every order for a new one, as most do, and fails once as a test says.</summary>
-internal sealed class ScriptedCloud(TimeProvider time) : ICloud, ICloudReader
+internal sealed class ScriptedCloud(TimeProvider time) : ICloudReader
 {
     public const long MonthlyCents = 451;
     private static readonly TimeSpan Boot = TimeSpan.FromSeconds(5);
@@ -23,9 +23,12 @@ internal sealed class ScriptedCloud(TimeProvider time) : ICloud, ICloudReader
     /// <summary>First three parts of the addresses that it gives out, by region.</summary>
     public Dictionary<string, string> Ranges { get; } = new() { ["a"] = "198.51.100", ["b"] = "203.0.113" };
 
-    public string Name { get; private set; } = "";
+    /// <summary>The account that the token "other" opens. All other tokens open this one.</summary>
+    public ScriptedCloud? Other { get; init; }
 
-    public IReadOnlyList<string> Regions => ["a", "b"];
+    public bool RefusesDeletions { get; set; }
+
+    public IReadOnlyList<string> Regions { get; } = ["a", "b"];
 
     public bool HasFurtherAddresses { get; set; } = true;
 
@@ -48,9 +51,8 @@ internal sealed class ScriptedCloud(TimeProvider time) : ICloud, ICloudReader
 
     public ICloud Read(CloudSite site, SettingsSection section)
     {
-        _ = section.Text(Key);
-        Name = site.Name;
-        return this;
+        string token = section.Text(Key);
+        return new Entry(site.Name, CloudMark.Fingerprint(token), token == "other" ? Other! : this);
     }
 
     public Task<long> GetMonthlyCentsAsync(string region, CancellationToken cancellationToken)
@@ -102,6 +104,12 @@ internal sealed class ScriptedCloud(TimeProvider time) : ICloud, ICloudReader
 
     public Task DeleteAsync(RentedServer server, CancellationToken cancellationToken)
     {
+        if (RefusesDeletions)
+        {
+            OnDone("refuse");
+            throw new CloudException(CloudFailure.Invalid, "the server is protected");
+        }
+
         lock (_gate)
         {
             _servers.RemoveAll(one => one.Server.Id == server.Id);
@@ -120,11 +128,12 @@ internal sealed class ScriptedCloud(TimeProvider time) : ICloud, ICloudReader
     }
 
     /// <summary>A server with the fleet's mark that nobody has ordered.</summary>
-    public void Plant(string id)
+    public void Plant(string id, string order = "0123456789abcdef", string address = "198.51.100.250")
     {
         lock (_gate)
         {
-            _servers.Add((new RentedServer(id, "0123456789abcdef", "198.51.100.250", IsRunning: true), new ServerOrder("", "", "", ""), time.GetTimestamp(), false));
+            var server = new RentedServer(id, order, address, IsRunning: true);
+            _servers.Add((server, new ServerOrder("", "", "", ""), time.GetTimestamp(), false));
         }
     }
 
@@ -135,5 +144,25 @@ internal sealed class ScriptedCloud(TimeProvider time) : ICloud, ICloudReader
             Fault = CloudFault.None;
             throw new CloudException(CloudFailure.Transient, "no answer");
         }
+    }
+
+    private sealed record Entry(string Name, string Account, ScriptedCloud Cloud) : ICloud
+    {
+        public IReadOnlyList<string> Regions => Cloud.Regions;
+
+        public bool HasFurtherAddresses => Cloud.HasFurtherAddresses;
+
+        public Task<long> GetMonthlyCentsAsync(string region, CancellationToken cancellationToken) =>
+            Cloud.GetMonthlyCentsAsync(region, cancellationToken);
+
+        public Task<IReadOnlyList<RentedServer>> ListAsync(CancellationToken cancellationToken) => Cloud.ListAsync(cancellationToken);
+
+        public Task<RentedServer> CreateAsync(ServerOrder order, CancellationToken cancellationToken) =>
+            Cloud.CreateAsync(order, cancellationToken);
+
+        public Task DeleteAsync(RentedServer server, CancellationToken cancellationToken) => Cloud.DeleteAsync(server, cancellationToken);
+
+        public Task<string> AddAddressAsync(RentedServer server, IReadOnlyCollection<string> known, CancellationToken cancellationToken) =>
+            Cloud.AddAddressAsync(server, known, cancellationToken);
     }
 }

@@ -22,7 +22,8 @@ internal sealed class CloudEmulator : IAsyncDisposable
     {
         Datacenter = datacenter;
         _time = time;
-        _vendors = [new HetznerApi(datacenter), new DigitalOceanApi(datacenter), new VultrApi(datacenter)];
+        Addresses = new FloatingAddresses(datacenter, time);
+        _vendors = [new HetznerApi(datacenter, Addresses), new DigitalOceanApi(datacenter, Addresses), new VultrApi(datacenter)];
         Faults = new FaultBoard<EmulatedMachine>(() => datacenter.Machines, time);
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton<IHostLifetime, EmbeddedHostLifetime>();
@@ -33,6 +34,9 @@ internal sealed class CloudEmulator : IAsyncDisposable
 
     /// <summary>The servers.</summary>
     public Datacenter Datacenter { get; }
+
+    /// <summary>The addresses that are billed apart from servers.</summary>
+    public FloatingAddresses Addresses { get; }
 
     /// <summary>The faults that requests are to meet.</summary>
     public FaultBoard<EmulatedMachine> Faults { get; }

@@ -5,11 +5,12 @@ using System.Text.Json.Nodes;
 namespace NexaLoak.Orchestrator.Emulators.Clouds;
 
 /// <summary>DigitalOcean's API, as far as droplets and their addresses go. Each order makes one more.</summary>
-internal sealed class DigitalOceanApi(Datacenter datacenter) : IVendorApi
+internal sealed class DigitalOceanApi(Datacenter datacenter, FloatingAddresses addresses) : IVendorApi
 {
     private const string Vendor = "digitalocean";
     private static readonly string[] Regions = ["ams3", "fra1", "nyc1"];
     private static readonly ImmutableSortedDictionary<string, decimal> Prices = ImmutableSortedDictionary<string, decimal>.Empty.Add("s-1vcpu-1gb", 6m).Add("s-1vcpu-2gb", 12m);
+    private static readonly ImmutableSortedDictionary<string, string> NoLabels = ImmutableSortedDictionary<string, string>.Empty;
 
     /// <inheritdoc/>
     public string Root => "/digitalocean/v2";
@@ -24,19 +25,22 @@ internal sealed class DigitalOceanApi(Datacenter datacenter) : IVendorApi
                 ["slug"] = size.Key, ["price_monthly"] = size.Value, ["available"] = true, ["regions"] = new JsonArray([.. Regions.Select(region => JsonValue.Create(region))]),
             })]),
         }),
-        ("GET", ["droplets"]) => List(request),
+        ("GET", ["droplets"]) => List(request, "droplets", Tagged(request), Describe),
         ("POST", ["droplets"]) => Create(request),
         ("DELETE", ["droplets", var id]) => Find(request, id) is { } machine ? Delete(machine) : Refuse(CloudRefusal.NotFound),
-        ("GET", ["reserved_ips"]) => new CloudAnswer(200, new JsonObject
-        {
-            ["reserved_ips"] = new JsonArray([.. request.Machines.SelectMany(machine => machine.MoreAddresses.Select(address => DescribeAddress(machine, address)))]),
-        }),
+        ("GET", ["reserved_ips"]) => List(request, "reserved_ips", addresses.Of(Vendor), DescribeAddress),
         ("POST", ["reserved_ips"]) => Find(request, request.Text("droplet_id")) is { } machine
             ? machine.MoreAddresses.IsEmpty
-                ? new CloudAnswer(202, new JsonObject { ["reserved_ip"] = DescribeAddress(machine, datacenter.AddAddress(machine)) })
+                ? new CloudAnswer(202, new JsonObject { ["reserved_ip"] = DescribeAddress(addresses.Add(machine, NoLabels)) })
                 : Error(422, "unprocessable_entity", "Droplet already has a reserved IP: a limit of one.")
             : Refuse(CloudRefusal.NotFound),
-        ("DELETE", ["reserved_ips", var address]) => DeleteAddress(address),
+        ("DELETE", ["reserved_ips", var ip]) => Change(ip, address =>
+            addresses.TryDelete(address) ? new CloudAnswer(204, null) : Error(422, "unprocessable_entity", "The reserved IP is assigned.")),
+        ("POST", ["reserved_ips", var ip, "actions"]) when request.Text("type") == "unassign" => Change(ip, address =>
+            addresses.HolderOf(address) is null
+                ? Error(422, "unprocessable_entity", "The reserved IP is not assigned.")
+                : ShowAction(201, addresses.Unassign(address))),
+        ("GET", ["reserved_ips", _, "actions", var id]) when int.TryParse(id, out int action) => ShowAction(200, action),
         _ => Refuse(CloudRefusal.NotFound),
     };
 
@@ -53,15 +57,21 @@ internal sealed class DigitalOceanApi(Datacenter datacenter) : IVendorApi
 
     private static CloudAnswer Error(int status, string id, string message) => new(status, new JsonObject { ["id"] = id, ["message"] = message });
 
-    private static CloudAnswer List(CloudRequest request)
+    private static EmulatedMachine[] Tagged(CloudRequest request)
     {
         string tag = request.Query["tag_name"].ToString();
+        return [.. request.Machines.Where(machine => tag.Length == 0 || machine.Labels.ContainsKey(tag))];
+    }
+
+    private static CloudAnswer List<T>(CloudRequest request, string key, T[] items, Func<T, JsonObject> describe)
+    {
         int page = int.TryParse(request.Query["page"], out int number) ? number : 1;
-        (IEnumerable<EmulatedMachine> part, int? next) = request.Part([.. request.Machines.Where(machine => tag.Length == 0 || machine.Labels.ContainsKey(tag))], page);
+        (IEnumerable<T> part, int? next) = request.Part(items, page);
         return new CloudAnswer(200, new JsonObject
         {
-            ["droplets"] = new JsonArray([.. part.Select(Describe)]),
-            ["links"] = next is null ? [] : new JsonObject { ["pages"] = new JsonObject { ["next"] = $"https://api.digitalocean.com/v2/droplets?page={next}" } },
+            [key] = new JsonArray([.. part.Select(describe)]),
+            ["links"] = next is null ? []
+                : new JsonObject { ["pages"] = new JsonObject { ["next"] = $"https://api.digitalocean.com/v2/{key}?page={next}" } },
         });
     }
 
@@ -94,10 +104,21 @@ internal sealed class DigitalOceanApi(Datacenter datacenter) : IVendorApi
         return new CloudAnswer(204, null);
     }
 
-    private CloudAnswer DeleteAddress(string address)
+    private CloudAnswer Change(string ip, Func<FloatingAddress, CloudAnswer> change) =>
+        Array.Find(addresses.Of(Vendor), one => one.Ip == ip) is not { } address ? Refuse(CloudRefusal.NotFound)
+        : addresses.IsLocked(address) ? Error(422, "unprocessable_entity", "The reserved IP already has a pending event.")
+        : change(address);
+
+    private CloudAnswer ShowAction(int code, int id)
     {
-        datacenter.RemoveAddress(address);
-        return new CloudAnswer(204, null);
+        if (addresses.OutcomeOf(id) is not { } outcome)
+        {
+            return Refuse(CloudRefusal.NotFound);
+        }
+
+        string status = !outcome.IsCompleted ? "in-progress" : outcome.Result ? "completed" : "errored";
+        var action = new JsonObject { ["id"] = id, ["type"] = "unassign_ip", ["status"] = status };
+        return new CloudAnswer(code, new JsonObject { ["action"] = action });
     }
 
     private static JsonObject Describe(EmulatedMachine machine) => new()
@@ -117,5 +138,10 @@ internal sealed class DigitalOceanApi(Datacenter datacenter) : IVendorApi
         },
     };
 
-    private static JsonObject DescribeAddress(EmulatedMachine machine, string address) => new() { ["ip"] = address, ["droplet"] = new JsonObject { ["id"] = machine.Number } };
+    private JsonObject DescribeAddress(FloatingAddress address) => new()
+    {
+        ["ip"] = address.Ip,
+        ["droplet"] = addresses.HolderOf(address) is { } machine ? Describe(machine) : null,
+        ["locked"] = addresses.IsLocked(address),
+    };
 }

@@ -1,11 +1,12 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 
 namespace NexaLoak.Orchestrator.Emulators.Clouds;
 
 /// <summary>Hetzner Cloud's API, as far as servers and their addresses go. Names are unique.</summary>
-internal sealed class HetznerApi(Datacenter datacenter) : IVendorApi
+internal sealed class HetznerApi(Datacenter datacenter, FloatingAddresses addresses) : IVendorApi
 {
     private const string Vendor = "hetzner";
     private static readonly ImmutableSortedDictionary<string, string> Prices = ImmutableSortedDictionary<string, string>.Empty.Add("cx23", "4.1531").Add("cx33", "6.5331");
@@ -18,14 +19,18 @@ internal sealed class HetznerApi(Datacenter datacenter) : IVendorApi
     public CloudAnswer Handle(CloudRequest request) => (request.Method, request.Segments) switch
     {
         ("GET", ["server_types"]) => ListSizes(request),
-        ("GET", ["servers"]) => List(request, "servers", Matching(request), Describe),
+        ("GET", ["servers"]) => List(request, "servers", Matching(request, request.Machines, machine => machine.Labels), Describe),
         ("POST", ["servers"]) => Create(request),
         ("DELETE", ["servers", var id]) => Find(request, id) is { } machine ? Delete(machine) : Refuse(CloudRefusal.NotFound),
-        ("GET", ["floating_ips"]) => List(request, "floating_ips", [.. Matching(request).SelectMany(machine => machine.MoreAddresses.Select(address => (machine, address)))], DescribeAddress),
+        ("GET", ["floating_ips"]) =>
+            List(request, "floating_ips", Matching(request, addresses.Of(Vendor), one => one.Labels), DescribeAddress),
         ("POST", ["floating_ips"]) => Find(request, request.Text("server")) is { } machine
-            ? new CloudAnswer(201, new JsonObject { ["floating_ip"] = DescribeAddress((machine, datacenter.AddAddress(machine))) })
+            ? new CloudAnswer(201, new JsonObject { ["floating_ip"] = DescribeAddress(addresses.Add(machine, LabelsOf(request))) })
             : Refuse(CloudRefusal.NotFound),
-        ("DELETE", ["floating_ips", var id]) => DeleteAddress(request, id),
+        ("DELETE", ["floating_ips", var id]) => Change(id, address =>
+            addresses.TryDelete(address) ? new CloudAnswer(204, null) : Error(422, "must_be_unassigned", "Floating IP must be unassigned")),
+        ("POST", ["floating_ips", var id, "actions", "unassign"]) => Change(id, address => ShowAction(201, addresses.Unassign(address))),
+        ("GET", ["actions", var id]) when int.TryParse(id, out int action) => ShowAction(200, action),
         _ => Refuse(CloudRefusal.NotFound),
     };
 
@@ -71,10 +76,10 @@ internal sealed class HetznerApi(Datacenter datacenter) : IVendorApi
         });
     }
 
-    private static EmulatedMachine[] Matching(CloudRequest request)
+    private static T[] Matching<T>(CloudRequest request, IEnumerable<T> items, Func<T, ImmutableSortedDictionary<string, string>> labels)
     {
         string[] selector = request.Query["label_selector"].ToString().Split("==");
-        return [.. request.Machines.Where(machine => selector.Length != 2 || machine.Labels.GetValueOrDefault(selector[0]) == selector[1])];
+        return [.. items.Where(item => selector.Length != 2 || labels(item).GetValueOrDefault(selector[0]) == selector[1])];
     }
 
     private static EmulatedMachine? Find(CloudRequest request, string id) => request.Machines.FirstOrDefault(machine => machine.Number.ToString(CultureInfo.InvariantCulture) == id);
@@ -100,7 +105,7 @@ internal sealed class HetznerApi(Datacenter datacenter) : IVendorApi
             Region = request.Text("location"),
             Size = request.Text("server_type"),
             UserData = request.Text("user_data"),
-            Labels = request.Body.GetProperty("labels").EnumerateObject().ToImmutableSortedDictionary(label => label.Name, label => label.Value.ToString(), StringComparer.Ordinal),
+            Labels = LabelsOf(request),
             Address = address,
         });
         return new CloudAnswer(201, new JsonObject { ["server"] = Describe(machine), ["action"] = new JsonObject { ["status"] = "running" }, ["root_password"] = null });
@@ -112,39 +117,47 @@ internal sealed class HetznerApi(Datacenter datacenter) : IVendorApi
         return new CloudAnswer(200, new JsonObject { ["action"] = new JsonObject { ["status"] = "running" } });
     }
 
-    private CloudAnswer DeleteAddress(CloudRequest request, string id)
+    private CloudAnswer Change(string id, Func<FloatingAddress, CloudAnswer> change) =>
+        Array.Find(addresses.Of(Vendor), one => $"{one.Id}" == id) is not { } address ? Refuse(CloudRefusal.NotFound)
+        : addresses.IsLocked(address) ? Error(423, "locked", "there is already an action running for this Floating IP")
+        : change(address);
+
+    private CloudAnswer ShowAction(int code, int id)
     {
-        if (request.Machines.SelectMany(machine => machine.MoreAddresses).FirstOrDefault(address => IdOf(address) == id) is not { } found)
+        if (addresses.OutcomeOf(id) is not { } outcome)
         {
             return Refuse(CloudRefusal.NotFound);
         }
 
-        datacenter.RemoveAddress(found);
-        return new CloudAnswer(204, null);
+        string status = !outcome.IsCompleted ? "running" : outcome.Result ? "success" : "error";
+        JsonObject? error = status == "error" ? new JsonObject { ["code"] = "action_failed", ["message"] = "Action failed" } : null;
+        var action = new JsonObject { ["id"] = id, ["command"] = "unassign_floating_ip", ["status"] = status, ["error"] = error };
+        return new CloudAnswer(code, new JsonObject { ["action"] = action });
     }
 
-    private static string IdOf(string address) => address.Replace(".", "", StringComparison.Ordinal);
+    private static ImmutableSortedDictionary<string, string> LabelsOf(CloudRequest request) =>
+        request.Body.TryGetProperty("labels", out JsonElement labels)
+            ? labels.EnumerateObject().ToImmutableSortedDictionary(one => one.Name, one => one.Value.ToString(), StringComparer.Ordinal)
+            : ImmutableSortedDictionary<string, string>.Empty;
+
+    private static JsonObject DescribeLabels(ImmutableSortedDictionary<string, string> labels) =>
+        new(labels.Select(label => KeyValuePair.Create(label.Key, (JsonNode?)label.Value)));
 
     private static JsonObject Describe(EmulatedMachine machine)
     {
-        var labels = new JsonObject();
-        foreach ((string key, string value) in machine.Labels)
-        {
-            labels[key] = value;
-        }
-
         return new JsonObject
         {
             ["id"] = machine.Number,
             ["name"] = machine.Name,
             ["status"] = machine.IsRunning ? "running" : "initializing",
-            ["labels"] = labels,
+            ["labels"] = DescribeLabels(machine.Labels),
             ["public_net"] = new JsonObject { ["ipv4"] = new JsonObject { ["ip"] = machine.Address, ["blocked"] = false }, ["floating_ips"] = new JsonArray() },
         };
     }
 
-    private static JsonObject DescribeAddress((EmulatedMachine Machine, string Address) one) => new()
+    private JsonObject DescribeAddress(FloatingAddress address) => new()
     {
-        ["id"] = long.Parse(IdOf(one.Address), CultureInfo.InvariantCulture), ["ip"] = one.Address, ["type"] = "ipv4", ["server"] = one.Machine.Number, ["blocked"] = false,
+        ["id"] = address.Id, ["ip"] = address.Ip, ["type"] = "ipv4", ["server"] = addresses.HolderOf(address)?.Number, ["blocked"] = false,
+        ["labels"] = DescribeLabels(address.Labels),
     };
 }

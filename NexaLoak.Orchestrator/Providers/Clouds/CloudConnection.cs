@@ -18,6 +18,23 @@ internal sealed class CloudConnection(string name, Uri api, string token, HttpCl
 {
     private const int LongestReason = 200;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan FirstPoll = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan LastPoll = TimeSpan.FromSeconds(32);
+
+    /// <summary>Fingerprint of the API and the token.</summary>
+    public string Account { get; } = CloudMark.Fingerprint($"{api} {token}");
+
+    /// <summary>Polls an action of the provider's at growing intervals, for about a minute, and returns its last state.</summary>
+    public async Task<T> PollAsync<T>(T action, string path, JsonTypeInfo<T> type, Func<T, bool> isRunning, CancellationToken cancellation)
+    {
+        for (TimeSpan delay = FirstPoll; isRunning(action) && delay <= LastPoll; delay *= 2)
+        {
+            await Task.Delay(delay, cancellation).ConfigureAwait(false);
+            action = await GetAsync(path, type, cancellation).ConfigureAwait(false);
+        }
+
+        return action;
+    }
 
     /// <summary>Asks for something.</summary>
     public Task<T> GetAsync<T>(string path, JsonTypeInfo<T> type, CancellationToken cancellationToken) => SendAsync(HttpMethod.Get, path, null, type, cancellationToken);

@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 using NexaLoak.Orchestrator.Configuration;
 
 namespace NexaLoak.Orchestrator.Providers.Clouds;
@@ -32,4 +34,15 @@ internal static class CloudMark
     /// <summary>The order's id in tags of the form <c>nexaloak-order-ID</c>, for providers whose marks have no values.</summary>
     public static string OrderIn(IEnumerable<string>? tags) =>
         tags?.FirstOrDefault(tag => tag.StartsWith($"{Order}-", StringComparison.Ordinal))?[(Order.Length + 1)..] ?? "";
+
+    /// <summary>Whether tags include the fleet's. A provider may ignore the filter of a request, so every response is checked.</summary>
+    public static bool HasCluster(IEnumerable<string>? tags, string cluster) => tags?.Contains($"{Cluster}-{cluster}") is true;
+
+    /// <summary>The failure for a new server or address without the requested labels. A retry would create another one.</summary>
+    public static CloudException Missing(string cloud, string resource) =>
+        new(CloudFailure.Invalid, $"{cloud} returned {resource} without the fleet's labels, so the fleet neither uses nor deletes it");
+
+    /// <summary>The value of <see cref="ICloud.Account"/> for credentials, which it does not reveal.</summary>
+    public static string Fingerprint(string credentials) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(credentials)).AsSpan(0, 4));
 }

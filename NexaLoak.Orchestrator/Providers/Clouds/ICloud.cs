@@ -9,6 +9,12 @@ internal interface ICloud
     /// <summary>The operator's name for it.</summary>
     string Name { get; }
 
+    /// <summary>Fingerprint of the credentials. Entries with the same one list the same servers; others may, too.</summary>
+    string Account { get; }
+
+    /// <summary>Whether its calls run a script from the cloud config.</summary>
+    bool IsScript => false;
+
     /// <summary>The provider's names of the places where servers may be made, the most wanted first.</summary>
     IReadOnlyList<string> Regions { get; }
 

@@ -5,4 +5,11 @@ namespace NexaLoak.Orchestrator.Providers.Clouds;
 /// <param name="Order">Id of the order that it was made for; empty when its mark has lost that.</param>
 /// <param name="Address">Its IPv4 address; empty before it has one.</param>
 /// <param name="IsRunning">Whether it has been started.</param>
-internal sealed record RentedServer(string Id, string Order, string Address, bool IsRunning);
+internal sealed record RentedServer(string Id, string Order, string Address, bool IsRunning)
+{
+    /// <summary>The name that it was ordered under, for display only; empty when the provider does not return it.</summary>
+    public string Name { get; init; } = "";
+
+    /// <summary>The address that the fleet has on record for it, for providers whose addresses carry no labels; may be empty.</summary>
+    public string RecordedAddress { get; init; } = "";
+}

@@ -1,7 +1,9 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization.Metadata;
 
 namespace NexaLoak.Orchestrator.Providers.Clouds.DigitalOcean;
 
@@ -10,8 +12,14 @@ internal sealed class DigitalOceanCloud(string name, string cluster, Uri api, st
 {
     private readonly CloudConnection _connection = new(name, api, token, http, Judge);
 
+    // Reserved IPs have no tags. Once one is unassigned, only this map to its droplet and the fleet's record show whose it is.
+    private readonly ConcurrentDictionary<string, string> _releasing = new(StringComparer.Ordinal);
+
     /// <inheritdoc/>
     public string Name => name;
+
+    /// <inheritdoc/>
+    public string Account => _connection.Account;
 
     /// <inheritdoc/>
     public IReadOnlyList<string> Regions => regions;
@@ -36,7 +44,7 @@ internal sealed class DigitalOceanCloud(string name, string cluster, Uri api, st
         {
             string path = string.Create(CultureInfo.InvariantCulture, $"droplets?tag_name={CloudMark.Cluster}-{cluster}&per_page=200&page={page}");
             Droplets answer = await _connection.GetAsync(path, DigitalOceanJson.Default.Droplets, cancellationToken).ConfigureAwait(false);
-            servers.AddRange(answer.Items.Select(Describe));
+            servers.AddRange(answer.Items.Where(droplet => CloudMark.HasCluster(droplet.Tags, cluster)).Select(Describe));
             if (string.IsNullOrEmpty(answer.Links?.Pages?.Next))
             {
                 return servers;
@@ -56,7 +64,11 @@ internal sealed class DigitalOceanCloud(string name, string cluster, Uri api, st
             ["user_data"] = order.UserData,
             ["tags"] = new JsonArray($"{CloudMark.Cluster}-{cluster}", $"{CloudMark.Order}-{order.Id}"),
         };
-        return Describe((await _connection.PostAsync("droplets", body, DigitalOceanJson.Default.DropletReply, cancellationToken).ConfigureAwait(false)).Droplet);
+        Droplet made = (await _connection.PostAsync("droplets", body, DigitalOceanJson.Default.DropletReply, cancellationToken)
+            .ConfigureAwait(false)).Droplet;
+        return CloudMark.HasCluster(made.Tags, cluster) && CloudMark.OrderIn(made.Tags) == order.Id
+            ? Describe(made)
+            : throw CloudMark.Missing(name, $"server {made.Id}");
     }
 
     /// <inheritdoc/>
@@ -65,7 +77,7 @@ internal sealed class DigitalOceanCloud(string name, string cluster, Uri api, st
         // Such an address costs as soon as it has no server.
         foreach (ReservedIp address in await ListAddressesAsync(server, cancellationToken).ConfigureAwait(false))
         {
-            await _connection.DeleteAsync($"reserved_ips/{address.Ip}", cancellationToken).ConfigureAwait(false);
+            await ReleaseAsync(server, address, cancellationToken).ConfigureAwait(false);
         }
 
         await _connection.DeleteAsync($"droplets/{server.Id}", cancellationToken).ConfigureAwait(false);
@@ -75,7 +87,7 @@ internal sealed class DigitalOceanCloud(string name, string cluster, Uri api, st
     public async Task<string> AddAddressAsync(RentedServer server, IReadOnlyCollection<string> known, CancellationToken cancellationToken)
     {
         IReadOnlyList<ReservedIp> addresses = await ListAddressesAsync(server, cancellationToken).ConfigureAwait(false);
-        if (addresses.FirstOrDefault(address => !known.Contains(address.Ip)) is { } added)
+        if (addresses.FirstOrDefault(address => address.Droplet is not null && !known.Contains(address.Ip)) is { } added)
         {
             return added.Ip;
         }
@@ -83,7 +95,7 @@ internal sealed class DigitalOceanCloud(string name, string cluster, Uri api, st
         // A server has one at a time.
         foreach (ReservedIp old in addresses)
         {
-            await _connection.DeleteAsync($"reserved_ips/{old.Ip}", cancellationToken).ConfigureAwait(false);
+            await ReleaseAsync(server, old, cancellationToken).ConfigureAwait(false);
         }
 
         var body = new JsonObject { ["droplet_id"] = long.Parse(server.Id, CultureInfo.InvariantCulture) };
@@ -92,15 +104,53 @@ internal sealed class DigitalOceanCloud(string name, string cluster, Uri api, st
 
     private async Task<IReadOnlyList<ReservedIp>> ListAddressesAsync(RentedServer server, CancellationToken cancellationToken)
     {
-        ReservedIps all = await _connection.GetAsync("reserved_ips?per_page=200", DigitalOceanJson.Default.ReservedIps, cancellationToken).ConfigureAwait(false);
-        return [.. all.Items.Where(address => address.Droplet?.Id.ToString(CultureInfo.InvariantCulture) == server.Id)];
+        var addresses = new List<ReservedIp>();
+        for (int page = 1; ; page++)
+        {
+            ReservedIps answer = await _connection
+                .GetAsync($"reserved_ips?per_page=200&page={page}", DigitalOceanJson.Default.ReservedIps, cancellationToken)
+                .ConfigureAwait(false);
+            addresses.AddRange(answer.Items.Where(address => address.Droplet is { } droplet
+                ? droplet.Id.ToString(CultureInfo.InvariantCulture) == server.Id
+                : address.Ip == server.RecordedAddress || _releasing.GetValueOrDefault(address.Ip) == server.Id));
+            if (string.IsNullOrEmpty(answer.Links?.Pages?.Next))
+            {
+                return addresses;
+            }
+        }
+    }
+
+    private async Task ReleaseAsync(RentedServer server, ReservedIp address, CancellationToken cancellation)
+    {
+        string path = $"reserved_ips/{address.Ip}";
+        if (address.Droplet is not null)
+        {
+            _releasing[address.Ip] = server.Id;
+            JsonTypeInfo<ReservedIpActionReply> type = DigitalOceanJson.Default.ReservedIpActionReply;
+            var body = new JsonObject { ["type"] = "unassign" };
+            ReservedIpActionReply reply = await _connection.PostAsync($"{path}/actions", body, type, cancellation).ConfigureAwait(false);
+            reply = await _connection
+                .PollAsync(reply, $"{path}/actions/{reply.Action?.Id}", type, now => now.Action?.Status == "in-progress", cancellation)
+                .ConfigureAwait(false);
+            if (reply.Action?.Status != "completed")
+            {
+                throw new CloudException(
+                    CloudFailure.Transient, $"{name} has not unassigned {address.Ip}: the action's status is '{reply.Action?.Status}'");
+            }
+        }
+
+        await _connection.DeleteAsync(path, cancellation).ConfigureAwait(false);
+        _releasing.TryRemove(address.Ip, out _);
     }
 
     private static RentedServer Describe(Droplet droplet) => new(
         droplet.Id.ToString(CultureInfo.InvariantCulture),
         CloudMark.OrderIn(droplet.Tags),
         droplet.Networks?.V4?.FirstOrDefault(address => address.Type == "public")?.IpAddress ?? "",
-        droplet.Status == "active");
+        droplet.Status == "active")
+    {
+        Name = droplet.Name ?? "",
+    };
 
     // What is wrong stands in words only.
     private static (CloudFailure? Failure, string Reason) Judge(HttpStatusCode status, JsonElement body)

@@ -22,6 +22,12 @@ internal sealed class ExecCloud(string name, string cluster, string script, IRea
     public string Name => name;
 
     /// <inheritdoc/>
+    public string Account { get; } = CloudMark.Fingerprint(script);
+
+    /// <inheritdoc/>
+    public bool IsScript => true;
+
+    /// <inheritdoc/>
     public IReadOnlyList<string> Regions => regions;
 
     /// <inheritdoc/>
@@ -32,14 +38,18 @@ internal sealed class ExecCloud(string name, string cluster, string script, IRea
 
     /// <inheritdoc/>
     public async Task<IReadOnlyList<RentedServer>> ListAsync(CancellationToken cancellationToken) =>
-        [.. ((await RunAsync("list", [], cancellationToken).ConfigureAwait(false)).Servers ?? throw Nonsense("list")).Select(Describe)];
+        [.. ((await RunAsync("list", [], cancellationToken).ConfigureAwait(false)).Servers ?? throw Nonsense("list"))
+            .Where(IsOurs).Select(Describe)];
 
     /// <inheritdoc/>
     public async Task<RentedServer> CreateAsync(ServerOrder order, CancellationToken cancellationToken)
     {
         var wish = new JsonObject { ["order"] = order.Id, ["name"] = order.Name, ["region"] = order.Region, ["userData"] = order.UserData };
         ExecAnswer answer = await RunAsync("create", wish, cancellationToken).ConfigureAwait(false);
-        return answer.Servers is [var server] ? Describe(server) with { Order = order.Id } : throw Nonsense("create");
+        ExecServer server = answer.Servers is [var only] ? only : throw Nonsense("create");
+        return IsOurs(server) && (string.IsNullOrEmpty(server.Order) || server.Order == order.Id)
+            ? Describe(server) with { Order = order.Id }
+            : throw CloudMark.Missing(name, $"server {server.Id}");
     }
 
     /// <inheritdoc/>
@@ -55,7 +65,12 @@ internal sealed class ExecCloud(string name, string cluster, string script, IRea
 
     private static JsonObject Subject(RentedServer server) => new() { ["id"] = server.Id, ["order"] = server.Order, ["address"] = server.Address };
 
-    private static RentedServer Describe(ExecServer server) => new(server.Id, server.Order ?? "", server.Address ?? "", server.Running);
+    private static RentedServer Describe(ExecServer server) => new(server.Id, server.Order ?? "", server.Address ?? "", server.Running)
+    {
+        Name = server.Name.ValueKind == JsonValueKind.String ? server.Name.GetString()! : "",
+    };
+
+    private bool IsOurs(ExecServer server) => server.Cluster.ValueKind != JsonValueKind.String || server.Cluster.ValueEquals(cluster);
 
     private CloudException Nonsense(string verb) => new(CloudFailure.Transient, $"the script of {name} does not answer '{verb}' as it has to");
 

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Serialization;
 
 namespace NexaLoak.Orchestrator.Providers.Clouds.Exec;
@@ -9,4 +10,5 @@ internal sealed partial class ExecJson : JsonSerializerContext;
 
 internal sealed record ExecAnswer(IReadOnlyList<ExecServer>? Servers, string? Address);
 
-internal sealed record ExecServer(string Id, string? Order, string? Address, bool Running);
+// The optional fields accept any JSON: a script may pass on its provider's fields of the same name.
+internal sealed record ExecServer(string Id, string? Order, string? Address, bool Running, JsonElement Cluster, JsonElement Name);

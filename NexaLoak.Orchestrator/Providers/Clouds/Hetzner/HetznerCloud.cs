@@ -2,16 +2,22 @@ using System.Globalization;
 using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization.Metadata;
 
 namespace NexaLoak.Orchestrator.Providers.Clouds.Hetzner;
 
 /// <summary>Hetzner Cloud. Names are unique in a project there, so that an order which is sent twice makes one server.</summary>
 internal sealed class HetznerCloud(string name, string cluster, Uri api, string token, IReadOnlyList<string> regions, string size, string image, HttpClient http) : ICloud
 {
+    private const string NameLabel = "nexaloak-server";
+
     private readonly CloudConnection _connection = new(name, api, token, http, Judge);
 
     /// <inheritdoc/>
     public string Name => name;
+
+    /// <inheritdoc/>
+    public string Account => _connection.Account;
 
     /// <inheritdoc/>
     public IReadOnlyList<string> Regions => regions;
@@ -37,7 +43,7 @@ internal sealed class HetznerCloud(string name, string cluster, Uri api, string 
         {
             string path = string.Create(CultureInfo.InvariantCulture, $"servers?label_selector={CloudMark.Cluster}%3D%3D{cluster}&per_page=50&page={number}");
             HetznerServers answer = await _connection.GetAsync(path, HetznerJson.Default.HetznerServers, cancellationToken).ConfigureAwait(false);
-            servers.AddRange(answer.Servers.Where(server => server.Status != "deleting").Select(Describe));
+            servers.AddRange(answer.Servers.Where(server => server.Status != "deleting" && IsOurs(server.Labels)).Select(Describe));
             page = answer.Meta?.Pagination?.NextPage;
         }
 
@@ -54,10 +60,12 @@ internal sealed class HetznerCloud(string name, string cluster, Uri api, string 
             ["image"] = image,
             ["location"] = order.Region,
             ["user_data"] = order.UserData,
-            ["labels"] = new JsonObject { [CloudMark.Cluster] = cluster, [CloudMark.Order] = order.Id, ["nexaloak-server"] = order.Name },
+            ["labels"] = new JsonObject { [CloudMark.Cluster] = cluster, [CloudMark.Order] = order.Id, [NameLabel] = order.Name },
             ["start_after_create"] = true,
         };
-        return Describe((await _connection.PostAsync("servers", body, HetznerJson.Default.HetznerServerReply, cancellationToken).ConfigureAwait(false)).Server);
+        HetznerServerReply reply =
+            await _connection.PostAsync("servers", body, HetznerJson.Default.HetznerServerReply, cancellationToken).ConfigureAwait(false);
+        return IsOurs(reply.Server.Labels, order.Id) ? Describe(reply.Server) : throw CloudMark.Missing(name, $"server {reply.Server.Id}");
     }
 
     /// <inheritdoc/>
@@ -66,6 +74,11 @@ internal sealed class HetznerCloud(string name, string cluster, Uri api, string 
         // Such an address costs on without its server.
         foreach (HetznerAddress address in await ListAddressesAsync(server, cancellationToken).ConfigureAwait(false))
         {
+            if (address.Server is not null)
+            {
+                await UnassignAsync(address, cancellationToken).ConfigureAwait(false);
+            }
+
             await _connection.DeleteAsync(string.Create(CultureInfo.InvariantCulture, $"floating_ips/{address.Id}"), cancellationToken).ConfigureAwait(false);
         }
 
@@ -87,17 +100,54 @@ internal sealed class HetznerCloud(string name, string cluster, Uri api, string 
             ["server"] = long.Parse(server.Id, CultureInfo.InvariantCulture),
             ["labels"] = new JsonObject { [CloudMark.Cluster] = cluster, [CloudMark.Order] = server.Order },
         };
-        return (await _connection.PostAsync("floating_ips", body, HetznerJson.Default.HetznerAddressReply, cancellationToken).ConfigureAwait(false)).FloatingIp.Ip;
+        HetznerAddress made = (await _connection.PostAsync("floating_ips", body, HetznerJson.Default.HetznerAddressReply, cancellationToken)
+            .ConfigureAwait(false)).FloatingIp;
+        return IsOurs(made.Labels, server.Order) ? made.Ip : throw CloudMark.Missing(name, $"the address {made.Ip}");
     }
 
+    // An address that is assigned to another server is in use there, whatever its labels say.
     private async Task<IReadOnlyList<HetznerAddress>> ListAddressesAsync(RentedServer server, CancellationToken cancellationToken)
     {
-        string path = $"floating_ips?label_selector={CloudMark.Order}%3D%3D{server.Order}&per_page=50";
-        return server.Order.Length == 0 ? [] : (await _connection.GetAsync(path, HetznerJson.Default.HetznerAddresses, cancellationToken).ConfigureAwait(false)).FloatingIps;
+        var addresses = new List<HetznerAddress>();
+        for (int? page = 1; page is { } number;)
+        {
+            string path = $"floating_ips?label_selector={CloudMark.Order}%3D%3D{server.Order}&per_page=50&page={number}";
+            HetznerAddresses answer =
+                await _connection.GetAsync(path, HetznerJson.Default.HetznerAddresses, cancellationToken).ConfigureAwait(false);
+            addresses.AddRange(answer.FloatingIps.Where(address => IsOurs(address.Labels, server.Order)
+                && (address.Server is not { } holder || holder.ToString(CultureInfo.InvariantCulture) == server.Id)));
+            page = answer.Meta?.Pagination?.NextPage;
+        }
+
+        return addresses;
     }
 
+    private async Task UnassignAsync(HetznerAddress address, CancellationToken cancellation)
+    {
+        JsonTypeInfo<HetznerActionReply> type = HetznerJson.Default.HetznerActionReply;
+        HetznerActionReply reply =
+            await _connection.PostAsync($"floating_ips/{address.Id}/actions/unassign", [], type, cancellation).ConfigureAwait(false);
+        reply = await _connection
+            .PollAsync(reply, $"actions/{reply.Action?.Id}", type, now => now.Action?.Status == "running", cancellation)
+            .ConfigureAwait(false);
+        if (reply.Action?.Status != "success")
+        {
+            string reason = reply.Action?.Error?.Message ?? $"the action's status is '{reply.Action?.Status}'";
+            throw new CloudException(CloudFailure.Transient, $"{name} has not unassigned {address.Ip}: {reason}");
+        }
+    }
+
+    private bool IsOurs(IReadOnlyDictionary<string, string>? labels) => labels?.GetValueOrDefault(CloudMark.Cluster) == cluster;
+
+    private bool IsOurs(IReadOnlyDictionary<string, string>? labels, string order) =>
+        IsOurs(labels) && labels?.GetValueOrDefault(CloudMark.Order) == order;
+
     private static RentedServer Describe(HetznerServer server) => new(
-        server.Id.ToString(CultureInfo.InvariantCulture), server.Labels?.GetValueOrDefault(CloudMark.Order) ?? "", server.PublicNet?.Ipv4?.Ip ?? "", server.Status == "running");
+        server.Id.ToString(CultureInfo.InvariantCulture), server.Labels?.GetValueOrDefault(CloudMark.Order) ?? "",
+        server.PublicNet?.Ipv4?.Ip ?? "", server.Status == "running")
+    {
+        Name = server.Labels?.GetValueOrDefault(NameLabel) ?? "",
+    };
 
     // The documented codes; their HTTP statuses have changed before. A name that is taken is a server that was made a moment ago.
     private static (CloudFailure? Failure, string Reason) Judge(HttpStatusCode status, JsonElement body)

@@ -9,6 +9,7 @@ namespace NexaLoak.Orchestrator.Providers.Clouds.Hetzner;
 [JsonSerializable(typeof(HetznerAddresses))]
 [JsonSerializable(typeof(HetznerAddressReply))]
 [JsonSerializable(typeof(HetznerSizes))]
+[JsonSerializable(typeof(HetznerActionReply))]
 internal sealed partial class HetznerJson : JsonSerializerContext;
 
 internal sealed record HetznerServers(IReadOnlyList<HetznerServer> Servers, HetznerMeta? Meta);
@@ -25,7 +26,13 @@ internal sealed record HetznerAddresses(IReadOnlyList<HetznerAddress> FloatingIp
 
 internal sealed record HetznerAddressReply(HetznerAddress FloatingIp);
 
-internal sealed record HetznerAddress(long Id, string Ip, long? Server);
+internal sealed record HetznerAddress(long Id, string Ip, long? Server, IReadOnlyDictionary<string, string>? Labels);
+
+internal sealed record HetznerActionReply(HetznerAction? Action);
+
+internal sealed record HetznerAction(long Id, string? Status, HetznerActionError? Error);
+
+internal sealed record HetznerActionError(string? Message);
 
 internal sealed record HetznerSizes(IReadOnlyList<HetznerSize> ServerTypes);
 

@@ -17,6 +17,9 @@ internal sealed class VultrCloud(string name, string cluster, Uri api, string to
     public string Name => name;
 
     /// <inheritdoc/>
+    public string Account => _connection.Account;
+
+    /// <inheritdoc/>
     public IReadOnlyList<string> Regions => regions;
 
     /// <inheritdoc/>
@@ -40,7 +43,7 @@ internal sealed class VultrCloud(string name, string cluster, Uri api, string to
         {
             string path = $"instances?tag={CloudMark.Cluster}-{cluster}&per_page=500&cursor={Uri.EscapeDataString(cursor)}";
             VultrInstances answer = await _connection.GetAsync(path, VultrJson.Default.VultrInstances, cancellationToken).ConfigureAwait(false);
-            servers.AddRange(answer.Instances.Select(Describe));
+            servers.AddRange(answer.Instances.Where(instance => CloudMark.HasCluster(instance.Tags, cluster)).Select(Describe));
             cursor = string.IsNullOrEmpty(answer.Meta?.Links?.Next) ? null : answer.Meta.Links.Next;
         }
 
@@ -61,7 +64,11 @@ internal sealed class VultrCloud(string name, string cluster, Uri api, string to
             ["tags"] = new JsonArray($"{CloudMark.Cluster}-{cluster}", $"{CloudMark.Order}-{order.Id}"),
             ["backups"] = "disabled",
         };
-        return Describe((await _connection.PostAsync("instances", body, VultrJson.Default.VultrInstanceReply, cancellationToken).ConfigureAwait(false)).Instance);
+        VultrInstance made = (await _connection.PostAsync("instances", body, VultrJson.Default.VultrInstanceReply, cancellationToken)
+            .ConfigureAwait(false)).Instance;
+        return CloudMark.HasCluster(made.Tags, cluster) && CloudMark.OrderIn(made.Tags) == order.Id
+            ? Describe(made)
+            : throw CloudMark.Missing(name, $"server {made.Id}");
     }
 
     /// <inheritdoc/>
@@ -85,7 +92,10 @@ internal sealed class VultrCloud(string name, string cluster, Uri api, string to
         instance.Id,
         CloudMark.OrderIn(instance.Tags),
         instance.MainIp is null or NoAddress ? "" : instance.MainIp,
-        instance is { Status: "active", PowerStatus: "running", ServerStatus: "ok" });
+        instance is { Status: "active", PowerStatus: "running", ServerStatus: "ok" })
+    {
+        Name = instance.Label ?? "",
+    };
 
     // What is wrong stands in words only.
     private static (CloudFailure? Failure, string Reason) Judge(HttpStatusCode status, JsonElement body)

@@ -15,7 +15,8 @@ internal sealed record VultrInstances(IReadOnlyList<VultrInstance> Instances, Vu
 
 internal sealed record VultrInstanceReply(VultrInstance Instance);
 
-internal sealed record VultrInstance(string Id, string? MainIp, string? Status, string? PowerStatus, string? ServerStatus, IReadOnlyList<string>? Tags);
+internal sealed record VultrInstance(
+    string Id, string? Label, string? MainIp, string? Status, string? PowerStatus, string? ServerStatus, IReadOnlyList<string>? Tags);
 
 internal sealed record VultrAddresses([property: JsonPropertyName("ipv4s")] IReadOnlyList<VultrAddress> Items);
 
