@@ -75,6 +75,9 @@ internal sealed record NodeStatus
     /// <summary>The servers that the fleet rents; <c>null</c> from versions that do not say.</summary>
     public IReadOnlyList<RentedStatus>? Rented { get; init; }
 
+    /// <summary>Automatic deletions in the last hour and their limit, in words; <c>null</c> without a cloud config.</summary>
+    public string? Deletions { get; init; }
+
     /// <summary>How the private network over all servers is, in words; <c>null</c> for a fleet without one.</summary>
     public string? Mesh { get; init; }
 

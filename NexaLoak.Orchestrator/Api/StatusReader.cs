@@ -60,6 +60,7 @@ internal sealed class StatusReader(
                 [.. view.Fleet.Names.Served], [.. view.Fleet.Names.Found.Select(found => new FoundStatus(found.Name, found.Address, found.IsWanted))]),
             Vpn = Vpn(view.Fleet, own),
             Rented = Rented(view.Fleet),
+            Deletions = DeletionFindings.Describe(view.Fleet, status.Term, own.NowUnixMs),
             Mesh = node.IsExit ? null : NullIfEmpty(MeshReview.Describe(view.Fleet)),
             Failure = status.Failure?.Message,
         };

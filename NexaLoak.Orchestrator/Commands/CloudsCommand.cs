@@ -19,7 +19,26 @@ internal static class CloudsCommand
         var resume = new Command("resume", "Let the fleet rent again, after new servers were banned at once, and ask all providers again.") { LocalNode.Config, LocalNode.Json };
         resume.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.PostAsync("clouds/resume", "", cancellation)));
         var command = new Command("clouds", "Say where the fleet rents servers by itself, and how much it may cost.") { Document, LocalNode.Config, LocalNode.Json, resume };
+        var allow = new Command("allow-deletions", "Resume automatic deletions after a restore or a recovery.")
+        {
+            LocalNode.Config, LocalNode.Json,
+        };
+        allow.SetAction((arguments, cancellation) =>
+            LocalNode.AskAsync(arguments, node => node.PostAsync("clouds/allow-deletions", "", cancellation)));
+        command.Add(BuildDecision("keep", "Exempt a server that the fleet has no record of from automatic deletion."));
+        command.Add(BuildDecision("delete", "Delete a server that the fleet has no record of, or that of an unfinished order."));
+        command.Add(BuildDecision("forget", "End a stuck deletion, after you have deleted the server at its provider."));
+        command.Add(allow);
         command.SetAction(RunAsync);
+        return command;
+    }
+
+    private static Command BuildDecision(string verb, string description)
+    {
+        var server = new Argument<string>("SERVER") { Description = "The server, as 'nexaloak status' names it." };
+        var command = new Command(verb, description) { server, LocalNode.Config, LocalNode.Json };
+        command.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node =>
+            node.PostAsync($"clouds/{verb}?server={Uri.EscapeDataString(arguments.GetRequiredValue(server))}", "", cancellation)));
         return command;
     }
 

@@ -96,6 +96,11 @@ internal sealed class StatusText(NodeStatus status, DateTimeOffset now, int? wid
             yield return $"found: {found.Address} at {found.Name}, made by somebody else; {next}";
         }
 
+        if (status.Deletions is { } deletions)
+        {
+            yield return $"automatic deletions: {deletions}";
+        }
+
         foreach (RentedStatus rented in status.Rented ?? [])
         {
             string price = rented.Monthly.ToString("0.00", CultureInfo.InvariantCulture);

@@ -119,6 +119,16 @@ internal static class FleetCommands
             Command.KindOneofCase.ReportOrphans => CloudCommands.ReportOrphans(fleet, command.ReportOrphans, origin),
             Command.KindOneofCase.TakeAddress => MachineCommands.TakeAddress(fleet, command.TakeAddress.Address, origin),
             Command.KindOneofCase.ReportLoad => CloudCommands.ReportLoad(fleet, command.ReportLoad, origin),
+            Command.KindOneofCase.OrderSuccessor => MachineCommands.OrderSuccessor(fleet, command.OrderSuccessor, origin),
+            Command.KindOneofCase.LocateMachine => MachineCommands.Locate(fleet, command.LocateMachine),
+            Command.KindOneofCase.SetDeletionLimit => DeletionCommands.SetLimit(fleet, command.SetDeletionLimit),
+            Command.KindOneofCase.RetireMember => DeletionCommands.Retire(fleet, command.RetireMember, origin),
+            Command.KindOneofCase.ForgetMember => DeletionCommands.Forget(fleet, command.ForgetMember, origin),
+            Command.KindOneofCase.ReportUnknownServers => DeletionCommands.Report(fleet, command.ReportUnknownServers, origin),
+            Command.KindOneofCase.SweepServer => DeletionCommands.Sweep(fleet, command.SweepServer, origin),
+            Command.KindOneofCase.DecideServer => DeletionCommands.Decide(fleet, command.DecideServer, origin),
+            Command.KindOneofCase.AllowDeletions => DeletionCommands.Allow(fleet, origin),
+            Command.KindOneofCase.ScaleDown => DeletionCommands.ScaleDown(fleet, command.ScaleDown, origin),
             Command.KindOneofCase.SaveUsers => UserCommands.Save(fleet, command.SaveUsers, origin),
             Command.KindOneofCase.PatchUser => UserCommands.Patch(fleet, command.PatchUser, origin),
             Command.KindOneofCase.RemoveUsers => UserCommands.Remove(fleet, command.RemoveUsers),
@@ -176,5 +186,7 @@ internal static class FleetCommands
         or Command.KindOneofCase.NameObservers or Command.KindOneofCase.SetMachineLimits or Command.KindOneofCase.StepMachine
         or Command.KindOneofCase.CloseCloud or Command.KindOneofCase.ReportOrphans or Command.KindOneofCase.NoteAlerts or Command.KindOneofCase.NoteChat
         or Command.KindOneofCase.NoteAnnounced or Command.KindOneofCase.OpenRelay or Command.KindOneofCase.CloseRelay
+        or Command.KindOneofCase.LocateMachine or Command.KindOneofCase.SetDeletionLimit or Command.KindOneofCase.RetireMember
+        or Command.KindOneofCase.ForgetMember or Command.KindOneofCase.ReportUnknownServers or Command.KindOneofCase.SweepServer
         or Command.KindOneofCase.SetWays;
 }

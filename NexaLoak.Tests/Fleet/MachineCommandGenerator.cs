@@ -34,4 +34,24 @@ internal static class MachineCommandGenerator
                 },
             },
         };
+
+    /// <summary>Commands that lead to deletions, or prevent them.</summary>
+    public static Gen<Command> Delete() =>
+        from id in Id
+        from number in Gen.Elements(0u, 1u, 2u, 3u, uint.MaxValue)
+        from text in Gen.Elements("m1", "m1", "", "two\nlines")
+        let order = number == 0 ? null : new OrderMachine { Id = id, Cloud = "one", Region = "a", Replaces = $"n{number}" }
+        let server = new UnknownServerRecord { Order = "x", MachineId = text, Cloud = "one", Address = $"10.0.0.{number}" }
+        from command in Gen.Elements(
+            new Command { OrderSuccessor = new() { Order = order, ReplacesId = number } },
+            new Command { LocateMachine = new() { Id = id, Cloud = "two", Account = text } },
+            new Command { SetDeletionLimit = new() { PerHour = number } },
+            new Command { RetireMember = new() { RaftId = number, DueUnixMs = 1 } },
+            new Command { ForgetMember = new() { RaftId = number } },
+            new Command { ReportUnknownServers = new() { Servers = { server, server } } },
+            new Command { SweepServer = new() { Key = $"x/{text}" } },
+            new Command { DecideServer = new() { Key = $"x/{text}", Decision = (ServerDecision)(number % 4) } },
+            new Command { AllowDeletions = new() },
+            new Command { ScaleDown = new() { RaftIds = { 1, number }, Staying = number, DueUnixMs = 1 } })
+        select command;
 }

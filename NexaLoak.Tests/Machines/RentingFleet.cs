@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text;
 using Google.Protobuf;
@@ -5,9 +6,13 @@ using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Features;
+using NexaLoak.Orchestrator.Features.Leaving;
 using NexaLoak.Orchestrator.Features.Machines;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Machines;
+using NexaLoak.Orchestrator.Fleet.Membership;
+using NexaLoak.Orchestrator.Fleet.Summary;
+using NexaLoak.Orchestrator.Fleet.Versions;
 using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Fleet;
@@ -15,6 +20,7 @@ using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 using Raft.Core.Consensus;
 using Raft.Core.Membership;
+using Raft.Core.Node.Recovery;
 
 namespace NexaLoak.Tests.Machines;
 
@@ -27,12 +33,14 @@ internal sealed class RentingFleet : IAsyncDisposable
     private readonly FakeSecrets _secrets = new();
     private FakeRaft[] _nodes = [];
     private ulong _term = 1;
+    private string _settings = "";
 
-    public RentingFleet()
+    public RentingFleet(bool isUpgradeFinished = true)
     {
-        Cloud = new ScriptedCloud(Time);
+        Cloud = new ScriptedCloud(Time) { Other = new ScriptedCloud(Time) };
         Servers = new ScriptedServers(Cloud, Join);
-        Send(FleetBuilder.Agree());
+        uint last = isUpgradeFinished ? uint.MaxValue : (uint)Command.KindOneofCase.SetNextHops;
+        Send(new Command { AgreeOnKinds = new AgreeOnKinds { Kinds = { CommandKinds.Known.Where(kind => kind <= last) } } });
         for (int node = 1; node <= 3; node++)
         {
             Send(FleetBuilder.Register(node), (ulong)node);
@@ -51,6 +59,25 @@ internal sealed class RentingFleet : IAsyncDisposable
 
     public ScriptedServers Servers { get; }
 
+    /// <summary>Whether the leader ends the membership of servers that are due to leave.</summary>
+    public bool EndsMemberships { get; init; }
+
+    public DeletionService Deletions { get; private set; } = null!;
+
+    public MachineDesk Desk { get; private set; } = null!;
+
+    public ulong Term => _term;
+
+    /// <summary>What the operator is alerted to about provisioned servers.</summary>
+    public string Alerts => string.Join('\n',
+        from finding in MachineFindings.Of(Fleet, new NodeView
+        {
+            Name = "n1", Members = ImmutableSortedDictionary<ulong, string>.Empty, Term = _term,
+            NowUnixMs = Time.GetUtcNow().ToUnixTimeMilliseconds(),
+        })
+        where finding.Level == VerdictLevel.NeedsYou
+        select $"{finding.Headline}. {finding.You}");
+
     public FleetData Fleet => Log.State.View.Fleet;
 
     public IReadOnlyList<Machine> Machines => [.. Fleet.Machines.Machines.Values.OrderBy(machine => machine.OrderedUnixMs)];
@@ -66,11 +93,59 @@ internal sealed class RentingFleet : IAsyncDisposable
     /// <summary>Names the provider, and lets the first node lead.</summary>
     public void Start(string limits = """ "servers": 5, "perHour": 5, "perDay": 10, "monthly": 100 """, string more = """ "replaceAfterMinutes": 0, "setUp": ["mine.sh"], """)
     {
-        string document = $$"""{ "limits": { {{limits}} }, {{more}} "clouds": [{ "name": "one", "scripted": "token", }] }""";
-        _secrets.Texts["clouds"] = new DocumentBundle(document, new Dictionary<string, string> { ["mine.sh"] = "echo set up" }).ToString();
+        _settings = $$""" "limits": { {{limits}} }, {{more}} """;
+        Configure("one=token");
         _nodes = [Run(1), Run(2)];
         _nodes[0].Lead(_term);
     }
+
+    /// <summary>Sets the entries of the cloud config, as "NAME=TOKEN NAME=TOKEN".</summary>
+    public void Configure(string entries)
+    {
+        IEnumerable<string> clouds = entries.Split(' ').Select(entry => entry.Split('='))
+            .Select(entry => $$"""{ "name": "{{entry[0]}}", "scripted": "{{entry[1]}}" }""");
+        string document = $$"""{ {{_settings}} "clouds": [{{string.Join(',', clouds)}}] }""";
+        _secrets.Texts["clouds"] = new DocumentBundle(document, new Dictionary<string, string> { ["mine.sh"] = "echo set up" }).ToString();
+    }
+
+    /// <summary>Goes on from an earlier state, as after a restore or, with the state unchanged, a recovery.</summary>
+    public void GoBackTo(FleetData state, bool isRestore)
+    {
+        FleetData next = isRestore ? Restoration.Of(state, 99, Time.GetUtcNow().ToUnixTimeMilliseconds()) : state;
+        _term += QuorumRecovery.TermGap;
+        Array.ForEach(_nodes, node => node.Show(Role.Follower, _term));
+        using var content = new MemoryStream(FleetSnapshotCodec.Encode(new FleetView(Log.State.View.AppliedIndex, next)).ToByteArray());
+        Log.State.Restore(content);
+        _nodes[1].Lead(_term);
+    }
+
+    /// <summary>Orders a server as an operator does, and waits until it serves.</summary>
+    public async Task<Machine> ProvisionAsync(string replaces = "")
+    {
+        await UntilAsync(() => Fleet.Machines.Limits is not null, "the limits are known");
+        string id = await Desk.OrderAsync(replaces, cloud: null, region: null, isDryRun: false, CancellationToken.None);
+        await UntilAsync(() => Fleet.Machines.Machines[id].Stage == MachineStage.Serving, "the server serves");
+        return Fleet.Machines.Machines[id];
+    }
+
+    /// <summary>An operator's own server joins.</summary>
+    public async Task JoinAsync(string name, string address) => Join(
+        name, address, await new Tokens(this).MakeAsync(name, address, TimeSpan.FromMinutes(1), Encoding.UTF8.GetBytes(address), default));
+
+    /// <summary>Lets virtual time pass, in a hundred steps.</summary>
+    public async Task PassAsync(int minutes)
+    {
+        for (int step = 0; step < 100; step++)
+        {
+            Time.Advance(TimeSpan.FromMinutes(minutes) / 100);
+            await Task.Delay(1);
+        }
+    }
+
+    public void Crash(string name) =>
+        Send(new Command { JudgeNode = new JudgeNode { Name = name, Health = NodeHealth.Crashed, Control = ControlState.Unreachable } });
+
+    public void Remove(string name) => Send(new Command { RemoveNode = new RemoveNode { Name = name, DueUnixMs = 1 } });
 
     /// <summary>The leader dies, and the other node leads.</summary>
     public void ChangeLeader()
@@ -90,7 +165,7 @@ internal sealed class RentingFleet : IAsyncDisposable
             node.OnCommitted = command =>
             {
                 bool isThere = stage == MachineStage.Ordered
-                    ? command.KindCase == Command.KindOneofCase.OrderMachine
+                    ? command.KindCase is Command.KindOneofCase.OrderMachine or Command.KindOneofCase.OrderSuccessor
                     : command.KindCase == Command.KindOneofCase.StepMachine && command.StepMachine.To == stage && command.StepMachine.From != stage;
                 if (isThere && !isDone)
                 {
@@ -162,10 +237,22 @@ internal sealed class RentingFleet : IAsyncDisposable
         var keys = new SetUpKeys(_secrets);
         var package = new OwnPackage(new PackageShelf(_folder.Path), _folder.Path, _launcher);
         var setUp = new ServerSetUp(Servers, keys, new Tokens(this), package, new SetUpLog(_folder.Path, Time), raft, Log.State, self);
-        var worker = new MachineWorker(Log.State, proposer, raft, keys, setUp, Time);
+        var locator = new MachineLocator(Log.State, proposer);
+        var ledger = new DeletionLedger(Log.State, proposer);
+        var orders = new MachineOrders(Log.State, Time);
+        var worker = new MachineWorker(Log.State, proposer, raft, keys, setUp, locator, Time);
+        var sweep = new OrphanSweep(raft, ledger, locator, Time, NullLogger<OrphanSweep>.Instance);
         _running.Add(RunningWork.Start(new MachineKeeper(
-            raft, Log.State, proposer, plans, keys, worker, new MachineOrders(Log.State, Time), new OrphanSweep(Log.State, proposer, Time, NullLogger<OrphanSweep>.Instance), Time,
-            NullLogger<MachineKeeper>.Instance)));
+            raft, Log.State, proposer, plans, keys, worker, orders, sweep, Time, ledger, NullLogger<MachineKeeper>.Instance)));
+        if (EndsMemberships)
+        {
+            _running.Add(RunningWork.Start(new Farewell(raft, Log.State, proposer, Time, NullLogger<Farewell>.Instance)));
+        }
+
+        raft.Show(Role.Follower, _term);
+        var requests = new FleetRequests(Log.State, proposer, Time);
+        Deletions = new DeletionService(raft, Log.State, requests, plans);
+        Desk = new MachineDesk(raft, Log.State, requests, plans, orders, Time);
         return raft;
     }
 

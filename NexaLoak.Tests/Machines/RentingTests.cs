@@ -179,9 +179,10 @@ public sealed class RentingTests
         fleet.Cloud.Plant("lost");
         fleet.Start(more: """ "orphanMinutes": 2, """);
 
-        await fleet.UntilAsync(() => fleet.Fleet.Machines.Orphans.ContainsKey("one/lost"), "the fleet tells of it");
+        await fleet.UntilAsync(() => fleet.Fleet.Machines.Deletions.Unknown.Values.Any(server => server.Handle == "one/lost"),
+            "the fleet tells of it");
         Assert.That(fleet.Cloud.Servers, Has.Count.EqualTo(1));
-        await fleet.UntilAsync(() => fleet.Cloud.Servers.Count == 0 && fleet.Fleet.Machines.Orphans.IsEmpty, "it is deleted");
+        await fleet.UntilAsync(() => fleet.Cloud.Servers.Count == 0 && fleet.Fleet.Machines.Deletions.Unknown.IsEmpty, "it is deleted");
     }
 
     [Test]

@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Machines;
 using NexaLoak.Orchestrator.Fleet.Nodes;
 using NexaLoak.Orchestrator.Fleet.Versions;
 using NexaLoak.Orchestrator.Protos;
@@ -25,7 +26,17 @@ internal sealed partial class Farewell(IRaft raft, FleetState state, FleetPropos
                 node => node.RemovalDueUnixMs != 0 && node.RemovalDueUnixMs <= proposer.NowUnixMs && !fleet.Membership.Votes(node));
             if (due is not null && CommandKinds.IsAgreed(fleet, Command.KindOneofCase.ForgetNode))
             {
-                await proposer.ProposeAsync(new Command { ForgetNode = new ForgetNode { Name = due.Name } }, term, lost).ConfigureAwait(false);
+                Command forget = CommandKinds.IsAgreed(fleet, Command.KindOneofCase.ForgetMember)
+                    ? new Command { ForgetMember = new ForgetMember { RaftId = due.RaftId } }
+                    : new Command { ForgetNode = new ForgetNode { Name = due.Name } };
+                if (forget.ForgetMember is null && InterimDecisions.HasRoom(fleet)
+                    && CommandKinds.IsAgreed(fleet, Command.KindOneofCase.CloseCloud)
+                    && DeletionRules.MayBeYoungerThanState(fleet, due.Profile.Key, term))
+                {
+                    await proposer.ProposeAsync(InterimDecisions.Remove(due.Profile.Key), term, lost).ConfigureAwait(false);
+                }
+
+                await proposer.ProposeAsync(forget, term, lost).ConfigureAwait(false);
                 LogLeft(due.Name);
             }
         }

@@ -30,9 +30,12 @@ internal sealed class CloudDocument(NodeDescription self, IEnumerable<ICloudRead
         var root = new SettingsSection(source, source.Root, "$");
         IReadOnlyList<ICloud> clouds = ReadClouds(root, bundle.Files);
         IReadOnlyList<string> scripts = root.Texts("setUp");
+        SettingsSection limits = root.Section("limits");
         var plan = new CloudPlan
         {
-            Limits = ReadLimits(root.Section("limits")),
+            DeletionsPerHour = limits.Has("deletionsPerHour") ? limits.Number("deletionsPerHour", 0, DeletionCommands.MaxPerHour) : null,
+            Limits = ReadLimits(limits),
+            HasScripts = clouds.Any(cloud => cloud.IsScript) || scripts.Any(name => name != OwnScript),
             Clouds = clouds,
             ReplaceAfter = TimeSpan.FromMinutes(root.Number("replaceAfterMinutes", 0, MostMinutes, fallback: 10)),
             Scale = root.Has("scale") ? ReadScale(root.Section("scale")) : null,

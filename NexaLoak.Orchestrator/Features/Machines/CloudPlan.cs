@@ -12,6 +12,12 @@ internal sealed record CloudPlan
     /// <summary>How much may be rented; <c>null</c> for nothing.</summary>
     public MachineLimits? Limits { get; init; }
 
+    /// <summary>Maximum number of automatic deletions in an hour; <c>null</c> when the config leaves it at the default.</summary>
+    public int? DeletionsPerHour { get; init; }
+
+    /// <summary>Whether the config brings code of its own, to run on the leader or on new servers.</summary>
+    public bool HasScripts { get; init; }
+
     /// <summary>The providers, the most wanted first.</summary>
     public IReadOnlyList<ICloud> Clouds { get; init; } = [];
 

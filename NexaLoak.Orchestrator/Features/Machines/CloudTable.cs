@@ -1,7 +1,9 @@
 using System.Globalization;
 using System.Text;
+using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Machines;
 using NexaLoak.Orchestrator.Fleet.Summary;
+using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Providers.Clouds;
 
 namespace NexaLoak.Orchestrator.Features.Machines;
@@ -10,8 +12,9 @@ namespace NexaLoak.Orchestrator.Features.Machines;
 internal static class CloudTable
 {
     /// <summary>A few lines. No token is in them.</summary>
-    public static string Of(CloudPlan plan, FleetMachines machines, long nowUnixMs)
+    public static string Of(CloudPlan plan, FleetData fleet, ulong term, long nowUnixMs)
     {
+        FleetMachines machines = fleet.Machines;
         if (plan.Limits is not { } limits)
         {
             return "The fleet rents no servers. Name providers with 'nexaloak clouds FILE'.";
@@ -25,14 +28,21 @@ internal static class CloudTable
             text.Append(CultureInfo.InvariantCulture, $"{cloud.Name}: {Words.List(cloud.Regions)}; {standing.Count(machine => machine.Cloud == cloud.Name)} rented\n");
         }
 
-        foreach ((string place, ClosedCloud closed) in machines.Closed.Where(one => one.Value.UntilUnixMs > nowUnixMs))
+        foreach ((string place, ClosedCloud closed) in machines.Closed
+            .Where(one => one.Value.UntilUnixMs > nowUnixMs && !InterimDecisions.IsDecision(one.Key)))
         {
             text.Append(CultureInfo.InvariantCulture, $"{place} is left alone until {Words.Moment(closed.UntilUnixMs, nowUnixMs)}: {closed.Reason}\n");
         }
 
-        foreach ((string orphan, long since) in machines.Orphans)
+        text.Append(CultureInfo.InvariantCulture, $"automatic deletions: {DeletionFindings.Describe(fleet, term, nowUnixMs) ?? "none"}\n");
+        string undecided = DeletionRules.WhyNot(fleet, term, nowUnixMs) is null ? "will be deleted" : "waits for your decision";
+        foreach (UnknownServer server in DeletionFindings.UnknownServers(fleet))
         {
-            text.Append(CultureInfo.InvariantCulture, $"{orphan} carries the fleet's mark since {Words.Moment(since, nowUnixMs)}, and nobody knows it: it will be deleted\n");
+            string fate = server.Decision switch
+            {
+                ServerDecision.Keep => "is kept", ServerDecision.Delete => "is being deleted", _ => undecided,
+            };
+            text.Append(CultureInfo.InvariantCulture, $"unknown server {server.Title} {fate}\n");
         }
 
         return text.ToString().TrimEnd();

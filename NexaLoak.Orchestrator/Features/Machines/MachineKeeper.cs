@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Machines;
 using NexaLoak.Orchestrator.Fleet.Nodes;
 using NexaLoak.Orchestrator.Fleet.Secrets;
@@ -12,7 +13,7 @@ namespace NexaLoak.Orchestrator.Features.Machines;
 /// <summary>While this node leads, rents the servers that the fleet needs, and gives back those that it does not.</summary>
 internal sealed partial class MachineKeeper(
     IRaft raft, FleetState state, FleetProposer proposer, CloudPlanReader plans, SetUpKeys keys, MachineWorker worker, MachineOrders orders, OrphanSweep sweep, TimeProvider time,
-    ILogger<MachineKeeper> logger) : LeaderDuty(raft, time, logger)
+    DeletionLedger ledger, ILogger<MachineKeeper> logger) : LeaderDuty(raft, time, logger)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
@@ -22,6 +23,7 @@ internal sealed partial class MachineKeeper(
     private readonly Dictionary<string, (Task<TimeSpan> Working, long RestsUntil)> _running = new(StringComparer.Ordinal);
     private string _told = "";
     private long _ordersRestUntil;
+    private CloudPlan? _lastPlan;
 
     /// <inheritdoc/>
     protected override string Doing => "Renting servers";
@@ -30,6 +32,7 @@ internal sealed partial class MachineKeeper(
     protected override async Task LeadAsync(ulong term, CancellationToken lost)
     {
         var load = new LoadWatch();
+        Task sweeping = Task.CompletedTask;
         _running.Clear();
         using var round = CancellationTokenSource.CreateLinkedTokenSource(lost);
         try
@@ -41,14 +44,21 @@ internal sealed partial class MachineKeeper(
                 {
                     await PlanAsync(plans.Current, load, term, lost).ConfigureAwait(false);
                     await WorkAsync(plans.Current, term, round.Token).ConfigureAwait(false);
-                    await sweep.LookAsync(plans.Current, term, lost).ConfigureAwait(false);
+
+                    // A sweep may wait minutes for a provider, and must not delay replacements.
+                    if (sweeping.IsCompleted)
+                    {
+                        await sweeping.ConfigureAwait(false);
+                        sweeping = sweep.LookAsync(plans.Current, term, round.Token);
+                    }
                 }
             }
         }
         finally
         {
             await round.CancelAsync().ConfigureAwait(false);
-            await Task.WhenAll(_running.Values.Select(one => (Task)one.Working)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.WhenAll(_running.Values.Select(one => (Task)one.Working).Append(sweeping))
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
@@ -63,9 +73,11 @@ internal sealed partial class MachineKeeper(
 
         if (plan.Limits is null)
         {
-            return machines.Machines.Values.Any(machine => machine.IsStanding);
+            return machines.Machines.Values.Any(machine => machine.IsStanding) || !machines.Orphans.IsEmpty
+                || !machines.Deletions.Unknown.IsEmpty;
         }
 
+        await ledger.SetLimitAsync(plan.DeletionsPerHour ?? FleetDeletions.DefaultPerHour, term, lost).ConfigureAwait(false);
         FleetData fleet = state.View.Fleet;
         if (!keys.AreThere || fleet.Membership.IsKnownToTaker(fleet.Secrets.Secrets.GetValueOrDefault(SecretNames.SetUp)?.SetUnixMs ?? long.MaxValue))
         {
@@ -90,20 +102,39 @@ internal sealed partial class MachineKeeper(
             await proposer.ProposeAsync(step, term, lost).ConfigureAwait(false);
         }
 
+        await RetireSupersededAsync(term, lost).ConfigureAwait(false);
         FleetData fleet = state.View.Fleet;
         (MachineNeed? need, FleetNode? spare) = plan.Scale is { } rules ? load.Look(fleet, rules, proposer.NowUnixMs) : (null, null);
-        if (spare is not null)
+        if (spare is not null && await ledger.TryRetireAsync(spare, MachineOrders.UsualWait, term, lost).ConfigureAwait(false))
         {
             LogSpared(spare.Name);
-            await proposer.ProposeAsync(new Command { RemoveNode = MachineOrders.Leave(spare.Name, MachineOrders.UsualWait, proposer.NowUnixMs) }, term, lost).ConfigureAwait(false);
         }
         else if (Time.GetTimestamp() >= _ordersRestUntil && (MachinePlanner.Next(fleet, plan, proposer.NowUnixMs) ?? need) is { } next)
         {
-            await OrderAsync(next, plan, term, lost).ConfigureAwait(false);
+            await OrderAsync(fleet, next with { Id = MachineNeed.IdInTerm(next.Id, term) }, plan, term, lost).ConfigureAwait(false);
         }
     }
 
-    private async Task OrderAsync(MachineNeed need, CloudPlan plan, ulong term, CancellationToken lost)
+    private async Task RetireSupersededAsync(ulong term, CancellationToken lost)
+    {
+        FleetData fleet = state.View.Fleet;
+        foreach ((FleetNode member, Machine successor) in MachineMembers.Superseded(fleet))
+        {
+            bool hasUsers = NodeConditions.Serves(fleet, member) || fleet.Published.ContainsKey(member.Address);
+            TimeSpan wait = hasUsers ? MachineOrders.UsualWait : TimeSpan.Zero;
+            if (successor.IsRequested)
+            {
+                var remove = new Command { RemoveNode = MachineOrders.Leave(member.Name, wait, proposer.NowUnixMs) };
+                await proposer.ProposeAsync(remove, term, lost).ConfigureAwait(false);
+            }
+            else if (await ledger.TryRetireAsync(member, wait, term, lost).ConfigureAwait(false))
+            {
+                LogSuperseded(member.Name, successor.Name);
+            }
+        }
+    }
+
+    private async Task OrderAsync(FleetData fleet, MachineNeed need, CloudPlan plan, ulong term, CancellationToken lost)
     {
         string refusal;
         try
@@ -114,7 +145,7 @@ internal sealed partial class MachineKeeper(
             refusal = MachineGates.WhyNotOrder(state.View.Fleet, order, proposer.NowUnixMs) ?? "";
             if (refusal.Length == 0)
             {
-                await proposer.ProposeAsync(new Command { OrderMachine = order }, term, lost).ConfigureAwait(false);
+                await proposer.ProposeAsync(MachineOrders.CommandFor(fleet, order), term, lost).ConfigureAwait(false);
                 LogOrdered(need.Cause);
                 return;
             }
@@ -130,6 +161,9 @@ internal sealed partial class MachineKeeper(
 
     private async Task WorkAsync(CloudPlan plan, ulong term, CancellationToken lost)
     {
+        // A new config may fix what made a deletion back off.
+        bool isNewPlan = !ReferenceEquals(plan, _lastPlan);
+        _lastPlan = plan;
         foreach (Machine machine in state.View.Fleet.Machines.Machines.Values)
         {
             if (_running.TryGetValue(machine.Id, out (Task<TimeSpan> Working, long RestsUntil) last))
@@ -147,7 +181,7 @@ internal sealed partial class MachineKeeper(
                 }
             }
 
-            if (machine.Stage is not (MachineStage.Serving or MachineStage.Gone) && Time.GetTimestamp() >= last.RestsUntil)
+            if (machine.Stage is not (MachineStage.Serving or MachineStage.Gone) && (isNewPlan || Time.GetTimestamp() >= last.RestsUntil))
             {
                 _running[machine.Id] = (worker.WorkAsync(machine, plan, term, lost), 0);
             }
@@ -168,6 +202,9 @@ internal sealed partial class MachineKeeper(
 
     [LoggerMessage(LogLevel.Information, "{Name} is given back: the others have little to do.")]
     private partial void LogSpared(string name);
+
+    [LoggerMessage(LogLevel.Information, "{Name} will be deleted: {Successor} has replaced it.")]
+    private partial void LogSuperseded(string name, string successor);
 
     [LoggerMessage(LogLevel.Warning, "No server is rented: {Reason}")]
     private partial void LogTrouble(string reason);

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using NexaLoak.Orchestrator.Fleet.Machines;
+using Raft.Core.Node.Recovery;
 
 namespace NexaLoak.Orchestrator.Features.Machines;
 
@@ -25,4 +26,8 @@ internal sealed record MachineNeed(string Id, string Cause)
 
     /// <summary>An id that is the same for the same reasons.</summary>
     public static string IdOf(params ReadOnlySpan<string> reasons) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\0', reasons))))[..IdDigits];
+
+    /// <summary>A derived ID that changes with each restore: a server younger than the backup may carry the earlier one.</summary>
+    public static string IdInTerm(string id, ulong term) =>
+        term < QuorumRecovery.TermGap ? id : IdOf(id, $"{term / QuorumRecovery.TermGap}");
 }

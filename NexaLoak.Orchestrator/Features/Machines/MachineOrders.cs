@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Versions;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Providers.Clouds;
 
@@ -16,6 +17,12 @@ internal sealed class MachineOrders(FleetState state, TimeProvider time)
 
     /// <summary>A server leaves the fleet, after its users had time to go elsewhere.</summary>
     public static RemoveNode Leave(string server, TimeSpan wait, long nowUnixMs) => new() { Name = server, DueUnixMs = nowUnixMs + (long)wait.TotalMilliseconds };
+
+    /// <summary>The command for an order. It identifies a replaced member by the Raft ID that it has in the given state.</summary>
+    public static Command CommandFor(FleetData fleet, OrderMachine order) =>
+        CommandKinds.IsAgreed(fleet, Command.KindOneofCase.OrderSuccessor) && fleet.Nodes.GetValueOrDefault(order.Replaces) is { } replaced
+            ? new Command { OrderSuccessor = new OrderSuccessor { Order = order, ReplacesId = replaced.RaftId } }
+            : new Command { OrderMachine = order };
 
     /// <summary>Makes an order.</summary>
     /// <param name="need">What is needed.</param>

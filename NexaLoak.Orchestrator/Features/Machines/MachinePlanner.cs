@@ -26,7 +26,7 @@ internal static class MachinePlanner
         return again.Concat(Lost(fleet, plan, nowUnixMs)).Concat(CountryCount.Needs(fleet, nowUnixMs)).FirstOrDefault() ?? TooFew(fleet, plan.Scale, nowUnixMs);
     }
 
-    /// <summary>What else there is to do: other addresses for banned servers, and leave of those that have a successor.</summary>
+    /// <summary>What else there is to do: other addresses for banned servers.</summary>
     public static IEnumerable<Command> Steps(FleetData fleet, CloudPlan plan, long nowUnixMs)
     {
         foreach (Machine machine in fleet.Machines.Machines.Values.Where(machine => machine.Stage == MachineStage.Serving))
@@ -34,11 +34,6 @@ internal static class MachinePlanner
             if (fleet.Nodes.GetValueOrDefault(machine.Name) is { } node && IsToMove(fleet, plan, machine, node, nowUnixMs))
             {
                 yield return new Command { StepMachine = new StepMachine { Id = machine.Id, From = MachineStage.Serving, To = MachineStage.Moving } };
-            }
-            else if (machine.Removes && fleet.Nodes.GetValueOrDefault(machine.Replaces) is { RemovalDueUnixMs: 0 } replaced && fleet.Published.ContainsKey(machine.Address))
-            {
-                bool hasUsers = NodeConditions.Serves(fleet, replaced) || fleet.Published.ContainsKey(replaced.Address);
-                yield return new Command { RemoveNode = MachineOrders.Leave(replaced.Name, hasUsers ? MachineOrders.UsualWait : TimeSpan.Zero, nowUnixMs) };
             }
         }
     }
@@ -79,7 +74,8 @@ internal static class MachinePlanner
     private static bool IsToBeTriedAgain(FleetData fleet, Machine machine, long nowUnixMs) =>
         machine is { Stage: MachineStage.Gone, ServedUnixMs: 0, Failure.Length: > 0 } && machine.Tries < MostTries && nowUnixMs - machine.StageUnixMs < TimeSpan.MillisecondsPerDay
         && fleet.Machines.Machines.Values.All(other => other.After != machine.Id)
-        && (machine.Replaces.Length == 0 || (fleet.Nodes.TryGetValue(machine.Replaces, out FleetNode? replaced) && !IsSucceeded(fleet, replaced, machine.OrderedUnixMs)
+        && (machine.Replaces.Length == 0 || (MachineMembers.ReplacedBy(fleet, machine) is { } replaced
+            && !IsSucceeded(fleet, replaced, machine.OrderedUnixMs)
             && (machine.Removes || LostSince(fleet, replaced) != 0)));
 
     private static IEnumerable<MachineNeed> Lost(FleetData fleet, CloudPlan plan, long nowUnixMs) =>
@@ -95,7 +91,7 @@ internal static class MachinePlanner
             $"in the place of {node.Name}, which {(isBanned ? "is banned" : "has crashed")}")
         {
             // Somebody may repair a server of his own, and would find it locked out.
-            Replaces = node.Name, Removes = fleet.Machines.Of(node.Name) is not null, Country = CountryOf(fleet, node.Profile.Country),
+            Replaces = node.Name, Removes = MachineMembers.IsProvisioned(fleet, node), Country = CountryOf(fleet, node.Profile.Country),
         };
 
     private static MachineNeed? TooFew(FleetData fleet, ScaleRules? rules, long nowUnixMs)
@@ -122,7 +118,7 @@ internal static class MachinePlanner
     // Another address on the same server takes seconds, and its users, keys and counters stay. Where one is blocked soon again, the range is.
     private static bool IsToMove(FleetData fleet, CloudPlan plan, Machine machine, FleetNode node, long nowUnixMs) =>
         machine.Stage == MachineStage.Serving && fleet.Bans.Of(node) is { State: BanState.Standing } ban
-        && plan.Find(machine.Cloud) is { HasFurtherAddresses: true }
+        && (plan.Find(machine.Cloud)?.HasFurtherAddresses ?? plan.Clouds.Any(cloud => cloud.HasFurtherAddresses))
         && RemedyLadder.For(fleet, node, ban.Class).Contains(Remedy.OtherAddress)
         && node is { Health: NodeHealth.Healthy, Control: ControlState.Reachable, DrainedUnixMs: 0 } && !fleet.Membership.Votes(node)
         && !machine.Stages.Any(stage => stage.Stage == MachineStage.Moving && nowUnixMs - stage.UnixMs < TimeSpan.MillisecondsPerDay);

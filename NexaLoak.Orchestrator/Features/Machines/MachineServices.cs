@@ -18,6 +18,9 @@ internal static class MachineServices
         .AddSingleton<ServerSetUp>()
         .AddSingleton<MachineWorker>()
         .AddSingleton<MachineOrders>()
+        .AddSingleton<MachineLocator>()
+        .AddSingleton<DeletionLedger>()
+        .AddSingleton<DeletionService>()
         .AddSingleton<OrphanSweep>()
         .AddSingleton<MachineDesk>()
         .AddLeaderWork<MachineKeeper>();

@@ -13,7 +13,8 @@ namespace NexaLoak.Orchestrator.Features.Machines;
 /// <summary>
 /// Brings single rented servers from one stage to the next. Whatever it does may have been done already, by a leader that died before he could say so: so it looks first.
 /// </summary>
-internal sealed class MachineWorker(FleetState state, FleetProposer proposer, IRaft raft, SetUpKeys keys, ServerSetUp setUp, TimeProvider time)
+internal sealed class MachineWorker(
+    FleetState state, FleetProposer proposer, IRaft raft, SetUpKeys keys, ServerSetUp setUp, MachineLocator locator, TimeProvider time)
 {
     // What fails so often on one server may work on another.
     private const int MostFailures = 3;
@@ -36,9 +37,10 @@ internal sealed class MachineWorker(FleetState state, FleetProposer proposer, IR
     /// <returns>How long to leave it alone.</returns>
     public async Task<TimeSpan> WorkAsync(Machine machine, CloudPlan plan, ulong term, CancellationToken lost)
     {
-        if (plan.Find(machine.Cloud) is not { } cloud)
+        // Going on would take the namesake for this server, and giving up would remove it.
+        if (machine.IsComing && MachineMembers.IsNameTaken(state.View.Fleet, machine))
         {
-            return await TellAsync(machine, $"the document names no provider {machine.Cloud} any more: put it back with 'nexaloak clouds FILE'", Closed, term, lost).ConfigureAwait(false);
+            return await TellAsync(machine, "another server has joined under its name", Pause, term, lost).ConfigureAwait(false);
         }
 
         try
@@ -48,10 +50,11 @@ internal sealed class MachineWorker(FleetState state, FleetProposer proposer, IR
                 return await GiveUpAsync(machine, "whoever seized a voter could have logged in", isBurned: false, term, lost).ConfigureAwait(false);
             }
 
-            if (Limit(machine.Stage) is { } limit && proposer.NowUnixMs - machine.StageUnixMs > limit.TotalMilliseconds)
+            if (Limit(machine.Stage) is { } limit && proposer.NowUnixMs - machine.StageUnixMs > limit.TotalMilliseconds
+                && !HasSucceeded(machine))
             {
                 string why = string.Create(CultureInfo.InvariantCulture, $"not done within {limit.TotalMinutes:0} minutes{(machine.Note.Length > 0 ? $": {machine.Note}" : "")}");
-                return machine.Stage == MachineStage.Moving
+                return machine.ServedUnixMs != 0
                     ? await StepAsync(machine, MachineStage.Serving, step => step.Note = why, term, lost).ConfigureAwait(false)
                     : await GiveUpAsync(machine, why, isBurned: false, term, lost).ConfigureAwait(false);
             }
@@ -60,14 +63,14 @@ internal sealed class MachineWorker(FleetState state, FleetProposer proposer, IR
             await raft.ReadBarrierAsync(ReadConsistency.Leader, lost).ConfigureAwait(false);
             return await (machine.Stage switch
             {
-                MachineStage.Ordered => CreateAsync(machine, cloud, term, lost),
-                MachineStage.Created => FindAddressAsync(machine, cloud, term, lost),
+                MachineStage.Ordered => CreateAsync(machine, plan, term, lost),
+                MachineStage.Created => FindAddressAsync(machine, plan, term, lost),
                 MachineStage.Addressed => ReachAsync(machine, plan, term, lost),
                 MachineStage.Reached => InstallAsync(machine, plan, term, lost),
                 MachineStage.Installed => JoinAsync(machine, plan, term, lost),
                 MachineStage.Joined => CheckAsync(machine, term, lost),
-                MachineStage.Moving => MoveAsync(machine, cloud, term, lost),
-                _ => DeleteAsync(machine, cloud, term, lost),
+                MachineStage.Moving => MoveAsync(machine, plan, term, lost),
+                _ => DeleteAsync(machine, plan, term, lost),
             }).ConfigureAwait(false);
         }
         catch (CloudException failure)
@@ -99,12 +102,26 @@ internal sealed class MachineWorker(FleetState state, FleetProposer proposer, IR
         _ => null,
     };
 
-    private async Task<TimeSpan> CreateAsync(Machine machine, ICloud cloud, ulong term, CancellationToken lost)
+    // A stage also times out while the fleet has no leader, or lies in a backup. That is no fault of a server that works.
+    private bool HasSucceeded(Machine machine)
+    {
+        FleetData fleet = state.View.Fleet;
+        return machine.Stage == MachineStage.Joined && MachineMembers.MemberOf(fleet, machine) is { } node
+            && InsideCheck.Of(fleet, node, proposer.NowUnixMs).IsFit is true;
+    }
+
+    private async Task<TimeSpan> CreateAsync(Machine machine, CloudPlan plan, ulong term, CancellationToken lost)
     {
         const string Asking = "the provider is asked";
-        if (await FindAsync(machine, cloud, lost).ConfigureAwait(false) is { } made)
+        if (await locator.FindAsync(machine, plan, term, lost).ConfigureAwait(false) is { Server: var made })
         {
             return await StepAsync(machine, MachineStage.Created, step => step.MachineId = made.Id, term, lost).ConfigureAwait(false);
+        }
+
+        if (plan.Find(machine.Cloud) is not { } cloud || !cloud.Regions.Contains(machine.Region))
+        {
+            string why = $"the cloud config no longer has {machine.Place}";
+            return await GiveUpAsync(machine, why, isBurned: false, term, lost).ConfigureAwait(false);
         }
 
         if (machine.Note.Length == 0)
@@ -120,12 +137,14 @@ internal sealed class MachineWorker(FleetState state, FleetProposer proposer, IR
         _asked[machine.Id] = time.GetTimestamp();
         var order = new ServerOrder(machine.Id, machine.Name, machine.Region, FirstStart.Describe(keys.HostKeyOf(machine.Id), keys.LoginKeyOf(machine.Id)));
         RentedServer server = await cloud.CreateAsync(order, lost).ConfigureAwait(false);
+        await locator.RecordAsync(machine, cloud, term, lost).ConfigureAwait(false);
         return await StepAsync(machine, MachineStage.Created, step => step.MachineId = server.Id, term, lost).ConfigureAwait(false);
     }
 
-    private async Task<TimeSpan> FindAddressAsync(Machine machine, ICloud cloud, ulong term, CancellationToken lost)
+    private async Task<TimeSpan> FindAddressAsync(Machine machine, CloudPlan plan, ulong term, CancellationToken lost)
     {
-        if (await FindAsync(machine, cloud, lost).ConfigureAwait(false) is not { IsRunning: true, Address.Length: > 0 } server)
+        ListedServer? listed = await locator.FindAsync(machine, plan, term, lost).ConfigureAwait(false);
+        if (listed?.Server is not { IsRunning: true, Address.Length: > 0 } server)
         {
             return Pause;
         }
@@ -202,12 +221,18 @@ internal sealed class MachineWorker(FleetState state, FleetProposer proposer, IR
             : await TellAsync(machine, check.Text, Pause, term, lost).ConfigureAwait(false);
     }
 
-    private async Task<TimeSpan> MoveAsync(Machine machine, ICloud cloud, ulong term, CancellationToken lost)
+    private async Task<TimeSpan> MoveAsync(Machine machine, CloudPlan plan, ulong term, CancellationToken lost)
     {
         if (machine.NextAddress.Length == 0)
         {
-            string[] known = [machine.Address, .. state.View.Fleet.Machines.Burned.Keys];
-            string address = await cloud.AddAddressAsync(new RentedServer(machine.MachineId, machine.Id, machine.Address, IsRunning: true), known, lost).ConfigureAwait(false);
+            if (await locator.FindAsync(machine, plan, term, lost).ConfigureAwait(false) is not { Cloud.HasFurtherAddresses: true } listed)
+            {
+                throw new CloudException(CloudFailure.Invalid, "no entry of the cloud config can give it another address");
+            }
+
+            string[] known = [machine.Address, listed.Server.Address, .. state.View.Fleet.Machines.Burned.Keys];
+            RentedServer server = Recorded(machine, listed) with { Address = machine.Address };
+            string address = await listed.Cloud.AddAddressAsync(server, known, lost).ConfigureAwait(false);
             await StepAsync(machine, MachineStage.Moving, step => (step.Address, step.Note) = (address, $"it is to take {address}"), term, lost).ConfigureAwait(false);
         }
 
@@ -215,22 +240,35 @@ internal sealed class MachineWorker(FleetState state, FleetProposer proposer, IR
         return Pause;
     }
 
-    private async Task<TimeSpan> DeleteAsync(Machine machine, ICloud cloud, ulong term, CancellationToken lost)
+    private async Task<TimeSpan> DeleteAsync(Machine machine, CloudPlan plan, ulong term, CancellationToken lost)
     {
-        RentedServer[] servers = [.. (await cloud.ListAsync(lost).ConfigureAwait(false)).Where(server => server.Order == machine.Id || server.Id == machine.MachineId)];
-        foreach (RentedServer server in servers)
+        long ageMs = proposer.NowUnixMs - machine.StageUnixMs;
+        if (await locator.FindAsync(machine, plan, term, lost).ConfigureAwait(false) is not { } listed)
         {
-            await cloud.DeleteAsync(server with { Order = machine.Id }, lost).ConfigureAwait(false);
+            return ageMs >= Settling.TotalMilliseconds
+                ? await StepAsync(machine, MachineStage.Gone, _ => { }, term, lost).ConfigureAwait(false)
+                : Pause;
         }
 
-        return servers.Length == 0 && proposer.NowUnixMs - machine.StageUnixMs >= Settling.TotalMilliseconds
-            ? await StepAsync(machine, MachineStage.Gone, _ => { }, term, lost).ConfigureAwait(false)
-            : Pause;
+        // A member that crashed before the order does not run here: the provider has reused its address.
+        FleetNode? member = state.View.Fleet.Nodes.Values.FirstOrDefault(node =>
+            (node.Address == listed.Server.Address || node.Address == machine.Address)
+            && !(node.Health == NodeHealth.Crashed && node.HealthSinceUnixMs <= machine.OrderedUnixMs));
+        if (member is not null)
+        {
+            string note = $"the member {member.Name} runs on it; 'nexaloak clouds forget {machine.Name}' keeps the server";
+            return await TellAsync(machine, note, DeletionBackoff.After(ageMs), term, lost).ConfigureAwait(false);
+        }
+
+        await listed.Cloud.DeleteAsync(Recorded(machine, listed), lost).ConfigureAwait(false);
+
+        // After a failure has ended, the confirmation need not wait for the backoff.
+        TimeSpan delay = machine.Note.Length > 0 ? Pause : DeletionBackoff.After(ageMs);
+        return await TellAsync(machine, "", delay, term, lost).ConfigureAwait(false);
     }
 
-    private static async Task<RentedServer?> FindAsync(Machine machine, ICloud cloud, CancellationToken lost) =>
-        (await cloud.ListAsync(lost).ConfigureAwait(false)).Where(server => machine.MachineId.Length > 0 ? server.Id == machine.MachineId : server.Order == machine.Id)
-            .MinBy(server => server.Id, StringComparer.Ordinal);
+    private static RentedServer Recorded(Machine machine, ListedServer listed) =>
+        listed.Server with { Order = machine.Id, RecordedAddress = machine.Address };
 
     // 24 bits: as much as hosters give to one building.
     private static string RangeOf(string address) => address[..address.LastIndexOf('.')];
@@ -239,6 +277,18 @@ internal sealed class MachineWorker(FleetState state, FleetProposer proposer, IR
 
     private async Task<TimeSpan> OnFailureAsync(Machine machine, CloudException failure, ulong term, CancellationToken lost)
     {
+        if (machine.Stage == MachineStage.Deleting)
+        {
+            TimeSpan delay = DeletionBackoff.After(proposer.NowUnixMs - machine.StageUnixMs, failure.RetryAfter);
+            return await TellAsync(machine, failure.Message, delay, term, lost).ConfigureAwait(false);
+        }
+
+        if (machine.Stage == MachineStage.Moving && failure.Failure == CloudFailure.Invalid)
+        {
+            string note = FleetRules.ToText(failure.Message);
+            return await StepAsync(machine, MachineStage.Serving, step => step.Note = note, term, lost).ConfigureAwait(false);
+        }
+
         if (failure.Failure is CloudFailure.Transient or CloudFailure.Busy || machine.Stage != MachineStage.Ordered)
         {
             return await TellAsync(machine, failure.Message, failure.RetryAfter ?? Pause, term, lost).ConfigureAwait(false);
@@ -255,8 +305,19 @@ internal sealed class MachineWorker(FleetState state, FleetProposer proposer, IR
         return await GiveUpAsync(machine, failure.Message, isBurned: false, term, lost).ConfigureAwait(false);
     }
 
-    private Task<TimeSpan> GiveUpAsync(Machine machine, string why, bool isBurned, ulong term, CancellationToken lost) =>
-        StepAsync(machine, MachineStage.Deleting, step => (step.Failure, step.IsBurned) = (FleetRules.ToText(why), isBurned), term, lost);
+    private Task<TimeSpan> GiveUpAsync(Machine machine, string why, bool isBurned, ulong term, CancellationToken lost)
+    {
+        // An order that a recovered log shows as unfinished may have finished, unless this leader saw that it has no server.
+        bool hasNoServer = machine.Stage == MachineStage.Ordered && _asked.ContainsKey(machine.Id);
+        if (DeletionRules.ArePaused(state.View.Fleet, term) && !hasNoServer)
+        {
+            bool isNoted = machine.Note.StartsWith(DeletionRules.HeldNote, StringComparison.Ordinal);
+            return TellAsync(machine, isNoted ? machine.Note : DeletionRules.HeldNote + why, RestAfterFailure, term, lost);
+        }
+
+        string failure = FleetRules.ToText(why.Replace(DeletionRules.HeldNote, "", StringComparison.Ordinal));
+        return StepAsync(machine, MachineStage.Deleting, step => (step.Failure, step.IsBurned) = (failure, isBurned), term, lost);
+    }
 
     private async Task<TimeSpan> TellAsync(Machine machine, string news, TimeSpan rest, ulong term, CancellationToken lost)
     {

@@ -30,6 +30,9 @@ internal sealed record FleetMachines
     /// <summary>Bans before this moment don't keep the fleet from renting.</summary>
     public long ResumedUnixMs { get; init; }
 
+    /// <summary>What limits automatic deletions.</summary>
+    public FleetDeletions Deletions { get; init; } = FleetDeletions.None;
+
     /// <summary>The rented server that stands behind a name; <c>null</c> when the fleet has not rented it.</summary>
     public Machine? Of(string node) => Machines.IsEmpty ? null : Machines.Values.FirstOrDefault(machine => machine.Name == node && machine.IsStanding);
 
@@ -49,12 +52,14 @@ internal sealed record FleetMachines
     /// <summary>What a snapshot holds of it; <c>null</c> for <see cref="None"/>.</summary>
     public MachinesRecord? ToRecord()
     {
-        if (Limits is null && ResumedUnixMs == 0 && Machines.IsEmpty && Closed.IsEmpty && Burned.IsEmpty && Orphans.IsEmpty && Loads.IsEmpty)
+        DeletionsRecord? deletions = Deletions.ToRecord();
+        if (Limits is null && ResumedUnixMs == 0 && Machines.IsEmpty && Closed.IsEmpty && Burned.IsEmpty && Orphans.IsEmpty && Loads.IsEmpty
+            && deletions is null)
         {
             return null;
         }
 
-        var record = new MachinesRecord { Limits = Limits?.ToRecord(), ResumedUnixMs = ResumedUnixMs };
+        var record = new MachinesRecord { Limits = Limits?.ToRecord(), ResumedUnixMs = ResumedUnixMs, Deletions = deletions };
         record.Machines.AddRange(Machines.Values.Select(machine => machine.ToRecord()));
         record.Closed.AddRange(Closed.Select(closed =>
             new ClosedCloudRecord { Place = closed.Key, UntilUnixMs = closed.Value.UntilUnixMs, Reason = closed.Value.Reason }));
@@ -87,6 +92,7 @@ internal sealed record FleetMachines
         Loads = None.Loads.AddRange(record.Loads.Select(load =>
             KeyValuePair.Create(load.Node, new ServerLoad(load.SeenUnixMs, (long)load.KilobitsPerSecond, (int)load.Connections)))),
         ResumedUnixMs = record.ResumedUnixMs,
+        Deletions = FleetDeletions.From(record.Deletions),
     };
 
     private static ImmutableSortedDictionary<string, T> Empty<T>() => ImmutableSortedDictionary.Create<string, T>(StringComparer.Ordinal);

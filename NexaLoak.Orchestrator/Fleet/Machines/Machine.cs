@@ -6,6 +6,9 @@ namespace NexaLoak.Orchestrator.Fleet.Machines;
 /// <summary>A server that the fleet rents, from the order to the provider's word that it is gone.</summary>
 internal sealed record Machine
 {
+    /// <summary>How the <see cref="Cause"/> of an operator's order ends. Stored orders have this text, so it must not change.</summary>
+    public const string RequestedCause = "by an operator's wish";
+
     /// <summary>Id of the order. The provider keeps it at the server, so that no leader orders twice.</summary>
     public required string Id { get; init; }
 
@@ -24,6 +27,9 @@ internal sealed record Machine
     /// <summary>The server that it takes the place of; empty for none.</summary>
     public string Replaces { get; init; } = "";
 
+    /// <summary>Raft ID of that server; 0 for none, and in orders that only name it.</summary>
+    public ulong ReplacesId { get; init; }
+
     /// <summary>Whether that one leaves the fleet once this one serves.</summary>
     public bool Removes { get; init; }
 
@@ -41,6 +47,9 @@ internal sealed record Machine
 
     /// <summary>The provider's id of it; empty before there is one.</summary>
     public string MachineId { get; init; } = "";
+
+    /// <summary>Fingerprint of the credentials that last listed it; empty when none is recorded.</summary>
+    public string Account { get; init; } = "";
 
     /// <summary>Its address; empty before it has one.</summary>
     public string Address { get; init; } = "";
@@ -81,6 +90,9 @@ internal sealed record Machine
     /// <summary>Whether it is on its way to serve for the first time.</summary>
     public bool IsComing => Stage < MachineStage.Serving && ServedUnixMs == 0;
 
+    /// <summary>Whether an operator ordered it.</summary>
+    public bool IsRequested => Cause.EndsWith(RequestedCause, StringComparison.Ordinal);
+
     /// <summary>The place as closed ones are named.</summary>
     public string Place => $"{Cloud}/{Region}";
 
@@ -105,6 +117,8 @@ internal sealed record Machine
         Quality = Quality,
         Failure = Failure,
         BannedUnixMs = BannedUnixMs,
+        ReplacesId = ReplacesId,
+        Account = Account,
     };
 
     /// <summary>What <see cref="ToRecord"/> was called on.</summary>
@@ -128,5 +142,7 @@ internal sealed record Machine
         Quality = record.Quality,
         Failure = record.Failure,
         BannedUnixMs = record.BannedUnixMs,
+        ReplacesId = record.ReplacesId,
+        Account = record.Account,
     };
 }

@@ -61,6 +61,28 @@ internal static class MachineCommands
             && (old.ServedUnixMs == 0 || !fleet.Nodes.ContainsKey(old.Replaces));
     }
 
+    /// <summary>Orders a server that replaces one particular member.</summary>
+    public static Transition OrderSuccessor(FleetData fleet, OrderSuccessor successor, CommandOrigin origin)
+    {
+        if (successor.Order is not { } order || fleet.NodeByRaftId(successor.ReplacesId)?.Name != order.Replaces)
+        {
+            return Transition.Refused(fleet, "The server to replace has left the fleet. 'nexaloak status' lists all servers.");
+        }
+
+        Transition ordered = Order(fleet, order, origin);
+        FleetMachines machines = ordered.Fleet.Machines;
+        return !ordered.Reply.Accepted || fleet.Machines.Machines.ContainsKey(order.Id) ? ordered : Transition.Accepted(ordered.Fleet with
+        {
+            Machines = machines.With(machines.Machines[order.Id] with { ReplacesId = successor.ReplacesId }),
+        });
+    }
+
+    /// <summary>Records which entry of the cloud config lists a server.</summary>
+    public static Transition Locate(FleetData fleet, LocateMachine at) =>
+        fleet.Machines.Machines.TryGetValue(at.Id, out Machine? machine) && CloudCommands.IsCloud(at.Cloud) && FleetRules.IsName(at.Account)
+            ? Transition.Accepted(fleet with { Machines = fleet.Machines.With(machine with { Cloud = at.Cloud, Account = at.Account }) })
+            : Transition.Refused(fleet, "The order is unknown, or the provider or its fingerprint is malformed.");
+
     /// <summary>The leader tells what became of a stage.</summary>
     public static Transition Step(FleetData fleet, StepMachine step, CommandOrigin origin)
     {

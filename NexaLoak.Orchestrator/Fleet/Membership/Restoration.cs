@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Fleet.Access;
+using NexaLoak.Orchestrator.Fleet.Machines;
 using NexaLoak.Orchestrator.Fleet.Nodes;
 using NexaLoak.Orchestrator.Protos;
 
@@ -23,6 +24,7 @@ internal static class Restoration
             state with { Nodes = state.Nodes.SetItem(node.Name, node with { RemovalDueUnixMs = 1 }) }, new ForgetNode { Name = node.Name }, origin).Fleet);
         return left with
         {
+            Machines = DeletionRules.AfterRestore(left),
             Membership = left.Membership with { HighestId = Math.Max(left.Membership.HighestId, voter), Unconfirmed = FleetMembership.None.Unconfirmed.Union(left.Nodes.Keys) },
         };
     }

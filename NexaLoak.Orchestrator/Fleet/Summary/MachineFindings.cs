@@ -14,13 +14,13 @@ internal static class MachineFindings
     public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view)
     {
         FleetMachines machines = fleet.Machines;
-        return machines.Limits is null && machines.Machines.IsEmpty ? [] :
+        return machines.Limits is null && machines.Machines.IsEmpty ? DeletionFindings.Of(fleet, view) :
         [
+            .. DeletionFindings.Of(fleet, view),
             .. machines.Machines.Values.Where(machine => machine.IsStanding && machine.Stage != MachineStage.Serving).Select(UnderWay),
             .. machines.Machines.Values.Where(machine => IsGivenUp(machines, machine, view.NowUnixMs)).Select(GivenUp),
             .. Held(fleet, view.NowUnixMs),
             .. machines.Closed.Where(closed => !closed.Key.Contains('/', StringComparison.Ordinal) && closed.Value.UntilUnixMs > view.NowUnixMs).Select(closed => Closed(closed.Key, closed.Value)),
-            .. machines.Orphans.Select(orphan => Orphaned(orphan.Key, orphan.Value)),
         ];
     }
 
@@ -45,7 +45,7 @@ internal static class MachineFindings
     private static IEnumerable<Verdict> Held(FleetData fleet, long nowUnixMs) =>
         from node in fleet.Nodes.Values
         where node.DrainedUnixMs == 0 && NodeConditions.Of(fleet, node) is NodeCondition.Crashed or NodeCondition.Banned
-            && fleet.Machines.Machines.Values.All(machine => machine.Replaces != node.Name)
+            && fleet.Machines.Machines.Values.All(machine => MachineMembers.ReplacedBy(fleet, machine) != node)
         let refusal = MachineGates.WhyNotOrder(fleet, new OrderMachine { Replaces = node.Name }, nowUnixMs)
         where refusal is not null
         select new Verdict(VerdictLevel.NeedsYou, $"No server is rented in the place of {node.Name}", 0, "", refusal);
@@ -56,11 +56,4 @@ internal static class MachineFindings
         0,
         $"Others are asked meanwhile. {Words.Sentence(closed.Reason)}",
         $"Put right what {cloud} complains about, then say 'nexaloak clouds resume'.");
-
-    private static Verdict Orphaned(string orphan, long sinceUnixMs) => new(
-        VerdictLevel.Handled,
-        $"Nobody knows the server {orphan}, which carries the fleet's mark",
-        sinceUnixMs,
-        "It will be deleted.",
-        "Nothing, unless you need it: then take its labels or tags off.");
 }

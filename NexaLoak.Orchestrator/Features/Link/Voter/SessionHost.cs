@@ -2,6 +2,7 @@ using Google.Protobuf;
 using Grpc.Core;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Bans;
+using NexaLoak.Orchestrator.Fleet.Machines;
 using NexaLoak.Orchestrator.Fleet.Nodes;
 using NexaLoak.Orchestrator.Protos;
 using Raft.Core.Node;
@@ -54,6 +55,8 @@ internal sealed class SessionHost(
 
         return Find(key) switch
         {
+            null when DeletionRules.MayBeYoungerThanState(state.View.Fleet, key, raft.Status.Term) => throw new RpcException(new Status(
+                StatusCode.Unavailable, "The fleet has no record of this server, which keeps serving. See 'nexaloak status' on a voter.")),
             null => throw Stranger(),
             { } node when state.View.Fleet.Membership.Votes(node) =>
                 throw new RpcException(new Status(StatusCode.FailedPrecondition, $"{node.Name} votes, and hears of the fleet through Raft.")),
