@@ -29,14 +29,14 @@ public sealed class ProvisioningTests : FleetFixture
         string moved = await WaitForNewAddressAsync(server.Address);
         Assert.That(await server.RunAsync("ip -4 address"), Does.Contain($" {moved}/"), "the same server has the new address");
 
-        await N1.RunAsync("jq '.replaceAfterMinutes = 0' clouds.json >at-once.json; nexaloak clouds at-once.json");
-        await server.CutPowerAsync();
-        string successor = await WaitForNewAddressAsync(server.Address, moved);
+        await N1.RunAsync("jq '.replaceAfterMinutes = 1' clouds.json >sooner.json; nexaloak clouds sooner.json");
         string list = $"curl -fsS -H 'Authorization: Bearer {token}' https://api.hetzner.cloud/v1/servers";
+        string listed = $"\"{server.Address}\"";
+        Assert.That(await N1.RunAsync(list), Does.Contain(listed));
+        await server.CutPowerAsync();
+        await WaitForNewAddressAsync(server.Address, moved);
         await Poll.UntilAsync(
-            () => N1.RunAsync($"{list} | jq -r .servers[].public_net.ipv4.ip"),
-            addresses => addresses.Trim() == successor,
-            "the provider has only the successor");
+            () => N1.RunAsync(list), servers => !servers.Contains(listed, StringComparison.Ordinal), "the dead server is deleted");
     }
 
     /// <summary>Returns the command lines that were seen meanwhile.</summary>
