@@ -29,7 +29,7 @@ public sealed class ProvisioningTests : FleetFixture
         string moved = await WaitForNewAddressAsync(server.Address);
         Assert.That(await server.RunAsync("ip -4 address"), Does.Contain($" {moved}/"), "the same server has the new address");
 
-        await N1.RunAsync("jq '.replaceAfterMinutes = 1' clouds.json >sooner.json; nexaloak clouds sooner.json");
+        await N1.RunAsync("jq '.replaceAfterMinutes = 0' clouds.json >sooner.json; nexaloak clouds sooner.json");
         string list = $"curl -fsS -H 'Authorization: Bearer {token}' https://api.hetzner.cloud/v1/servers";
         string listed = $"\"{server.Address}\"";
         Assert.That(await N1.RunAsync(list), Does.Contain(listed));

@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Features.Health;
+using NexaLoak.Orchestrator.Fleet.Nodes;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Fleet;
 using NUnit.Framework;
@@ -40,6 +41,18 @@ internal sealed class CrashDetectorTests
     {
         Assert.That(Judge("dddd", silences, TimeSpan.FromSeconds(9.9)), Is.Null);
         Assert.That(Judge("dddd", silences, TimeSpan.FromSeconds(10))?.Health, Is.EqualTo(NodeHealth.Crashed));
+    }
+
+    [TestCase(ControlState.Unknown, 29_999, true)]
+    [TestCase(ControlState.Unknown, 30_000, false)]
+    [TestCase(ControlState.Reachable, 1, false)]
+    public void A_server_that_has_just_joined_has_time_for_its_first_contact(ControlState control, long ageMs, bool isStarting)
+    {
+        var log = new FakeLog();
+        log.Send(FleetBuilder.Register(1));
+        FleetNode joined = log.State.View.Fleet.Nodes["n1"] with { RaftAddress = "10.0.0.1:7400", Control = control };
+
+        Assert.That(CrashDetector.IsStarting(joined, FleetBuilder.Time + ageMs), Is.EqualTo(isStarting));
     }
 
     [TestCase("uuu?", 5, NodeHealth.Healthy)]

@@ -61,6 +61,20 @@ public sealed class MachineIdentityTests(bool isUpgradeFinished)
     }
 
     [Test]
+    public async Task A_new_server_that_starts_slowly_gets_no_successor()
+    {
+        await using var fleet = new RentingFleet(isUpgradeFinished) { EndsMemberships = true };
+        fleet.Start();
+        fleet.When(MachineStage.Joined, () => fleet.Crash(fleet.Machines[0].Name));
+        fleet.Crash(3);
+        await fleet.UntilAsync(() => fleet.Machines.Any(machine => machine.Stage == MachineStage.Joined), "it has joined");
+
+        await fleet.PassAsync(minutes: 2);
+
+        Assert.That(fleet.Machines.Select(machine => machine.Stage), Is.EqualTo([MachineStage.Joined]));
+    }
+
+    [Test]
     public async Task A_new_server_with_the_name_of_a_replaced_one_stays()
     {
         await using var fleet = new RentingFleet(isUpgradeFinished) { EndsMemberships = true };

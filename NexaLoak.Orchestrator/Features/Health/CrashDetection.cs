@@ -41,7 +41,8 @@ internal sealed partial class CrashDetection(
         foreach (NodeSighting sighting in CrashDetector.Look(state.View.Fleet, status, options, contacts))
         {
             TimeSpan wellFor = _wellness.Observe(sighting.Node.Name, sighting.IsWell);
-            if (CrashDetector.Judge(sighting, inGrace, wellFor, options) is { } verdict)
+            bool isStarting = CrashDetector.IsStarting(sighting.Node, proposer.NowUnixMs);
+            if (CrashDetector.Judge(sighting, inGrace || isStarting, wellFor, options) is { } verdict)
             {
                 await proposer.ProposeAsync(new Command { JudgeNode = verdict }, term, lost).ConfigureAwait(false);
                 LogJudged(verdict.Name, verdict.Health, verdict.Control);

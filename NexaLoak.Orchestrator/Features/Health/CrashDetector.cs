@@ -12,6 +12,7 @@ namespace NexaLoak.Orchestrator.Features.Health;
 internal static class CrashDetector
 {
     private const int GraceFactor = 2;
+    private const long FirstStartMs = 30_000;
 
     /// <summary>How the leader sees every registered node. Empty unless <paramref name="status"/> is a leader's.</summary>
     /// <param name="fleet">The state.</param>
@@ -61,6 +62,10 @@ internal static class CrashDetector
 
     /// <summary>True while a new leader must not judge anybody by silence: it has no history to go by yet.</summary>
     public static bool InGrace(RaftStatus status, HealthOptions options) => status.LeadingFor < GraceFactor * options.ContactTimeout;
+
+    /// <summary>True while a server that has just joined may still be silent: it registers before its node starts.</summary>
+    public static bool IsStarting(FleetNode node, long nowUnixMs) =>
+        node is { RaftAddress.Length: > 0, Control: ControlState.Unknown } && Math.Abs(nowUnixMs - node.RegisteredUnixMs) < FirstStartMs;
 
     /// <summary>The verdict on a node, or <c>null</c> when it stands as it is.</summary>
     /// <param name="sighting">The node as the leader sees it.</param>

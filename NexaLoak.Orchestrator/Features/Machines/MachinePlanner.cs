@@ -18,6 +18,9 @@ internal static class MachinePlanner
     // After so long what kept a successor from its work may be over.
     private const long AgainMs = 6 * TimeSpan.MillisecondsPerHour;
 
+    // A new server that starts slowly looks crashed. Its successor would have it deleted after it has begun to serve.
+    private const long SlowStartMs = 10 * TimeSpan.MillisecondsPerMinute;
+
     /// <summary>The next server that is needed; <c>null</c> for none.</summary>
     public static MachineNeed? Next(FleetData fleet, CloudPlan plan, long nowUnixMs)
     {
@@ -84,6 +87,7 @@ internal static class MachinePlanner
         where since != 0 && node.DrainedUnixMs == 0 && !IsSucceeded(fleet, node, since)
         let isBanned = node.Health != NodeHealth.Crashed
         where isBanned ? NeedsOther(fleet, plan, node, nowUnixMs) : nowUnixMs - since >= plan.ReplaceAfter.TotalMilliseconds
+        where fleet.Machines.Of(node.Name) is not { IsComing: true } || nowUnixMs - since >= SlowStartMs
         let tried = fleet.Machines.Machines.Values.Where(machine => machine.Replaces == node.Name && machine.OrderedUnixMs >= since).ToList()
         where tried.Count == 0 || (tried.TrueForAll(machine => !machine.IsStanding) && nowUnixMs - tried.Max(machine => machine.StageUnixMs) >= AgainMs)
         select new MachineNeed(
