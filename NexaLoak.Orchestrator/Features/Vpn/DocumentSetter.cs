@@ -20,6 +20,11 @@ internal sealed class DocumentSetter(
             ? "No engine has tested it, since this node does not run its VPN service (vpn.run). "
                 + "To start the service with it, set vpn.run to \"child\" in each server's nexaloak.json and restart the nodes."
             : $"{await configurator.TestAsync(configurator.Merge(document, configurator.Inside(state.View.Fleet), state.View.Fleet), cancellationToken)} accepts it on this server.";
+        if (settings.Run is not VpnRun.Elsewhere)
+        {
+            test += InboundPorts.WarnUnlessServed(configurator.Fill(document, state.View.Fleet), settings.Port);
+        }
+
         if (isDryRun)
         {
             return $"The document can be used; nothing was changed. {test}";

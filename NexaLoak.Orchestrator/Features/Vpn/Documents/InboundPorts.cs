@@ -1,0 +1,22 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Vpn.Merging;
+
+namespace NexaLoak.Orchestrator.Features.Vpn.Documents;
+
+/// <summary>Checks that a VPN config serves the port that the health checks test.</summary>
+internal static class InboundPorts
+{
+    /// <summary>A further line for the operator; empty when an inbound has the port. It is no error: a proxy may listen there.</summary>
+    /// <param name="root">The config, with its placeholders filled in.</param>
+    /// <param name="port">The value of <c>vpn.port</c>.</param>
+    public static string WarnUnlessServed(JsonObject root, int port) => root.Items("inbounds")
+        .SelectMany(inbound => $"{inbound?["port"]}".Split(','))
+        .Select(range => range.Split('-'))
+        .Any(ends => Parse(ends[0]) <= port && port <= Parse(ends[^1]))
+        ? ""
+        : $"\nWarning: no inbound listens on port {port} (vpn.port). Unless another program does, every server will count as down. "
+            + "Give one inbound \"port\": \"${port}\".";
+
+    private static int? Parse(string text) => int.TryParse(text, CultureInfo.InvariantCulture, out int port) ? port : null;
+}
