@@ -94,7 +94,7 @@ internal static class UsersCommand
 
         // The day itself counts.
         return DateOnly.TryParseExact(text, "yyyy-MM-dd", CultureInfo.InvariantCulture, DateTimeStyles.None, out DateOnly day)
-            ? new DateTimeOffset(day.AddDays(1), TimeOnly.MinValue, TimeSpan.Zero).ToUnixTimeMilliseconds()
+            ? new DateTimeOffset(day, TimeOnly.MaxValue, TimeSpan.Zero).ToUnixTimeMilliseconds() + (day == DateOnly.MaxValue ? 0 : 1)
             : null;
     }
 

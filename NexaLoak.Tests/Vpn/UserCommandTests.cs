@@ -132,6 +132,7 @@ internal sealed class UserCommandTests : VpnNodeTests
     [TestCase("12h", 1_800_043_200_000L)]
     [TestCase(" 30D ", 1_802_592_000_000L)]
     [TestCase("2027-01-31", 1_801_440_000_000L)]
+    [TestCase("9999-12-31", 253_402_300_799_999L)]
     [TestCase("2027-13-31", null)]
     [TestCase("0d", null)]
     [TestCase("soon", null)]
