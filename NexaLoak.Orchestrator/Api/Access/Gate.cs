@@ -56,7 +56,9 @@ internal sealed class Gate(NodeDescription node, FleetState state, FloodGuard fl
         }
 
         var visitor = new Visitor(name, token.Scopes);
-        return !visitor.May(isRead ? admission.Read : admission.Write) ? RefuseAsync(context, StatusCodes.Status403Forbidden, "This token does not open that.")
+        Scopes needed = isRead ? admission.Read : admission.Write;
+        return !visitor.May(needed)
+            ? RefuseAsync(context, StatusCodes.Status403Forbidden, $"The token needs the scope {string.Join(" or ", ScopeWords.Of(needed))}.")
             : context.Request.ContentLength > admission.MaxRequestBodySize ? RefuseAsync(context, StatusCodes.Status413PayloadTooLarge, "The request is too large.")
             : AdmitAsync(context, visitor, isRead, next);
     }
