@@ -133,7 +133,8 @@ internal static class DomainPlanner
 
     private static string NewerTerm(DomainRecord record, PlanContext context) =>
         $"Record {record.Id} ({record.Address}) was written in term {record.Owner!.Term}, this is term {context.Term}: either this node is no longer "
-        + $"the leader, or another fleet calls itself {context.Cluster} too. If this fleet's data was lost, delete its old records by hand.";
+        + $"the leader, or another fleet calls itself {context.Cluster} too. If the fleet was restored or recovered "
+        + "on another server, stop this one. If this fleet's data was lost, delete its old records by hand.";
 
     private static string TooMany(List<DomainRecord> failed, int removable, int minimum) =>
         $"{failed.Count} published nodes no longer serve, but at least {minimum} addresses stay in the domain: {failed.Count - removable} of "
