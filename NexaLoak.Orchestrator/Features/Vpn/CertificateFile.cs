@@ -12,6 +12,9 @@ internal sealed class CertificateFile(VpnSite site, IDomainCertificate certifica
     /// <summary>Both in PEM; empty while there is none.</summary>
     public string Content => certificate.Pem;
 
+    /// <summary>Whether an engine configuration names the file of the current certificate.</summary>
+    public bool IsUsedBy(string configuration) => configuration.Contains(NameOf(Content), StringComparison.Ordinal);
+
     /// <summary>Writes the file and names it. Another certificate has another name, so that the service notices.</summary>
     /// <exception cref="OperatorException">There is no certificate, or the file can't be written.</exception>
     public string Provide()
@@ -24,7 +27,7 @@ internal sealed class CertificateFile(VpnSite site, IDomainCertificate certifica
                 + "'nexaloak certificate get --agree', or set your own with 'nexaloak secrets set domain-tls --file FILE'.");
         }
 
-        string file = Path.Combine(site.RuntimeDirectory, $"tls-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(content)))[..NameDigits]}.pem");
+        string file = Path.Combine(site.RuntimeDirectory, NameOf(content));
         try
         {
             if (!File.Exists(file))
@@ -40,4 +43,7 @@ internal sealed class CertificateFile(VpnSite site, IDomainCertificate certifica
             throw new OperatorException($"{file} can't be written: {error.Message} Let runtimeDirectory name a folder of this user in the machine's memory.", error);
         }
     }
+
+    private static string NameOf(string content) =>
+        $"tls-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(content)))[..NameDigits]}.pem";
 }

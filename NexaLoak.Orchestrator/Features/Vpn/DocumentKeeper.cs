@@ -41,7 +41,9 @@ internal sealed partial class DocumentKeeper(
         try
         {
             // Until then the state passes through all the documents that there were.
-            await raft.WhenReadyAsync(stoppingToken);
+            Task ready = raft.WhenReadyAsync(stoppingToken);
+            await RestoreCertificateAsync(ready, stoppingToken);
+            await ready;
         }
         catch (RaftStoppedException)
         {
@@ -87,6 +89,30 @@ internal sealed partial class DocumentKeeper(
         if (File.Exists(host.File))
         {
             service.Start();
+        }
+    }
+
+    // A reboot empties the runtime directory. A voter finds the certificate of its last configuration in its own log, without a leader.
+    private async Task RestoreCertificateAsync(Task ready, CancellationToken stopping)
+    {
+        try
+        {
+            string configuration = File.Exists(host.File) ? UserLists.Without(await File.ReadAllTextAsync(host.File, stopping)) : "";
+            while (!ready.IsCompleted && !stopping.IsCancellationRequested)
+            {
+                ulong applied = state.View.AppliedIndex;
+                if (certificate.IsUsedBy(configuration))
+                {
+                    certificate.Provide();
+                    return;
+                }
+
+                await Task.WhenAny(ready, state.WaitForChangeAsync(applied, stopping));
+            }
+        }
+        catch (Exception error) when (error is OperatorException or IOException or UnauthorizedAccessException)
+        {
+            LogNoCertificate(error.Message);
         }
     }
 
@@ -147,6 +173,9 @@ internal sealed partial class DocumentKeeper(
             return false;
         }
     }
+
+    [LoggerMessage(LogLevel.Error, "Failed to restore the VPN certificate; the next attempt is when there is a leader: {Reason}")]
+    private partial void LogNoCertificate(string reason);
 
     [LoggerMessage(LogLevel.Information, "The VPN service has version {Version} of the fleet's document.")]
     private partial void LogTaken(ulong version);
