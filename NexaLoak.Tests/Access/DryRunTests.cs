@@ -148,9 +148,15 @@ public sealed partial class DryRunTests
     private static string UrlFor(ApiRoute route)
     {
         string path = Placeholder().Replace(route.Path, name => name.Value switch { "{country}" => "de", "{servers}" => "2", _ => "n1" });
-        string user = path == "/api/v1/users/add" ? "bert" : "anna";
-        string query = path.Contains("/users/", StringComparison.Ordinal) ? $"name={user}&days=0&note=x" : "server=n1&minutes=5&text=x";
-        return $"{path}?{query}&address=127.0.0.9&url=http://127.0.0.1:9/&dryRun=true";
+        string query = path switch
+        {
+            "/api/v1/users/add" => "name=bert",
+            "/api/v1/users/edit" => "name=anna&note=x",
+            "/api/v1/countries/de" => "most=3",
+            _ when path.Contains("/users/", StringComparison.Ordinal) => "name=anna&days=0",
+            _ => "server=n1&minutes=5&text=x&address=127.0.0.9&url=http://127.0.0.1:9/",
+        };
+        return $"{path}?{query}&dryRun=true";
     }
 
     private async Task AssertDryAsync(Func<string, Task<(HttpStatusCode Status, string Body)>> send)

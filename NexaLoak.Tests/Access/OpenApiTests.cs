@@ -39,7 +39,8 @@ public sealed class OpenApiTests
         {
             (string method, JsonNode? operation) = paths[$"/api/v1/{path}"]!.AsObject().Single();
             JsonNode schema = operation!["responses"]!["200"]!["content"]!["application/json"]!["schema"]!;
-            JsonNode response = await _node.CallAsync(method.ToUpperInvariant(), $"{path}?name=anna&days=0&note=x");
+            string query = path == "users/renew" ? "name=anna&days=0" : "name=anna&note=x";
+            JsonNode response = await _node.CallAsync(method.ToUpperInvariant(), $"{path}?{query}");
             (schema, response) = response is JsonArray list ? (schema["items"]!, list[0]!) : (schema, response);
 
             Assert.That(Keys(response), Is.Not.Empty.And.SubsetOf(Keys(schema["properties"]!)), path);

@@ -18,7 +18,7 @@ internal static class UserEndpoints
         group.MapGet("/one", (UserDesk desk, string name) => new Told(desk.Show(name), () => desk.ShowAsJson(name))).WithSummary("Shows a user with all links.");
         group.MapPost("/add", async (UserDesk desk, string name, [AsParameters] UserWish wish, bool? dryRun, CancellationToken cancel) =>
             Linked(await desk.AddAsync(name, wish, dryRun ?? false, cancel)))
-            .WithSummary("Adds a user.");
+            .AddEndpointFilter(StrictParameters.CheckAsync).WithSummary("Adds a user.");
         group.MapPost("/import", async (UserImport import, HttpRequest request, CancellationToken cancellation) =>
         {
             using var file = new MemoryStream();
@@ -26,7 +26,8 @@ internal static class UserEndpoints
             return await import.RunAsync(file.ToArray(), cancellation);
         }).WithMetadata(new Admission(Scopes.Users, Scopes.Users) { MaxRequestBodySize = MostImportBytes }).WithSummary("Takes over the users of another panel, whose file the request holds.");
         group.MapPost("/edit", (UserDesk desk, string name, [AsParameters] UserWish wish, bool? dryRun, CancellationToken cancellation) =>
-            desk.EditAsync(name, wish, dryRun ?? false, cancellation)).WithSummary("Changes what is given.");
+            desk.EditAsync(name, wish, dryRun ?? false, cancellation))
+            .AddEndpointFilter(StrictParameters.CheckAsync).WithSummary("Changes what is given.");
         group.MapPost("/renew", async (UserDesk desk, string name, int days, bool? dryRun, CancellationToken cancellation) =>
             Linked(await desk.RenewAsync(name, Math.Clamp(days, 0, MostGraceDays), dryRun ?? false, cancellation)))
             .WithSummary("Replaces a user's links. For the given days the old subscription returns the new links; use 0 after a leak.");
