@@ -94,6 +94,8 @@ public sealed class PackageTests
     public async Task The_sample_of_a_released_version_runs_with_the_packages(string version)
         => await KeyValueScenario.RunAsync(await BuildAsync($"sample-{version}", ReleasedVersions.PathOf(version, "KeyValue")));
 
+    // The stored programs have an election timeout of 200 ms, and do not retry after a change of leader.
+    [NonParallelizable]
     [TestCaseSource(typeof(ReleasedVersions), nameof(ReleasedVersions.With), new object[] { "Programs" })]
     public async Task Programs_for_a_released_version_run_with_the_packages(string version)
     {
