@@ -34,11 +34,24 @@ internal sealed partial class ProvisionedFleetTests() : SandboxedFleetTests("pro
         attach cloud-1 203.0.113.11
         """;
 
+    // The stored observer is a URL on port 80. A ban ends 15 minutes after its last report, so it must go on reporting x1 as unreachable.
+    private const string Observer = """
+        import http.server, re
+        class Observer(http.server.BaseHTTPRequestHandler):
+            def do_GET(self):
+                self.send_response(200)
+                self.end_headers()
+                self.wfile.write(b"0" if re.search(r"203\.0\.113\.2(?!\d)", self.path) else b"1")
+        http.server.ThreadingHTTPServer(("127.0.0.1", 80), Observer).serve_forever()
+        """;
+
     [SetUp]
     public async Task StartFleet()
     {
         await RequireAsync("wg", "nft");
         await Sandbox.OutputOfAsync("sh", "-ec", Network, Files.PathOf(""));
+        Sandbox.Start("python3", "-c", Observer);
+        await HoldsAsync("the observer answers", async () => await CurlAsync("http://127.0.0.1/") == "1");
         await ServeAsync(Current, "n1", "x1", "cloud-1");
     }
 
