@@ -85,6 +85,7 @@ run_tests() {
     good="$(count "$file" passed)"
     bad=$(($(count "$file" failed) + $(count "$file" error) + $(count "$file" timeout) + $(count "$file" aborted)))
     passed=$((passed + good)) failed=$((failed + bad)) skipped=$((skipped + total - good - bad))
+    grep -so '<UnitTestResult [^>]*outcome="Failed"' "$file" | sed 's/.* testName="\([^"]*\)".*/failed: \1/' >>"$results/failed" || true
     if [ "$bad" = 0 ] && { [ "$code" != 0 ] || [ "$total" = 0 ]; }; then
         echo "the $1 tests were aborted, or none ran: see above" >&2
         failed=$((failed + 1))
@@ -124,6 +125,7 @@ finish() {
     stop_phase
     jobs -pr | xargs -r kill || true
     wait
+    [ ! -f "$results/failed" ] || cat "$results/failed"
     rm -rf "$results"
     if [ -z "$completed" ]; then
         echo "the run was aborted while $phase_name" >&2
