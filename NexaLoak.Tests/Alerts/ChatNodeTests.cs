@@ -28,7 +28,7 @@ public sealed class ChatNodeTests
         chats.Write("/drain n1", author: 5);
         Assert.That(await AskAsync("/drain@the_bot  n1"), Is.EqualTo("n1 would leave the domain, which then names no other server. Whoever is connected may stay. It can come back at any time."));
         string consent = chats.Replies.Last(reply => reply.Confirm is not null).Confirm!;
-        Assert.That(await PressAsync(consent), Does.StartWith("n1 leaves the domain."));
+        Assert.That(await PressAsync(consent), Does.StartWith("n1 leaves the domain.").And.Contain("its last address stays"));
         Assert.That(await PressAsync("drain n1 yes-5f5e100"), Does.StartWith("That question is too old."));
         Assert.That(await AskAsync("Undrain"), Does.StartWith("undrain SERVER"));
         Assert.That(await AskAsync("drain zz"), Does.Contain("zz"));

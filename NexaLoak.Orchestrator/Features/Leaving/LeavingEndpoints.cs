@@ -27,8 +27,10 @@ internal static class LeavingEndpoints
                 return $"{name} would leave the domain, which then names {CountOthers(state.View.Fleet, name)}. Whoever is connected may stay. It can come back at any time.";
             }
 
+            bool isLast = state.View.Fleet.Published.Values.All(published => published.Node == name);
             await requests.SendAsync(drain, cancellation);
             return $"{name} leaves the domain. Whoever is connected may stay; after {UsualWait.TotalMinutes:0} minutes nearly everybody has gone elsewhere. "
+                + (isLast ? "But no other server is in the domain, and its last address stays until one is. " : "")
                 + $"'nexaloak undrain {name}' brings it back.";
         }).WithSummary("Takes a server out of the domain, and lets it serve whoever is connected.");
         group.MapPost("/servers/{name}/undrain", async (string name, bool? dryRun, FleetRequests requests, CancellationToken cancellation) =>
