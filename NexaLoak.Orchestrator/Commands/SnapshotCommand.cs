@@ -43,7 +43,7 @@ internal static class SnapshotCommand
         });
         var schedule = new Command("schedule", "Have each server that votes make backups that only you can open.") { PublicKey, EveryHours, Keep, Upload, LocalNode.Config, LocalNode.Json };
         schedule.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.PostAsync("snapshot/schedule", Describe(arguments), cancellation)));
-        var save = new Command("save", "Save a backup of now.") { Backup, LocalNode.Config };
+        var save = new Command("save", "Save a backup of now. It replaces an earlier backup of that name, and no other file.") { Backup, LocalNode.Config };
         save.SetAction(SaveAsync);
         var inspect = new Command("inspect", "Say what a backup holds.") { Backup, Key, LocalNode.Json };
         inspect.SetAction(InspectAsync);
@@ -77,6 +77,11 @@ internal static class SnapshotCommand
     private static async Task<int> SaveAsync(ParseResult arguments, CancellationToken cancellationToken)
     {
         string file = Path.GetFullPath(arguments.GetRequiredValue(Backup));
+        if (!Guard(file, () => BackupFile.MayReplace(file)))
+        {
+            throw new OperatorException($"{file} exists and is not a backup, so it is not overwritten. Name another file, or delete it.");
+        }
+
         using var node = LocalNode.Connect(arguments);
         byte[] backup = await node.GetBytesAsync("snapshot", cancellationToken);
         Guard(file, () => { PrivateFile.Replace(file, backup); return 0; });

@@ -45,6 +45,20 @@ internal static class BackupFile
         }
     }
 
+    /// <summary>Whether a new backup may take a file's place: the file is missing, empty, or a backup itself.</summary>
+    /// <exception cref="IOException">The file can't be read.</exception>
+    public static bool MayReplace(string file)
+    {
+        if (new FileInfo(file) is not { Exists: true, Length: > 0 })
+        {
+            return true;
+        }
+
+        using FileStream stream = File.OpenRead(file);
+        Span<byte> beginning = stackalloc byte[BoxBytes];
+        return Box.IsBeginning(beginning[..stream.ReadAtLeast(beginning, BoxBytes, throwOnEndOfStream: false)]);
+    }
+
     /// <summary>Seals a backup.</summary>
     public static byte[] Seal(ReadOnlySpan<byte> content, ReadOnlySpan<byte> recipient)
     {

@@ -35,6 +35,9 @@ internal static class Box
         return box;
     }
 
+    /// <summary>Whether some bytes begin as every box does.</summary>
+    public static bool IsBeginning(ReadOnlySpan<byte> bytes) => bytes is [Version, .. var rest] && rest.StartsWith(KeyHeader);
+
     /// <summary>Opens a box.</summary>
     /// <param name="box">The box.</param>
     /// <param name="key">The private key for which it was sealed.</param>

@@ -27,9 +27,14 @@ public sealed class RestoredFleetTests
         ProgramResult early = await ProgramRun.RunAsync("snapshot", "save", backup, "--config", fleet.FolderOf(1));
         Assert.That(string.Concat(early.Errors), Does.Contain("nexaloak snapshot key"), "nobody has said for whom");
         string publicKey = await RunAsync("snapshot", "key", key);
+        string keyText = await File.ReadAllTextAsync(key);
         var uploads = new ConcurrentQueue<string>();
         await using WebApplication elsewhere = await StartStoreAsync(uploads);
         await fleet.CommandAsync(1, "snapshot", "schedule", "--key", publicKey, "--upload", $"{elsewhere.Urls.Single()}/kept");
+        ProgramResult mixedUp = await ProgramRun.RunAsync("snapshot", "save", key, "--config", fleet.FolderOf(1));
+        Assert.That((mixedUp.ExitCode, await File.ReadAllTextAsync(key)), Is.EqualTo((1, keyText)), "the key is not overwritten");
+        Assert.That(string.Concat(mixedUp.Errors), Does.Contain("is not a backup"));
+        await fleet.CommandAsync(1, "snapshot", "save", backup);
         await fleet.CommandAsync(1, "snapshot", "save", backup);
         Assert.That(await RunAsync("snapshot", "inspect", backup, "--key", key), Does.Contain("3 servers: n1, n2 and n3; n1 voted").And.Contain("1 user"));
         string kept = Path.Combine(fleet.FolderOf(1), "data", "backups");
@@ -49,7 +54,7 @@ public sealed class RestoredFleetTests
         Assert.That(string.Concat(taken.Errors), Does.Contain("has an exit node named n2"));
 
         string told = await RunAsync("snapshot", "restore", backup, "--key", key, "--authority", fleet.Authority, "--node", $"n4={fleet.AddressOf(4)}", "--out", fleet.FolderOf(4));
-        Assert.That(told, Does.Contain("nexaloak confirm"));
+        Assert.That(told, Does.Contain("nexaloak confirm").And.Contain("renewals of leaked links"));
         await fleet.GiveRuntimeFolderAsync(4);
         fleet.Start(4);
         await Eventually.HoldsAsync(
