@@ -97,7 +97,10 @@ public sealed class ProvisioningTests : FleetFixture
         Server[] voters = await Task.WhenAll(FirstFleet.Servers.Select(World.ServerAsync));
         await Task.WhenAll(voters.Select(voter => voter.RunAsync("apt-get install nftables wireguard-tools wireguard-go")));
         await N1.RunAsync("nexaloak mesh on");
-        Assert.That(await N1.WaitAsync("nexaloak mesh send hello"), Does.Contain(server.Name));
+        await Poll.UntilAsync(
+            () => N1.WaitAsync("nexaloak mesh send hello"),
+            receivers => receivers.Contains(server.Name, StringComparison.Ordinal),
+            "the mesh reaches the provisioned server");
         Assert.That(await server.RunAsync("nexaloak mesh messages"), Does.Contain("hello"));
     }
 }
