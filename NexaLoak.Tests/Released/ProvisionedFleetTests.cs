@@ -5,7 +5,7 @@ using NUnit.Framework;
 
 namespace NexaLoak.Tests.Released;
 
-/// <summary>A fleet of a0c6518 keeps its provisioned server, its ban and its mesh.</summary>
+/// <summary>A fleet of a0c6518 keeps its provisioned server and its mesh, and its observer keeps x1 banned.</summary>
 [Platform("Linux")]
 [NonParallelizable]
 [Long]
@@ -34,7 +34,7 @@ internal sealed partial class ProvisionedFleetTests() : SandboxedFleetTests("pro
         attach cloud-1 203.0.113.11
         """;
 
-    // The stored observer is a URL on port 80. A ban ends 15 minutes after its last report, so it must go on reporting x1 as unreachable.
+    // The stored observer is a URL on port 80. A ban ends an hour after its last report, so it must go on reporting x1 as unreachable.
     private const string Observer = """
         import http.server, re
         class Observer(http.server.BaseHTTPRequestHandler):
