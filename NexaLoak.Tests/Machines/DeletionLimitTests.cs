@@ -43,6 +43,27 @@ public sealed class DeletionLimitTests(bool isUpgradeFinished)
     }
 
     [Test]
+    public async Task A_replaced_server_that_recovers_while_its_deletion_waits_stays()
+    {
+        await using var fleet = new RentingFleet(isUpgradeFinished) { EndsMemberships = true };
+        fleet.Start(more: """ "replaceAfterMinutes": 0, "orphanMinutes": 0, """);
+        Machine recovering = await fleet.ProvisionAsync();
+        fleet.GoBackTo(fleet.Fleet, isRestore: false);
+        fleet.Crash(recovering.Name);
+        await fleet.UntilAsync(() => fleet.Machines.Count(machine => machine.ServedUnixMs != 0) == 2, "it has a successor");
+        await fleet.UntilAsync(() => MachineMembers.Superseded(fleet.Fleet).Any(), "only the pause keeps it");
+
+        var healthy = new JudgeNode { Name = recovering.Name, Health = NodeHealth.Healthy, Control = ControlState.Reachable };
+        fleet.Send(new Command { JudgeNode = healthy });
+        await fleet.Deletions.AllowAsync(default);
+        await fleet.PassAsync(minutes: 30);
+
+        Assert.That(MachineMembers.Superseded(fleet.Fleet), Is.Empty);
+        Assert.That(fleet.Fleet.Nodes[recovering.Name].RemovalDueUnixMs, Is.Zero);
+        Assert.That(fleet.Cloud.Servers, Has.Count.EqualTo(2));
+    }
+
+    [Test]
     public async Task A_refused_deletion_backs_off_and_raises_an_alert()
     {
         await using var fleet = new RentingFleet(isUpgradeFinished) { EndsMemberships = true };

@@ -51,6 +51,9 @@ public sealed class RestoredMachinesTests(bool isUpgradeFinished)
             fleet.Send(FleetBuilder.Agree());
         }
 
+        await fleet.JoinAsync("back", fleet.Cloud.Servers.Single().Server.Address);
+        Assert.That(KeepsRunning("stranger"), Is.EqualTo(!isUpgradeFinished), "a kept server that has rejoined is a member like any other");
+
         fleet.GoBackTo(fleet.Fleet, isRestore);
         Assert.That(DeletionRules.ArePaused(fleet.Fleet, fleet.Term), Is.True, "each restore needs a decision of its own");
 
@@ -77,6 +80,26 @@ public sealed class RestoredMachinesTests(bool isUpgradeFinished)
 
         await fleet.Deletions.DeleteAsync(server, default);
         await fleet.UntilAsync(() => fleet.Cloud.Servers is [{ Server.Id: "m1" }], "only that one is deleted");
+    }
+
+    [Test]
+    public async Task A_restore_discards_a_decision_to_delete()
+    {
+        await using var fleet = new RentingFleet(isUpgradeFinished) { EndsMemberships = true };
+        fleet.Start(more: """ "replaceAfterMinutes": 0, "orphanMinutes": 0, """);
+        FleetData empty = fleet.Fleet;
+        await fleet.ProvisionAsync();
+        fleet.GoBackTo(empty, isRestore: true);
+        await fleet.UntilAsync(() => fleet.Alerts.Contains("clouds delete one/m1", StringComparison.Ordinal), "status names the server");
+        fleet.Cloud.RefusesDeletions = true;
+        await fleet.Deletions.DeleteAsync("one/m1", default);
+
+        fleet.GoBackTo(fleet.Fleet, isRestore: true);
+        await fleet.UntilAsync(() => fleet.Alerts.Contains("clouds keep one/m1", StringComparison.Ordinal), "it is undecided again");
+        fleet.Cloud.RefusesDeletions = false;
+        await fleet.PassAsync(minutes: 30);
+
+        Assert.That(fleet.Cloud.Servers, Has.Count.EqualTo(1));
     }
 
     [Test]

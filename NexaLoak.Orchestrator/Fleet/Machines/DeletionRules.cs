@@ -40,8 +40,12 @@ internal static class DeletionRules
     /// <summary>Whether a caller whose key no member has may have joined after the backup, and so must not be told to stop.</summary>
     public static bool MayBeYoungerThanState(FleetData fleet, ByteString key, ulong term) =>
         (ArePaused(fleet, term) || InterimDecisions.KeepsAny(fleet)
-            || fleet.Machines.Deletions.Unknown.Values.Any(server => server.Decision == ServerDecision.Keep))
+            || fleet.Machines.Deletions.Unknown.Values.Any(server => IsKeptOutside(fleet, server)))
         && !fleet.Machines.Deletions.RemovedKeys.Contains(key) && !InterimDecisions.IsRemoved(fleet, key);
+
+    /// <summary>Whether a server is kept, and has not rejoined.</summary>
+    private static bool IsKeptOutside(FleetData fleet, UnknownServer server) =>
+        server.Decision == ServerDecision.Keep && fleet.NodeByAddress(server.Address) is null;
 
     /// <summary>
     /// The machines of a restored state, without any pending deletion. Lost voters, leaving members and unfinished orders may be
@@ -54,6 +58,7 @@ internal static class DeletionRules
         FleetMachines empty = fleet.Machines with
         {
             Machines = FleetMachines.None.Machines,
+            Closed = fleet.Machines.Closed.RemoveRange(InterimDecisions.PendingDeletions(fleet)),
             Deletions = deletions with { Unknown = deletions.Unknown.RemoveRange(stale) },
         };
         return fleet.Machines.Machines.Values

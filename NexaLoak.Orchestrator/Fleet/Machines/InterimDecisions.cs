@@ -51,6 +51,12 @@ internal static class InterimDecisions
     /// <summary>Whether any server is kept.</summary>
     public static bool KeepsAny(FleetData fleet) => All(fleet).Any(one => one.Decision == ServerDecision.Keep);
 
+    /// <summary>The keys in <see cref="FleetMachines.Closed"/> of the decisions to delete a server.</summary>
+    public static IEnumerable<string> PendingDeletions(FleetData fleet) =>
+        from entry in fleet.Machines.Closed
+        where IsDecision(entry.Key) && Parse(entry.Value).Decision == ServerDecision.Delete
+        select entry.Key;
+
     /// <summary>The state without the decision on a server.</summary>
     public static FleetData Without(FleetData fleet, string key) =>
         fleet with { Machines = fleet.Machines with { Closed = fleet.Machines.Closed.Remove(PlaceOf(key)) } };

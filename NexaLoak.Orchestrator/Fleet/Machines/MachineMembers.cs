@@ -37,7 +37,13 @@ internal static class MachineMembers
         where machine.Removes && machine.ServedUnixMs != 0
         let replaced = ReplacedBy(fleet, machine)
         where replaced is { RemovalDueUnixMs: 0 } && HasTakenOver(fleet, machine, replaced)
+            && (machine.IsRequested || IsLostSince(fleet, replaced, machine.OrderedUnixMs))
         select (replaced, machine);
+
+    // A server that has recovered is in use again. A later outage has to get a successor of its own.
+    private static bool IsLostSince(FleetData fleet, FleetNode node, long unixMs) =>
+        (node.Health == NodeHealth.Crashed && node.HealthSinceUnixMs <= unixMs)
+        || (fleet.Bans.Of(node) is { State: BanState.Standing } ban && ban.SinceUnixMs <= unixMs);
 
     // A successor may itself be gone by the time deletions are allowed again.
     private static bool HasTakenOver(FleetData fleet, Machine successor, FleetNode replaced) => MemberOf(fleet, successor) is { } member
