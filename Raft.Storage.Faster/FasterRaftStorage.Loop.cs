@@ -1,4 +1,5 @@
 using Raft.Storage.Faster.Format;
+using Raft.Storage.Faster.Recovery;
 
 namespace Raft.Storage.Faster;
 
@@ -32,6 +33,11 @@ public sealed partial class FasterRaftStorage
         {
             while (TakeBatch())
             {
+                if (_batch.FindLast(static queued => !queued.Write.Identity.IsEmpty).Write.Identity is { IsEmpty: false } identity)
+                {
+                    IdentityFile.Write(_disk, identity.Span);
+                }
+
                 _index.MarkDurable(_committer.Commit(_batch), _committer.Until);
                 if (_batch.FindLast(queued => queued.Snapshot is not null).Snapshot is SnapshotName newest)
                 {

@@ -64,6 +64,7 @@ public sealed partial class FasterRaftStorage : IRaftStorage
         SegmentFiles files,
         MarkerFile marker,
         DirectoryReading read,
+        ReadOnlyMemory<byte> identity,
         Committer committer,
         FileRemover remover,
         SpareFiles spares,
@@ -88,11 +89,16 @@ public sealed partial class FasterRaftStorage : IRaftStorage
         {
             Snapshot = read.Snapshot,
             Configurations = read.Log.ReadConfigurations(),
+            Identity = identity,
         };
     }
 
     /// <inheritdoc/>
     public RecoveredState Recovered { get; }
+
+    /// <inheritdoc/>
+    /// <remarks>The directory's random checksum salt, which every version has written.</remarks>
+    public ulong StorageId => _salt + 1UL;
 
     /// <inheritdoc/>
     public int MaxPayloadBytes => EntryRecord.MaxPayload(_files.Geometry.PageBytes);
@@ -135,12 +141,13 @@ public sealed partial class FasterRaftStorage : IRaftStorage
             SpareFiles spares = Own(new SpareFiles(disk, remover, TimeProvider.System));
             SegmentFiles files = Own(new SegmentFiles(disk, marker.Current.Geometry, spares));
             files.OpenExisting();
+            ReadOnlyMemory<byte> identity = IdentityFile.Read(disk);
             DirectoryReading read = Recoverer.Recover(disk, files, marker, logger);
             DirectoryOwnership.Adopt(disk, marker.Current, options);
             Committer committer = Own(new Committer(files, marker, read.Log.Starts, remover, spares, options.MemoryBytes));
             Checkpoint last = read.Log.Last;
             logger.Opened(options.Directory, last.LastIndex - last.Base.Index, last.LastIndex, last.HardState.Term, marker.Current.Incarnation);
-            return new FasterRaftStorage(disk, files, marker, read, committer, remover, spares, syncFailures, logger);
+            return new FasterRaftStorage(disk, files, marker, read, identity, committer, remover, spares, syncFailures, logger);
         }
         catch
         {

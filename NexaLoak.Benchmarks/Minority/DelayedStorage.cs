@@ -24,6 +24,8 @@ internal sealed class DelayedStorage : IRaftStorage
     /// <inheritdoc/>
     public RecoveredState Recovered => _inner.Recovered;
 
+    public ulong StorageId => _inner.StorageId;
+
     /// <inheritdoc/>
     public void Start(IStorageListener listener) => _inner.Start(listener);
 

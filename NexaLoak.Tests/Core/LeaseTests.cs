@@ -29,6 +29,21 @@ internal sealed class LeaseTests
         Assert.That(new RaftOptions().LeaseReads, Is.False);
     }
 
+    [TestCase(false, 10, 0, TestName = "Followers_without_leases_give_the_leader_none")]
+    [TestCase(true, 5, 3_600, TestName = "Followers_with_a_shorter_timeout_shorten_the_lease")]
+    [TestCase(true, 20, Lease, TestName = "Followers_with_a_longer_timeout_do_not_lengthen_the_lease")]
+    public void A_leader_counts_only_what_was_promised(bool leases, int electionTicks, long lease)
+    {
+        RaftOptions followers = Leases with { LeaseReads = leases, ElectionTicks = electionTicks };
+        var cluster = new TestCluster(3, learners: 0, id => id == 1 ? Leases : followers, seed: 0);
+        const long Now = 3 * ElectionTimeout;
+        SetTime(cluster, 0);
+        SetTime(cluster, Now);
+        cluster.Elect(1)[1].Core.RequestRead();
+
+        Assert.That(cluster.Settle()[1].Core.LeaseEnd, Is.EqualTo(Now + lease));
+    }
+
     [Test]
     public void H6_a_lease_counts_from_the_start_of_the_round_and_is_shortened_by_the_drift()
     {

@@ -41,8 +41,15 @@ internal sealed class ProgressTests
         Assert.That(progress.CanSendEntries, Is.True);
         progress.OnAppendSent(previous: 10, count: 1, bytes: 1, commit: 0);
         Assert.That(progress.CanSendEntries, Is.False);
+        Assert.That(progress.NeedsAppend(commit: 0), Is.False);
         progress.OnHeartbeatResponse(LastIndex);
-        Assert.That(progress.CanSendEntries, Is.True);
+        Assert.That((progress.NeedsAppend(commit: 0), progress.CanSendEntries), Is.EqualTo((true, false)), "it is repeated without entries");
+        progress.OnAppendSent(previous: 10, count: 0, bytes: 0, commit: 0);
+        progress.OnHeartbeatResponse(LastIndex);
+        Assert.That(progress.NeedsAppend(commit: 0), Is.False, "once a tick");
+        progress.Tick();
+        progress.OnHeartbeatResponse(LastIndex);
+        Assert.That(progress.NeedsAppend(commit: 0), Is.True);
     }
 
     [Test]

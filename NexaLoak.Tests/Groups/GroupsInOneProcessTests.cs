@@ -28,6 +28,10 @@ public sealed class GroupsInOneProcessTests
         {
             await GroupProcess.AllAreLedAsync(processes);
             await CommitInAll(processes, "before", except: -1);
+            Assert.That(
+                processes.Select(static process => process.Nodes.Count(static node => node.Status.Role == Role.Leader)),
+                Is.All.LessThan(Groups * 3 / 4),
+                "no process leads nearly all groups");
 
             GroupProcess leader = Array.Find(processes, static process => process.Nodes[Failed].Status.Role == Role.Leader)!;
             leader.Storages[Failed].OnFailed(new IOException("The disk of one group fails."));

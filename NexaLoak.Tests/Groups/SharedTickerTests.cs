@@ -19,7 +19,7 @@ public sealed class SharedTickerTests
         var time = new ManualTimeProvider();
         using var ticker = new SharedTicker(_interval, time);
         int[] ticks = new int[3];
-        IDisposable[] nodes = [.. Enumerable.Range(0, ticks.Length).Select(i => ticker.Add(() => ticks[i]++))];
+        IDisposable[] nodes = [.. Enumerable.Range(0, ticks.Length).Select(i => ticker.Add(_ => ticks[i]++))];
 
         time.Advance(_interval);
         nodes[1].Dispose();
@@ -38,8 +38,8 @@ public sealed class SharedTickerTests
         using var ticker = new SharedTicker(_interval, time);
         int ticks = 0;
         IDisposable? first = null;
-        first = ticker.Add(() => first!.Dispose());
-        using IDisposable second = ticker.Add(() => ticks++);
+        first = ticker.Add(_ => first!.Dispose());
+        using IDisposable second = ticker.Add(_ => ticks++);
 
         time.Advance(_interval * 2);
 
@@ -60,7 +60,7 @@ public sealed class SharedTickerTests
             new RaftCore(new NodeId(1), configuration, new RaftOptions(), RecoveredState.Empty, new NoLog(), (ulong)seed))];
         foreach (RaftCore core in cores)
         {
-            ticker.Add(core.Tick);
+            ticker.Add(_ => core.Tick());
         }
 
         var campaigns = new List<int>();

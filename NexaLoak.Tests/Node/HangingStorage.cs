@@ -14,6 +14,8 @@ internal sealed class HangingStorage(MemoryStorage inner) : IRaftStorage, IStora
 
     public RecoveredState Recovered => inner.Recovered;
 
+    public ulong StorageId => inner.StorageId;
+
     public int MaxPayloadBytes => MostPayloadBytes;
 
     /// <summary>What it says that it can keep.</summary>

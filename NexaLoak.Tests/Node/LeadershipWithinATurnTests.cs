@@ -25,8 +25,12 @@ public sealed class LeadershipWithinATurnTests
             TickInterval = TimeSpan.FromMilliseconds(10),
             Raft = new RaftOptions { PreVote = false },
         };
-        await using var node = new RaftNode(options, storage, transport, new JournalMachine());
+        var time = new ManualTimeProvider();
+        await using var node = new RaftNode(options, storage, transport, new JournalMachine(), time);
         node.Start();
+
+        // Enough ticks for one election timeout, and too few for a second.
+        time.Advance(options.TickInterval * ((2 * options.Raft.ElectionTicks) - 1));
         ulong term = (await transport.Reached.WaitAsync(Eventually.Limit)).Term;
 
         transport.Deliver(Voter, Self, MessageType.VoteResponse, term);

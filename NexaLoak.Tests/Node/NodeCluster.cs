@@ -44,6 +44,9 @@ internal sealed class NodeCluster : IAsyncDisposable
 
     public InMemoryNetwork Network { get; } = new();
 
+    /// <summary>Changes each message on its way, or loses it by returning <c>null</c>.</summary>
+    public Func<Message, Message?> Tamper { get; set; } = static message => message;
+
     public Dictionary<NodeId, HangingStorage> Storages { get; } = [];
 
     public Dictionary<NodeId, JournalMachine> Machines { get; } = [];
@@ -71,7 +74,7 @@ internal sealed class NodeCluster : IAsyncDisposable
     public void Start(NodeId id, JournalMachine? machine = null, ClusterConfiguration? configuration = null)
     {
         Machines[id] = machine ?? new JournalMachine();
-        IRaftTransport transport = Network.CreateTransport(id);
+        IRaftTransport transport = new TamperingTransport(Network.CreateTransport(id), message => Tamper(message));
         var options = new RaftNodeOptions { Id = id, Configuration = configuration ?? _configuration, TickInterval = TimeSpan.FromMilliseconds(20) };
         var node = new RaftNode(_configure(options), Storages[id], transport, _wrap(Machines[id]), _time?.Invoke(id));
         _running[id] = (node, transport);

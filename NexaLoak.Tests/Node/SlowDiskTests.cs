@@ -15,6 +15,7 @@ internal sealed class SlowDiskTests
     [TestCase(4, "LLLkLLLkLLLkLLL", new int[0], TestName = "A_disk_that_keeps_up_one_time_of_four_is_sound")]
     [TestCase(4, "kkkkkkLLLL", new[] { 10 }, TestName = "Good_times_are_not_saved_up")]
     [TestCase(4, "Lhhhhhhhh", new int[0], TestName = "One_long_pause_is_no_slow_disk")]
+    [TestCase(6, "LhhLhhL", new[] { 7 }, TestName = "The_time_that_commands_wait_counts_however_few_syncs_end")]
     [TestCase(4, "LLLTLLL", new[] { 7 }, TestName = "Each_term_counts_anew")]
     [TestCase(2, "LLLLLLLLLLLLLL", new[] { 2, 6, 14 }, TestName = "Each_further_time_takes_twice_as_long")]
     [TestCase(0, "LLLLk", new int[0], TestName = "It_can_be_switched_off")]
@@ -34,6 +35,21 @@ internal sealed class SlowDiskTests
         }
 
         Assert.That(found, Is.EqualTo(handsOverAt));
+    }
+
+    [Test]
+    public void A_doubled_limit_comes_down_again()
+    {
+        var watch = new SlowDiskWatch(2);
+        ulong stable = 0;
+        bool IsDue() => watch.OnTick(term: 1, ++stable, commit: stable + 1, last: stable + 1);
+        Assert.That(new[] { IsDue(), IsDue() }, Is.EqualTo(new[] { false, true }));
+        for (int tick = 0; tick < 80; tick++)
+        {
+            watch.Relax();
+        }
+
+        Assert.That(new[] { IsDue(), IsDue() }, Is.EqualTo(new[] { false, true }));
     }
 
     [Test]

@@ -57,6 +57,7 @@ public static class MessageSamples
         from tells in Gen.Elements(false, true)
         from notice in Gen.Elements(false, true)
         from chunk in _chunk
+        from identity in _payload
         select new Message
         {
             Type = type,
@@ -75,6 +76,7 @@ public static class MessageSamples
             Group = new GroupId(numbers[8]),
             Applied = tells ? numbers[9] : null,
             IsNotice = notice,
+            Identity = identity,
         };
 
     /// <summary>Found by FsCheck.</summary>
@@ -82,7 +84,8 @@ public static class MessageSamples
 
     /// <summary>True when all fields are equal, entries and pieces by their bytes.</summary>
     public static bool Same(Message left, Message right)
-        => left with { Entries = default, Chunk = null } == right with { Entries = default, Chunk = null }
+        => left with { Entries = default, Chunk = null, Identity = default } == right with { Entries = default, Chunk = null, Identity = default }
+            && left.Identity.Span.SequenceEqual(right.Identity.Span)
             && Same(left.Chunk, right.Chunk)
             && left.Entries.Length == right.Entries.Length
             && left.Entries.ToArray().Zip(right.Entries.ToArray()).All(static e => Same(e.First, e.Second));

@@ -35,6 +35,30 @@ public sealed class SnapshotLaneTests
     }
 
     [Test]
+    public async Task A_heartbeat_overtakes_a_large_entry()
+    {
+        await using var cluster = new TransportCluster(2);
+        TransportNode one = await cluster.StartAsync(1);
+        TransportNode two = await cluster.StartAsync(2);
+        using var heard = new ManualResetEventSlim();
+        two.Listener.OnArrival = message =>
+        {
+            if (message.Type == MessageType.HeartbeatRequest)
+            {
+                heard.Set();
+            }
+
+            heard.Wait(Eventually.Limit);
+        };
+        Raft.Core.Log.Entry[] large = [new(1, 1, Raft.Core.Log.EntryType.Command, new byte[ChunkBytes])];
+
+        one.Transport.Send(TransportCluster.Heartbeat(1, 2) with { Type = MessageType.AppendRequest, Entries = large });
+        one.Transport.Send(TransportCluster.Heartbeat(1, 2));
+
+        await Eventually.Holds(() => heard.IsSet, "the heartbeat arrives while the main lane is blocked", Eventually.Limit / 2);
+    }
+
+    [Test]
     public async Task A_peer_that_stops_reading_snapshots_gets_all_heartbeats()
     {
         await using var cluster = new TransportCluster(2);

@@ -4,7 +4,7 @@ using Raft.Core.Membership;
 
 namespace Raft.Core.Consensus;
 
-/// <summary>One message between two nodes of a cluster. Fields that a type does not use are zero.</summary>
+/// <summary>One message between two nodes of a cluster. A transport carries every field, whatever the type.</summary>
 public readonly record struct Message
 {
     /// <summary>What kind of message this is.</summary>
@@ -27,13 +27,14 @@ public readonly record struct Message
     /// Index of a log position. Append request: the entry before <see cref="Entries"/>. Vote requests: the candidate's last entry. TimeoutNow
     /// request: the leader's last entry. Append response: the last entry known to match, or the refused <c>prevLogIndex</c> when <see cref="Reject"/> is
     /// set. Refused vote: index of the committed configuration that the asker has no place in, or 0. Snapshot response: last entry of the snapshot. ReadIndex
-    /// response: the read index. Proposal response: index of the command's entry, if it was carried out.
+    /// response: the read index. Proposal response: index of the command's entry, if it was carried out. Refused heartbeat: the commit index
+    /// that lies beyond the sender's log, which proves that it lost entries.
     /// </summary>
     public ulong LogIndex { get; init; }
 
     /// <summary>
     /// Term of the entry at <see cref="LogIndex"/>; in a refused append response, of the entry at <see cref="RejectHint"/>. Refused vote: the term that the asker
-    /// campaigned in, so that the refusal is not taken for one of a later campaign.
+    /// campaigned in, so that the refusal is not taken for one of a later campaign. Forwarded proposal: the term of the leader that it is for.
     /// </summary>
     public ulong LogTerm { get; init; }
 
@@ -45,7 +46,7 @@ public readonly record struct Message
     /// </summary>
     public ReadOnlyMemory<Entry> Entries { get; init; }
 
-    /// <summary>The request was refused.</summary>
+    /// <summary>The request was refused. In a heartbeat request: the receiver lost data and is not readmitted yet.</summary>
     public bool Reject { get; init; }
 
     /// <summary>
@@ -56,7 +57,7 @@ public readonly record struct Message
 
     /// <summary>
     /// Append and heartbeat messages: number of the newest read round that this message asks for or confirms; 0 when there is none. ReadIndex messages, and
-    /// forwarded proposals that want an answer, and the answers: the asker's own number.
+    /// forwarded proposals that want an answer, and the answers: the asker's own number, which counts up by one for each command.
     /// </summary>
     public ulong ReadContext { get; init; }
 
@@ -82,6 +83,29 @@ public readonly record struct Message
 
     /// <summary>Which of the groups that share a transport it belongs to. The core does not look at it: <see cref="SharedTransport"/> writes and reads it.</summary>
     public GroupId Group { get; init; }
+
+    /// <summary>
+    /// The sender's cluster and storage IDs, as opaque bytes; empty if absent. The node sets and checks them, not the core. A transport may
+    /// drop them, and the cluster then detects fewer operator mistakes.
+    /// </summary>
+    public ReadOnlyMemory<byte> Identity { get; init; }
+
+    // The properties below reuse fields that their message types leave zero, so every existing transport carries them.
+
+    /// <summary>Append and heartbeat responses: for how many microseconds after the request the sender helps elect no other leader.</summary>
+    internal ulong LeasePromise { get => Commit; init => Commit = value; }
+
+    /// <summary>Vote and heartbeat responses: the sender's wall clock in milliseconds since 1970; 0 if absent.</summary>
+    internal ulong WallClock { get => RejectHint; init => RejectHint = value; }
+
+    /// <summary>Heartbeat responses: 100 minus the sender's <see cref="RaftOptions.Priority"/>.</summary>
+    internal ulong PriorityDeficit { get => LogTerm; init => LogTerm = value; }
+
+    /// <summary>Heartbeat requests: the receiver's place, from 1, among the leader's successors; 0 if the receiver derives it from IDs.</summary>
+    internal ulong SuccessorRank { get => LogIndex; init => LogIndex = value; }
+
+    /// <summary>Proposal responses: the sender answers every command of a <see cref="MessageType.ForwardedProposal"/> that has several.</summary>
+    internal bool AcceptsBatches { get => Commit != 0; init => Commit = value ? 1u : 0; }
 
     /// <summary>Total <see cref="Entry.Size"/> of <see cref="Entries"/>, in bytes.</summary>
     public long EntriesSize

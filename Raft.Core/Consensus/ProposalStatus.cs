@@ -18,7 +18,7 @@ public enum ProposalStatus : byte
     /// <summary>Entries that wait for their commit fill <see cref="RaftOptions.MaxUncommittedBytes"/>.</summary>
     UncommittedLimit = 4,
 
-    /// <summary>The node's mailbox is full.</summary>
+    /// <summary>The node's mailbox or forwarding queue is full, or the leader's state machine is too far behind.</summary>
     Overloaded = 5,
 
     /// <summary>The leader hands its leadership over and takes nothing more; try again in a moment.</summary>

@@ -25,7 +25,7 @@ public sealed partial class RaftCore
         {
             foreach ((NodeId peer, Progress progress) in _progress)
             {
-                if (progress.InSight && IsEligible(peer) && !(progress.Applied <= _applied))
+                if (progress.InSight && progress.Counts && IsEligible(peer) && !(progress.Applied <= _applied))
                 {
                     return true;
                 }

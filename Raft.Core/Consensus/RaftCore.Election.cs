@@ -20,9 +20,6 @@ public sealed partial class RaftCore
     private const int MaxPriority = 100;
     private const int PriorityStep = 20;
 
-    // Ticks that a follower leaves to each one before it whose turn it is to succeed a dead leader: the first asks again after one of them.
-    private const int TicksPerTurn = 2;
-
     /// <summary>
     /// Starts an election now, or a pre-election where pre-vote is on. Nothing happens on a leader, on a node that may not lead, on a candidate that
     /// waits for its disk before it asks anyone, and on a node that owes a leader its lease (<see cref="RaftOptions.LeaseReads"/>).
@@ -59,53 +56,6 @@ public sealed partial class RaftCore
 
         ChangeLeader(NodeId.None);
         return true;
-    }
-
-    /// <summary>
-    /// The process of a node has ended: connections to where it listens are refused. Its followers then need no election timeout to know that it leads no more,
-    /// and no chance to keep them apart: they campaign by turns, the next higher id first. A word that is wrong does no harm, because whoever still hears from
-    /// the leader refuses the pre-vote; so without <see cref="RaftOptions.PreVote"/> nothing happens. Followers that owe the leader its lease
-    /// (<see cref="RaftOptions.LeaseReads"/>) keep to it, and have their turns after that.
-    /// </summary>
-    /// <param name="node">The node; <see cref="NodeId.None"/> at a start, to say that there is nobody to wait for.</param>
-    public void OnGone(NodeId node)
-    {
-        if (Role != Role.Follower || Leader != node || !_options.PreVote)
-        {
-            return;
-        }
-
-        int wait = TurnAfter(node) * TicksPerTurn;
-        if (_options.LeaseReads)
-        {
-            _timer.Timeout = Math.Min(_timer.Timeout, _options.ElectionTicks + wait);
-            return;
-        }
-
-        ChangeLeader(NodeId.None);
-        _timer.WaitFor(wait);
-        if (wait == 0)
-        {
-            EndWait();
-        }
-        else if (_early.Term == Term + 1)
-        {
-            AnswerVoteRequest(_early);
-        }
-    }
-
-    /// <summary>How many others are to lead before it is this node's turn: those with an id between that of the old leader and its own, in a circle.</summary>
-    private int TurnAfter(NodeId leader)
-    {
-        // Whoever led when this node went down may still do, and gets the time to say so.
-        int turn = leader.IsNone && Term > 0 ? 1 : 0;
-        foreach (NodeId other in Configuration.VoterSpan)
-        {
-            bool isBetween = leader < Id ? leader < other && other < Id : leader < other || other < Id;
-            turn += isBetween && IsEligible(other) ? 1 : 0;
-        }
-
-        return turn;
     }
 
     private void TickFollower()
@@ -258,7 +208,7 @@ public sealed partial class RaftCore
         bool isFree = VotedFor == message.From
             || (VotedFor.IsNone && Leader.IsNone)
             || (isPreVote && message.Term > Term);
-        bool granted = isFree && new LogId(message.LogTerm, message.LogIndex) >= _log.LastId;
+        bool granted = isFree && !IsRejoining && new LogId(message.LogTerm, message.LogIndex) >= _log.LastId;
         if (granted && !isPreVote)
         {
             VotedFor = message.From;
@@ -296,7 +246,8 @@ public sealed partial class RaftCore
         ulong campaign = isPreVote ? Term + 1 : Term;
         ulong answered = message.Reject ? message.LogTerm : message.Term;
         bool isCurrent = answered == campaign && Role == (isPreVote ? Role.PreCandidate : Role.Candidate);
-        if (isCurrent && _rules.IsElector(Configuration, message.From) && _votes.TryAdd(message.From, !message.Reject))
+        bool counts = _rules.IsElector(Configuration, message.From) && !_suspended.Contains(message.From);
+        if (isCurrent && counts && _votes.TryAdd(message.From, !message.Reject))
         {
             EvaluateVotes();
         }

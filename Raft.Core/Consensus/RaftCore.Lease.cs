@@ -1,3 +1,6 @@
+using Raft.Core.Membership;
+using Raft.Core.Quorums;
+
 namespace Raft.Core.Consensus;
 
 // Lease reads: thesis, section 6.4.1. Why a leader within its lease is the only one:
@@ -6,14 +9,14 @@ namespace Raft.Core.Consensus;
 //     The promise is kept by the time of the contact alone, so it survives a change of term, of leader and of role.
 //   - A crash forgets the promise, so a node that starts acts as if it had made one just then.
 //   - Two majorities share a member, of both halves in a joint configuration; so no other leader is elected until that time has passed on its clock. The
-//     lease is that time, counted from the start of the round on the leader's clock and shortened by how much faster the other clock may run.
+//     lease is the time that a majority has promised in its answers, counted from the start of the round on the leader's clock and shortened by how much faster the other clock may run.
 //   - The one exception is a campaign that the leader itself asks for. It reads by lease neither during a transfer nor ever again in a term in which it sent
 //     TimeoutNow: the message may arrive at any time. Its target's votes count in the next term only, so no later leader is affected.
 public sealed partial class RaftCore
 {
     private long? _now;
     private long _heardAt;
-    private long? _leaseBegun;
+    private long _leaseEnd = long.MinValue;
     private bool _leaseForfeited;
 
     /// <summary>
@@ -49,7 +52,7 @@ public sealed partial class RaftCore
         get
         {
             bool isOpen = _options.LeaseReads && Role == Role.Leader && _log.CommitIndex >= _termStart && _rules.MayHoldLease(!TransferTarget.IsNone, _leaseForfeited);
-            return isOpen && _leaseBegun is { } begun ? begun + _options.LeaseMicroseconds : long.MinValue;
+            return isOpen ? _leaseEnd : long.MinValue;
         }
     }
 
@@ -65,11 +68,25 @@ public sealed partial class RaftCore
         }
     }
 
-    private void RenewLease(in ReadRound round) => _leaseBegun = round.Begun;
+    private void RenewLease(in ReadRound round)
+    {
+        if (!_options.LeaseReads || round.Begun is not { } begun)
+        {
+            return;
+        }
+
+        ulong promised = JointQuorum.CommittedIndex(
+            Configuration, static (state, id) => state.Core.PromiseOf(id, state.Context), (Core: this, round.Context));
+        long lease = (long)Math.Min(promised, _options.LeasePromise);
+        _leaseEnd = Math.Max(_leaseEnd, begun + (lease * (100 - _options.LeaseDriftPercent) / 100));
+    }
+
+    private ulong PromiseOf(NodeId member, ulong round)
+        => member == Id ? _options.LeasePromise : Counted(member) is { } progress && progress.ReadContext >= round ? progress.LeasePromise : 0;
 
     private void EndLease()
     {
-        _leaseBegun = null;
+        _leaseEnd = long.MinValue;
         _leaseForfeited = false;
     }
 }

@@ -21,6 +21,9 @@ public sealed partial class RaftCore
     /// <summary>True when <see cref="Configuration"/> is known to be committed, so that it can't fall back.</summary>
     public bool IsConfigurationCommitted => _configurations.IsCommitted;
 
+    /// <summary>The newest configuration that is known to be committed.</summary>
+    internal ClusterConfiguration CommittedConfiguration => _configurations.Committed;
+
     /// <summary>
     /// Founds a cluster: the configuration becomes entry 1 of term 1, committed at once. Every founding node calls this with the same configuration, and so has
     /// the same entry; whoever joins later does not.
@@ -91,7 +94,7 @@ public sealed partial class RaftCore
     private bool LearnerLags(ConfigurationOperation operation)
         => operation.Kind == ConfigurationOperationKind.AddVoter
             && Configuration.Contains(operation.Id) && !Configuration.IsVoter(operation.Id)
-            && !(_progress.TryGetValue(operation.Id, out Progress? progress)
+            && !(_progress.TryGetValue(operation.Id, out Progress? progress) && progress.Counts
                 && progress.State == ProgressState.Replicate && _log.LastIndex - progress.Match <= _options.PromotionLag);
 
     private LogId AppendConfiguration(ClusterConfiguration configuration)
@@ -176,7 +179,7 @@ public sealed partial class RaftCore
     }
 
     /// <summary>A node that the newest configurations have no full vote for can't lead, unless only such a node has the newest entries (thesis, section 4.2.2).</summary>
-    private bool MayCampaign => !IsWithdrawn && !_toldRemoved && _configurations.MayStillBeFullVoter(Id);
+    private bool MayCampaign => !IsWithdrawn && !IsRejoining && !_isSuperseded && !_toldRemoved && _configurations.MayStillBeFullVoter(Id);
 
     /// <summary>True for a voter that stays and may lead.</summary>
     private bool IsEligible(NodeId id) => Configuration.IsIncomingVoter(id) && !Configuration.IsWitness(id);
@@ -247,12 +250,13 @@ public sealed partial class RaftCore
         }
     }
 
-    private void AddProgress(NodeId member)
+    private Progress AddProgress(NodeId member)
     {
         var inflights = new Inflights(_options.MaxInflightMessages, _options.MaxInflightBytes);
-        _progress[member] = new Progress(_log.LastIndex + 1, inflights)
+        return _progress[member] = new Progress(_log.LastIndex + 1, inflights)
         {
             RecentlyActive = true,
+            IsSuspended = _suspended.Contains(member),
             IsWitness = Configuration.IsWitness(member) || _configurations.Committed.IsWitness(member),
         };
     }

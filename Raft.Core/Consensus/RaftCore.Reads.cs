@@ -60,6 +60,24 @@ public sealed partial class RaftCore
         return _now - _freshest?.At <= maxAge;
     }
 
+    /// <summary>Fails a follower's reads up to a number, which nobody waits for any more.</summary>
+    internal void ExpireReads(ulong context)
+    {
+        if (Role != Role.Leader)
+        {
+            Expire(_answeredReads);
+            Expire(_reads);
+        }
+
+        void Expire(Queue<ReadRound> reads)
+        {
+            while (reads.TryPeek(out ReadRound read) && read.Context <= context)
+            {
+                _failedReads.Add(reads.Dequeue().Context);
+            }
+        }
+    }
+
     /// <summary>A new leader does not know what is committed before it has committed in its own term; reads wait for that.</summary>
     private void BeginRound(in ReadRound read)
     {
@@ -83,9 +101,11 @@ public sealed partial class RaftCore
     }
 
     /// <summary>An answer to a message of this term: its sender followed this node after the round had begun.</summary>
-    private void OnRoundConfirmed(Progress progress, ulong context)
+    private void OnRoundConfirmed(Progress progress, in Message answer)
     {
-        progress.ConfirmRead(Math.Min(context, _newestRead));
+        ulong context = Math.Min(answer.ReadContext, _newestRead);
+        progress.LeasePromise = context >= progress.ReadContext ? answer.LeasePromise : progress.LeasePromise;
+        progress.ConfirmRead(context);
         ReleaseReads();
     }
 
@@ -99,7 +119,7 @@ public sealed partial class RaftCore
 
         ulong confirmed = JointQuorum.CommittedIndex(
             Configuration,
-            static (core, id) => id == core.Id ? core._newestRead : core._progress.TryGetValue(id, out Progress? progress) ? progress.ReadContext : 0,
+            static (core, id) => id == core.Id ? core._newestRead : core.Counted(id)?.ReadContext ?? 0,
             this);
         while (_reads.TryPeek(out ReadRound read) && read.Context <= confirmed)
         {

@@ -16,6 +16,9 @@ public sealed partial class RaftCore
     /// <summary>Bytes of proposals of this term that are in the leader's log and not committed (<see cref="RaftOptions.MaxUncommittedBytes"/>).</summary>
     public long UncommittedBytes => _uncommittedBytes;
 
+    /// <summary>The leader of this term, if it offered another entry in place of a committed one. Its appends go unanswered.</summary>
+    internal NodeId DivergentLeader { get; private set; }
+
     /// <summary>Appends a command to the leader's log, or passes it on to the leader when <paramref name="forward"/> allows.</summary>
     /// <param name="command">The command; not changed after the call.</param>
     /// <param name="forward">Send it to the leader when this node does not lead.</param>
@@ -67,6 +70,9 @@ public sealed partial class RaftCore
         progress.Transfer?.Pause();
     }
 
+    /// <summary>Has a leader send heartbeats without advancing any timeout.</summary>
+    internal void SendHeartbeats() => _heartbeatDue |= Role == Role.Leader;
+
     private ProposalStatus Forward(ReadOnlyMemory<byte> command)
     {
         Entry[] entries = [new Entry(0, 0, EntryType.Command, command)];
@@ -105,6 +111,11 @@ public sealed partial class RaftCore
             }
         }
 
+        for (int i = 0; i < _progress.Count; i++)
+        {
+            _progress.GetValueAtIndex(i).Tick();
+        }
+
         TickTransfer();
         TickTransfers();
         TickDepartures();
@@ -125,7 +136,7 @@ public sealed partial class RaftCore
 
         VoteResult result = JointQuorum.Tally(
             Configuration,
-            static (core, id) => id == core.Id || (core._progress.TryGetValue(id, out Progress? progress) && progress.InSight),
+            static (core, id) => id == core.Id || core.Counted(id) is { InSight: true },
             this);
         return result == VoteResult.Won;
     }
@@ -141,6 +152,7 @@ public sealed partial class RaftCore
         {
             NodeId peer = _progress.GetKeyAtIndex(i);
             Progress progress = _progress.GetValueAtIndex(i);
+            progress.FinishRejoin(_log.CommitIndex);
             if (heartbeat)
             {
                 SendHeartbeat(peer, progress);
@@ -177,6 +189,8 @@ public sealed partial class RaftCore
             Term = Term,
             Commit = Math.Min(progress.Match, _log.CommitIndex),
             ReadContext = _newestRead,
+            SuccessorRank = SuccessorRankOf(peer, progress),
+            Reject = !progress.Counts,
         });
 
     private void SendAppend(NodeId peer, Progress progress, bool withEntries)
@@ -214,6 +228,12 @@ public sealed partial class RaftCore
         ReadOnlySpan<Entry> entries = message.Entries.Span;
         var previous = new LogId(message.LogTerm, message.LogIndex);
         ulong verified = previous.Index + (ulong)entries.Length;
+        if (ContradictsCommitted(previous, entries))
+        {
+            DivergentLeader = message.From;
+            return;
+        }
+
         if (verified <= _log.CommitIndex)
         {
             AnswerMatch(message, _log.CommitIndex);
@@ -238,6 +258,19 @@ public sealed partial class RaftCore
         AnswerMatch(message, verified);
     }
 
+    /// <summary>Compares the last offered entry that is committed here: if it matches, all before it do.</summary>
+    private bool ContradictsCommitted(LogId previous, ReadOnlySpan<Entry> entries)
+    {
+        if (previous.Index > _log.CommitIndex)
+        {
+            return false;
+        }
+
+        int committed = (int)Math.Min(_log.CommitIndex - previous.Index, (ulong)entries.Length);
+        LogId offered = committed == 0 ? previous : entries[committed - 1].Id;
+        return _log.TermAt(offered.Index) is { } term && term != offered.Term;
+    }
+
     private void AnswerMatch(in Message message, ulong index)
     {
         if (!message.IsNotice)
@@ -255,6 +288,7 @@ public sealed partial class RaftCore
             Term = Term,
             LogIndex = index,
             ReadContext = readContext,
+            LeasePromise = _options.LeasePromise,
             Applied = _applied,
         });
 
@@ -272,20 +306,24 @@ public sealed partial class RaftCore
             Reject = true,
             RejectHint = hint.Index,
             LogTerm = hint.Term,
+            LeasePromise = _options.LeasePromise,
             ReadContext = message.ReadContext,
             Applied = _applied,
         });
     }
 
-    /// <summary>A commit index beyond the own log means that entries are missing here: it is not followed.</summary>
+    /// <summary>A commit index beyond the own log means that this node lost entries that it had acknowledged. It tells the leader so.</summary>
     private void AnswerHeartbeat(in Message message)
     {
         HearOfCommitted(message.Commit);
-        if (message.Commit <= _log.LastIndex)
+        bool hasLostEntries = message.Commit > _log.LastIndex;
+        if (!hasLostEntries)
         {
             CommitTo(message.Commit);
         }
 
+        WatchOwnLog(message, hasLostEntries);
+        _successorRank = (Term, message.SuccessorRank);
         SendTermPromise(new Message
         {
             Type = MessageType.HeartbeatResponse,
@@ -294,6 +332,10 @@ public sealed partial class RaftCore
             Term = Term,
             ReadContext = message.ReadContext,
             Applied = _applied,
+            Reject = hasLostEntries,
+            LogIndex = hasLostEntries ? message.Commit : 0,
+            LeasePromise = _options.LeasePromise,
+            PriorityDeficit = (ulong)(MaxPriority - _options.Priority),
         });
     }
 
@@ -304,9 +346,9 @@ public sealed partial class RaftCore
             return;
         }
 
-        progress.RecentlyActive = true;
+        progress.OnResponse();
         progress.Applied = message.Applied;
-        OnRoundConfirmed(progress, message.ReadContext);
+        OnRoundConfirmed(progress, message);
         if (message.Reject)
         {
             bool isCompacted = message.RejectHint < _log.Base.Index;
@@ -320,13 +362,26 @@ public sealed partial class RaftCore
 
     private void HandleHeartbeatResponse(in Message message)
     {
-        if (_progress.TryGetValue(message.From, out Progress? progress))
+        if (!_progress.TryGetValue(message.From, out Progress? progress))
         {
-            progress.RecentlyActive = true;
-            progress.Applied = message.Applied;
-            progress.OnHeartbeatResponse(_log.LastIndex);
-            OnRoundConfirmed(progress, message.ReadContext);
+            return;
         }
+
+        if (message is { Reject: true, LogIndex: > 0 })
+        {
+            if (message.LogIndex <= progress.Match)
+            {
+                BeginRejoin(message.From);
+            }
+
+            return;
+        }
+
+        progress.OnResponse();
+        progress.Applied = message.Applied;
+        progress.PriorityDeficit = message.PriorityDeficit;
+        progress.OnHeartbeatResponse(_log.LastIndex);
+        OnRoundConfirmed(progress, message);
     }
 
     /// <summary>
@@ -352,6 +407,5 @@ public sealed partial class RaftCore
         LeaveJoint();
     }
 
-    private ulong MatchOf(NodeId id)
-        => id == Id ? _log.StableIndex : _progress.TryGetValue(id, out Progress? progress) ? progress.Match : 0;
+    private ulong MatchOf(NodeId id) => id == Id ? _log.StableIndex : Counted(id)?.Match ?? 0;
 }

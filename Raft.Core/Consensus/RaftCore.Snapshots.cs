@@ -169,7 +169,7 @@ public sealed partial class RaftCore
             return;
         }
 
-        progress.RecentlyActive = true;
+        progress.OnResponse();
         if (progress.Transfer is { } transfer
             && transfer.Snapshot.Id == new LogId(message.LogTerm, message.LogIndex)
             && message.RejectHint <= (ulong)transfer.Snapshot.Size)

@@ -35,9 +35,14 @@ public sealed partial class RaftCore
         }
 
         NodeId chosen = target.IsNone ? MostUpToDateVoter() : target;
-        if (chosen == Id || !IsEligible(chosen))
+        if (chosen == Id || !IsEligible(chosen) || Counted(chosen) is not { } progress)
         {
             return TransferStatus.NoTarget;
+        }
+
+        if (!IsResponsive(progress))
+        {
+            return TransferStatus.TargetUnreachable;
         }
 
         if (chosen != TransferTarget)
@@ -52,6 +57,8 @@ public sealed partial class RaftCore
         return TransferStatus.Started;
     }
 
+    private bool IsResponsive(Progress progress) => progress.SilentTicks < _options.ElectionTicks + _options.HeartbeatTicks;
+
     private NodeId MostUpToDateVoter() => MostUpToDateVoter(_log.CommitIndex);
 
     /// <summary>Of those in sight, one whose state machine has applied everything up to <paramref name="floor"/> goes before one that does not say, and that before one that lags.</summary>
@@ -61,8 +68,8 @@ public sealed partial class RaftCore
         foreach ((NodeId peer, Progress progress) in _progress)
         {
             int applied = progress.Applied is null ? 1 : progress.Applied >= floor ? 2 : 0;
-            (bool, int, ulong) rank = (progress.InSight, applied, progress.Match);
-            if (IsEligible(peer) && (best.Id.IsNone || rank.CompareTo(best.Rank) > 0))
+            (bool, int, ulong) rank = (progress.InSight && IsResponsive(progress), applied, progress.Match);
+            if (IsEligible(peer) && progress.Counts && (best.Id.IsNone || rank.CompareTo(best.Rank) > 0))
             {
                 best = (peer, rank);
             }
@@ -121,6 +128,12 @@ public sealed partial class RaftCore
         }
 
         if (!_progress.TryGetValue(TransferTarget, out Progress? progress) || progress.Match < _log.LastIndex || IsTargetBehind)
+        {
+            return;
+        }
+
+        // A command that is uncommitted when this node steps down has an unknown outcome.
+        if (_uncommittedBytes > 0)
         {
             return;
         }

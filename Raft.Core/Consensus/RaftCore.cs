@@ -28,6 +28,7 @@ public sealed partial class RaftCore
     private readonly SortedList<NodeId, Progress> _progress = [];
 
     private HardState _writtenState;
+    private ReadOnlyMemory<byte> _unwrittenIdentity;
     private ulong _lastSequence;
     private ulong _persistedSequence;
     private ulong _termWrite;
@@ -209,8 +210,7 @@ public sealed partial class RaftCore
     private void TakeWrite(Ready ready)
     {
         var state = new HardState(Term, VotedFor, _log.CommitIndex);
-        bool mustWrite = state.Term != _writtenState.Term || state.VotedFor != _writtenState.VotedFor || _log.HasUnwritten;
-        if (!mustWrite)
+        if (!HasUnwrittenState)
         {
             return;
         }
@@ -219,10 +219,20 @@ public sealed partial class RaftCore
         _termWrite = state.Term != _writtenState.Term ? _lastSequence : _termWrite;
         _writtenState = state;
         _restoreWrite = _restore is not null && _log.HasUnwrittenSnapshot ? _lastSequence : _restoreWrite;
-        ready.Write = _log.TakeUnwritten(_lastSequence, state);
+        ready.Write = _log.TakeUnwritten(_lastSequence, state) with { Identity = _unwrittenIdentity };
+        _unwrittenIdentity = default;
     }
 
-    private bool HasUnwrittenState => Term != _writtenState.Term || VotedFor != _writtenState.VotedFor || _log.HasUnwritten;
+    private bool HasUnwrittenState
+        => Term != _writtenState.Term || VotedFor != _writtenState.VotedFor || _log.HasUnwritten || !_unwrittenIdentity.IsEmpty;
+
+    /// <summary>Puts the node's identity record into the next write.</summary>
+    /// <returns>The sequence number of that write.</returns>
+    internal ulong WriteIdentity(ReadOnlyMemory<byte> record)
+    {
+        _unwrittenIdentity = record;
+        return _lastSequence + 1;
+    }
 
     /// <summary>Sends a message that promises nothing.</summary>
     private void Send(in Message message) => SendAfter(0, message);
@@ -251,6 +261,7 @@ public sealed partial class RaftCore
         RaftInvariantException.Require(term > Term, "terms only grow");
         Term = term;
         VotedFor = NodeId.None;
+        DivergentLeader = NodeId.None;
         FailReads();
         _outbox.RemoveAll(outbound => outbound.AfterWrite > _lastSequence);
     }

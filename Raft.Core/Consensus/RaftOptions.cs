@@ -22,7 +22,7 @@ public sealed record RaftOptions
 
     /// <summary>
     /// Serve reads on the leader by lease (<see cref="RaftCore.TryLeaseRead"/>). Trusts the bound <see cref="LeaseDriftPercent"/> on clocks; needs
-    /// <see cref="CheckQuorum"/>, all members with the same <see cref="ElectionTicks"/> and <see cref="TickMicroseconds"/> and with leases on, and a clock
+    /// <see cref="CheckQuorum"/>, a majority with leases on (the leader counts only the time that they promise), and a clock
     /// that counts the time in which the machine is suspended, as <see cref="Node.BootTimeProvider"/> does on Linux and Windows, but not on macOS.
     /// </summary>
     public bool LeaseReads { get; init; }
@@ -83,8 +83,11 @@ public sealed record RaftOptions
 
     internal long ElectionMicroseconds => ElectionTicks * TickMicroseconds;
 
-    /// <summary>How long a leader may trust a confirmed round: an election timeout less a tick, on a clock that is as slow as allowed.</summary>
-    internal long LeaseMicroseconds => (ElectionTicks - 1) * TickMicroseconds * (100 - LeaseDriftPercent) / 100;
+    /// <summary>The lease time that this node promises a leader, in microseconds: an election timeout less a tick, or none.</summary>
+    internal ulong LeasePromise => LeaseReads ? (ulong)((ElectionTicks - 1) * TickMicroseconds) : 0;
+
+    /// <summary>Rotates the order of fast elections, so that groups with the same members choose different leaders.</summary>
+    internal ulong ElectionRotation { get; init; }
 
     /// <summary>Checks the values.</summary>
     /// <exception cref="ValidationException">A value is out of its bounds; the message names it and the bound.</exception>

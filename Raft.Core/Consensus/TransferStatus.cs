@@ -11,4 +11,7 @@ public enum TransferStatus : byte
 
     /// <summary>The target is this node, may not lead, or there is no other voter.</summary>
     NoTarget = 2,
+
+    /// <summary>The target has not answered for an election timeout, or its process has ended.</summary>
+    TargetUnreachable = 3,
 }

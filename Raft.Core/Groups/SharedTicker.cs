@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Raft.Core.Node.Scheduling;
 
 namespace Raft.Core.Groups;
 
@@ -8,7 +9,7 @@ namespace Raft.Core.Groups;
 /// </summary>
 public sealed class SharedTicker : IDisposable
 {
-    private readonly ITimer _timer;
+    private readonly IDisposable _timer;
     private ImmutableArray<Subscription> _nodes = [];
 
     /// <summary>Creates a ticker that runs at once.</summary>
@@ -19,7 +20,7 @@ public sealed class SharedTicker : IDisposable
     {
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(interval, TimeSpan.Zero);
         Interval = interval;
-        _timer = (time ?? TimeProvider.System).CreateTimer(static ticker => ((SharedTicker)ticker!).Tick(), this, interval, interval);
+        _timer = TickThread.Start(time ?? TimeProvider.System, interval, Tick);
     }
 
     /// <summary>Length of a tick.</summary>
@@ -29,25 +30,25 @@ public sealed class SharedTicker : IDisposable
     public void Dispose() => _timer.Dispose();
 
     /// <summary>Has a node ticked until the result is disposed.</summary>
-    /// <param name="onTick">Returns at once and does not throw.</param>
-    internal IDisposable Add(Action onTick)
+    /// <param name="onTick">Does not throw. See <see cref="TickThread.Start"/>.</param>
+    internal IDisposable Add(Action<bool> onTick)
     {
         var subscription = new Subscription(this, onTick);
         ImmutableInterlocked.Update(ref _nodes, static (nodes, added) => nodes.Add(added), subscription);
         return subscription;
     }
 
-    private void Tick()
+    private void Tick(bool isDedicatedThread)
     {
         foreach (Subscription node in _nodes)
         {
-            node.OnTick();
+            node.OnTick(isDedicatedThread);
         }
     }
 
-    private sealed class Subscription(SharedTicker ticker, Action onTick) : IDisposable
+    private sealed class Subscription(SharedTicker ticker, Action<bool> onTick) : IDisposable
     {
-        public Action OnTick => onTick;
+        public Action<bool> OnTick => onTick;
 
         public void Dispose() => ImmutableInterlocked.Update(ref ticker._nodes, static (nodes, removed) => nodes.Remove(removed), this);
     }

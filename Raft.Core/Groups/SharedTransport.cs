@@ -257,10 +257,12 @@ public sealed partial class SharedTransport : IAsyncDisposable
     }
 
     /// <summary>What a node sees.</summary>
-    private sealed class GroupTransport(SharedTransport shared, GroupId group) : IRaftTransport
+    private sealed class GroupTransport(SharedTransport shared, GroupId group) : IGroupTransport
     {
         private readonly Dictionary<(NodeId Peer, MessageType Type), ulong> _readContexts = [];
         private ITransportListener? _listener;
+
+        public GroupId Group => group;
 
         public long MaxEntriesBytes => shared._carrier.MaxEntriesBytes;
 

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace Raft.Core.Membership;
 
-/// <summary>Identity of one member of a cluster. Never reused: a server that lost its disk comes back under a new one.</summary>
+/// <summary>Identity of one member of a cluster. Never reused after a removal. A member that lost its disk may rejoin under it.</summary>
 /// <param name="Value">1 to <see cref="ulong.MaxValue"/>; 0 is <see cref="None"/>.</param>
 public readonly record struct NodeId(ulong Value) : IComparable<NodeId>
 {

@@ -1,6 +1,6 @@
 using System.Runtime.InteropServices;
-using System.Threading.Channels;
 using Raft.Core.Log;
+using Raft.Core.Node.Scheduling;
 using Raft.Core.Node.Snapshots;
 using Raft.Core.StateMachine;
 using Raft.Core.Storage;
@@ -23,7 +23,7 @@ internal sealed class ApplyLoop
     private readonly SnapshotSaver _saver;
     private readonly NodeMetrics _metrics;
     private readonly Action _onProgress;
-    private readonly Channel<Batch> _batches = Channel.CreateBounded<Batch>(new BoundedChannelOptions(MaxBatches) { SingleReader = true, SingleWriter = true });
+    private readonly WorkQueue<Batch> _batches;
     private readonly List<Entry> _readBuffer = [];
     private readonly SnapshotMetadata? _recovered;
     private AppliedState _state = AppliedState.Nothing;
@@ -37,6 +37,7 @@ internal sealed class ApplyLoop
     private long _steps;
 
     public ApplyLoop(
+        NodeScheduler scheduler,
         StateMachineHost stateMachine,
         IRaftStorage storage,
         PendingProposals proposals,
@@ -45,6 +46,7 @@ internal sealed class ApplyLoop
         NodeMetrics metrics,
         Action onProgress)
     {
+        _batches = new WorkQueue<Batch>(scheduler, NodeWork.Apply);
         _stateMachine = stateMachine;
         _storage = storage;
         _proposals = proposals;
@@ -91,9 +93,9 @@ internal sealed class ApplyLoop
     public void OnSnapshotLost() => _isSnapshotLost = true;
 
     /// <summary>A snapshot that was being written is done: another may have become due meanwhile. When the queue is full, what is in it will do.</summary>
-    public void LookForSnapshot() => _batches.Writer.TryWrite(new Batch(default, Handed, null));
+    public void LookForSnapshot() => TryHand(Handed);
 
-    public async Task RunAsync(CancellationToken cancellationToken)
+    public Task RunAsync(CancellationToken cancellationToken)
     {
         if (_recovered is not null)
         {
@@ -103,35 +105,42 @@ internal sealed class ApplyLoop
             _onProgress();
         }
 
-        await foreach (Batch batch in _batches.Reader.ReadAllAsync(cancellationToken).ConfigureAwait(false))
-        {
-            _isBusy = true;
-            long startedAt = _metrics.ApplyStart();
-            if (batch.Snapshot is { } snapshot)
-            {
-                Restore(snapshot);
-            }
-            else if (batch.Entries.IsEmpty)
-            {
-                ApplyStored(batch.UpTo, cancellationToken);
-            }
-            else
-            {
-                Apply(batch.Entries.Span, cancellationToken);
-            }
+        return _batches.RunAsync(batch => Process(batch, cancellationToken), cancellationToken);
+    }
 
-            _metrics.OnBatchApplied(startedAt);
-            _onProgress();
-            SaveSnapshotIfDue(cancellationToken);
-            _isBusy = false;
+    private void Process(in Batch batch, CancellationToken cancellationToken)
+    {
+        _isBusy = true;
+        long startedAt = _metrics.ApplyStart();
+        if (batch.Snapshot is { } snapshot)
+        {
+            Restore(snapshot);
         }
+        else if (batch.Entries.IsEmpty)
+        {
+            ApplyStored(batch.UpTo, cancellationToken);
+        }
+        else
+        {
+            Apply(batch.Entries.Span, cancellationToken);
+        }
+
+        _metrics.OnBatchApplied(startedAt);
+        _onProgress();
+        SaveSnapshotIfDue(cancellationToken);
+        _isBusy = false;
     }
 
     private bool TryHand(Batch batch, ulong upTo)
     {
-        bool taken = _batches.Writer.TryWrite(batch);
-        Handed = taken ? upTo : Handed;
-        return taken;
+        if (_batches.Count >= MaxBatches)
+        {
+            return false;
+        }
+
+        _batches.Add(batch);
+        Handed = upTo;
+        return true;
     }
 
     private void ApplyStored(ulong upTo, CancellationToken cancellationToken)

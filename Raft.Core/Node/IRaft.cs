@@ -22,8 +22,8 @@ public interface IRaft
     /// leader does: take it once, and give it to that work.
     /// </summary>
     /// <remarks>
-    /// The token is cancelled when this node learns of its loss, and another may lead by then: one that is cut off from the others goes on for up to an election
-    /// timeout. A token that is not cancelled proves nothing; <see cref="ReadBarrierAsync"/> proves that this node led after it was called. What must not be
+    /// The token is cancelled when this node learns of its loss, and another may lead by then: one that is cut off from the others goes on for up to two election
+    /// timeouts. A token that is not cancelled proves nothing; <see cref="ReadBarrierAsync"/> proves that this node led after it was called. What must not be
     /// done by two nodes at once needs a check where it is done, such as the term as a fencing token. Callbacks run on the thread pool.
     /// </remarks>
     CancellationToken LeadershipToken { get; }
@@ -44,14 +44,15 @@ public interface IRaft
     /// <exception cref="OperationCanceledException">The wait was cancelled.</exception>
     /// <exception cref="RaftStoppedException">The node has stopped; the command was certainly not carried out.</exception>
     /// <exception cref="OutcomeUnknownException">
-    /// Leadership was lost, or the node stopped, after the command was appended; it may or may not be carried out.
+    /// Leadership was lost, or the node stopped or stalled, after the command was appended; it may or may not be carried out.
     /// </exception>
     ValueTask<ProposalResult> ProposeAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken = default);
 
     /// <summary>
     /// Has a command carried out from any node: here when it leads, else by the leader, to which it goes over the connections that the nodes have anyway. Completes like
     /// <see cref="ProposeAsync"/>, once this node's state machine has applied it as well, so that a read here finds it. Where there is no leader at the moment, it
-    /// is waited for, and so is its answer: each for up to five election timeouts.
+    /// is waited for, and so are its answer and the local apply: up to five election timeouts for the first, and five for the rest. If only
+    /// the local apply is missing by then, the call succeeds with <see cref="ProposalResult.IsPendingLocally"/>.
     /// </summary>
     /// <remarks>An <see cref="IRaft"/> that is no <see cref="RaftNode"/> may have only the leader's way. A leader of a version that does not know these calls
     /// carries the command out and does not answer, which ends in <see cref="OutcomeUnknownException"/>.</remarks>
@@ -75,7 +76,7 @@ public interface IRaft
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <exception cref="NotLeaderException">This node does not lead.</exception>
     /// <exception cref="LeadershipTransferException">
-    /// There is no such voter, or it did not take over within an election timeout, perhaps because its state machine did not catch up.
+    /// There is no such voter, it does not answer, or it did not take over within an election timeout, perhaps because its state machine did not catch up.
     /// </exception>
     /// <exception cref="RaftStoppedException">The node has stopped.</exception>
     ValueTask TransferLeadershipAsync(NodeId target = default, CancellationToken cancellationToken = default);
@@ -108,6 +109,7 @@ public interface IRaft
     /// </summary>
     /// <exception cref="NotLeaderException">
     /// No leader is known, another one came while this one was asked, or the consistency is <see cref="ReadConsistency.Leader"/> and this node does not lead.
+    /// Also when the read was not confirmed within five election timeouts, or this node is stalled.
     /// </exception>
     /// <exception cref="RaftStoppedException">The node has stopped.</exception>
     ValueTask ReadBarrierAsync(ReadConsistency consistency, CancellationToken cancellationToken = default);

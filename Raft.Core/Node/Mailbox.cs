@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
 using System.Threading.Channels;
 using Raft.Core.Consensus;
+using Raft.Core.Node.Scheduling;
 
 namespace Raft.Core.Node;
 
@@ -13,11 +14,12 @@ namespace Raft.Core.Node;
 /// <param name="capacity">Most calls, and most inputs of peers, that may wait.</param>
 /// <param name="maxCommandBytes">Most bytes that the commands among the calls may have together.</param>
 /// <param name="entryLimit">What one entry may have; <c>null</c> for no limit.</param>
-internal sealed class Mailbox(int capacity, long maxCommandBytes, EntryLimit? entryLimit = null)
+/// <param name="scheduler">Runs the loop.</param>
+internal sealed class Mailbox(int capacity, long maxCommandBytes, EntryLimit? entryLimit = null, NodeScheduler? scheduler = null)
 {
     private readonly Channel<NodeInput> _inputs = Channel.CreateUnbounded<NodeInput>(new UnboundedChannelOptions { SingleReader = true });
     private readonly ConcurrentQueue<Action> _notices = new();
-    private readonly WakeSignal _wake = new();
+    private readonly WakeSignal _wake = new(scheduler);
     private int _calls;
     private int _fromPeers;
     private long _commandBytes;
@@ -28,6 +30,9 @@ internal sealed class Mailbox(int capacity, long maxCommandBytes, EntryLimit? en
 
     /// <summary>Highest write sequence that the storage reported durable.</summary>
     public ulong Persisted => Volatile.Read(ref _persisted);
+
+    /// <inheritdoc cref="WakeSignal.IsStarved"/>
+    public bool IsStarved => _wake.IsStarved;
 
     /// <summary>How many inputs wait.</summary>
     public int Length => Volatile.Read(ref _calls) + Volatile.Read(ref _fromPeers);
@@ -74,11 +79,17 @@ internal sealed class Mailbox(int capacity, long maxCommandBytes, EntryLimit? en
 
     public bool TryTakeNotice([NotNullWhen(true)] out Action? notice) => _notices.TryDequeue(out notice);
 
-    public void PostTick()
+    /// <param name="mayRunLoop">The calling thread may run the loop in place of a starved thread pool.</param>
+    public void PostTick(bool mayRunLoop = false)
     {
         if (Interlocked.Increment(ref _ticks) > 1 || !_mayTickWait)
         {
             Wake();
+        }
+
+        if (mayRunLoop)
+        {
+            _wake.RunIfStarved();
         }
     }
 

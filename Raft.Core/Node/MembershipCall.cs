@@ -4,9 +4,10 @@ using Raft.Core.Membership;
 namespace Raft.Core.Node;
 
 /// <summary>A change of the membership that somebody waits for. It takes two steps where new voters have to catch up as learners first.</summary>
-internal sealed class MembershipCall(ConfigurationChange change, ulong? expectedIndex, CancellationToken cancellation)
+internal sealed class MembershipCall(
+    ConfigurationChange change, ulong? expectedIndex, TaskCreationOptions completionOptions, CancellationToken cancellation)
 {
-    private readonly TaskCompletionSource<ClusterConfiguration> _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource<ClusterConfiguration> _done = new(completionOptions);
 
     public ConfigurationChange Change { get; } = change;
 

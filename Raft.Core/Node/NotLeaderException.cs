@@ -11,6 +11,10 @@ public sealed class NotLeaderException : Exception
         : base(leader.IsNone ? "This node does not lead, and knows of no leader now." : $"This node does not lead; node {leader} does.")
         => Leader = leader;
 
+    internal NotLeaderException(NodeId leader, string message, Exception? innerException = null)
+        : base(message, innerException)
+        => Leader = leader;
+
     /// <summary>Who leads as far as this node knows, or <see cref="NodeId.None"/>.</summary>
     public NodeId Leader { get; }
 }

@@ -7,6 +7,7 @@ internal sealed class PendingReads(NodeMetrics metrics)
 {
     private readonly List<(PooledCompletion<bool> Reader, ReadConsistency Consistency)> _arrived = [];
     private readonly Dictionary<ulong, PooledCompletion<bool>[]> _asked = [];
+    private readonly Queue<(ulong Context, long Tick)> _rounds = new();
     private readonly PriorityQueue<PooledCompletion<bool>[], ulong> _confirmed = new();
 
     /// <summary>True when readers arrived for whom nothing was begun yet.</summary>
@@ -15,10 +16,39 @@ internal sealed class PendingReads(NodeMetrics metrics)
     /// <summary>True when some of them are content with what was true a while ago.</summary>
     public bool HasArrivedBounded => _arrived.Exists(static arrived => arrived.Consistency == ReadConsistency.BoundedStale);
 
+    /// <summary>True when readers wait for the state machine.</summary>
+    public bool HasConfirmed => _confirmed.Count > 0;
+
     public void Add(PooledCompletion<bool> reader, ReadConsistency consistency) => _arrived.Add((reader, consistency));
 
     /// <summary>One round serves all who arrived before it.</summary>
-    public void OnRoundBegun(ulong context) => _asked.Add(context, TakeArrived());
+    public void OnRoundBegun(ulong context, long tick)
+    {
+        ForgetEndedRounds();
+        _asked.Add(context, TakeArrived());
+        _rounds.Enqueue((context, tick));
+    }
+
+    /// <summary>The newest unconfirmed round that began before a tick; 0 if there is none.</summary>
+    public ulong OverdueRound(long begunBefore)
+    {
+        ForgetEndedRounds();
+        ulong overdue = 0;
+        foreach ((ulong context, long tick) in _rounds)
+        {
+            overdue = tick < begunBefore ? context : overdue;
+        }
+
+        return overdue;
+    }
+
+    public void FailRoundsUpTo(ulong context, Func<Exception> reason)
+    {
+        while (_rounds.TryPeek(out (ulong Context, long Tick) round) && round.Context <= context)
+        {
+            OnFailed(_rounds.Dequeue().Context, reason);
+        }
+    }
 
     /// <summary>The leader's lease serves all who arrived before it was looked at.</summary>
     public void OnLease(ulong index) => _confirmed.Enqueue(TakeArrived(), index);
@@ -82,9 +112,22 @@ internal sealed class PendingReads(NodeMetrics metrics)
         }
 
         _asked.Clear();
+        FailConfirmed(reason);
+    }
+
+    public void FailConfirmed(Func<Exception> reason)
+    {
         while (_confirmed.TryDequeue(out PooledCompletion<bool>[]? readers, out _))
         {
             Fail(readers, reason);
+        }
+    }
+
+    private void ForgetEndedRounds()
+    {
+        while (_rounds.TryPeek(out (ulong Context, long Tick) round) && !_asked.ContainsKey(round.Context))
+        {
+            _rounds.Dequeue();
         }
     }
 

@@ -1,4 +1,5 @@
 using System.Threading.Tasks.Sources;
+using Raft.Core.Node.Scheduling;
 
 namespace Raft.Core.Node;
 
@@ -128,7 +129,7 @@ internal sealed class PooledCompletion<TResult>(CompletionPool<TResult> pool) : 
 
         _result = result;
         _error = error;
-        ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+        pool.Scheduler.Post(NodeWork.Completion, this);
         return true;
     }
 

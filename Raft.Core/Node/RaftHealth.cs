@@ -5,6 +5,8 @@ namespace Raft.Core.Node;
 /// <param name="Reason">What is wrong, in words; empty when all is well.</param>
 public sealed record RaftHealth(RaftHealthState State, string Reason)
 {
+    private const string NoMajorityRemedy = "If no majority of the voters is intact, run QuorumRecovery on an intact node, or restore a backup.";
+
     /// <summary>Judges a node by its status. Depends on nothing else, so it can be asked anywhere and at any time.</summary>
     /// <param name="status">What the node shows of itself.</param>
     /// <param name="limits">From when on a state is worth a word; <c>null</c> for the defaults.</param>
@@ -19,6 +21,12 @@ public sealed record RaftHealth(RaftHealthState State, string Reason)
             { Failure: { } failure } => new(RaftHealthState.Unhealthy, $"The node has stopped: {failure.Message}"),
             { IsRemoved: true } => new(RaftHealthState.Unhealthy, $"The cluster has removed this node; its members are {status.Configuration}."),
             { IsStopped: true } => new(RaftHealthState.Unhealthy, "The node has stopped."),
+            { IsRejoining: true } => new(
+                RaftHealthState.Unhealthy,
+                $"This node lost data. It votes again once it has caught up. {NoMajorityRemedy}"),
+            { IdentityConflict: { } conflict } when status.Leader.IsNone || status.HasDiverged => new(RaftHealthState.Unhealthy, conflict),
+            { Leader.IsNone: true, RejoiningMembers.Count: > 0 } => new(
+                RaftHealthState.Unhealthy, $"There is no leader, and members lost data: {string.Join(", ", status.RejoiningMembers)}. {NoMajorityRemedy}"),
             { SinceLeaderContact: null } => new(RaftHealthState.Unhealthy, "The node has not heard of a leader since its start."),
             { SinceLeaderContact: { } age } when age > limits.MaxLeaderSilence
                 => new(RaftHealthState.Unhealthy, $"The node has heard of no leader for {age.TotalSeconds:F1} s."),
@@ -26,6 +34,10 @@ public sealed record RaftHealth(RaftHealthState State, string Reason)
             { IsStateMachineStalled: true } => new(
                 RaftHealthState.Degraded, $"The state machine does not return; it has applied everything up to index {status.AppliedIndex}."),
             { Leader.IsNone: true } => new(RaftHealthState.Degraded, "There is no leader at the moment."),
+            { IdentityConflict: { } conflict } => new(RaftHealthState.Degraded, conflict),
+            { RejoiningMembers.Count: > 0 } => new(
+                RaftHealthState.Degraded, $"Members that lost data do not vote until they catch up: {string.Join(", ", status.RejoiningMembers)}."),
+            { IsOverloaded: true } => new(RaftHealthState.Degraded, $"The state machine is {lag} entries behind, so commands are refused."),
             _ when lag > limits.MaxApplyLag => new(RaftHealthState.Degraded, $"The state machine is {lag} entries behind what is committed."),
             { SnapshotFailures: > 0 and int failures } => new(
                 RaftHealthState.Degraded,

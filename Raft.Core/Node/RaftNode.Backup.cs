@@ -23,7 +23,7 @@ public sealed partial class RaftNode
             throw new NotSupportedException($"The state machine can't be saved: make it an {nameof(StateMachine.ISnapshotStateMachine)}.");
         }
 
-        var taken = new TaskCompletionSource<SnapshotMetadata>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var taken = new TaskCompletionSource<SnapshotMetadata>(Scheduler.CompletionOptions);
         ulong index = _apply.Applied;
         _mailbox.PostNotice(() => TakeSnapshot(index, taken));
         await Task.WhenAny(taken.Task, _completion.Task).WaitAsync(cancellationToken).ConfigureAwait(false);

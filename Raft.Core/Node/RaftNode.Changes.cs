@@ -40,11 +40,6 @@ public sealed partial class RaftNode
 
         SettleMembers(before, now);
 
-        if (now.Term != before.Term || now.Leader != before.Leader)
-        {
-            _forwarded.OnLeaderLost();
-        }
-
         if (now.Leads != before.Leads || now.Leader != before.Leader)
         {
             LogRole(now.Role, now.Term, now.Leader);
@@ -96,6 +91,7 @@ public sealed partial class RaftNode
 
         if (now.Leads)
         {
+            _firstLedTerm ??= now.Term;
             _metrics.OnElectionWon();
         }
     }

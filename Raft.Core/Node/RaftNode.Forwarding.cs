@@ -1,6 +1,7 @@
 using Raft.Core.Consensus;
 using Raft.Core.Log;
 using Raft.Core.Membership;
+using Raft.Core.Node.Forwarding;
 
 namespace Raft.Core.Node;
 
@@ -10,7 +11,11 @@ public sealed partial class RaftNode
     /// <summary>Election timeouts in which a command may look for a leader, and in which that one has to answer.</summary>
     private const int ForwardPatience = 5;
 
+    private readonly ForwardQueue _unsent;
     private readonly ForwardedProposals _forwarded;
+    private readonly ForwardDeduplicator _deduplicator = new();
+    private ulong? _firstLedTerm;
+    private int _owedAnswers;
 
     /// <inheritdoc/>
     public async ValueTask<ProposalResult> ForwardAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken = default)
@@ -36,38 +41,98 @@ public sealed partial class RaftNode
         => refusal is NotLeaderException or ProposalDroppedException { Reason: ProposalStatus.LeadershipTransfer };
 
     private void AskLeader(ReadOnlyMemory<byte> command, PooledCompletion<ProposalResult> proposer)
-        => Send(new Message
+    {
+        if (!_unsent.TryAdd(new ForwardedCall(command, proposer, _ticksSeen)))
         {
-            Type = MessageType.ForwardedProposal,
-            From = Id,
-            To = _core.Leader,
-            ReadContext = _forwarded.Add(_core.Leader, proposer, _ticksSeen),
-            Entries = new[] { new Entry(0, 0, EntryType.Command, command) },
-        });
+            Refuse(proposer, ProposalOutcome.Dropped, new ProposalDroppedException(ProposalStatus.Overloaded));
+        }
+    }
+
+    /// <summary>Sends what has gathered in this turn, as far as the window allows.</summary>
+    private void SendForwarded()
+    {
+        while (_unsent.Count > 0 && (_core.Leader.IsNone || _core.Leader == Id))
+        {
+            Refuse(_unsent.Take().Proposer, ProposalOutcome.NotLeader, new NotLeaderException(NodeId.None));
+        }
+
+        while (_unsent.Count > 0 && _forwarded.TryTakeBatch(_unsent, _core, MaxBatchBytes, _ticksSeen, out Message batch))
+        {
+            Send(batch);
+        }
+    }
+
+    private long MaxBatchBytes => Math.Min(_options.Raft.MaxAppendBytes, _transport.MaxEntriesBytes);
+
+    private void ExpireForwarded()
+    {
+        // A command that is sent keeps at least half of its time for the answer.
+        while (_unsent.HasOlderThan(_ticksSeen - (ForwardTicks / 2)))
+        {
+            Refuse(_unsent.Take().Proposer, ProposalOutcome.Dropped, new ProposalDroppedException(ProposalStatus.Overloaded));
+        }
+
+        _forwarded.GiveUpFormerLeaders(_core.Leader, silentSince: _ticksSeen - _options.Raft.ElectionTicks);
+        _forwarded.GiveUpOlderThan(_ticksSeen - ForwardTicks);
+    }
 
     /// <summary>Takes a message that is between nodes and not between cores. Returns false for all others.</summary>
     private bool TakeForwarded(in Message message)
     {
-        if (message is { Type: MessageType.ForwardedProposal, ReadContext: > 0, Entries.Length: 1 })
+        _forwarded.OnContact(message.From, _ticksSeen);
+        switch (message.Type)
         {
-            PooledCompletion<ProposalResult> proposer = _proposers.Rent(_metrics.ProposalStart());
-            _ = AnswerAsync(message.From, message.ReadContext, proposer.WaitAsync(CancellationToken.None));
-            Propose(message.Entries.Span[0].Payload, proposer, mayBeForwarded: false);
-            return true;
+            case MessageType.ForwardedProposal when message.To == Id:
+                for (int i = 0; i < message.Entries.Length; i++)
+                {
+                    TakeForwarded(message, i);
+                }
+
+                return true;
+            case MessageType.ProposalResponse:
+                _forwarded.OnAnswer(message);
+                return true;
+            default:
+                return false;
+        }
+    }
+
+    private void TakeForwarded(in Message message, int position)
+    {
+        Entry entry = message.Entries.Span[position];
+        if (message.ReadContext == 0)
+        {
+            if (entry.Type == EntryType.Command && _core.Role == Role.Leader)
+            {
+                Propose(entry.Payload, proposer: null, mayBeForwarded: false);
+            }
+
+            return;
         }
 
-        if (message.Type == MessageType.ProposalResponse)
+        // An earlier process of this node may have appended a command for one of its terms, so no answer to that would be certain.
+        ulong number = message.ReadContext + (ulong)position;
+        if ((message.LogTerm != 0 && !(message.LogTerm >= _firstLedTerm)) || !_deduplicator.IsNew(message.From, number))
         {
-            _forwarded.OnAnswer(message);
-            return true;
+            return;
         }
 
-        return false;
+        PooledCompletion<ProposalResult> proposer = _proposers.Rent(_metrics.ProposalStart());
+        _owedAnswers++;
+        _ = AnswerAsync(message.From, number, proposer.WaitAsync(CancellationToken.None));
+        if (message.LogTerm == 0 || message.LogTerm == _core.Term)
+        {
+            Propose(entry.Payload, proposer, mayBeForwarded: false);
+        }
+        else
+        {
+            Refuse(proposer, ProposalOutcome.NotLeader, new NotLeaderException(_core.Leader));
+        }
     }
 
     private async Task AnswerAsync(NodeId asker, ulong number, ValueTask<ProposalResult> outcome)
     {
-        var answer = new Message { Type = MessageType.ProposalResponse, From = Id, To = asker, ReadContext = number };
+        var answer = new Message { Type = MessageType.ProposalResponse, From = Id, To = asker, ReadContext = number, AcceptsBatches = true };
         try
         {
             ProposalResult result = await outcome.ConfigureAwait(false);
@@ -89,6 +154,10 @@ public sealed partial class RaftNode
             answer = answer with { Reject = true };
         }
 
-        _mailbox.PostNotice(() => Send(answer));
+        _mailbox.PostNotice(() =>
+        {
+            _owedAnswers--;
+            Send(answer);
+        });
     }
 }

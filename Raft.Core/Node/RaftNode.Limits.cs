@@ -1,6 +1,7 @@
 using System.ComponentModel.DataAnnotations;
 using Microsoft.Extensions.Logging;
 using Raft.Core.Consensus;
+using Raft.Core.Groups;
 using Raft.Core.Log;
 using Raft.Core.Membership;
 
@@ -33,7 +34,7 @@ public sealed partial class RaftNode
 
         int kept = _storage.MaxPayloadBytes;
         var limit = new EntryLimit(MaxCommandBytes, kept, (from, entry) => LogUnstorable(from, entry.Id, entry.Payload.Length, kept));
-        return new Mailbox(_options.MailboxCapacity, _options.MailboxBytes, limit);
+        return new Mailbox(_options.MailboxCapacity, _options.MailboxBytes, limit, Scheduler);
     }
 
     /// <summary>The core's options, within what storage and transport carry.</summary>
@@ -45,6 +46,7 @@ public sealed partial class RaftNode
         {
             TickMicroseconds = (long)_tick.TotalMicroseconds,
             MaxEntryBytes = MaxCommandBytes,
+            ElectionRotation = _transport is IGroupTransport { Group: var group } ? ElectionTimer.Mix(group.Value) : 0,
             MaxAppendBytes = (int)Math.Min(asked.MaxAppendBytes, carried),
 
             // A piece of a snapshot travels with the configuration.

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Raft.Core.Consensus;
 using Raft.Core.Log;
-using Raft.Core.Membership;
+using Raft.Core.Node.Scheduling;
 
 namespace Raft.Core.Node;
 
@@ -12,14 +12,22 @@ public sealed partial class RaftNode
 
     private readonly Ready _ready = new();
     private readonly LeaseWindow _lease = new();
-    private readonly Queue<OutboundMessage> _held = new();
-    private readonly List<TaskCompletionSource> _transferrers = [];
+    private readonly HeldMessages _held = new();
+    private readonly Action<Message> _send;
     private bool _readsAreTimed;
+    private long _starvedTicks;
+
+    /// <summary>Inputs, messages and commands that wait in the node. Only for the thread that runs the loop.</summary>
+    internal int QueuedItems => _mailbox.Length + _held.Count + _unsent.Count;
 
     private async Task RunAsync()
     {
+        _mailbox.Wake();
+        await _mailbox.WaitAsync();
         Task applying = Task.WhenAll(
-            GuardAsync(_apply.RunAsync), GuardAsync(_snapshotSender.RunAsync), GuardAsync(_snapshotReceiver.RunAsync));
+            GuardAsync(NodeWork.Apply, _apply.RunAsync),
+            GuardAsync(NodeWork.Snapshot, _snapshotSender.RunAsync),
+            GuardAsync(NodeWork.Snapshot, _snapshotReceiver.RunAsync));
         try
         {
             // A wait that can be cancelled by itself would cost an object each turn.
@@ -42,11 +50,12 @@ public sealed partial class RaftNode
     }
 
     /// <summary>Runs a loop beside the node's; when it fails the node stops.</summary>
-    private async Task GuardAsync(Func<CancellationToken, Task> loop)
+    private async Task GuardAsync(NodeWork kind, Func<CancellationToken, Task> loop)
     {
         try
         {
-            await Task.Run(() => loop(_stop.Token)).ConfigureAwait(false);
+            await Scheduler.SwitchTo(kind);
+            await loop(_stop.Token).ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (_stop.IsCancellationRequested)
         {
@@ -66,20 +75,19 @@ public sealed partial class RaftNode
         ulong persisted = _mailbox.Persisted;
         NoteDurableWrites(persisted);
         _core.OnPersisted(persisted);
-        ReleaseHeld();
+        _held.Release(persisted, _send);
         TellTime();
         for (int i = 0; i < ticks; i++)
         {
-            _ticksSeen++;
-            _core.Tick();
-            _core.AskForMembership();
-            _forwarded.GiveUpOlderThan(_ticksSeen - ForwardTicks);
+            Tick();
         }
 
         TakeNotices();
         bool more = TakeInputs();
         WatchStalls();
+        FollowIdentity();
         NoticeChange();
+        SendForwarded();
         EndTransfers();
         ContinueChanges();
         BeginReadRound();
@@ -98,7 +106,27 @@ public sealed partial class RaftNode
         HandToApply();
         _reads.OnApplied(_apply.Applied);
         _forwarded.OnApplied(_apply.Applied);
+        EndDrain();
         return more && !_stop.IsCancellationRequested;
+    }
+
+    private void Tick()
+    {
+        // While the thread pool is starved, a transport may deliver nothing. For a while, that silence says nothing about the peers.
+        _starvedTicks = _mailbox.IsStarved ? _starvedTicks + 1 : 0;
+        if (_starvedTicks > 0 && _starvedTicks <= ForwardTicks)
+        {
+            _core.SendHeartbeats();
+            return;
+        }
+
+        _ticksSeen++;
+        _core.Tick();
+        _core.AskForMembership();
+        _slowDisk.Relax();
+        _clock?.Tick();
+        TickIdentity();
+        TickDeadlines();
     }
 
     private bool TakeInputs()
@@ -133,14 +161,7 @@ public sealed partial class RaftNode
         switch (input.Kind)
         {
             case NodeInput.InputKind.Message:
-                _metrics.OnReceived(input.Message.Type);
-                if (!TakeForwarded(input.Message))
-                {
-                    _core.Step(input.Message);
-                }
-
-                OnContact(input.Message.From);
-                _mailbox.LetTickWait(IsHeartbeatAmongGroups(input.Message));
+                Receive(input.Message);
                 break;
             case NodeInput.InputKind.Proposal:
                 Propose(input.Command, input.Proposer, input.MayBeForwarded);
@@ -156,6 +177,7 @@ public sealed partial class RaftNode
                 break;
             case NodeInput.InputKind.Gone:
                 _core.OnGone(input.Peer);
+                _forwarded.OnUnreachable(input.Peer);
                 break;
             default:
                 NoticeUnreachable(input.Peer);
@@ -163,6 +185,24 @@ public sealed partial class RaftNode
                 _forwarded.OnUnreachable(input.Peer);
                 break;
         }
+    }
+
+    private void Receive(in Message message)
+    {
+        _metrics.OnReceived(message.Type);
+        if (_identity?.Admits(message) == false)
+        {
+            return;
+        }
+
+        _clock?.Observe(message);
+        if (!TakeForwarded(message))
+        {
+            _core.Step(message);
+        }
+
+        OnContact(message.From);
+        _mailbox.LetTickWait(IsHeartbeatAmongGroups(message));
     }
 
     /// <summary>
@@ -174,7 +214,11 @@ public sealed partial class RaftNode
 
     private void Propose(ReadOnlyMemory<byte> command, PooledCompletion<ProposalResult>? proposer, bool mayBeForwarded)
     {
-        ProposalStatus status = _core.Propose(command, forward: proposer is null, out LogId id);
+        LogId id = default;
+        bool leads = _core.Role == Role.Leader;
+        ProposalStatus status = leads && CheckBacklog()
+            ? ProposalStatus.Overloaded
+            : _core.Propose(leads && _clock is not null ? _clock.Stamp(command) : command, forward: proposer is null, out id);
         if (proposer is null)
         {
             return;
@@ -201,45 +245,6 @@ public sealed partial class RaftNode
     {
         long startedAt = proposer.StartedAt;
         _metrics.OnProposalEnded(proposer.TrySetException(reason) ? outcome : ProposalOutcome.Cancelled, startedAt);
-    }
-
-    private void Transfer(NodeId target, TaskCompletionSource transferrer)
-    {
-        switch (_core.TransferLeadership(target))
-        {
-            case TransferStatus.Started:
-                _transferrers.Add(transferrer);
-                break;
-            case TransferStatus.NotLeader:
-                transferrer.TrySetException(new NotLeaderException(_core.Leader));
-                break;
-            default:
-                transferrer.TrySetException(new LeadershipTransferException(
-                    target.IsNone ? "There is no other voter to lead." : $"Node {target} can't take over: it is this node, or does not vote."));
-                break;
-        }
-    }
-
-    private void EndTransfers()
-    {
-        if (_transferrers.Count == 0 || !_core.TransferTarget.IsNone)
-        {
-            return;
-        }
-
-        foreach (TaskCompletionSource transferrer in _transferrers)
-        {
-            if (_core.Role == Role.Leader)
-            {
-                transferrer.TrySetException(new LeadershipTransferException(WhyNobodyTookOver));
-            }
-            else
-            {
-                transferrer.TrySetResult();
-            }
-        }
-
-        _transferrers.Clear();
     }
 
     /// <summary>All reads that arrived in one turn share one lease, round of heartbeats or request to the leader.</summary>
@@ -273,7 +278,7 @@ public sealed partial class RaftNode
         }
         else if (_core.RequestRead() is > 0 and ulong context)
         {
-            _reads.OnRoundBegun(context);
+            _reads.OnRoundBegun(context, _ticksSeen);
         }
         else
         {
@@ -299,7 +304,7 @@ public sealed partial class RaftNode
             }
             else
             {
-                _held.Enqueue(outbound);
+                _held.Add(outbound);
             }
         }
 
@@ -316,18 +321,12 @@ public sealed partial class RaftNode
         }
     }
 
-    private void Send(in Message message)
+    private void Send(Message message)
     {
+        message = _clock?.Attach(message) ?? message;
+        message = _identity is null ? message : message with { Identity = _identity.IdentityFor(message.To, _mailbox.Persisted) };
         _metrics.OnSent(message.Type);
         _transport.Send(message);
-    }
-
-    private void ReleaseHeld()
-    {
-        while (_held.TryPeek(out OutboundMessage outbound) && outbound.AfterWrite <= _mailbox.Persisted)
-        {
-            Send(_held.Dequeue().Message);
-        }
     }
 
     private void HandToApply()
@@ -368,6 +367,11 @@ public sealed partial class RaftNode
         _proposals.Abandon(after: 0, upTo: ulong.MaxValue, leadingTerm: 0, "The node stopped before it learned what became of the command.", StopReason);
         _reads.FailAll(() => new RaftStoppedException(StopReason));
         _forwarded.EndAll(StopReason);
+        while (_unsent.Count > 0)
+        {
+            Refuse(_unsent.Take().Proposer, ProposalOutcome.Stopped, new RaftStoppedException(StopReason));
+        }
+
         _transferrers.ForEach(transferrer => transferrer.TrySetException(new RaftStoppedException(StopReason)));
         Publish(refreshPeers: false);
         EndObservation();

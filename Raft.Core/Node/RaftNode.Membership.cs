@@ -15,7 +15,7 @@ public sealed partial class RaftNode
         ArgumentNullException.ThrowIfNull(change);
         RequireStarted();
         cancellationToken.ThrowIfCancellationRequested();
-        var call = new MembershipCall(change, expectedIndex, cancellationToken);
+        var call = new MembershipCall(change, expectedIndex, Scheduler.CompletionOptions, cancellationToken);
         if (!_mailbox.TryPost(NodeInput.OfChange(call)))
         {
             throw Refusal();

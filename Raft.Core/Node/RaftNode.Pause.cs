@@ -39,7 +39,7 @@ public sealed partial class RaftNode
     // The order of reads and writes, here and in HasSlept, is such that a pause in between makes a sleep seem shorter and not longer.
     private void NoteTick()
     {
-        long awake = TimeProvider.System.GetTimestamp();
+        long awake = Scheduler.AwakeTime.GetTimestamp();
         Volatile.Write(ref _tickedAt, _time.GetTimestamp());
         Volatile.Write(ref _awakeAt, awake);
     }
@@ -52,7 +52,7 @@ public sealed partial class RaftNode
     {
         long awakeAt = Volatile.Read(ref _awakeAt);
         silence = _time.GetElapsedTime(Volatile.Read(ref _tickedAt));
-        return silence >= _electionTimeout && silence - TimeProvider.System.GetElapsedTime(awakeAt) >= _tick;
+        return silence >= _electionTimeout && silence - Scheduler.AwakeTime.GetElapsedTime(awakeAt) >= _tick;
     }
 
     /// <summary>True from the end of a suspension until the loop has noticed it, on a leader that may have been deposed meanwhile.</summary>

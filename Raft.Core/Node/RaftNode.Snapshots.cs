@@ -20,26 +20,30 @@ public sealed partial class RaftNode
     private ApplyLoop CreateApplyLoop(IStateMachine stateMachine)
     {
         var host = new StateMachineHost(stateMachine, _storage, PostSnapshotAbandoned, _logger);
-        return new ApplyLoop(host, _storage, _proposals, _options.Snapshots, _snapshotSaver, _metrics, _mailbox.Wake);
+        return new ApplyLoop(Scheduler, host, _storage, _proposals, _options.Snapshots, _snapshotSaver, _metrics, _mailbox.Wake);
     }
 
-    private SnapshotSaver CreateSaver()
-        => new(_storage, snapshot => _mailbox.PostNotice(() => OnSnapshotSaved(snapshot)), PostSnapshotAbandoned, LogSnapshotNotReleased);
+    private SnapshotSaver CreateSaver() => new(
+        Scheduler,
+        _storage,
+        snapshot => _mailbox.PostNotice(() => OnSnapshotSaved(snapshot)),
+        PostSnapshotAbandoned,
+        LogSnapshotNotReleased);
 
     private void PostSnapshotAbandoned(Exception error) => _mailbox.PostNotice(() => OnSnapshotAbandoned(error));
 
-    private SnapshotSender CreateSender()
-        => new(
-            _storage,
-            message => _mailbox.PostNotice(() => Send(message)),
-            chunk => _mailbox.PostNotice(() => _core.OnChunkGone(chunk)));
+    private SnapshotSender CreateSender() => new(
+        Scheduler,
+        _storage,
+        message => _mailbox.PostNotice(() => Send(message)),
+        chunk => _mailbox.PostNotice(() => _core.OnChunkGone(chunk)));
 
-    private SnapshotReceiver CreateReceiver()
-        => new(
-            _storage,
-            (snapshot, upTo) => _mailbox.PostNotice(() => _core.OnChunkWritten(snapshot, upTo)),
-            snapshot => _mailbox.PostNotice(() => _core.OnSnapshotStaged(snapshot)),
-            OnStagingFailed);
+    private SnapshotReceiver CreateReceiver() => new(
+        Scheduler,
+        _storage,
+        (snapshot, upTo) => _mailbox.PostNotice(() => _core.OnChunkWritten(snapshot, upTo)),
+        snapshot => _mailbox.PostNotice(() => _core.OnSnapshotStaged(snapshot)),
+        OnStagingFailed);
 
     private void OnSnapshotSaved(SnapshotMetadata snapshot)
     {

@@ -38,7 +38,8 @@ public sealed partial class RaftNode
                 CommitIndex = committed,
                 LeaderCommitIndex = leaderCommitted,
                 AppliedIndex = applied,
-                IsReady = applied >= tail && view is { IsStateMachineStalled: false, IsRemoved: false } && !isStopped && _failure is null,
+                IsReady = applied >= tail && !isStopped && _failure is null
+                    && view is { IsStateMachineStalled: false, IsStorageStalled: false, IsRemoved: false, IsRejoining: false },
                 Failure = _failure,
                 IsStopped = isStopped,
             };
@@ -103,7 +104,9 @@ public sealed partial class RaftNode
             && view.IsStorageStalled == IsStorageStalled && view.IsStateMachineStalled == IsStateMachineStalled && view.IsRemoved == _isRemoved
             && ReferenceEquals(view.Configuration, _isRemoved ? _core.KnownMembers : _core.Configuration) && view.ConfigurationIndex == _core.ConfigurationIndex
             && view.BaseIndex == _core.LogBase.Index && view.SnapshotIndex == (_core.Snapshot?.Id.Index ?? 0)
-            && view.SnapshotFailures == _snapshotFailures && ReferenceEquals(view.SnapshotFailure, _snapshotFailure);
+            && view.ClusterIdentity == (_identity?.Own.Cluster.Id ?? 0) && view.IsRejoining == _core.IsRejoining && view.IsOverloaded == IsOverloaded
+            && ReferenceEquals(view.RejoiningMembers, _rejoiningMembers) && ReferenceEquals(view.IdentityConflict, IdentityConflict)
+            && view.HasDiverged != _core.DivergentLeader.IsNone && view.SnapshotFailures == _snapshotFailures && ReferenceEquals(view.SnapshotFailure, _snapshotFailure);
 
     private RaftStatus CreateView()
         => new()
@@ -115,6 +118,13 @@ public sealed partial class RaftNode
             IsStorageStalled = IsStorageStalled,
             IsStateMachineStalled = IsStateMachineStalled,
             IsRemoved = _isRemoved,
+            IsOverloaded = IsOverloaded,
+            ClusterIdentity = _identity?.Own.Cluster.Id ?? 0,
+            StorageId = _storage.StorageId,
+            IsRejoining = _core.IsRejoining,
+            RejoiningMembers = _rejoiningMembers,
+            IdentityConflict = IdentityConflict,
+            HasDiverged = !_core.DivergentLeader.IsNone,
             LastIndex = _core.LastLogId.Index,
             CommitIndex = _core.CommitIndex,
             AppliedIndex = _apply.Applied,

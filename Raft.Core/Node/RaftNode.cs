@@ -1,10 +1,10 @@
-using System.Buffers.Binary;
-using System.Security.Cryptography;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Raft.Core.Consensus;
 using Raft.Core.Membership;
 using Raft.Core.Node.Events;
+using Raft.Core.Node.Forwarding;
+using Raft.Core.Node.Scheduling;
 using Raft.Core.StateMachine;
 using Raft.Core.Storage;
 using Raft.Core.Transport;
@@ -25,13 +25,14 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
     private readonly Mailbox _mailbox;
     private readonly RaftCore _core;
     private readonly NodeMetrics _metrics;
-    private readonly CompletionPool<ProposalResult> _proposers = new();
-    private readonly CompletionPool<bool> _readers = new();
+    private readonly CompletionPool<ProposalResult> _proposers;
+    private readonly CompletionPool<bool> _readers;
     private readonly PendingProposals _proposals;
     private readonly PendingReads _reads;
     private readonly ApplyLoop _apply;
+    private readonly ClusterClock? _clock;
     private readonly CancellationTokenSource _stop = new();
-    private readonly TaskCompletionSource _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _completion;
     private IDisposable? _ticker;
     private Exception? _failure;
     private int _started;
@@ -57,6 +58,18 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
         IStateMachine stateMachine,
         TimeProvider? time = null,
         ILogger<RaftNode>? logger = null)
+        : this(options, storage, transport, stateMachine, time, logger, NodeScheduler.Default)
+    {
+    }
+
+    internal RaftNode(
+        RaftNodeOptions options,
+        IRaftStorage storage,
+        IRaftTransport transport,
+        IStateMachine stateMachine,
+        TimeProvider? time,
+        ILogger<RaftNode>? logger,
+        NodeScheduler scheduler)
     {
         ArgumentNullException.ThrowIfNull(options);
         ArgumentNullException.ThrowIfNull(storage);
@@ -64,6 +77,10 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
         ArgumentNullException.ThrowIfNull(stateMachine);
         options.Validate();
         _options = options;
+        Scheduler = scheduler;
+        _completion = new TaskCompletionSource(scheduler.CompletionOptions);
+        _proposers = new CompletionPool<ProposalResult>(scheduler);
+        _readers = new CompletionPool<bool>(scheduler);
         _slowDisk = new SlowDiskWatch(options.MaxSlowDiskTicks);
         _storage = storage;
         _transport = transport;
@@ -74,10 +91,14 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
         _metrics = new NodeMetrics(options.Id, options.ClusterId, _time);
         _proposals = new PendingProposals(_metrics);
         _reads = new PendingReads(_metrics);
-        _forwarded = new ForwardedProposals(RandomSeed());
+        _send = Send;
+        _unsent = new ForwardQueue(options.MailboxCapacity, options.MailboxBytes);
+        _forwarded = new ForwardedProposals(scheduler.NextRandom());
+        _backlog = new ApplyBacklog((ulong)options.MaxApplyBacklog, options.Raft.ElectionTicks);
         _tick = options.Ticker?.Interval ?? options.TickInterval;
         _electionTimeout = _tick * options.Raft.ElectionTicks;
-        _core = new RaftCore(options.Id, ClusterConfiguration.Empty, CreateCoreOptions(), storage.Recovered, storage, options.Seed ?? RandomSeed());
+        ulong seed = options.Seed ?? scheduler.NextRandom();
+        _core = new RaftCore(options.Id, ClusterConfiguration.Empty, CreateCoreOptions(), storage.Recovered, storage, seed);
         if (storage.Recovered.IsEmpty && !options.Configuration.IsEmpty)
         {
             _core.Bootstrap(options.Configuration);
@@ -87,6 +108,8 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
         _snapshotSender = CreateSender();
         _snapshotReceiver = CreateReceiver();
         _apply = CreateApplyLoop(stateMachine);
+        _clock = stateMachine is ITimedStateMachine timed ? new ClusterClock(_core, timed, _time, _electionTimeout * ForwardPatience) : null;
+        _identity = CreateIdentityGuard();
         _seen = Look();
         _peerTable = new PeerTable(_time);
         _view = CreateView();
@@ -99,6 +122,8 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
 
     /// <inheritdoc/>
     public Task Completion => _completion.Task;
+
+    internal NodeScheduler Scheduler { get; }
 
     /// <summary>Starts storage, transport and the node's loops.</summary>
     /// <exception cref="InvalidOperationException">The node was started before.</exception>
@@ -117,9 +142,8 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
 
         // It knows of no leader, so there is none to wait for.
         _mailbox.PostNotice(() => _core.OnGone(NodeId.None));
-        _ticker = _options.Ticker?.Add(_mailbox.PostTick)
-            ?? _time.CreateTimer(static mailbox => ((Mailbox)mailbox!).PostTick(), _mailbox, _options.TickInterval, _options.TickInterval);
-        _ = Task.Run(RunAsync);
+        _ticker = _options.Ticker?.Add(_mailbox.PostTick) ?? TickThread.Start(_time, _tick, _mailbox.PostTick);
+        _ = RunAsync();
     }
 
     /// <summary>
@@ -140,7 +164,7 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
             await HandOverAsync().ConfigureAwait(false);
         }
 
-        await _stop.CancelAsync().ConfigureAwait(false);
+        _stop.Cancel();
         await _completion.Task.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
@@ -157,51 +181,10 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
         => RaftDiagnostics.Source.HasListeners() ? ReadTracedAsync(consistency, cancellationToken) : ReadUntraced(consistency, cancellationToken);
 
     /// <inheritdoc/>
-    public async ValueTask TransferLeadershipAsync(NodeId target = default, CancellationToken cancellationToken = default)
-    {
-        RequireStarted();
-        cancellationToken.ThrowIfCancellationRequested();
-        var transferrer = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        if (!_mailbox.TryPost(NodeInput.OfTransfer(target, transferrer)))
-        {
-            throw IsStopping ? new RaftStoppedException(StopReason) : new LeadershipTransferException("The node's mailbox is full.");
-        }
-
-        await transferrer.Task.WaitAsync(cancellationToken).ConfigureAwait(false);
-    }
-
-    /// <inheritdoc/>
     public async ValueTask DisposeAsync() => await StopAsync().ConfigureAwait(false);
 
     /// <summary>True once a call that the mailbox refuses is refused because the node stops.</summary>
     private bool IsStopping => _stop.IsCancellationRequested || _completion.Task.IsCompleted;
-
-    private async Task HandOverAsync()
-    {
-        if (Status.Role != Role.Leader)
-        {
-            return;
-        }
-
-        try
-        {
-            await TransferLeadershipAsync().AsTask().WaitAsync(_options.StopTimeout / 2, _time).ConfigureAwait(false);
-        }
-        catch (Exception reason) when (reason is NotLeaderException or LeadershipTransferException or RaftStoppedException or TimeoutException)
-        {
-            LogNotHandedOver(reason.Message);
-        }
-    }
-
-    [LoggerMessage(Level = LogLevel.Information, Message = "Leadership was not handed over before the stop: {Reason}")]
-    private partial void LogNotHandedOver(string reason);
-
-    private static ulong RandomSeed()
-    {
-        Span<byte> bytes = stackalloc byte[sizeof(ulong)];
-        RandomNumberGenerator.Fill(bytes);
-        return BinaryPrimitives.ReadUInt64LittleEndian(bytes);
-    }
 
     /// <summary>What storage and transport see of the node.</summary>
     private sealed class Listener(RaftNode node) : IStorageListener, ITransportListener

@@ -58,7 +58,7 @@ public sealed record RaftNodeOptions
 
     /// <summary>
     /// Ticks at which commands that the others have committed may wait for the leader's own disk, before it hands over; each at which its disk keeps up takes three
-    /// back. Twice as many each further time; 0 for never.
+    /// back. Twice as many when it happens again soon; 0 for never.
     /// </summary>
     public int MaxSlowDiskTicks { get; init; } = 50;
 
@@ -67,6 +67,12 @@ public sealed record RaftNodeOptions
     /// stalls, and does not campaign until the state machine returns: it could commit, and answer nobody. More than its longest sound step.
     /// </summary>
     public int MaxApplyStallTicks { get; init; } = 100;
+
+    /// <summary>
+    /// Entries that may wait for a leader's state machine once the oldest has waited for an election timeout. Beyond, the leader refuses
+    /// commands as <see cref="ProposalStatus.Overloaded"/>.
+    /// </summary>
+    public int MaxApplyBacklog { get; init; } = 1_000;
 
     /// <summary>Stop, without a failure, once this node is no member of its cluster any more. Otherwise it stays, and serves stale reads.</summary>
     public bool StopWhenRemoved { get; init; }
@@ -99,6 +105,7 @@ public sealed record RaftNodeOptions
         Require(MaxWriteStallTicks >= 1, nameof(MaxWriteStallTicks), "at least 1");
         Require(MaxSlowDiskTicks >= 0, nameof(MaxSlowDiskTicks), "at least 0");
         Require(MaxApplyStallTicks >= 1, nameof(MaxApplyStallTicks), "at least 1");
+        Require(MaxApplyBacklog >= 1, nameof(MaxApplyBacklog), "at least 1");
         Require(StopTimeout > TimeSpan.Zero, nameof(StopTimeout), "greater than zero");
 
         static void Require(bool holds, string name, string bound)

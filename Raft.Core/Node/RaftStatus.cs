@@ -45,6 +45,27 @@ public sealed record RaftStatus
     /// <summary>The cluster has removed this node, as far as it knows. It hears of nothing new, and neither votes nor campaigns.</summary>
     public bool IsRemoved { get; init; }
 
+    /// <summary>The ID of the bootstrap, restore or recovery that began this cluster; 0 while it has none.</summary>
+    public ulong ClusterIdentity { get; init; }
+
+    /// <summary>The ID of this node's storage (<see cref="Storage.IRaftStorage.StorageId"/>).</summary>
+    public ulong StorageId { get; init; }
+
+    /// <summary>This node leads, and within the last election timeout its state machine was so far behind that it refused commands.</summary>
+    public bool IsOverloaded { get; init; }
+
+    /// <summary>This node has lost data. It neither votes nor counts toward a quorum until it has caught up and is readmitted.</summary>
+    public bool IsRejoining { get; init; }
+
+    /// <summary>Other members that are known to have lost data and are not readmitted yet, in ascending order.</summary>
+    public IReadOnlyList<NodeId> RejoiningMembers { get; init; } = [];
+
+    /// <summary>Names a node that this one refuses for its different history, and says what to do; <c>null</c> if there is none.</summary>
+    public string? IdentityConflict { get; init; }
+
+    /// <summary>The <see cref="IdentityConflict"/> is with the leader that this node follows.</summary>
+    internal bool HasDiverged { get; init; }
+
     /// <summary>Index of the last entry in its log.</summary>
     public required ulong LastIndex { get; init; }
 

@@ -10,29 +10,44 @@ internal sealed class SlowDiskWatch(int limit)
     // A sound disk is the last one now and then. The count grows only where that is so at more than three ticks of four.
     private const int Forgiven = 3;
 
+    // A doubled limit is halved again after this many times its own length without a handover.
+    private const int CoolDown = 20;
+
+    private readonly long _configured = limit;
     private long _limit = limit;
     private long _late;
+    private long _calm;
     private ulong _term;
     private ulong _stable;
+
+    /// <summary>For every tick, in any role.</summary>
+    public void Relax()
+    {
+        if (_limit > _configured && ++_calm >= CoolDown * _limit)
+        {
+            (_calm, _limit) = (0, _limit / 2);
+        }
+    }
 
     /// <summary>Looks at a leader's log, once a tick. True when it should hand over.</summary>
     public bool OnTick(ulong term, ulong stable, ulong commit, ulong last)
     {
-        // An idle disk shows nothing, and one that has done nothing since the last look may hang, which has a limit of its own.
-        if (_limit == 0 || stable == last || stable == _stable)
-        {
-            return false;
-        }
-
+        bool hasSynced = stable != _stable;
         long before = term == _term ? _late : 0;
-        (_term, _stable, _late) = (term, stable, commit > stable ? before + 1 : Math.Max(0, before - Forgiven));
-        if (_late < _limit)
+        (_term, _stable) = (term, stable);
+
+        // An idle disk shows nothing, and neither does a sync that no committed command waits for yet.
+        bool keepsUp = hasSynced && stable < last && before < _limit;
+        _late = commit > stable ? before + 1 : keepsUp ? Math.Max(0, before - Forgiven) : before;
+
+        // A disk that has finished nothing since the last look may hang, which has a limit of its own.
+        if (_limit == 0 || _late < _limit || !hasSynced)
         {
             return false;
         }
 
         // Where leading itself is what slows a disk down, leadership would go round for ever at the same pace.
-        (_late, _limit) = (0, 2 * _limit);
+        (_late, _calm, _limit) = (0, 0, 2 * _limit);
         return true;
     }
 }

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Raft.Core.Node.Scheduling;
 
 namespace Raft.Core.Node;
 
@@ -7,10 +8,15 @@ namespace Raft.Core.Node;
 /// The loop goes on from the end of the thread pool's queue, also when the signal was set already. Callers that were just answered stand in that queue, so
 /// their next commands travel together, and not in a message for every few; and a busy node leaves the pool to other groups between its turns.
 /// </remarks>
-internal sealed class WakeSignal : INotifyCompletion, IThreadPoolWorkItem
+internal sealed class WakeSignal(NodeScheduler? scheduler = null, NodeWork kind = NodeWork.Loop) : INotifyCompletion, IThreadPoolWorkItem
 {
+    private readonly NodeScheduler _scheduler = scheduler ?? NodeScheduler.Default;
     private Action? _loop;
     private State _state;
+    private int _standIn;
+    private bool _isDue;
+    private bool _isQueued;
+    private volatile bool _wasQueuedAtLastCheck;
 
     private enum State
     {
@@ -45,8 +51,43 @@ internal sealed class WakeSignal : INotifyCompletion, IThreadPoolWorkItem
     /// <summary>A turn begins, which sees whatever was done before the signals so far.</summary>
     public void GetResult() => Interlocked.Exchange(ref _state, State.Running);
 
-    /// <inheritdoc/>
-    void IThreadPoolWorkItem.Execute() => _loop!();
+    /// <summary>True while the loop runs in <see cref="RunIfStarved"/> and the thread pool has still not come to it.</summary>
+    public bool IsStarved => _wasQueuedAtLastCheck && Volatile.Read(ref _isQueued) && _standIn == Environment.CurrentManagedThreadId;
 
-    private void Resume() => ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+    /// <summary>Runs the loop on this thread if the thread pool has left it waiting since the previous call.</summary>
+    public void RunIfStarved()
+    {
+        if (_wasQueuedAtLastCheck)
+        {
+            _standIn = Environment.CurrentManagedThreadId;
+            RunIfDue();
+        }
+
+        _wasQueuedAtLastCheck = Volatile.Read(ref _isQueued);
+    }
+
+    /// <inheritdoc/>
+    void IThreadPoolWorkItem.Execute()
+    {
+        Interlocked.Exchange(ref _isQueued, false);
+        _wasQueuedAtLastCheck = false;
+        RunIfDue();
+    }
+
+    private void RunIfDue()
+    {
+        if (Interlocked.Exchange(ref _isDue, false))
+        {
+            _loop!();
+        }
+    }
+
+    private void Resume()
+    {
+        Volatile.Write(ref _isDue, true);
+        if (!Interlocked.Exchange(ref _isQueued, true))
+        {
+            _scheduler.Post(kind, this);
+        }
+    }
 }

@@ -9,7 +9,10 @@ internal sealed class Progress(ulong next, Inflights inflights)
 {
     private bool _appendDue;
     private bool _probeSent;
+    private bool _isProbeRepeated;
+    private bool _mayRepeat = true;
     private bool _activeBefore;
+    private ulong _rejoinMarker;
     private int _window = int.MaxValue;
 
     /// <summary>Highest index known to be durable there and equal to ours.</summary>
@@ -38,6 +41,24 @@ internal sealed class Progress(ulong next, Inflights inflights)
     /// <summary>The member gets no commands. It never becomes another kind of member, nor another kind a witness.</summary>
     public bool IsWitness { get; init; }
 
+    /// <summary>The lease time, in microseconds, that the member promised with its newest confirmation.</summary>
+    public ulong LeasePromise { get; set; }
+
+    /// <inheritdoc cref="Consensus.Message.PriorityDeficit"/>
+    public ulong PriorityDeficit { get; set; }
+
+    /// <summary>Ticks since the member's last response.</summary>
+    public long SilentTicks { get; private set; }
+
+    /// <summary>The node has found that the member lost data, and has not readmitted it yet.</summary>
+    public bool IsSuspended { get; set; }
+
+    /// <summary>The member's responses count toward a quorum.</summary>
+    public bool Counts => !IsSuspended && _rejoinMarker == 0;
+
+    /// <summary>Index of the marker that ended the member's rejoin; 0 before that.</summary>
+    public ulong RejoinedAt { get; private set; }
+
     public Inflights Inflights => inflights;
 
     /// <summary>The snapshot on its way; <c>null</c> outside of <see cref="ProgressState.Snapshot"/>.</summary>
@@ -50,7 +71,7 @@ internal sealed class Progress(ulong next, Inflights inflights)
     public bool CanSendEntries
         => State switch
         {
-            ProgressState.Probe => !_probeSent,
+            ProgressState.Probe => !_probeSent && !_isProbeRepeated,
             ProgressState.Replicate => !inflights.IsFull && inflights.Count < _window,
             _ => false,
         };
@@ -66,6 +87,27 @@ internal sealed class Progress(ulong next, Inflights inflights)
 
     /// <summary>Nothing is to be found out about the member's log: what carries no entry needs no answer.</summary>
     public bool IsInStep => State == ProgressState.Replicate && !_appendDue;
+
+    public void Tick()
+    {
+        SilentTicks++;
+        _mayRepeat = true;
+    }
+
+    public void OnResponse() => (RecentlyActive, SilentTicks) = (true, 0);
+
+    public void OnGone() => SilentTicks = int.MaxValue;
+
+    /// <summary>The member counts again once the entry at <paramref name="marker"/> is committed and stored there.</summary>
+    public void BeginRejoin(ulong marker) => _rejoinMarker = marker;
+
+    public void FinishRejoin(ulong commit)
+    {
+        if (_rejoinMarker != 0 && _rejoinMarker <= Math.Min(Match, commit))
+        {
+            (RejoinedAt, _rejoinMarker) = (_rejoinMarker, 0);
+        }
+    }
 
     /// <summary>Whether the member was heard of since the last call.</summary>
     public bool TakeActivity()
@@ -150,7 +192,7 @@ internal sealed class Progress(ulong next, Inflights inflights)
 
         Next = Math.Max(Math.Min(rejected, retryFrom + 1), Match + 1);
         SentCommit = 0;
-        _probeSent = false;
+        _probeSent = _isProbeRepeated = false;
         return true;
     }
 
@@ -171,18 +213,25 @@ internal sealed class Progress(ulong next, Inflights inflights)
         State = ProgressState.Probe;
         Next = Match + 1;
         SentCommit = 0;
-        _probeSent = false;
+        _probeSent = _isProbeRepeated = false;
         inflights.Clear();
     }
 
     /// <summary>The member followed this leader after the read round had begun.</summary>
     public void ConfirmRead(ulong context) => ReadContext = Math.Max(ReadContext, context);
 
-    /// <summary>A heartbeat was answered. What is unacknowledged by now may be lost: ask, even when the window is full.</summary>
+    /// <summary>
+    /// A heartbeat was answered. What is unacknowledged by now may be lost: ask, even when the window is full. The member's disk may just be
+    /// slow, so the question carries no entries and is asked once a tick, however many heartbeats the reads cause.
+    /// </summary>
     public void OnHeartbeatResponse(ulong lastIndex)
     {
-        _probeSent = false;
-        _appendDue = Match < lastIndex;
         Transfer?.Resume();
+        if (_mayRepeat && (State == ProgressState.Probe || Match < lastIndex))
+        {
+            _isProbeRepeated |= _probeSent;
+            _mayRepeat = _probeSent = false;
+            _appendDue = Match < lastIndex;
+        }
     }
 }

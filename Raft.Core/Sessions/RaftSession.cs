@@ -1,3 +1,4 @@
+using Raft.Core.Consensus;
 using Raft.Core.Node;
 
 namespace Raft.Core.Sessions;
@@ -32,7 +33,7 @@ public sealed class RaftSession : IAsyncDisposable
     /// <summary>Opens a session.</summary>
     /// <param name="raft">A node of this process.</param>
     /// <param name="options">How to reach the leader.</param>
-    /// <param name="time">Stamps commands and times retries; the system's by default. Log time follows the fastest clock of all clients.</param>
+    /// <param name="time">Times retries; the system's by default.</param>
     /// <param name="cancellationToken">Ends the attempts.</param>
     /// <exception cref="System.ComponentModel.DataAnnotations.ValidationException">An option is out of its bounds.</exception>
     /// <exception cref="NotLeaderException">No leader could be reached in time.</exception>
@@ -44,13 +45,13 @@ public sealed class RaftSession : IAsyncDisposable
         IRaft raft, RaftSessionOptions? options = null, TimeProvider? time = null, CancellationToken cancellationToken = default)
     {
         var sender = new SessionSender(raft, options, time);
-        SessionClient? client = null;
-        await sender.SendAsync(
-            () => SessionClient.EncodeOpen(sender.Time),
-            reply => (client = new SessionClient(reply, sender.Time)) is not null,
+        RaftSession? session = null;
+        await sender.RetryAsync(
+            async () => (session = await OpenOnceAsync(sender, cancellationToken).ConfigureAwait(false)) is not null,
+            sender.Time.GetTimestamp(),
             onUnknown: null,
             cancellationToken).ConfigureAwait(false);
-        return new RaftSession(client!, sender);
+        return session!;
     }
 
     /// <summary>Replaces the limits of the cluster, for all sessions. Safe to repeat.</summary>
@@ -74,15 +75,36 @@ public sealed class RaftSession : IAsyncDisposable
     /// <exception cref="ProposalDroppedException">The command is too large, or no node had room for it; it was certainly not carried out.</exception>
     /// <exception cref="OutcomeUnknownException">An attempt may have carried it out, and no later one got an answer in time.</exception>
     /// <exception cref="RaftStoppedException">The node has stopped; the command was certainly not carried out.</exception>
-    public async ValueTask<ReadOnlyMemory<byte>> ProposeAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken = default)
+    public ValueTask<ReadOnlyMemory<byte>> ProposeAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken = default)
+        => ProposeAsync(command, _sender.Time.GetTimestamp(), cancellationToken);
+
+    /// <summary>Makes one attempt to open a session.</summary>
+    internal static async Task<RaftSession> OpenOnceAsync(SessionSender sender, CancellationToken cancellationToken)
     {
-        SessionRequest request = await _client.BeginAsync(command, cancellationToken).ConfigureAwait(false);
+        SessionClient? client = null;
+        await sender.TrySendAsync(
+            SessionClient.EncodeOpen(sender.Time), reply => (client = new SessionClient(reply, sender.Time)) is not null, cancellationToken)
+            .ConfigureAwait(false);
+        return new RaftSession(client!, sender);
+    }
+
+    /// <summary>Proposes for a call that began at the timestamp <paramref name="began"/>.</summary>
+    internal async ValueTask<ReadOnlyMemory<byte>> ProposeAsync(ReadOnlyMemory<byte> command, long began, CancellationToken cancellationToken)
+    {
+        ValueTask<SessionRequest> room = _client.BeginAsync(command, cancellationToken);
+        bool hasWaited = !room.IsCompleted;
+        SessionRequest request = await room.ConfigureAwait(false);
         try
         {
+            if (hasWaited && _sender.Options.RetryFor > TimeSpan.Zero && _sender.IsOver(began))
+            {
+                throw new ProposalDroppedException(ProposalStatus.Overloaded, "The session's window stayed full.");
+            }
+
             ReadOnlyMemory<byte> answer = default;
-            await _sender.SendAsync(
-                () => _client.Encode(request),
-                bytes => _client.TryComplete(request, bytes, out answer),
+            await _sender.RetryAsync(
+                () => _sender.TrySendAsync(_client.Encode(request), bytes => _client.TryComplete(request, bytes, out answer), cancellationToken),
+                began,
                 () => request.OutcomeUnknown = true,
                 cancellationToken).ConfigureAwait(false);
             Volatile.Write(ref _used, 1);

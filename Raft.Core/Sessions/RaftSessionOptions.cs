@@ -15,7 +15,7 @@ public sealed record RaftSessionOptions
     /// <summary>Wait between two attempts of a command.</summary>
     public TimeSpan RetryDelay { get; init; } = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>Time after which no further attempt of a command begins; far less than <see cref="SessionLimits.Timeout"/>.</summary>
+    /// <summary>Time from the call after which no further attempt begins; far less than <see cref="SessionLimits.Timeout"/>.</summary>
     public TimeSpan RetryFor { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>

@@ -67,8 +67,8 @@ public static class SessionCodec
     }
 
     /// <summary>
-    /// Replaces the clock in an encoded command. For a node that takes commands from clients whose clocks it does not trust: one that runs ahead makes the
-    /// sessions of all others expire. Returns false when the bytes are no command of a known version.
+    /// Replaces the clock in an encoded command. A leading <see cref="Node.RaftNode"/> does so itself when its state machine is a
+    /// <see cref="SessionStateMachine"/>. Returns false when the bytes are no command of a known version.
     /// </summary>
     public static bool TryStamp(Span<byte> command, DateTimeOffset now)
     {

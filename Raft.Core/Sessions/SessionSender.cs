@@ -27,17 +27,30 @@ internal sealed class SessionSender
     /// <param name="take">Takes a reply; returns false when the command must be sent again.</param>
     /// <param name="onUnknown">An attempt ended without an answer.</param>
     /// <param name="cancellationToken">Ends the attempts.</param>
-    public async ValueTask SendAsync(
-        Func<byte[]> encode, Func<ReadOnlyMemory<byte>, bool> take, Action? onUnknown, CancellationToken cancellationToken)
+    public ValueTask SendAsync(Func<byte[]> encode, Func<ReadOnlyMemory<byte>, bool> take, Action? onUnknown, CancellationToken cancellationToken)
+        => RetryAsync(() => TrySendAsync(encode(), take, cancellationToken), Time.GetTimestamp(), onUnknown, cancellationToken);
+
+    /// <summary>Makes one attempt; false when the command must be sent again.</summary>
+    public async ValueTask<bool> TrySendAsync(byte[] command, Func<ReadOnlyMemory<byte>, bool> take, CancellationToken cancellationToken)
+        => take(await AttemptAsync(command, cancellationToken).ConfigureAwait(false));
+
+    /// <summary>True when a call that began at that timestamp may begin no further attempt.</summary>
+    public bool IsOver(long began) => Time.GetElapsedTime(began) >= Options.RetryFor;
+
+    /// <summary>What is left of that call's time, within what a timer takes.</summary>
+    public TimeSpan TimeLeft(long began)
+        => TimeSpan.FromMilliseconds(Math.Clamp((Options.RetryFor - Time.GetElapsedTime(began)).TotalMilliseconds, 0, int.MaxValue));
+
+    /// <summary>Repeats an attempt until it returns true, or the time of the call that began at <paramref name="began"/> is over.</summary>
+    public async ValueTask RetryAsync(Func<ValueTask<bool>> attempt, long began, Action? onUnknown, CancellationToken cancellationToken)
     {
-        long began = Time.GetTimestamp();
         bool unknown = false;
         while (true)
         {
             Exception refusal;
             try
             {
-                if (take(await AttemptAsync(encode(), cancellationToken).ConfigureAwait(false)))
+                if (await attempt().ConfigureAwait(false))
                 {
                     return;
                 }
@@ -55,7 +68,7 @@ internal sealed class SessionSender
                 refusal = error;
             }
 
-            if (IsFinal(refusal) || Time.GetElapsedTime(began) >= Options.RetryFor)
+            if (IsFinal(refusal) || IsOver(began))
             {
                 throw unknown ? new OutcomeUnknownException("The command may have been carried out by an attempt that ended without an answer.", refusal) : refusal;
             }

@@ -10,7 +10,7 @@ namespace Raft.Core.Sessions;
 /// carried out at most once and gets the first reply again. Every entry's payload is a <see cref="SessionCommand"/>, every reply a <see cref="SessionReply"/>.
 /// What happens is decided by the log alone, so it is the same on every node. Used by the thread that applies commands.
 /// </summary>
-public class SessionStateMachine : IStateMachine
+public class SessionStateMachine : IStateMachine, ITimedStateMachine
 {
     private static readonly byte[] _done = SessionCodec.EncodeStatus(SessionStatus.Done);
     private static readonly byte[] _expired = SessionCodec.EncodeStatus(SessionStatus.SessionExpired);
@@ -86,6 +86,14 @@ public class SessionStateMachine : IStateMachine
         using var content = new MemoryStream();
         CaptureTable().WriteTo(content, CancellationToken.None);
         return BinaryPrimitives.ReadUInt64LittleEndian(SHA256.HashData(content.GetBuffer().AsSpan(0, (int)content.Length)));
+    }
+
+    /// <inheritdoc/>
+    ReadOnlyMemory<byte> ITimedStateMachine.WithTime(ReadOnlyMemory<byte> command, ulong milliseconds)
+    {
+        byte[] copy = command.ToArray();
+        SessionCodec.TryStamp(copy, DateTimeOffset.FromUnixTimeMilliseconds((long)Math.Min(milliseconds, SessionCommand.MaxTime)));
+        return copy;
     }
 
     private protected SessionTableImage CaptureTable() => new(_table);

@@ -14,7 +14,7 @@ internal sealed class SessionTable
     public SessionLimits Limits { get; private set; } = new();
 
     /// <summary>The latest clock that a command carried, in milliseconds since 1970; never falls.</summary>
-    public ulong LogTime { get; private set; }
+    public ulong LogTime { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
     /// <summary>Number of sessions.</summary>
     public int Count => _sessions.Count;

@@ -20,6 +20,12 @@ public interface IRaftStorage : IRaftLogReader, IAsyncDisposable
     /// </summary>
     int MaxPayloadBytes => int.MaxValue;
 
+    /// <summary>
+    /// A random number that the storage drew when it was created and keeps for as long as its data. A storage that has one also keeps
+    /// <see cref="StorageWrite.Identity"/>. With 0, the default, the node compares no IDs. A storage that wraps another one passes it on.
+    /// </summary>
+    ulong StorageId => 0;
+
     /// <summary>Names who is told of completed and failed writes. Called once, before the first <see cref="Enqueue"/>.</summary>
     void Start(IStorageListener listener);
 

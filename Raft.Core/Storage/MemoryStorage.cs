@@ -1,4 +1,5 @@
 using Raft.Core.Log;
+using Raft.Core.Node.Scheduling;
 
 namespace Raft.Core.Storage;
 
@@ -21,6 +22,7 @@ public sealed class MemoryStorage(bool completeAtOnce = true) : IRaftStorage
     private readonly MemorySnapshots _snapshots = new();
     private readonly Queue<StorageWrite> _pending = [];
     private HardState _durableHardState;
+    private ReadOnlyMemory<byte> _durableIdentity;
     private SnapshotMetadata? _snapshot;
     private SnapshotMetadata? _durableSnapshot;
     private ulong _lastSequence;
@@ -38,10 +40,14 @@ public sealed class MemoryStorage(bool completeAtOnce = true) : IRaftStorage
                 {
                     Snapshot = _durableSnapshot,
                     Configurations = _durableLog.Configurations(),
+                    Identity = _durableIdentity,
                 };
             }
         }
     }
+
+    /// <inheritdoc/>
+    public ulong StorageId { get; init; } = NodeScheduler.Default.NextRandom() | 1;
 
     /// <summary>How many writes were enqueued and are not durable.</summary>
     public int PendingWrites
@@ -173,6 +179,7 @@ public sealed class MemoryStorage(bool completeAtOnce = true) : IRaftStorage
     {
         _durableLog.Apply(write);
         _durableHardState = write.HardState;
+        _durableIdentity = write.Identity.IsEmpty ? _durableIdentity : write.Identity;
         if (write.Snapshot is SnapshotMetadata newest)
         {
             _durableSnapshot = newest;

@@ -15,6 +15,9 @@ public sealed record RecoveredState(HardState HardState, LogId Base, ulong LastI
     /// <summary>The entries after <see cref="Base"/> that are configurations, ascending.</summary>
     public IReadOnlyList<Entry> Configurations { get; init; } = [];
 
+    /// <summary>The newest durable <see cref="StorageWrite.Identity"/>; empty if there is none.</summary>
+    public ReadOnlyMemory<byte> Identity { get; init; }
+
     /// <summary>The state of a storage that never held anything.</summary>
     public static RecoveredState Empty { get; } = new(default, default, 0, []);
 

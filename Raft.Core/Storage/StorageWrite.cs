@@ -18,4 +18,10 @@ public readonly record struct StorageWrite(ulong Sequence, HardState HardState, 
     /// Otherwise the whole log is given up. <see cref="Entries"/> continue from there. Never beyond the newest snapshot.
     /// </summary>
     public LogId? Base { get; init; }
+
+    /// <summary>
+    /// The node's identity record from now on; empty when it is unchanged. Opaque, and about 20 bytes a member. It may become durable before
+    /// the rest of the write, never after it. Only a storage with an <see cref="IRaftStorage.StorageId"/> gets one.
+    /// </summary>
+    public ReadOnlyMemory<byte> Identity { get; init; }
 }

@@ -118,7 +118,20 @@ public sealed class FasterStorageInspection : IDisposable
                 + $"behind index {read.Known.LastIndex}."));
         }
 
+        VerifyIdentity();
         Contents = new StorageContents(_disk, segments, marker, ReadOwner(marker), read);
+    }
+
+    private void VerifyIdentity()
+    {
+        try
+        {
+            IdentityFile.Read(_disk);
+        }
+        catch (StorageCorruptedException e)
+        {
+            _findings.Insert(0, new StorageFinding(StorageFindingKind.Damage, _disk.PathOf(IdentityFile.Name), null, e.Message));
+        }
     }
 
     private string ReadOwner(Marker marker)
@@ -145,6 +158,7 @@ public sealed class FasterStorageInspection : IDisposable
         DirectoryLock.Name => StorageFileRole.Lock,
         MarkerFile.Name => StorageFileRole.Marker,
         OwnerFile.Name => StorageFileRole.Owner,
+        IdentityFile.Name => StorageFileRole.Identity,
         _ when Contents is not null => Contents.RoleOf(name),
         _ when SegmentFiles.NumberOf(name) is not null => StorageFileRole.Log,
         _ => SnapshotName.IsFile(name) ? StorageFileRole.Snapshot : StorageFileRole.Unknown,

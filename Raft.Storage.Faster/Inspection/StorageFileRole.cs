@@ -26,4 +26,7 @@ public enum StorageFileRole
 
     /// <summary>Names the node that the directory belongs to, where the marker names none.</summary>
     Owner,
+
+    /// <summary>The IDs of the node's cluster and of its members' storages.</summary>
+    Identity,
 }

@@ -46,7 +46,7 @@ internal ref struct FrameDecoder(ReadOnlySpan<byte> frame, long maxMessageSize)
         ulong type = 0, from = 0, to = 0, term = 0, logIndex = 0, logTerm = 0, commit = 0, reject = 0, rejectHint = 0, readContext = 0, transfer = 0, group = 0, notice = 0;
         ulong? applied = null;
         int entryCount = 0;
-        ReadOnlySpan<byte> chunk = default;
+        ReadOnlySpan<byte> chunk = default, identity = default;
         bool hasChunk = false;
         var reader = new ProtoReader(block);
         while (reader.MoveNext())
@@ -69,6 +69,7 @@ internal ref struct FrameDecoder(ReadOnlySpan<byte> frame, long maxMessageSize)
                 case RaftMessage.GroupFieldNumber: group = reader.ReadNumber(); break;
                 case RaftMessage.AppliedFieldNumber: applied = reader.ReadNumber(); break;
                 case RaftMessage.NoticeFieldNumber: notice = reader.ReadNumber(); break;
+                case RaftMessage.IdentityFieldNumber: identity = reader.ReadBlock(); break;
                 default: reader.Skip(); break;
             }
         }
@@ -91,6 +92,7 @@ internal ref struct FrameDecoder(ReadOnlySpan<byte> frame, long maxMessageSize)
             Group = new GroupId(group),
             Applied = applied,
             IsNotice = notice != 0,
+            Identity = identity.IsEmpty ? default(ReadOnlyMemory<byte>) : identity.ToArray(),
         };
     }
 

@@ -52,6 +52,7 @@ internal static class MessageEncoder
         writer.WriteField(RaftMessage.GroupFieldNumber, message.Group.Value);
         writer.WriteOptional(RaftMessage.AppliedFieldNumber, message.Applied);
         writer.WriteField(RaftMessage.NoticeFieldNumber, message.IsNotice ? 1u : 0u);
+        writer.WriteBytes(RaftMessage.IdentityFieldNumber, message.Identity.Span);
     }
 
     private static void Write(in Entry entry, ref ProtoWriter writer)
@@ -77,7 +78,8 @@ internal static class MessageEncoder
             + ProtoWriter.SizeOfField(RaftMessage.LeadershipTransferFieldNumber, message.LeadershipTransfer ? 1u : 0u)
             + ProtoWriter.SizeOfField(RaftMessage.GroupFieldNumber, message.Group.Value)
             + ProtoWriter.SizeOfOptional(RaftMessage.AppliedFieldNumber, message.Applied)
-            + ProtoWriter.SizeOfField(RaftMessage.NoticeFieldNumber, message.IsNotice ? 1u : 0u);
+            + ProtoWriter.SizeOfField(RaftMessage.NoticeFieldNumber, message.IsNotice ? 1u : 0u)
+            + ProtoWriter.SizeOfBytes(RaftMessage.IdentityFieldNumber, message.Identity.Length);
         foreach (ref readonly Entry entry in message.Entries.Span)
         {
             size = checked(size + ProtoWriter.SizeOfBlock(RaftMessage.EntriesFieldNumber, SizeOf(entry)));

@@ -68,6 +68,9 @@ public sealed class RaftHostOptions
     /// <inheritdoc cref="RaftNodeOptions.MaxApplyStallTicks"/>
     public int MaxApplyStallTicks { get; set; } = 100;
 
+    /// <inheritdoc cref="RaftNodeOptions.MaxApplyBacklog"/>
+    public int MaxApplyBacklog { get; set; } = 1_000;
+
     /// <inheritdoc cref="RaftNodeOptions.StopWhenRemoved"/>
     public bool StopWhenRemoved { get; set; }
 

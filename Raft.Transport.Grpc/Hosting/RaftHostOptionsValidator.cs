@@ -145,6 +145,7 @@ internal sealed class RaftHostOptionsValidator(string section) : IValidateOption
             ("EventCapacity", options.EventCapacity >= 1, "at least 1"),
             ("MaxWriteStallTicks", options.MaxWriteStallTicks >= 1, $"at least 1; a few times {section}:Consensus:ElectionTicks is sound"),
             ("MaxSlowDiskTicks", options.MaxSlowDiskTicks >= 0, "at least 0, which lets a leader with a slow disk lead on"),
+            ("MaxApplyBacklog", options.MaxApplyBacklog >= 1, "at least 1"),
             ("MaxApplyStallTicks", options.MaxApplyStallTicks >= 1, "at least 1; more than the longest step of a sound state machine"),
             ("MailboxBytes", options.MailboxBytes >= options.Consensus.MaxEntryBytes,
                 $"at least {options.Consensus.MaxEntryBytes}, to hold one command of {section}:Consensus:MaxEntryBytes; raise it, or lower that"),

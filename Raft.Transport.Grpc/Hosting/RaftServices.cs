@@ -88,6 +88,7 @@ public static class RaftServices
         EventCapacity = options.EventCapacity,
         MaxWriteStallTicks = options.MaxWriteStallTicks,
         MaxSlowDiskTicks = options.MaxSlowDiskTicks,
+        MaxApplyBacklog = options.MaxApplyBacklog,
         MaxApplyStallTicks = options.MaxApplyStallTicks,
         StopWhenRemoved = options.StopWhenRemoved,
         StopTimeout = options.StopTimeout,

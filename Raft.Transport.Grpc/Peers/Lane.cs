@@ -6,6 +6,6 @@ internal enum Lane
     /// <summary>Everything that <see cref="Snapshot"/> does not carry.</summary>
     Main,
 
-    /// <summary>Pieces of snapshots.</summary>
+    /// <summary>Pieces of snapshots, and copies of heartbeats while large entries may fill the main lane.</summary>
     Snapshot,
 }

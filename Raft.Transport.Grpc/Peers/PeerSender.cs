@@ -10,9 +10,15 @@ namespace Raft.Transport.Grpc.Peers;
 /// </summary>
 internal sealed class PeerSender(LocalNode self, NodeId peer, Uri address) : IAsyncDisposable
 {
+    // On a slow link, one large message can hold up the heartbeats behind it for longer than an election timeout. For as long as it may be
+    // under way, a copy of each heartbeat takes the other lane.
+    private const int LargeMessageBytes = 32 << 10;
+    private const int SlowestBytesPerSecond = 8 << 10;
+
     private readonly LaneSender _messages = new(self, peer, address, Lane.Main);
     private readonly LaneSender _snapshots = new(self, peer, address, Lane.Snapshot);
     private bool _used = true;
+    private TimeSpan _congestedUntil;
 
     /// <summary>Where the peer is reached.</summary>
     public Uri Address => address;
@@ -33,6 +39,18 @@ internal sealed class PeerSender(LocalNode self, NodeId peer, Uri address) : IAs
     {
         Volatile.Write(ref _used, true);
         this[message.Type == MessageType.SnapshotChunk ? Lane.Snapshot : Lane.Main].Send(message);
+        if (message.Type is MessageType.HeartbeatRequest or MessageType.HeartbeatResponse)
+        {
+            if (_congestedUntil > TimeSpan.Zero && self.Time.GetElapsedTime(0) < _congestedUntil)
+            {
+                _snapshots.Send(message);
+            }
+        }
+        else if (message.EntriesSize is >= LargeMessageBytes and long bytes)
+        {
+            TimeSpan until = self.Time.GetElapsedTime(0) + TimeSpan.FromSeconds((double)bytes / SlowestBytesPerSecond);
+            _congestedUntil = until > _congestedUntil ? until : _congestedUntil;
+        }
     }
 
     /// <summary>The peer has called: it is alive, so pauses before the next attempt to reach it end.</summary>

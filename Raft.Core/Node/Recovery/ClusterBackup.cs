@@ -6,8 +6,8 @@ using Raft.Core.Storage;
 namespace Raft.Core.Node.Recovery;
 
 /// <summary>
-/// A cluster's state in one file, as <see cref="RaftNode.BackupAsync"/> writes it: begins a cluster of any members anew. Nodes of the old one must not start again on
-/// what they had stored.
+/// A cluster's state in one file, as <see cref="RaftNode.BackupAsync"/> writes it: begins a cluster of any members anew. The restored cluster has
+/// an ID of its own, and refuses nodes of the old one.
 /// </summary>
 /// <remarks>
 /// The file: <c>RAFTBAK1</c>; the term of the node that wrote it, index, length and CRC-32C of the content, and the CRC-32C of all that, as little-endian numbers of
@@ -16,6 +16,9 @@ namespace Raft.Core.Node.Recovery;
 public static class ClusterBackup
 {
     private const int HeaderBytes = 40;
+
+    /// <summary>Session IDs are log indexes, so a restore skips more indexes than the old cluster can have used since the backup.</summary>
+    private const ulong IndexGap = 1UL << 40;
 
     private static ReadOnlySpan<byte> Magic => "RAFTBAK1"u8;
 
@@ -50,8 +53,8 @@ public static class ClusterBackup
         uint checksum = BinaryPrimitives.ReadUInt32LittleEndian(header.AsSpan(32));
 
         // Elections of nodes that were lost don't reach that far, should one turn up again.
-        var last = new LogId(checked(term + QuorumRecovery.TermGap), index + 1);
-        await StateSeed.PlantAsync(storage, last, members, backup.CopyTo, (written, actual) =>
+        var last = new LogId(checked(term + QuorumRecovery.TermGap), checked(index + IndexGap));
+        await StateSeed.PlantAsync(storage, last, members, checksum, backup.CopyTo, (written, actual) =>
         {
             if (written != size || actual != checksum)
             {

@@ -1,5 +1,6 @@
 using Raft.Core.Log;
 using Raft.Core.Membership;
+using Raft.Core.Node.Identity;
 using Raft.Core.Storage;
 
 namespace Raft.Core.Node.Recovery;
@@ -70,7 +71,8 @@ public static class QuorumRecovery
     /// <param name="configuration">The members from now on. With the survivor as the only one it goes on at once, and others join it later.</param>
     /// <param name="allowOthers">
     /// Let <paramref name="configuration"/> have members beside the survivor. Where they vote, nothing is decided until a majority of all voters runs. One
-    /// that starts on an old disk stops for good when it holds committed entries that the survivor lacks.
+    /// that starts on an old disk stops for good when it holds committed entries that the survivor lacks. Stop the others before the recovery,
+    /// and empty those that were rejoining.
     /// </param>
     /// <returns>What was done.</returns>
     /// <exception cref="RecoveryRefusedException">
@@ -85,9 +87,19 @@ public static class QuorumRecovery
         QuorumRecoveryPlan plan = Plan(storage, survivor, configuration, allowOthers);
         var listener = new FirstWrite();
         storage.Start(listener);
-        storage.Enqueue(plan.ToWrite(sequence: 1));
+        storage.Enqueue(plan.ToWrite(sequence: 1) with { Identity = storage.StorageId == 0 ? default : IdentityAfter(plan, storage) });
         await listener.Done.ConfigureAwait(false);
         return plan;
+    }
+
+    /// <summary>A survivor alone begins a new history. With others it keeps the cluster ID, since they may start on their old data.</summary>
+    private static byte[] IdentityAfter(QuorumRecoveryPlan plan, IRaftStorage storage)
+    {
+        ClusterIdentity cluster = plan.After.Members.Count == 1
+            ? ClusterIdentity.Derive(plan.Appended, plan.After, storage.StorageId)
+            : IdentityRecord.Decode(storage.Recovered.Identity.Span)?.Cluster ?? default;
+        var roster = new StorageRoster([new Admission(plan.Survivor, plan.Appended.Index, storage.StorageId)]);
+        return new IdentityRecord(cluster, storage.StorageId, roster).Encode();
     }
 
     private static LogId LastIdOf(RecoveredState found)

@@ -1,5 +1,6 @@
 using Raft.Core.Log;
 using Raft.Core.Membership;
+using Raft.Core.Node.Identity;
 using Raft.Core.Node.Snapshots;
 using Raft.Core.Storage;
 
@@ -13,7 +14,8 @@ public static class StateSeed
 {
     /// <summary>Writes the state. Dispose the storage afterwards, and start the node on it as usual; it goes by what is here, whatever its options name as founding members.</summary>
     /// <param name="storage">An empty one, opened, and not started: no node runs on it.</param>
-    /// <param name="last">What the state counts as: an index from 1, and a term above those of the cluster that it comes from.</param>
+    /// <param name="last">What the state counts as: a term above those of the cluster that it comes from, and an index from 1. With sessions, an
+    /// index above those too, since session IDs are indexes.</param>
     /// <param name="configuration">The members from now on.</param>
     /// <param name="write">Writes the state as the state machine's snapshots do.</param>
     /// <exception cref="RecoveryRefusedException">The storage holds something, or there would be nobody to vote.</exception>
@@ -25,6 +27,7 @@ public static class StateSeed
             storage,
             last,
             configuration,
+            fingerprint: 0,
             content =>
             {
                 content.WriteByte(SnapshotSaver.ContentVersion);
@@ -34,7 +37,9 @@ public static class StateSeed
     }
 
     /// <summary>Writes the content of a snapshot, which <paramref name="verify"/> may refuse by its length and checksum; the storage is empty then as before.</summary>
-    internal static async Task PlantAsync(IRaftStorage storage, LogId last, ClusterConfiguration configuration, Action<Stream> write, Action<long, uint> verify)
+    /// <remarks>The cluster ID follows from the place, the members and <paramref name="fingerprint"/>, which tells inputs apart.</remarks>
+    internal static async Task PlantAsync(
+        IRaftStorage storage, LogId last, ClusterConfiguration configuration, ulong fingerprint, Action<Stream> write, Action<long, uint> verify)
     {
         ArgumentNullException.ThrowIfNull(storage);
         ArgumentNullException.ThrowIfNull(configuration);
@@ -61,7 +66,13 @@ public static class StateSeed
             });
         }
 
-        storage.Enqueue(new StorageWrite(Sequence: 1, new HardState(last.Term, NodeId.None, last.Index), []) { Snapshot = snapshot, Base = last });
+        var identity = new IdentityRecord(ClusterIdentity.Derive(last, configuration, fingerprint), storage.StorageId, StorageRoster.Empty);
+        storage.Enqueue(new StorageWrite(Sequence: 1, new HardState(last.Term, NodeId.None, last.Index), [])
+        {
+            Snapshot = snapshot,
+            Base = last,
+            Identity = storage.StorageId == 0 ? default : identity.Encode(),
+        });
         await written.Done.ConfigureAwait(false);
     }
 }

@@ -1,5 +1,5 @@
-using System.Threading.Channels;
 using Raft.Core.Consensus;
+using Raft.Core.Node.Scheduling;
 using Raft.Core.Storage;
 
 namespace Raft.Core.Node.Snapshots;
@@ -9,23 +9,24 @@ namespace Raft.Core.Node.Snapshots;
 /// core takes before it hears that earlier pieces are written.
 /// </summary>
 internal sealed class SnapshotReceiver(
-    IRaftStorage storage, Action<SnapshotMetadata, long> onWritten, Action<SnapshotMetadata> onStaged, Action<SnapshotMetadata, Exception> onFailed)
+    NodeScheduler scheduler,
+    IRaftStorage storage,
+    Action<SnapshotMetadata, long> onWritten,
+    Action<SnapshotMetadata> onStaged,
+    Action<SnapshotMetadata, Exception> onFailed)
 {
-    private readonly Channel<SnapshotChunk> _chunks = Channel.CreateUnbounded<SnapshotChunk>(new UnboundedChannelOptions { SingleReader = true, SingleWriter = true });
+    private readonly WorkQueue<SnapshotChunk> _chunks = new(scheduler, NodeWork.Snapshot);
     private ISnapshotWriter? _writer;
 
     /// <summary>Takes a piece; they come in order, and one with offset 0 begins a new snapshot.</summary>
-    public void Add(SnapshotChunk chunk) => _chunks.Writer.TryWrite(chunk);
+    public void Add(SnapshotChunk chunk) => _chunks.Add(chunk);
 
     /// <summary>Writes until it is cancelled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         try
         {
-            await foreach (SnapshotChunk chunk in _chunks.Reader.ReadAllAsync(cancellationToken).ConfigureAwait(false))
-            {
-                Take(chunk);
-            }
+            await _chunks.RunAsync(Take, cancellationToken).ConfigureAwait(false);
         }
         finally
         {

@@ -1,3 +1,4 @@
+using Raft.Core.Node.Scheduling;
 using Raft.Core.StateMachine;
 using Raft.Core.Storage;
 
@@ -7,7 +8,11 @@ namespace Raft.Core.Node.Snapshots;
 /// Writes captured states to the storage, one at a time, while the state machine goes on. Begun by the thread that applies entries; reports come from others.
 /// </summary>
 internal sealed class SnapshotSaver(
-    IRaftStorage storage, Action<SnapshotMetadata> onSaved, Action<Exception> onAbandoned, Action<Exception> onNotReleased)
+    NodeScheduler scheduler,
+    IRaftStorage storage,
+    Action<SnapshotMetadata> onSaved,
+    Action<Exception> onAbandoned,
+    Action<Exception> onNotReleased)
 {
     /// <summary>Stands before what the state machine writes, so that only a witness's snapshot is empty.</summary>
     public const byte ContentVersion = 1;
@@ -30,7 +35,13 @@ internal sealed class SnapshotSaver(
     {
         var attempt = new SnapshotAttempt(cancellationToken);
         _attempt = attempt;
-        _saving = Task.Run(() => Save(state, captured, attempt, cancellationToken), CancellationToken.None);
+        _saving = SaveAsync();
+
+        async Task SaveAsync()
+        {
+            await scheduler.SwitchTo(NodeWork.Snapshot);
+            Save(state, captured, attempt, cancellationToken);
+        }
     }
 
     /// <summary>Completes when nothing is being written any more, except for what was given up.</summary>

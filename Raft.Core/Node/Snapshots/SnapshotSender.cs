@@ -1,6 +1,6 @@
-using System.Threading.Channels;
 using Raft.Core.Consensus;
 using Raft.Core.Membership;
+using Raft.Core.Node.Scheduling;
 using Raft.Core.Storage;
 
 namespace Raft.Core.Node.Snapshots;
@@ -9,23 +9,20 @@ namespace Raft.Core.Node.Snapshots;
 /// Reads the pieces of snapshots that followers need, apart from the node's loop, so that a slow disk delays no heartbeat. What waits here is bounded by the
 /// core's window for each follower.
 /// </summary>
-internal sealed class SnapshotSender(IRaftStorage storage, Action<Message> onRead, Action<OutboundChunk> onGone)
+internal sealed class SnapshotSender(NodeScheduler scheduler, IRaftStorage storage, Action<Message> onRead, Action<OutboundChunk> onGone)
 {
-    private readonly Channel<OutboundChunk> _chunks = Channel.CreateUnbounded<OutboundChunk>(new UnboundedChannelOptions { SingleReader = true, SingleWriter = true });
+    private readonly WorkQueue<OutboundChunk> _chunks = new(scheduler, NodeWork.Snapshot);
     private readonly Dictionary<NodeId, (SnapshotMetadata Snapshot, Stream Content)> _open = [];
 
     /// <summary>Takes a piece to read.</summary>
-    public void Add(in OutboundChunk chunk) => _chunks.Writer.TryWrite(chunk);
+    public void Add(in OutboundChunk chunk) => _chunks.Add(chunk);
 
     /// <summary>Reads until it is cancelled. Ends with the exception of a storage that can't be read.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         try
         {
-            await foreach (OutboundChunk chunk in _chunks.Reader.ReadAllAsync(cancellationToken).ConfigureAwait(false))
-            {
-                Read(chunk);
-            }
+            await _chunks.RunAsync(Read, cancellationToken).ConfigureAwait(false);
         }
         finally
         {
@@ -36,7 +33,7 @@ internal sealed class SnapshotSender(IRaftStorage storage, Action<Message> onRea
         }
     }
 
-    private void Read(in OutboundChunk chunk)
+    private void Read(OutboundChunk chunk)
     {
         byte[] data = chunk.Length == 0 ? [] : new byte[chunk.Length];
         if (data.Length > 0)

@@ -58,7 +58,7 @@ internal sealed class GroupMember(SimulatedGroup group, SimulatedProcess process
         _transport = process.Shared.CreateTransport(group.Id);
         _transport.UpdateMembers(_node.Core.Configuration);
         _transport.Start(this);
-        _tick = process.Ticker.Add(OnTick);
+        _tick = process.Ticker.Add(_ => OnTick());
         TakeTurnSoon();
     }
 

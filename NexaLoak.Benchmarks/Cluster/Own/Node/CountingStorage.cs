@@ -14,6 +14,8 @@ internal sealed class CountingStorage(IRaftStorage inner) : IRaftStorage, IStora
     /// <inheritdoc/>
     public RecoveredState Recovered => inner.Recovered;
 
+    public ulong StorageId => inner.StorageId;
+
     /// <inheritdoc/>
     public int MaxPayloadBytes => inner.MaxPayloadBytes;
 

@@ -1,0 +1,12 @@
+using Raft.Core.Log;
+
+namespace Raft.Core.Node.Forwarding;
+
+/// <summary>A command on its way to the leader.</summary>
+/// <param name="Command">The command.</param>
+/// <param name="Proposer">Who waits for it.</param>
+/// <param name="Tick">When the node took it.</param>
+internal readonly record struct ForwardedCall(ReadOnlyMemory<byte> Command, PooledCompletion<ProposalResult> Proposer, long Tick)
+{
+    public long Size => Command.Length + Entry.Overhead;
+}

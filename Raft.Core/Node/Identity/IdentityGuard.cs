@@ -1,0 +1,234 @@
+using Raft.Core.Consensus;
+using Raft.Core.Log;
+using Raft.Core.Membership;
+
+namespace Raft.Core.Node.Identity;
+
+/// <summary>
+/// Compares cluster and storage IDs with every peer: refuses other histories, and has members that lost data rejoin. A peer that sends no
+/// identity, such as an older version, is accepted. Used by the node's loop only.
+/// </summary>
+/// <param name="core">The node's core.</param>
+/// <param name="own">The node's record.</param>
+/// <param name="send">Sends a message.</param>
+/// <param name="onConflict">Told of each message that shows a different history.</param>
+internal sealed class IdentityGuard(RaftCore core, OwnIdentity own, Action<Message> send, Action<HistoryConflict> onConflict)
+{
+    /// <summary>Stands for the storage of a peer that sends no identity.</summary>
+    private const ulong UnknownStorage = ulong.MaxValue;
+
+    private readonly Dictionary<NodeId, PeerIdentity> _peers = [];
+    private ClusterConfiguration? _members;
+    private int _detectedLosses;
+    private long _ticks;
+
+    public OwnIdentity Own => own;
+
+    /// <summary>False while the log holds at most the bootstrap entry: such a node can still join any history.</summary>
+    private bool HasHistory => core.LastLogId > new LogId(1, 1) || core.Snapshot is not null;
+
+    /// <summary>The bytes for a message to a peer.</summary>
+    public byte[] IdentityFor(NodeId peer, ulong persisted)
+        => own.Encode(withRoster: _peers.GetValueOrDefault(peer)?.Record?.RosterDigest != own.Roster.Digest, persisted);
+
+    /// <summary>Whether the node may act on a message.</summary>
+    public bool Admits(in Message message)
+    {
+        PeerIdentity peer = Update(message);
+        if (peer.Record is { } theirs && theirs.Cluster != own.Cluster
+            && (peer.Verdict == IdentityVerdict.Foreign || (IsNotice(message) && message.Reject)))
+        {
+            onConflict(new HistoryConflict(message.From, theirs.Cluster, own.Cluster, WhoBootstrappedAgain(message, theirs)));
+        }
+
+        if (IsNotice(message))
+        {
+            return false;
+        }
+
+        bool isResponse = message.Type is MessageType.AppendResponse or MessageType.HeartbeatResponse or MessageType.SnapshotResponse;
+        bool isCall = message.Type is MessageType.ReadIndexRequest or MessageType.ForwardedProposal or MessageType.ProposalResponse;
+        if (peer.Verdict != IdentityVerdict.Accepted && !(peer.Verdict == IdentityVerdict.Rejoining && (isResponse || isCall)))
+        {
+            Notify(message.From, peer);
+            return false;
+        }
+
+        if (isResponse && core.Role == Role.Leader && message.Term == core.Term)
+        {
+            OnResponse(message.From, peer);
+        }
+
+        return true;
+    }
+
+    /// <summary>Records what the core has found out. For each turn, before its writes and messages leave.</summary>
+    public void FollowCore()
+    {
+        // Only a leader that exchanges identities could ever clear a stored loss.
+        bool hasLostEntries = core.DetectedLosses != _detectedLosses && _peers.GetValueOrDefault(core.Leader)?.Record is not null;
+        _detectedLosses = core.DetectedLosses;
+
+        // A node is bound to its storage only once it has a leader, so a cluster that never formed can be set up again.
+        Admission? self = own.Roster.Find(core.Id);
+        if (hasLostEntries || (self is null && !core.Leader.IsNone))
+        {
+            own.Merge(new Admission(core.Id, self?.Generation ?? 0, hasLostEntries ? 0 : own.Storage));
+        }
+
+        if (!ReferenceEquals(_members, core.CommittedConfiguration))
+        {
+            _members = core.CommittedConfiguration;
+            own.Merge();
+        }
+    }
+
+    /// <summary>On a leader, readmits the members that have caught up.</summary>
+    public void Tick()
+    {
+        _ticks++;
+        for (int i = 0; core.Role == Role.Leader && i < own.Roster.Admissions.Count; i++)
+        {
+            Admission lost = own.Roster.Admissions[i];
+            if (lost.IsLost && core.RejoinedAt(lost.Member) is > 0 and ulong marker
+                && _peers.TryGetValue(lost.Member, out PeerIdentity? peer) && peer.Rejoin.Term == core.Term)
+            {
+                own.Merge(new Admission(lost.Member, Math.Max(marker, lost.Generation + 1), peer.Rejoin.Storage));
+            }
+        }
+    }
+
+    /// <summary>
+    /// True on a leader that may give the cluster its ID: every member has answered in this term, and none had an ID. So no earlier leader
+    /// has stored one.
+    /// </summary>
+    public bool MayNameCluster()
+    {
+        if (core.Role != Role.Leader || !own.Cluster.IsNone)
+        {
+            return false;
+        }
+
+        foreach (NodeId member in core.Configuration.MemberSpan)
+        {
+            bool hasAnswered = _peers.GetValueOrDefault(member) is { Record.Cluster.IsNone: true } peer && peer.AnsweredInTerm == core.Term;
+            if (member != core.Id && !hasAnswered)
+            {
+                return false;
+            }
+        }
+
+        return true;
+    }
+
+    /// <summary>A notice only carries the sender's identity. Every version of the core ignores a response without a term.</summary>
+    private static bool IsNotice(in Message message) => message is { Type: MessageType.HeartbeatResponse, Term: 0 };
+
+    /// <summary>
+    /// A restore or recovery is deliberate. A bootstrap by a member that the other side knew with another storage is not.
+    /// </summary>
+    private NodeId WhoBootstrappedAgain(in Message message, IdentityRecord theirs)
+    {
+        if (theirs.Cluster.FirstTerm == 0 && own.Roster.Find(message.From) is { } peer && peer.Storage != theirs.Storage)
+        {
+            return message.From;
+        }
+
+        bool leads = message.Type is MessageType.HeartbeatRequest or MessageType.AppendRequest;
+        return leads && own.Cluster.FirstTerm == 0 && theirs.Roster?.Find(core.Id) is { } self && self.Storage != own.Storage
+            ? core.Id
+            : NodeId.None;
+    }
+
+    private void Notify(NodeId id, PeerIdentity peer)
+    {
+        if (_ticks >= peer.NextNoticeAt)
+        {
+            peer.NextNoticeAt = _ticks + 1;
+            bool isForeign = peer.Verdict == IdentityVerdict.Foreign;
+            send(new Message { Type = MessageType.HeartbeatResponse, From = core.Id, To = id, Reject = isForeign });
+        }
+    }
+
+    private void OnResponse(NodeId id, PeerIdentity peer)
+    {
+        peer.AnsweredInTerm = core.Term;
+        (ulong Term, ulong Storage) rejoin = (core.Term, peer.Record?.Storage ?? UnknownStorage);
+        if (peer.Verdict == IdentityVerdict.Rejoining && peer.Rejoin != rejoin)
+        {
+            peer.Rejoin = rejoin;
+            core.BeginRejoin(id);
+        }
+    }
+
+    private PeerIdentity Update(in Message message)
+    {
+        if (!_peers.TryGetValue(message.From, out PeerIdentity? peer))
+        {
+            _peers.Add(message.From, peer = new PeerIdentity());
+        }
+
+        if (peer.JudgedAt != own.Version || !message.Identity.Span.SequenceEqual(peer.Bytes.Span))
+        {
+            peer.Bytes = message.Identity;
+            peer.Record = IdentityRecord.Decode(message.Identity.Span);
+            peer.Verdict = Judge(message.From, peer.Record);
+            peer.JudgedAt = own.Version;
+        }
+
+        return peer;
+    }
+
+    private IdentityVerdict Judge(NodeId id, IdentityRecord? sent)
+    {
+        if (sent is { } record)
+        {
+            if (JudgeCluster(record) is var verdict and not IdentityVerdict.Accepted)
+            {
+                return verdict;
+            }
+
+            own.Merge(record.Roster?.Admissions ?? []);
+        }
+
+        // A peer with an unexpected storage is told so, and declares the loss itself: a late message from its former storage then does no
+        // harm.
+        return own.Roster.Find(id) switch
+        {
+            { IsLost: true } => IdentityVerdict.Rejoining,
+            { Storage: var storage } when sent is { } other && other.Storage != storage => IdentityVerdict.Unverified,
+            _ => IdentityVerdict.Accepted,
+        };
+    }
+
+    /// <summary>Adopts the peer's cluster ID if this node can belong to that history.</summary>
+    private IdentityVerdict JudgeCluster(IdentityRecord theirs)
+    {
+        if (theirs.Cluster.IsNone || theirs.Cluster == own.Cluster)
+        {
+            return IdentityVerdict.Accepted;
+        }
+
+        if (HasHistory)
+        {
+            if (!own.Cluster.IsNone || core.LastLogId.Term < theirs.Cluster.FirstTerm)
+            {
+                return IdentityVerdict.Foreign;
+            }
+
+            if (theirs.Roster is null && theirs.RosterDigest != own.Roster.Digest)
+            {
+                return IdentityVerdict.Unverified;
+            }
+
+            // That cluster knew this member with another storage, so this log was written in a later bootstrap.
+            if (!core.IsRejoining && theirs.Roster?.Find(core.Id) is { } known && known.Storage != own.Storage)
+            {
+                return IdentityVerdict.Foreign;
+            }
+        }
+
+        own.Adopt(theirs.Cluster);
+        return IdentityVerdict.Accepted;
+    }
+}

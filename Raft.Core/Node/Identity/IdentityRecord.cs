@@ -1,0 +1,83 @@
+using Raft.Core.Membership;
+
+namespace Raft.Core.Node.Identity;
+
+/// <summary>What a node stores about identities, and sends with every message.</summary>
+/// <remarks>
+/// A version byte, 1; then as LEB128 the cluster ID, its first term, the storage ID and the roster's digest. The roster may follow: a
+/// count, then member, generation and storage ID of each admission. Readers ignore further bytes.
+/// </remarks>
+/// <param name="Cluster">The node's history.</param>
+/// <param name="Storage">The ID of its storage.</param>
+/// <param name="RosterDigest">The digest of its roster.</param>
+/// <param name="Roster">Left out of a message whose receiver is known to have the same.</param>
+internal readonly record struct IdentityRecord(ClusterIdentity Cluster, ulong Storage, ulong RosterDigest, StorageRoster? Roster)
+{
+    private const byte Version = 1;
+
+    public IdentityRecord(ClusterIdentity cluster, ulong storage, StorageRoster roster)
+        : this(cluster, storage, roster.Digest, roster)
+    {
+    }
+
+    public byte[] Encode()
+    {
+        byte[] bytes = new byte[1 + (Leb128.MaxBytes * (5 + (3 * (Roster?.Admissions.Count ?? 0))))];
+        bytes[0] = Version;
+        Span<byte> rest = bytes.AsSpan(1);
+        Write(ref rest, Cluster.Id, Cluster.FirstTerm, Storage, RosterDigest);
+        if (Roster is not null)
+        {
+            Write(ref rest, (ulong)Roster.Admissions.Count);
+            foreach ((NodeId member, ulong generation, ulong storage) in Roster.Admissions)
+            {
+                Write(ref rest, member.Value, generation, storage);
+            }
+        }
+
+        return bytes[..^rest.Length];
+    }
+
+    /// <summary>Returns <c>null</c> for bytes that are empty, malformed or of an unknown version.</summary>
+    public static IdentityRecord? Decode(ReadOnlySpan<byte> bytes)
+    {
+        if (bytes is not [Version, .. var rest] || !Leb128.TryRead(ref rest, out ulong cluster) || !Leb128.TryRead(ref rest, out ulong term)
+            || !Leb128.TryRead(ref rest, out ulong storage) || !Leb128.TryRead(ref rest, out ulong digest) || storage == 0)
+        {
+            return null;
+        }
+
+        var record = new IdentityRecord(new ClusterIdentity(cluster, term), storage, digest, Roster: null);
+        return rest.IsEmpty ? record : DecodeRoster(rest) is { } roster ? record with { Roster = roster } : null;
+    }
+
+    private static StorageRoster? DecodeRoster(ReadOnlySpan<byte> rest)
+    {
+        if (!Leb128.TryRead(ref rest, out ulong count))
+        {
+            return null;
+        }
+
+        List<Admission> admissions = [];
+        while ((ulong)admissions.Count < count)
+        {
+            if (!Leb128.TryRead(ref rest, out ulong member) || !Leb128.TryRead(ref rest, out ulong generation)
+                || !Leb128.TryRead(ref rest, out ulong storage))
+            {
+                return null;
+            }
+
+            admissions.Add(new Admission(new NodeId(member), generation, storage));
+        }
+
+        return new StorageRoster(admissions);
+    }
+
+    private static void Write(ref Span<byte> target, params scoped ReadOnlySpan<ulong> numbers)
+    {
+        foreach (ulong number in numbers)
+        {
+            Leb128.Write(ref target, number);
+        }
+    }
+}

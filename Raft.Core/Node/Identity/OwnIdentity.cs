@@ -1,0 +1,103 @@
+using Raft.Core.Consensus;
+using Raft.Core.Membership;
+using Raft.Core.Storage;
+
+namespace Raft.Core.Node.Identity;
+
+/// <summary>This node's identity record. Every change goes to the storage and to the core. Used by the node's loop only.</summary>
+internal sealed class OwnIdentity
+{
+    private readonly RaftCore _core;
+    private ulong _namingWrite;
+    private byte[]? _short;
+    private byte[]? _full;
+
+    /// <exception cref="StorageCorruptedException">The stored record can't be read.</exception>
+    public OwnIdentity(RaftCore core, ulong storage, ReadOnlySpan<byte> stored)
+    {
+        _core = core;
+        Storage = storage;
+        if (!stored.IsEmpty)
+        {
+            IdentityRecord record = IdentityRecord.Decode(stored)
+                ?? throw new StorageCorruptedException("The storage's identity record is damaged, or a newer version wrote it.");
+            Cluster = record.Cluster;
+            SetRoster(Normalize(record.Roster ?? StorageRoster.Empty));
+        }
+    }
+
+    public ulong Storage { get; }
+
+    public ClusterIdentity Cluster { get; private set; }
+
+    public StorageRoster Roster { get; private set; } = StorageRoster.Empty;
+
+    /// <summary>Grows with every change.</summary>
+    public long Version { get; private set; }
+
+    /// <summary>The record as peers get it.</summary>
+    public byte[] Encode(bool withRoster, ulong persisted)
+    {
+        if (_namingWrite != 0 && persisted >= _namingWrite)
+        {
+            (_namingWrite, _short, _full) = (0, null, null);
+        }
+
+        var record = new IdentityRecord(_namingWrite == 0 ? Cluster : default, Storage, Roster);
+        return withRoster ? _full ??= record.Encode() : _short ??= (record with { Roster = null }).Encode();
+    }
+
+    /// <summary>Gives the cluster its ID. Peers learn it only once it is durable, so a crash can't lead to a second one.</summary>
+    public void Name(ulong id)
+    {
+        Cluster = new ClusterIdentity(id, FirstTerm: 0);
+        _namingWrite = Store();
+    }
+
+    public void Adopt(ClusterIdentity cluster)
+    {
+        Cluster = cluster;
+        Store();
+    }
+
+    /// <summary>Merges admissions into the roster, and drops those of former members.</summary>
+    public void Merge(params IEnumerable<Admission> admissions)
+    {
+        StorageRoster merged = Normalize(Roster.Merge(admissions));
+        if (merged.Digest != Roster.Digest)
+        {
+            SetRoster(merged);
+            Store();
+        }
+    }
+
+    /// <summary>A roster that has another storage for this node proves that this node lost its data.</summary>
+    private StorageRoster Normalize(StorageRoster roster) => new(
+        roster.Admissions.Where(admission => IsKept(admission.Member))
+            .Select(kept => kept.Member == _core.Id && kept.Storage != Storage ? kept with { Storage = 0 } : kept));
+
+    private bool IsKept(NodeId member)
+        => member == _core.Id || _core.Configuration.Contains(member) || _core.CommittedConfiguration.Contains(member);
+
+    private void SetRoster(StorageRoster roster)
+    {
+        StorageRoster before = Roster;
+        Roster = roster;
+        foreach (Admission admission in roster.Admissions.Where(static admission => admission.IsLost))
+        {
+            _core.Suspend(admission.Member);
+        }
+
+        foreach (Admission admission in before.Admissions.Where(old => old.IsLost && roster.Find(old.Member) is not { IsLost: true }))
+        {
+            _core.Readmit(admission.Member);
+        }
+    }
+
+    private ulong Store()
+    {
+        (_short, _full) = (null, null);
+        Version++;
+        return _core.WriteIdentity(new IdentityRecord(Cluster, Storage, Roster).Encode());
+    }
+}
