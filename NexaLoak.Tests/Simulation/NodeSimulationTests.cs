@@ -1,0 +1,50 @@
+using NUnit.Framework;
+using Raft.Jepsen.Simulation;
+using Raft.Jepsen.Simulation.Nodes;
+
+namespace NexaLoak.Tests.Simulation;
+
+/// <summary>Real nodes in virtual time.</summary>
+[Parallelizable(ParallelScope.All)]
+internal sealed class NodeSimulationTests
+{
+    private const long Duration = 60 * NodeWorld.Second;
+
+    [Test]
+    [Slow]
+    public void Seeds_pass_and_meet_every_situation()
+    {
+        NodeRun[] runs = [.. Enumerable.Range(0, 100).Select(seed => new NodeRun((ulong)seed, NodeMutant.None))];
+
+        string[] failures = [.. runs.Select(run => run.Run(Duration)).Where(result => result.Failure is not null).Select(Describe)];
+
+        Assert.That(failures, Is.Empty);
+        Assert.That(Enum.GetValues<NodeOccurrence>().Where(occurrence => runs.All(run => run.Occurrences[(int)occurrence] == 0)), Is.Empty);
+    }
+
+    [Test]
+    public void A_seed_replays_identically([Range(0, 3)] int seed)
+    {
+        SimulationResult Run() => new NodeRun((ulong)seed, NodeMutant.None).Run(Duration / 2);
+        SimulationResult first = Run();
+        Assert.That(Run(), Is.EqualTo(first));
+    }
+
+    [Slow]
+    [TestCase(NodeMutant.ClusterIdDropped, "N1 |N3 |N4 |N9 ")]
+    [TestCase(NodeMutant.StorageIdReused, "N1 |N3 |N4 ")]
+    [TestCase(NodeMutant.RestoreReusesIndexes, "N3 ")]
+    [TestCase(NodeMutant.ClientClockTrusted, "N5 ")]
+    [TestCase(NodeMutant.LeaderClockTrusted, "N5 ")]
+    [TestCase(NodeMutant.LeaseAssumed, "N4 ")]
+    [TestCase(NodeMutant.DuplicateForwardApplied, "N2 ")]
+    public void A_disabled_safeguard_is_found(NodeMutant mutant, string property)
+    {
+        SimulationResult? found = Enumerable.Range(0, 2_000).Select(seed => new NodeRun((ulong)seed, mutant).Run(Duration))
+            .FirstOrDefault(result => result.Failure is not null);
+
+        Assert.That(found?.Failure?.Property, Does.Match($"^({property})"), found is null ? "no seed failed" : Describe(found));
+    }
+
+    private static string Describe(SimulationResult result) => $"seed {result.Seed}: {result.Failure?.Message}";
+}

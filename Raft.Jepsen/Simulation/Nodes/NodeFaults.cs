@@ -1,0 +1,142 @@
+using Raft.Core.Membership;
+using Raft.Core.Node;
+
+namespace Raft.Jepsen.Simulation.Nodes;
+
+/// <summary>Faults of processes, disks, clocks and the network. Each ends by itself.</summary>
+internal sealed class NodeFaults(NodeWorld world, NodeCluster cluster)
+{
+    private const long Day = 86_400 * NodeWorld.Second;
+
+    private readonly NodeHost _badClock = world.Pick(cluster.Hosts);
+
+    /// <summary>The time by which all faults so far are over.</summary>
+    public long OverAt { get; private set; }
+
+    public void Inject()
+    {
+        NodeHost host = (world.OneIn(2) ? cluster.Leader : null) ?? world.Pick(cluster.Hosts);
+        long duration =
+            world.OneIn(12) ? world.Random.Between(20, 30) * NodeWorld.Second : world.Random.Between(100_000, 3 * NodeWorld.Second);
+        (NodeOccurrence kind, Action<NodeHost, long> inject) = world.Pick<(NodeOccurrence, Action<NodeHost, long>)>(
+        [
+            (NodeOccurrence.Crash, Crash), (NodeOccurrence.Crash, Crash), (NodeOccurrence.OrderlyStop, Stop), (NodeOccurrence.Pause, Pause),
+            (NodeOccurrence.Partition, Partition), (NodeOccurrence.FalseGone, RejectConnections), (NodeOccurrence.HungDisk, HangDisk),
+            (NodeOccurrence.SlowDisk, SlowDisk), (NodeOccurrence.SlowApply, SlowApply), (NodeOccurrence.WrongClock, BreakClock),
+            (NodeOccurrence.Transfer, (_, _) => Transfer()),
+        ]);
+        world.Log($"{kind} at node {host.Id} for {duration / NodeWorld.Millisecond} ms");
+        world.Count(kind);
+        OverAt = Math.Max(OverAt, world.Now + duration + NodeWorld.Second);
+        inject(host, duration);
+    }
+
+    public void Transfer()
+    {
+        if (cluster.Leader?.Process is { Clock.IsPaused: false } leader)
+        {
+            _ = TransferAsync(leader.Node, world.Pick(cluster.Hosts).Id);
+        }
+    }
+
+    public void Crash(NodeHost host, long duration)
+    {
+        host.Crash();
+        if (world.OneIn(2))
+        {
+            ReportGone(host);
+        }
+
+        OverAt = Math.Max(OverAt, world.Now + duration);
+        world.In(duration, host.Start);
+    }
+
+    public void Partition(NodeHost host, long duration)
+    {
+        bool isOneWay = duration < 5 * NodeWorld.Second && world.OneIn(4);
+        foreach (NodeHost other in cluster.Hosts.Where(other => other != host))
+        {
+            cluster.Network.Cut(other.Id, host.Id, duration);
+            cluster.Network.Cut(host.Id, other.Id, isOneWay ? 0 : duration);
+        }
+
+        OverAt = Math.Max(OverAt, world.Now + duration);
+    }
+
+    private async Task TransferAsync(RaftNode node, NodeId target)
+    {
+        try
+        {
+            await node.TransferLeadershipAsync(target);
+        }
+        catch (Exception error) when (error is NotLeaderException or LeadershipTransferException or RaftStoppedException)
+        {
+            world.Log($"no transfer to node {target}: {error.Message}");
+        }
+    }
+
+    private void Stop(NodeHost host, long duration)
+    {
+        if (host.Process is { Clock.IsPaused: false, IsStopping: false } process)
+        {
+            process.IsStopping = true;
+            _ = process.Node.StopAsync();
+            world.In(NodeWorld.Second, () =>
+            {
+                if (host.Process == process)
+                {
+                    Crash(host, duration);
+                }
+            });
+        }
+    }
+
+    private void Pause(NodeHost host, long duration)
+    {
+        if (host.Process?.Clock is { } clock)
+        {
+            clock.Pause();
+            world.In(duration, clock.Resume);
+        }
+    }
+
+    /// <summary>A firewall that rejects: the others take the node for gone while it runs on.</summary>
+    private void RejectConnections(NodeHost host, long duration)
+    {
+        Partition(host, world.OneIn(3) ? 0 : duration);
+        world.In(20 * NodeWorld.Millisecond, () => ReportGone(host));
+    }
+
+    private void ReportGone(NodeHost host)
+    {
+        foreach (NodeHost other in cluster.Hosts.Where(other => other != host))
+        {
+            cluster.Network.ReportGone(other.Id, host.Id);
+        }
+    }
+
+    private void HangDisk(NodeHost host, long duration) => host.Disk.HungUntil = world.Now + duration;
+
+    private void SlowDisk(NodeHost host, long duration)
+    {
+        NodeDisk disk = host.Disk;
+        disk.ExtraLatency = world.Random.Between(50, 900) * NodeWorld.Millisecond;
+        world.In(duration, () => disk.ExtraLatency = 0);
+    }
+
+    private void SlowApply(NodeHost host, long duration)
+    {
+        if (host.Process?.Scheduler is { } scheduler)
+        {
+            scheduler.ApplyDelay = world.Random.Between(50, 900) * NodeWorld.Millisecond;
+            world.In(duration, () => scheduler.ApplyDelay = 0);
+        }
+    }
+
+    /// <summary>Always the same machine's: only one wrong clock is promised to do no harm.</summary>
+    private void BreakClock(NodeHost host, long duration)
+    {
+        _badClock.WallError = world.Pick([-365 * Day, -Day / 24, Day / 24, 365 * Day]);
+        world.In(duration, () => _badClock.WallError = 0);
+    }
+}

@@ -1,0 +1,28 @@
+namespace Raft.Jepsen.Simulation.Nodes;
+
+/// <summary>Ways to disable one safeguard of the node from outside. The simulator must find each.</summary>
+internal enum NodeMutant
+{
+    None,
+
+    /// <summary>Messages lose the cluster ID, so a node that is restored alone takes over.</summary>
+    ClusterIdDropped,
+
+    /// <summary>A wiped disk keeps its storage ID, so its node may vote at once.</summary>
+    StorageIdReused,
+
+    /// <summary>A restore continues at the next index, so session IDs repeat.</summary>
+    RestoreReusesIndexes,
+
+    /// <summary>The leader does not replace the time in commands.</summary>
+    ClientClockTrusted,
+
+    /// <summary>Followers' clocks do not reach the leader.</summary>
+    LeaderClockTrusted,
+
+    /// <summary>Every follower seems to promise a lease.</summary>
+    LeaseAssumed,
+
+    /// <summary>The leader does not recognise a forwarded command that arrives twice.</summary>
+    DuplicateForwardApplied,
+}

@@ -1,0 +1,132 @@
+using Raft.Core.Consensus;
+using Raft.Core.Membership;
+using Raft.Core.Node.Identity;
+using Raft.Core.Transport;
+
+namespace Raft.Jepsen.Simulation.Nodes;
+
+/// <summary>
+/// Carries messages with delay, loss, duplication and cuts, through a bounded queue for each link, and bounds the traffic.
+/// </summary>
+internal sealed class NodeNetwork(NodeWorld world, NodeMutant mutant)
+{
+    /// <summary>Messages on one link at a time; more are lost and reported, as in the gRPC transport.</summary>
+    public const int LinkCapacity = 1_500;
+
+    /// <summary>What a link may carry in a second, apart from a burst. A usual second has about 100 messages.</summary>
+    private const int MaxMessagesPerSecond = 1_500;
+
+    private readonly Dictionary<NodeId, Endpoint> _endpoints = [];
+    private readonly Dictionary<(NodeId From, NodeId To), LinkState> _links = [];
+    private readonly WireLoop? _wire = world.OneIn(8) ? new WireLoop() : null;
+
+    /// <summary>Messages are lost, duplicated and reordered.</summary>
+    public bool IsNoisy { get; set; }
+
+    public bool IsBurstExpected { get; set; }
+
+    public IRaftTransport CreateTransport(NodeId id, NodeProcessClock clock) => _endpoints[id] = new Endpoint(this, id, clock);
+
+    public void Disconnect(NodeId id) => _endpoints.Remove(id);
+
+    public void Cut(NodeId from, NodeId to, long duration)
+        => LinkOf(from, to).CutUntil = Math.Max(LinkOf(from, to).CutUntil, world.Now + duration);
+
+    /// <summary>Tells a node that a peer's process has ended, whether it has or not.</summary>
+    public void ReportGone(NodeId to, NodeId peer)
+    {
+        if (_endpoints.TryGetValue(to, out Endpoint? endpoint))
+        {
+            endpoint.Clock.In(world.Random.Wait(NodeWorld.Millisecond), () => endpoint.Listener?.OnGone(peer));
+        }
+    }
+
+    private LinkState LinkOf(NodeId from, NodeId to)
+        => _links.TryGetValue((from, to), out LinkState? link) ? link : _links[(from, to)] = new();
+
+    private void Send(Endpoint sender, Message message)
+    {
+        if (_endpoints.GetValueOrDefault(message.From) != sender)
+        {
+            return;
+        }
+
+        world.Record(Hash.Chain(Hash.Chain((ulong)message.Type, message.Term), message.LogIndex));
+        message = Plant(_wire?.Pass(message) ?? message);
+        LinkState link = LinkOf(message.From, message.To);
+        CountTraffic(link, message);
+        if (!_endpoints.TryGetValue(message.To, out Endpoint? receiver) || link.InFlight >= LinkCapacity)
+        {
+            sender.Listener?.OnUnreachable(message.To);
+        }
+        else if (link.CutUntil <= world.Now && !(IsNoisy && world.OneIn(50)))
+        {
+            Carry(link, receiver, message);
+            if (IsNoisy && world.OneIn(50))
+            {
+                bool isDisguised = mutant == NodeMutant.DuplicateForwardApplied && message.Type == MessageType.ForwardedProposal;
+                Carry(link, receiver, isDisguised ? message with { ReadContext = world.Random.Next() | 1 } : message);
+            }
+        }
+    }
+
+    private void Carry(LinkState link, Endpoint receiver, Message message)
+    {
+        long arrival = world.Now + world.Random.Wait(NodeWorld.Millisecond);
+        bool isOvertaken = IsNoisy && world.OneIn(20);
+        arrival = isOvertaken ? arrival + world.Random.Wait(50 * NodeWorld.Millisecond)
+            : link.LastArrival = Math.Max(link.LastArrival, arrival);
+        link.InFlight++;
+        world.In(arrival - world.Now, () =>
+        {
+            link.InFlight--;
+            receiver.Clock.Run(() => receiver.Listener?.OnMessage(message));
+        });
+    }
+
+    private void CountTraffic(LinkState link, in Message message)
+    {
+        long second = world.Now / NodeWorld.Second;
+        (link.Second, link.Messages) = (second, second == link.Second ? link.Messages + 1 : 1);
+        if (link.Messages > MaxMessagesPerSecond && !IsBurstExpected)
+        {
+            world.Violate("N7 bounded traffic", $"node {message.From} sent node {message.To} {link.Messages} messages in a second");
+        }
+    }
+
+    private Message Plant(in Message message) => (mutant, message.Type) switch
+    {
+        (NodeMutant.ClusterIdDropped, _) when IdentityRecord.Decode(message.Identity.Span) is { } record
+            => message with { Identity = (record with { Cluster = default }).Encode() },
+        (NodeMutant.LeaderClockTrusted, MessageType.HeartbeatResponse or MessageType.VoteResponse) => message with { WallClock = 0 },
+        (NodeMutant.LeaseAssumed, MessageType.HeartbeatResponse or MessageType.AppendResponse)
+            => message with { LeasePromise = int.MaxValue },
+        _ => message,
+    };
+
+    private sealed class LinkState
+    {
+        public long CutUntil { get; set; }
+
+        public long LastArrival { get; set; }
+
+        public int InFlight { get; set; }
+
+        public long Second { get; set; }
+
+        public int Messages { get; set; }
+    }
+
+    private sealed class Endpoint(NodeNetwork network, NodeId id, NodeProcessClock clock) : IRaftTransport
+    {
+        public NodeProcessClock Clock => clock;
+
+        public ITransportListener? Listener { get; private set; }
+
+        public void Start(ITransportListener listener) => Listener = listener;
+
+        public void Send(in Message message) => network.Send(this, message with { From = id });
+
+        public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+    }
+}

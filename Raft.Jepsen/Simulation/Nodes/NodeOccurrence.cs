@@ -1,0 +1,28 @@
+namespace Raft.Jepsen.Simulation.Nodes;
+
+/// <summary>Situations that a campaign counts, to show what it has tested.</summary>
+internal enum NodeOccurrence
+{
+    Crash,
+    OrderlyStop,
+    Pause,
+    Partition,
+    FalseGone,
+    HungDisk,
+    SlowDisk,
+    SlowApply,
+    WrongClock,
+    Transfer,
+    MemberReplaced,
+    WipedDisk,
+    RestoreOnOneNode,
+    RestoreOnAllNodes,
+    Burst,
+    CommandApplied,
+    CommandPendingLocally,
+    CommandRefused,
+    CommandOutcomeUnknown,
+    SessionExpired,
+    ReadServed,
+    ReadRefused,
+}
