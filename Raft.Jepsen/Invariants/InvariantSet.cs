@@ -33,7 +33,7 @@ internal sealed class InvariantSet
             new TermMonotonicity(nodes.Count),
             new AckDurability(nodes), new ElectionRestriction(), new ReadLinearizability(), new BoundedStaleness(nodes.Count), new RecoveryEquivalence(),
             new ProgressBounds(nodes), new StableIndexTruth(), new SnapshotSafety(committed), new StopOnDiskError(),
-            new ConfigurationSafety(nodes),
+            new ConfigurationSafety(nodes), new WitnessBacking(),
             new ReplyTruth(committed), new AtMostOnce(committed), .. others,
         ])
     {

@@ -16,6 +16,7 @@ internal static class MutantCatalog
         new CompactedBeforeSnapshot(), new MatchingSuffixDropped(), new MiddleCutSilently(),
         new WitnessOutruns("witness-outruns", "A witness is sent entries that no voter which may lead holds durably.", fewest: 1),
         new WitnessOutruns("several-witnesses-outrun", "The same happens only where there are several witnesses.", fewest: 2),
+        new WitnessOutruns("witness-outruns-in-joint", "The same happens only in a joint configuration.", fewest: 1, onlyInJoint: true),
         new ChangeBeforeOwnCommit(), new ConfigurationNotUndone(), new OutsiderVoteCounted(), new ConflictingLogKept(),
         new LeaseByWallClock(), new LeaseNotRechecked(), new ServedBeforeApplied(),
         new ReleasedTooEarly(), new RetryCarriedOut(), new SessionsByWallClock(), new SessionsNotInSnapshot(),

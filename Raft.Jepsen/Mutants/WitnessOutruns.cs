@@ -7,12 +7,14 @@ namespace Raft.Jepsen.Mutants;
 /// <summary>
 /// A witness gets entries that no full voter holds durably, and may then be ahead of all who could lead. It may take several witnesses to show.
 /// </summary>
-internal sealed class WitnessOutruns(string name, string description, int fewest) : Mutant(name, description, "L", "S6", "assertion")
+internal sealed class WitnessOutruns(string name, string description, int fewest, bool onlyInJoint = false)
+    : Mutant(name, description, "S24")
 {
     public override Message Outgoing(SimulatedNode node, in Message message)
     {
         if (message.Type != MessageType.AppendRequest || !node.IsLeader || !node.Core!.Configuration.IsWitness(message.To)
-            || message.Term != node.Core.Term || node.Core.Configuration.Witnesses.Count < fewest)
+            || message.Term != node.Core.Term || node.Core.Configuration.Witnesses.Count < fewest
+            || (onlyInJoint && !node.Core.Configuration.IsJoint))
         {
             return message;
         }
