@@ -62,6 +62,7 @@ internal sealed class NodeService(IRaft raft, ReplicatedState state, AddressPatt
             WriteNodes(json, "learners", status.Configuration.Learners);
             json.WriteNumber("members_index", status.ConfigurationIndex);
             json.WriteBoolean("joint", status.Configuration.IsJoint);
+            json.WriteBoolean("settled", status is { IsReady: true, ClusterIdentity: not 0, RejoiningMembers.Count: 0 });
             json.WriteString("hash", state.ComputeHash());
             json.WriteEndObject();
         }

@@ -12,7 +12,7 @@ internal sealed class RunMix(ulong seed, TimeSpan each, IReadOnlyList<string> na
     private const int MostOthers = 3;
 
     // Each of them costs a disk. Two at a time could cost a majority of them, and with it what was acknowledged, which is no defect.
-    private static readonly string[] LosingDisks = ["wipe", "corrupt"];
+    private static readonly string[] LosingDisks = ["wipe", "rejoin", "corrupt"];
 
     private static readonly int[] Sizes = [3, 5];
 

@@ -29,6 +29,9 @@ internal sealed record NodeReport(ulong Node, string Role, ulong Term, ulong Lea
     /// <summary>A change of the voters is under way.</summary>
     public bool IsJoint { get; init; }
 
+    /// <summary>The node is ready, has the cluster's ID, and knows of no member that lost data.</summary>
+    public bool IsSettled { get; init; }
+
     /// <summary>Hash of the state.</summary>
     public string Hash { get; init; } = "";
 
@@ -45,6 +48,7 @@ internal sealed record NodeReport(ulong Node, string Role, ulong Term, ulong Lea
             Learners = Nodes(report, "learners"),
             ConfigurationIndex = report.GetProperty("members_index").GetUInt64(),
             IsJoint = report.GetProperty("joint").GetBoolean(),
+            IsSettled = report.TryGetProperty("settled", out JsonElement settled) && settled.GetBoolean(),
             Hash = report.GetProperty("hash").GetString()!,
         };
 

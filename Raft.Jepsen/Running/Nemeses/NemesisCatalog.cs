@@ -21,6 +21,7 @@ internal static class NemesisCatalog
         ["rolling"] = _ => new RollingNemesis(),
         ["member"] = _ => new MemberNemesis(losesDisk: false),
         ["wipe"] = _ => new MemberNemesis(losesDisk: true),
+        ["rejoin"] = _ => new RejoinNemesis(),
         ["corrupt"] = _ => new CorruptNemesis(),
         ["fsync"] = _ => new SyncNemesis(),
         ["slowdisk"] = _ => new SlowDiskNemesis(),
