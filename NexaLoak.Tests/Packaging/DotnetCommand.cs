@@ -9,6 +9,13 @@ internal static class DotnetCommand
     /// <summary>Runs <c>dotnet</c> in a folder; fails the test with all that it printed when it does not succeed.</summary>
     public static async Task RunAsync(string folder, params string[] arguments)
     {
+        (int exitCode, string output) = await CaptureAsync(folder, arguments);
+        Assert.That(exitCode, Is.Zero, $"dotnet {string.Join(' ', arguments)}: {output}");
+    }
+
+    /// <summary>Runs <c>dotnet</c> in a folder and returns its exit code and all that it printed.</summary>
+    public static async Task<(int ExitCode, string Output)> CaptureAsync(string folder, params string[] arguments)
+    {
         var start = new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true, RedirectStandardError = true, WorkingDirectory = folder };
         start.Environment["MSBUILDDISABLENODEREUSE"] = "1";
         start.Environment["DOTNET_CLI_USE_MSBUILD_SERVER"] = "0";
@@ -20,6 +27,6 @@ internal static class DotnetCommand
         Task<string> errors = process.StandardError.ReadToEndAsync();
         string output = await process.StandardOutput.ReadToEndAsync() + await errors;
         await process.WaitForExitAsync();
-        Assert.That(process.ExitCode, Is.Zero, $"dotnet {string.Join(' ', arguments)}: {output}");
+        return (process.ExitCode, output);
     }
 }

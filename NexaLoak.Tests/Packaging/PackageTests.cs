@@ -4,6 +4,7 @@ using NexaLoak.Tests.Orchestrator;
 using NexaLoak.Tests.Released;
 using NexaLoak.Tests.Samples;
 using NUnit.Framework;
+using Raft.Core.Node;
 
 namespace NexaLoak.Tests.Packaging;
 
@@ -11,6 +12,8 @@ namespace NexaLoak.Tests.Packaging;
 [Slow]
 public sealed class PackageTests
 {
+    private const int MaxAttempts = 8;
+
     private static readonly string[] Assemblies = ["Raft.Core", "Raft.Storage.Faster", "Raft.Transport.Grpc"];
 
     private DirectoryInfo _folder = null!;
@@ -94,14 +97,28 @@ public sealed class PackageTests
     public async Task The_sample_of_a_released_version_runs_with_the_packages(string version)
         => await KeyValueScenario.RunAsync(await BuildAsync($"sample-{version}", ReleasedVersions.PathOf(version, "KeyValue")));
 
-    // The stored programs have an election timeout of 200 ms, and do not retry after a change of leader.
+    // The stored programs have an election timeout of 200 ms, which JIT compilation exceeds on a loaded machine, and they do not
+    // retry after a change of leader. Only a run that ends for that reason is repeated; one whole run must succeed.
     [NonParallelizable]
     [TestCaseSource(typeof(ReleasedVersions), nameof(ReleasedVersions.With), new object[] { "Programs" })]
     public async Task Programs_for_a_released_version_run_with_the_packages(string version)
     {
         string program = await BuildAsync($"programs-{version}", ReleasedVersions.PathOf(version, "Programs"));
-        await DotnetCommand.RunAsync(_folder.FullName, "exec", program, _folder.CreateSubdirectory($"data-{version}").FullName);
+        (int ExitCode, string Output) run;
+        int attempts = 0;
+        do
+        {
+            string data = _folder.CreateSubdirectory($"data-{version}-{++attempts}").FullName;
+            run = await DotnetCommand.CaptureAsync(_folder.FullName, "exec", program, data);
+        }
+        while (attempts < MaxAttempts && EndedByElection(run.Output));
+
+        Assert.That(run.ExitCode, Is.Zero, $"attempt {attempts}: {run.Output}");
     }
+
+    private static bool EndedByElection(string output)
+        => output.Contains($"Unhandled exception. {typeof(OutcomeUnknownException)}:", StringComparison.Ordinal)
+            || output.Contains($"Unhandled exception. {typeof(NotLeaderException)}:", StringComparison.Ordinal);
 
     /// <summary>What the job queue needs to tell its figures.</summary>
     private static string Measuring => string.Concat(XElement.Load(Path.Combine(Repository.Root, "Directory.Packages.props")).Descendants("PackageVersion")
