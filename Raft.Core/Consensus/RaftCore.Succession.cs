@@ -13,7 +13,7 @@ public sealed partial class RaftCore
 
     /// <summary>
     /// The process of a node has ended: connections to where it listens are refused. Its followers then need no election timeout. They
-    /// campaign in turn: by <see cref="RaftOptions.Priority"/>, then the next higher id first. A false report does no harm, because whoever
+    /// campaign in turn: by <see cref="RaftOptions.Priority"/>, then the next higher id first. A false report is harmless: a voter that
     /// still hears from the leader refuses the pre-vote; so without <see cref="RaftOptions.PreVote"/> nothing happens. Followers that owe
     /// the leader its lease (<see cref="RaftOptions.LeaseReads"/>) wait for it to end, and have their turns after that.
     /// </summary>
@@ -59,7 +59,7 @@ public sealed partial class RaftCore
             return (int)Math.Min(_successorRank.Rank - 1, (ulong)Configuration.Voters.Count);
         }
 
-        // Whoever led when this node went down may still do, and gets the time to say so.
+        // The previous leader may still lead, and gets time to send a heartbeat.
         int grace = leader.IsNone && Term > 0 ? 1 : 0;
 
         // The others' priorities are unknown here: any of them may have the highest.

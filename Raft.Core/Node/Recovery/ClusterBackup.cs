@@ -6,7 +6,7 @@ using Raft.Core.Storage;
 namespace Raft.Core.Node.Recovery;
 
 /// <summary>
-/// A cluster's state in one file, as <see cref="RaftNode.BackupAsync"/> writes it: begins a cluster of any members anew. The restored cluster has
+/// A cluster's state in one file, as <see cref="RaftNode.BackupAsync"/> writes it: starts a new cluster with any members. The restored cluster has
 /// an ID of its own, and refuses nodes of the old one.
 /// </summary>
 /// <remarks>
