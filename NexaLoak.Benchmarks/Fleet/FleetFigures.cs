@@ -2,8 +2,8 @@ using System.Globalization;
 using System.Net;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Demo;
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
 using NexaLoak.Orchestrator.Demo.Processes;
-using NexaLoak.Orchestrator.Emulators.Cloudflare;
 
 namespace NexaLoak.Benchmarks.Fleet;
 

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using Google.Protobuf;
 using NexaLoak.Orchestrator.Fleet;
-using NexaLoak.Orchestrator.Fleet.Versions;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Protos;
 using Raft.Core.Log;
 

@@ -5,7 +5,7 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using Grpc.Core;
 using NexaLoak.Orchestrator.Configuration;
-using NexaLoak.Orchestrator.Features.Link.Admitting;
+using NexaLoak.Orchestrator.Features.ControlChannel.Admitting;
 using NexaLoak.Orchestrator.Protos;
 using Raft.Transport.Grpc.Security;
 using Command = System.CommandLine.Command;

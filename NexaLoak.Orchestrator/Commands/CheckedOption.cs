@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
 using NexaLoak.Orchestrator.Configuration;
-using NexaLoak.Orchestrator.Fleet.Domain;
+using NexaLoak.Orchestrator.Fleet.Dns;
 
 namespace NexaLoak.Orchestrator.Commands;
 

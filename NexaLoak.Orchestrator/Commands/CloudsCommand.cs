@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Text.Json;
 using NexaLoak.Orchestrator.Configuration;
-using NexaLoak.Orchestrator.Features.Machines;
+using NexaLoak.Orchestrator.Features.Provisioning;
 
 namespace NexaLoak.Orchestrator.Commands;
 

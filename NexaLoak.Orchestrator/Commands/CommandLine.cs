@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using NexaLoak.Orchestrator.Api.Access;
+using NexaLoak.Orchestrator.Compatibility.P2prc;
 using NexaLoak.Orchestrator.Hosting;
 
 namespace NexaLoak.Orchestrator.Commands;

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
-using NexaLoak.Orchestrator.Fleet.Pools;
+using NexaLoak.Orchestrator.Fleet.Countries;
 
 namespace NexaLoak.Orchestrator.Commands;
 

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using NexaLoak.Orchestrator.Fleet.Domain;
+using NexaLoak.Orchestrator.Fleet.Dns;
 
 namespace NexaLoak.Orchestrator.Commands;
 

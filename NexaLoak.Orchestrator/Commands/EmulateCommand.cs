@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.ComponentModel.DataAnnotations;
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Emulators.Cloudflare;
-using NexaLoak.Orchestrator.Emulators.Clouds;
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
+using NexaLoak.Orchestrator.Demo.Emulators.Clouds;
 
 namespace NexaLoak.Orchestrator.Commands;
 

@@ -4,7 +4,7 @@ using System.Net;
 using System.Security.Cryptography;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Fleet;
-using NexaLoak.Orchestrator.Fleet.Domain;
+using NexaLoak.Orchestrator.Fleet.Dns;
 using NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
 
 namespace NexaLoak.Orchestrator.Commands;

@@ -4,7 +4,7 @@ using System.Net;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Configuration;
-using NexaLoak.Orchestrator.Features.Link.Joining;
+using NexaLoak.Orchestrator.Features.ControlChannel.Joining;
 using NexaLoak.Orchestrator.Hosting;
 using NexaLoak.Orchestrator.Processes;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Net;
 using NexaLoak.Orchestrator.Configuration;
-using NexaLoak.Orchestrator.Features.Link.Joining;
+using NexaLoak.Orchestrator.Features.ControlChannel.Joining;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Processes;
 

@@ -3,9 +3,9 @@ using System.Globalization;
 using System.Net;
 using System.Text.Json;
 using NexaLoak.Orchestrator.Api.Operator;
+using NexaLoak.Orchestrator.Compatibility.EtherGuard;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Features.Mesh;
-using NexaLoak.Orchestrator.Features.Mesh.EtherGuard;
 using NexaLoak.Orchestrator.Features.Mesh.Guests;
 
 namespace NexaLoak.Orchestrator.Commands;

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using NexaLoak.Orchestrator.Features.Mesh.EtherGuard;
+using NexaLoak.Orchestrator.Compatibility.EtherGuard;
 
 namespace NexaLoak.Orchestrator.Commands;
 

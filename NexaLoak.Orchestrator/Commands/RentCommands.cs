@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Globalization;
 using NexaLoak.Orchestrator.Api.Operator;
-using NexaLoak.Orchestrator.Features.Machines;
+using NexaLoak.Orchestrator.Features.Provisioning;
 
 namespace NexaLoak.Orchestrator.Commands;
 

@@ -7,7 +7,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Google.Protobuf;
 using NexaLoak.Orchestrator.Configuration;
-using NexaLoak.Orchestrator.Features.Backup;
+using NexaLoak.Orchestrator.Features.Backups;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Secrets;
@@ -94,7 +94,7 @@ internal sealed class SavedFleet(string file, string keyFile, string authorityFo
         string missing = token is not null || restored.Secrets.Secrets.ContainsKey(SecretNames.Cloudflare)
             ? ""
             : $"  First put a Cloudflare API token into {Path.Combine(folder, FleetFolder.TokenFile)}: the backup has none.\n";
-        return $"{folder} holds {name}, which goes on with the fleet of {Fleet.Summary.Words.Moment(backup.TimeUnixMs)}. All servers that voted are locked out.\n"
+        return $"{folder} holds {name}, which goes on with the fleet of {Fleet.Monitoring.Summary.Words.Moment(backup.TimeUnixMs)}. All servers that voted are locked out.\n"
             + "Users are as they were then: repeat later removals, renewals of leaked links and --off edits.\nNext:\n"
             + $"{missing}  1. With the Debian package and the VPN engine on the server, install the directory:\n"
             + $"{InstallCommand.Steps(folder, name, address)}\n"

@@ -4,7 +4,7 @@ using System.Net;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Fleet;
-using NexaLoak.Orchestrator.Fleet.Summary;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Sealing;
 using Command = System.CommandLine.Command;

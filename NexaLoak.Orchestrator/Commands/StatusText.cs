@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text;
 using NexaLoak.Orchestrator.Api;
-using NexaLoak.Orchestrator.Fleet.Summary;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 
 namespace NexaLoak.Orchestrator.Commands;
 

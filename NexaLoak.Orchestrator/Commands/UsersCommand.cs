@@ -2,7 +2,7 @@ using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Globalization;
 using NexaLoak.Orchestrator.Api.Operator;
-using NexaLoak.Orchestrator.Fleet.Summary;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Users;
 using QRCoder;
 

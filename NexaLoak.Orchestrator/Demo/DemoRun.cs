@@ -1,12 +1,12 @@
 using System.Net.Http.Headers;
 using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
 using NexaLoak.Orchestrator.Demo.Events;
 using NexaLoak.Orchestrator.Demo.Observation;
 using NexaLoak.Orchestrator.Demo.Processes;
 using NexaLoak.Orchestrator.Demo.Reporting;
 using NexaLoak.Orchestrator.Demo.Scenarios;
-using NexaLoak.Orchestrator.Emulators.Cloudflare;
 using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
+using NexaLoak.Orchestrator.Demo.Emulators;
 using NexaLoak.Orchestrator.Demo.Processes;
-using NexaLoak.Orchestrator.Emulators;
 
 namespace NexaLoak.Orchestrator.Demo;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Net;
 using NexaLoak.Orchestrator.Configuration;
-using NexaLoak.Orchestrator.Emulators.Cloudflare;
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
 using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Orchestrator.Demo;

@@ -4,7 +4,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using Google.Protobuf;
 using NexaLoak.Orchestrator.Configuration;
-using NexaLoak.Orchestrator.Features.Page;
+using NexaLoak.Orchestrator.Features.Bans.Page;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Probe;

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
-using NexaLoak.Orchestrator.Features.Page;
+using NexaLoak.Orchestrator.Features.Bans.Page;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Probe;

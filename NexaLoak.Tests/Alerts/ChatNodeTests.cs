@@ -1,5 +1,5 @@
-using NexaLoak.Orchestrator.Emulators.Chats;
-using NexaLoak.Orchestrator.Emulators.Cloudflare;
+using NexaLoak.Orchestrator.Demo.Emulators.Chats;
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
 using NexaLoak.Tests.Orchestrator;
 using NUnit.Framework;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator;
-using NexaLoak.Orchestrator.Emulators.Chats;
+using NexaLoak.Orchestrator.Demo.Emulators.Chats;
 using NexaLoak.Orchestrator.Features.Alerts;
 using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Providers.Chats;

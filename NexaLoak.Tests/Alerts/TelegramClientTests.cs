@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Emulators.Chats;
+using NexaLoak.Orchestrator.Demo.Emulators.Chats;
 using NexaLoak.Orchestrator.Features.Alerts;
 using NexaLoak.Orchestrator.Providers.Chats;
 using NexaLoak.Orchestrator.Providers.Chats.Telegram;

@@ -1,6 +1,6 @@
 using System.Net;
 using NexaLoak.Orchestrator.Features.Bans;
-using NexaLoak.Orchestrator.Features.Connections;
+using NexaLoak.Orchestrator.Features.Bans.Connections;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Providers.Reach;
 using NexaLoak.Tests.Fleet;

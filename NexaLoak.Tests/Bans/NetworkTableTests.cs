@@ -1,5 +1,5 @@
 using System.Net;
-using NexaLoak.Orchestrator.Features.Connections;
+using NexaLoak.Orchestrator.Features.Bans.Connections;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Bans;

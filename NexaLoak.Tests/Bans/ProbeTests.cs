@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using Google.Protobuf;
 using NexaLoak.Orchestrator.Configuration;
-using NexaLoak.Orchestrator.Emulators.Cloudflare;
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Protos;

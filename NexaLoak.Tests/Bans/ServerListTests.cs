@@ -2,7 +2,7 @@ using System.Security.Cryptography;
 using Google.Protobuf;
 using Microsoft.AspNetCore.Http;
 using NexaLoak.Orchestrator.Api;
-using NexaLoak.Orchestrator.Features.Page;
+using NexaLoak.Orchestrator.Features.Bans.Page;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Protos;

@@ -3,7 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Api;
-using NexaLoak.Orchestrator.Emulators.Cloudflare;
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Certificates;
 using NexaLoak.Orchestrator.Fleet;

@@ -1,4 +1,4 @@
-using NexaLoak.Orchestrator.Emulators.Faults;
+using NexaLoak.Orchestrator.Demo.Emulators.Faults;
 using NexaLoak.Orchestrator.Providers.Dns;
 using NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
 using NexaLoak.Tests.Emulator;

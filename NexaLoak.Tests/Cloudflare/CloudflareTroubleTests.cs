@@ -7,7 +7,7 @@ using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Api;
-using NexaLoak.Orchestrator.Features.Domain;
+using NexaLoak.Orchestrator.Features.Dns;
 using NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
 using NexaLoak.Tests.Fleet;
 using NUnit.Framework;

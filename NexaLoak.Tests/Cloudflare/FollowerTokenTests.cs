@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator.Api;
-using NexaLoak.Orchestrator.Emulators.Cloudflare;
-using NexaLoak.Orchestrator.Features.Domain;
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
+using NexaLoak.Orchestrator.Features.Dns;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
 using NexaLoak.Tests.Fleet;

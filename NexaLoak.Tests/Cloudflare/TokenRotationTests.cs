@@ -1,6 +1,6 @@
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Configuration;
-using NexaLoak.Orchestrator.Emulators.Cloudflare;
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
 using NexaLoak.Tests.Orchestrator;
 using NUnit.Framework;
 

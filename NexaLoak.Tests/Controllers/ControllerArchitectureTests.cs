@@ -3,7 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Features;
-using NexaLoak.Orchestrator.Features.Link.Exit;
+using NexaLoak.Orchestrator.Features.ControlChannel.Exit;
 using NexaLoak.Orchestrator.Hosting;
 using NexaLoak.Tests.Orchestrator;
 using NUnit.Framework;

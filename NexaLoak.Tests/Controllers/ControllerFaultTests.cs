@@ -1,6 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Emulators.Cloudflare;
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Tests.Orchestrator;
 using NexaLoak.Tests.Vpn;

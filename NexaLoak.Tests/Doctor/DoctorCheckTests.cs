@@ -1,5 +1,5 @@
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
 using NexaLoak.Orchestrator.Doctor;
-using NexaLoak.Orchestrator.Emulators.Cloudflare;
 using NexaLoak.Orchestrator.Hosting;
 using NexaLoak.Tests.Orchestrator;
 using NUnit.Framework;

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
+using NexaLoak.Orchestrator.Compatibility.EtherGuard;
 using NexaLoak.Orchestrator.Features.Mesh;
-using NexaLoak.Orchestrator.Features.Mesh.EtherGuard;
 using NexaLoak.Orchestrator.Fleet.Mesh;
 using NUnit.Framework;
 

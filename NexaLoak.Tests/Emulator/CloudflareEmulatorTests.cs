@@ -1,7 +1,7 @@
 using System.ComponentModel.DataAnnotations;
 using System.Net;
 using System.Net.Sockets;
-using NexaLoak.Orchestrator.Emulators.Cloudflare;
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Emulator;

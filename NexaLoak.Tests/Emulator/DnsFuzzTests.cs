@@ -1,7 +1,7 @@
 using FsCheck;
 using FsCheck.Fluent;
-using NexaLoak.Orchestrator.Emulators.Cloudflare;
-using NexaLoak.Orchestrator.Emulators.Cloudflare.NameServer;
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare.NameServer;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Emulator;

@@ -1,7 +1,7 @@
 using System.ComponentModel.DataAnnotations;
 using System.Net;
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Emulators.Faults;
+using NexaLoak.Orchestrator.Demo.Emulators.Faults;
 using NexaLoak.Orchestrator.Providers.Dns;
 using NUnit.Framework;
 

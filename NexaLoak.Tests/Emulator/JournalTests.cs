@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Emulators.Cloudflare.Journal;
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare.Journal;
 using NexaLoak.Orchestrator.Providers.Dns;
 using NUnit.Framework;
 

@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Api;
-using NexaLoak.Orchestrator.Emulators.Cloudflare;
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
 using NexaLoak.Tests.Orchestrator;
 using NUnit.Framework;
 

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator.Api;
-using NexaLoak.Orchestrator.Features.Link.Exit;
+using NexaLoak.Orchestrator.Features.ControlChannel.Exit;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;

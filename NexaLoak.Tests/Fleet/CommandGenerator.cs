@@ -1,7 +1,7 @@
 using FsCheck;
 using FsCheck.Fluent;
 using Google.Protobuf;
-using NexaLoak.Orchestrator.Fleet.Versions;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Tests.Fleet;
@@ -169,7 +169,7 @@ internal static class CommandGenerator
            from node in Enumerable.Range(1, 3)
            from kind in (OperationKind[])[OperationKind.AssignIp, OperationKind.UnassignIp, OperationKind.AdoptIp]
            let record = kind == OperationKind.AssignIp ? "" : "r1"
-           select new NexaLoak.Orchestrator.Fleet.Operations.OperationSubject(kind, $"n{node}", $"10.0.0.{node}", record).OperationId((ulong)generation),
+           select new NexaLoak.Orchestrator.Fleet.Dns.Operations.OperationSubject(kind, $"n{node}", $"10.0.0.{node}", record).OperationId((ulong)generation),
     ];
 
     private static Gen<Command> Names() =>

@@ -1,8 +1,8 @@
 using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator.Features;
-using NexaLoak.Orchestrator.Features.Versions;
+using NexaLoak.Orchestrator.Features.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet;
-using NexaLoak.Orchestrator.Fleet.Versions;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Protos;
 using NUnit.Framework;
 

@@ -1,7 +1,7 @@
 using FsCheck;
 using FsCheck.Fluent;
 using NexaLoak.Orchestrator.Fleet;
-using NexaLoak.Orchestrator.Fleet.Operations;
+using NexaLoak.Orchestrator.Fleet.Dns.Operations;
 using NexaLoak.Orchestrator.Protos;
 using NUnit.Framework;
 using Raft.Core.Log;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership;
-using NexaLoak.Orchestrator.Fleet.Nodes;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Tests.Fleet;

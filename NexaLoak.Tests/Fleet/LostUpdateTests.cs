@@ -2,7 +2,7 @@ using Google.Protobuf;
 using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Fleet;
-using NexaLoak.Orchestrator.Fleet.Pools;
+using NexaLoak.Orchestrator.Fleet.Countries;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
 using NUnit.Framework;

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
-using NexaLoak.Orchestrator.Features.Registration;
+using NexaLoak.Orchestrator.Features.Membership.Registration;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Transport;

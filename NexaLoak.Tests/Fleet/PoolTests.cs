@@ -1,9 +1,9 @@
-using NexaLoak.Orchestrator.Features.Domain;
-using NexaLoak.Orchestrator.Features.Machines;
+using NexaLoak.Orchestrator.Features.Dns;
+using NexaLoak.Orchestrator.Features.Provisioning;
 using NexaLoak.Orchestrator.Fleet;
-using NexaLoak.Orchestrator.Fleet.Pools;
+using NexaLoak.Orchestrator.Fleet.Countries;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Vitals;
 using NexaLoak.Orchestrator.Fleet.Traffic;
-using NexaLoak.Orchestrator.Fleet.Vitals;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Providers.Dns;
 using NexaLoak.Tests.Bans;
@@ -184,7 +184,7 @@ public sealed class PoolTests
     [TestCase("ams", "nl")]
     [TestCase("Paris", "")]
     [TestCase("", "")]
-    public void A_place_is_known_by_two_letters_or_by_its_providers_name(string place, string country) => Assert.That(Countries.Of(place), Is.EqualTo(country));
+    public void A_place_is_known_by_two_letters_or_by_its_providers_name(string place, string country) => Assert.That(CountryCodes.Of(place), Is.EqualTo(country));
 
     private static CommandReply Save(FakeLog log, string country) => log.Send(new Command { SavePool = new SavePool { Country = country, Name = $"{country}.vpn.example.com" } });
 

@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Health;
 using NexaLoak.Orchestrator.Fleet;
-using NexaLoak.Orchestrator.Fleet.Nodes;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Fleet;
 using NUnit.Framework;

@@ -1,5 +1,5 @@
 using NexaLoak.Orchestrator.Features.Health;
-using NexaLoak.Orchestrator.Fleet.Nodes;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Fleet;
 using NUnit.Framework;

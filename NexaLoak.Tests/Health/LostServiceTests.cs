@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
-using NexaLoak.Orchestrator.Features.Domain;
+using NexaLoak.Orchestrator.Features.Dns;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Dns.Operations;
 using NexaLoak.Orchestrator.Fleet.Health;
-using NexaLoak.Orchestrator.Fleet.Operations;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Providers.Dns;
 using NexaLoak.Tests.Fleet;

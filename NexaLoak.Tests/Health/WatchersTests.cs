@@ -1,6 +1,6 @@
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Health;
-using NexaLoak.Orchestrator.Fleet.Nodes;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Fleet;
 using NUnit.Framework;

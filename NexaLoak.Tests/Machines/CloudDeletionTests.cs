@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text.RegularExpressions;
-using NexaLoak.Orchestrator.Emulators.Clouds;
-using NexaLoak.Orchestrator.Emulators.Faults;
+using NexaLoak.Orchestrator.Demo.Emulators.Clouds;
+using NexaLoak.Orchestrator.Demo.Emulators.Faults;
 using NexaLoak.Orchestrator.Providers.Clouds;
 using NexaLoak.Orchestrator.Providers.Clouds.DigitalOcean;
 using NexaLoak.Orchestrator.Providers.Clouds.Hetzner;

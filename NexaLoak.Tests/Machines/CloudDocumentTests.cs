@@ -1,8 +1,8 @@
 using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Configuration;
-using NexaLoak.Orchestrator.Features.Machines;
-using NexaLoak.Orchestrator.Fleet.Machines;
+using NexaLoak.Orchestrator.Features.Provisioning;
+using NexaLoak.Orchestrator.Fleet.Provisioning;
 using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 using Raft.Core.Membership;

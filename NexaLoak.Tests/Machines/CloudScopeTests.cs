@@ -1,7 +1,7 @@
 using System.Net;
 using NexaLoak.Orchestrator.Configuration;
-using NexaLoak.Orchestrator.Emulators.Cloudflare;
-using NexaLoak.Orchestrator.Emulators.Clouds;
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
+using NexaLoak.Orchestrator.Demo.Emulators.Clouds;
 using NexaLoak.Tests.Orchestrator;
 using NUnit.Framework;
 

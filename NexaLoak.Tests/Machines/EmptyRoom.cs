@@ -1,4 +1,4 @@
-using NexaLoak.Orchestrator.Emulators.Clouds;
+using NexaLoak.Orchestrator.Demo.Emulators.Clouds;
 
 namespace NexaLoak.Tests.Machines;
 

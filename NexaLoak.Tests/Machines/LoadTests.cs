@@ -1,7 +1,7 @@
 using Google.Protobuf;
-using NexaLoak.Orchestrator.Features.Connections;
-using NexaLoak.Orchestrator.Features.Machines;
-using NexaLoak.Orchestrator.Fleet.Nodes;
+using NexaLoak.Orchestrator.Features.Bans.Connections;
+using NexaLoak.Orchestrator.Features.Provisioning;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Fleet;
 using NUnit.Framework;

@@ -1,4 +1,4 @@
-using NexaLoak.Orchestrator.Fleet.Machines;
+using NexaLoak.Orchestrator.Fleet.Provisioning;
 using NexaLoak.Orchestrator.Protos;
 using NUnit.Framework;
 

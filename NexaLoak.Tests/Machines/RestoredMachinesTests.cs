@@ -1,7 +1,7 @@
 using Google.Protobuf;
 using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Fleet;
-using NexaLoak.Orchestrator.Fleet.Machines;
+using NexaLoak.Orchestrator.Fleet.Provisioning;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Fleet;
 using NUnit.Framework;

@@ -2,7 +2,7 @@ using System.Net;
 using System.Text;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Demo.Processes;
-using NexaLoak.Orchestrator.Features.Machines;
+using NexaLoak.Orchestrator.Features.Provisioning;
 using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Orchestrator.Providers.Shell;
 using NexaLoak.Tests.Orchestrator;

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
 using NexaLoak.Orchestrator.Demo.Observation;
-using NexaLoak.Orchestrator.Emulators.Cloudflare;
 using NexaLoak.Orchestrator.Providers.Dns;
 using NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
 using NexaLoak.Tests.Storage;

@@ -2,7 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Configuration;
-using NexaLoak.Orchestrator.Emulators.Cloudflare;
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
 
 namespace NexaLoak.Tests.Orchestrator;
 

@@ -1,8 +1,8 @@
 using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator.Api;
-using NexaLoak.Orchestrator.Emulators.Cloudflare;
-using NexaLoak.Orchestrator.Features.Link.Exit;
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
+using NexaLoak.Orchestrator.Features.ControlChannel.Exit;
 using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 

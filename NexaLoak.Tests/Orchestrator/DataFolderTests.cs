@@ -1,5 +1,5 @@
 using System.Runtime.Versioning;
-using NexaLoak.Orchestrator.Emulators.Cloudflare;
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
 using NexaLoak.Orchestrator.Hosting;
 using NexaLoak.Tests.Transport;
 using NUnit.Framework;

@@ -1,6 +1,6 @@
 using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Configuration;
-using NexaLoak.Orchestrator.Features.Link.Joining;
+using NexaLoak.Orchestrator.Features.ControlChannel.Joining;
 using NexaLoak.Orchestrator.Hosting;
 using NexaLoak.Orchestrator.Processes;
 using NUnit.Framework;

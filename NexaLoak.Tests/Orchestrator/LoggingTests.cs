@@ -1,5 +1,5 @@
 using System.Text.Json;
-using NexaLoak.Orchestrator.Emulators.Cloudflare;
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
 using NexaLoak.Orchestrator.Hosting;
 using NUnit.Framework;
 

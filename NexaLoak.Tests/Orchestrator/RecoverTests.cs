@@ -1,5 +1,5 @@
 using NexaLoak.Orchestrator.Api;
-using NexaLoak.Orchestrator.Emulators.Cloudflare;
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator;

@@ -1,6 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
-using NexaLoak.Orchestrator.Emulators.Cloudflare;
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator;

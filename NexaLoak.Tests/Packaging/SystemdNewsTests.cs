@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 using System.Text;
-using NexaLoak.Orchestrator.Emulators.Cloudflare;
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
 using NexaLoak.Tests.Orchestrator;
 using NUnit.Framework;
 

@@ -4,7 +4,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using NexaLoak.Orchestrator.Emulators;
+using NexaLoak.Orchestrator.Demo.Emulators;
 
 namespace NexaLoak.Tests.Providers;
 

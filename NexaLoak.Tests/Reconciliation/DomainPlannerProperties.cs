@@ -1,10 +1,10 @@
 using FsCheck;
 using FsCheck.Fluent;
-using NexaLoak.Orchestrator.Features.Domain;
+using NexaLoak.Orchestrator.Features.Dns;
 using NexaLoak.Orchestrator.Fleet;
-using NexaLoak.Orchestrator.Fleet.Domain;
+using NexaLoak.Orchestrator.Fleet.Dns;
 using NexaLoak.Orchestrator.Fleet.Health;
-using NexaLoak.Orchestrator.Fleet.Nodes;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Providers.Dns;
 using NUnit.Framework;

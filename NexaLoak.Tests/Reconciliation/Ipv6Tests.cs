@@ -1,8 +1,8 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Emulators.Cloudflare;
-using NexaLoak.Orchestrator.Features.Domain;
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
+using NexaLoak.Orchestrator.Features.Dns;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Bans;
 using NexaLoak.Tests.Fleet;

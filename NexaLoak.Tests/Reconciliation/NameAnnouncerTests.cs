@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging.Abstractions;
-using NexaLoak.Orchestrator.Features.Domain;
+using NexaLoak.Orchestrator.Features.Dns;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Fleet;

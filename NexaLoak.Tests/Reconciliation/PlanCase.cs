@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using NexaLoak.Orchestrator.Features.Domain;
+using NexaLoak.Orchestrator.Features.Dns;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Providers.Dns;
 

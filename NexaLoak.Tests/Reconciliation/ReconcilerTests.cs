@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using NexaLoak.Orchestrator.Fleet.Summary;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Providers.Dns;
 using NexaLoak.Tests.Fleet;
@@ -140,7 +140,7 @@ internal sealed class ReconcilerTests
 
         await harness.UntilPublishedAsync(1, 2);
         await harness.UntilSettledAsync();
-        NexaLoak.Orchestrator.Fleet.Operations.Operation operation = harness.Fleet.Operations.Values.Single();
+        NexaLoak.Orchestrator.Fleet.Dns.Operations.Operation operation = harness.Fleet.Operations.Values.Single();
         Assert.Multiple(() =>
         {
             Assert.That(operation.State, Is.EqualTo(OperationState.Done));
@@ -169,7 +169,7 @@ internal sealed class ReconcilerTests
         await harness.UntilSettledAsync();
         await harness.Time.AdvanceSlowlyAsync(TimeSpan.FromSeconds(10));
 
-        NexaLoak.Orchestrator.Fleet.Operations.Operation operation = harness.Fleet.Operations.Values.Single();
+        NexaLoak.Orchestrator.Fleet.Dns.Operations.Operation operation = harness.Fleet.Operations.Values.Single();
         Assert.Multiple(() =>
         {
             Assert.That(harness.Domain.Writes.Select(write => write.Term), Is.EqualTo(((ulong[])[1, 2]).Take(writes)));
@@ -192,7 +192,7 @@ internal sealed class ReconcilerTests
         raft.Lead(2);
         await harness.UntilPublishedAsync(1, 2);
         await harness.UntilSettledAsync();
-        NexaLoak.Orchestrator.Fleet.Operations.Operation operation = harness.Fleet.Operations.Values.Single();
+        NexaLoak.Orchestrator.Fleet.Dns.Operations.Operation operation = harness.Fleet.Operations.Values.Single();
         Assert.Multiple(() =>
         {
             Assert.That(operation.Id, Is.EqualTo(id));

@@ -1,4 +1,4 @@
-using NexaLoak.Orchestrator.Features.Domain;
+using NexaLoak.Orchestrator.Features.Dns;
 using NexaLoak.Orchestrator.Providers.Dns;
 using NUnit.Framework;
 

@@ -3,7 +3,7 @@ using System.Net.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Features;
-using NexaLoak.Orchestrator.Features.Page;
+using NexaLoak.Orchestrator.Features.Bans.Page;
 using NexaLoak.Orchestrator.Features.Relays;
 using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Orchestrator.Protos;

@@ -1,10 +1,10 @@
 using NexaLoak.Orchestrator.Features.Relays;
-using NexaLoak.Orchestrator.Features.Vpn.Subscriptions;
+using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Health;
-using NexaLoak.Orchestrator.Fleet.Nodes;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Relays;
-using NexaLoak.Orchestrator.Fleet.Summary;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Fleet;
 using NUnit.Framework;

@@ -5,7 +5,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
 using NexaLoak.Orchestrator.Api;
-using NexaLoak.Orchestrator.Features.Page;
+using NexaLoak.Orchestrator.Features.Bans.Page;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Fleet;

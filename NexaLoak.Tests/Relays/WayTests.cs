@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using NexaLoak.Orchestrator.Features.Relays;
-using NexaLoak.Orchestrator.Features.Vpn.Subscriptions;
-using NexaLoak.Orchestrator.Features.Vpn.Users;
+using NexaLoak.Orchestrator.Features.Subscriptions;
+using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Protos;

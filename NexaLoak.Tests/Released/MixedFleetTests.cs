@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Commands;
 using NexaLoak.Orchestrator.Demo.Processes;
-using NexaLoak.Orchestrator.Fleet.Versions;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Tests.Orchestrator;
 using NUnit.Framework;
 

@@ -2,7 +2,7 @@ using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Features.Alerts;
 using NexaLoak.Orchestrator.Features.Bans;
-using NexaLoak.Orchestrator.Features.Machines;
+using NexaLoak.Orchestrator.Features.Provisioning;
 using NexaLoak.Orchestrator.Hosting;
 using NexaLoak.Orchestrator.Providers.Chats.Discord;
 using NexaLoak.Orchestrator.Providers.Chats.Telegram;

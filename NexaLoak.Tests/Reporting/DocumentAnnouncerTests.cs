@@ -1,5 +1,5 @@
 using Microsoft.Extensions.Logging.Abstractions;
-using NexaLoak.Orchestrator.Features.Reporting;
+using NexaLoak.Orchestrator.Features.Monitoring.Reporting;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Vpn;

@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using NexaLoak.Orchestrator.Fleet;
-using NexaLoak.Orchestrator.Fleet.Domain;
+using NexaLoak.Orchestrator.Fleet.Dns;
 using NexaLoak.Orchestrator.Fleet.Health;
-using NexaLoak.Orchestrator.Fleet.Summary;
-using NexaLoak.Orchestrator.Fleet.Versions;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Fleet;

@@ -1,5 +1,5 @@
 using NexaLoak.Orchestrator.Fleet;
-using NexaLoak.Orchestrator.Fleet.Summary;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 
 namespace NexaLoak.Tests.Reporting;
 

@@ -2,7 +2,7 @@ using Grpc.Core;
 using Grpc.Net.Client;
 using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator.Api;
-using NexaLoak.Orchestrator.Features.Link.Exit;
+using NexaLoak.Orchestrator.Features.ControlChannel.Exit;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Storage;

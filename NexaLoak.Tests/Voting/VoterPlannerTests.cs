@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Google.Protobuf;
-using NexaLoak.Orchestrator.Features.Voting;
+using NexaLoak.Orchestrator.Features.Membership.Voting;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Protos;

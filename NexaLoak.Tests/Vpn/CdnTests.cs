@@ -1,10 +1,10 @@
 using System.Net;
 using System.Net.Sockets;
-using NexaLoak.Orchestrator.Emulators.Cloudflare;
-using NexaLoak.Orchestrator.Features.Domain;
-using NexaLoak.Orchestrator.Features.Vpn.Subscriptions;
-using NexaLoak.Orchestrator.Features.Vpn.Users;
-using NexaLoak.Orchestrator.Fleet.Nodes;
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
+using NexaLoak.Orchestrator.Features.Dns;
+using NexaLoak.Orchestrator.Features.Subscriptions;
+using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Bans;
 using NexaLoak.Tests.Fleet;

@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Features.Vpn.Users;
+using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NUnit.Framework;
 

@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
+using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
-using NexaLoak.Orchestrator.Features.Vpn.Users;
 using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 

@@ -1,8 +1,8 @@
 using System.Globalization;
 using Google.Protobuf;
 using Microsoft.AspNetCore.Builder;
+using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
-using NexaLoak.Orchestrator.Features.Vpn.Users;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Storage;
 using NUnit.Framework;

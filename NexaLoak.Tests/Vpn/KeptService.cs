@@ -1,10 +1,10 @@
 using System.Net;
 using System.Runtime.Versioning;
 using Microsoft.Extensions.Logging.Abstractions;
+using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
-using NexaLoak.Orchestrator.Features.Vpn.Users;
 using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Tests.Fleet;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using NexaLoak.Orchestrator;
-using NexaLoak.Orchestrator.Features.Vpn.Users.Panels;
+using NexaLoak.Orchestrator.Compatibility.Panels;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Orchestrator;
 using NexaLoak.Tests.Storage;

@@ -1,7 +1,7 @@
 using System.Buffers.Text;
 using System.Security.Cryptography;
 using System.Text;
-using NexaLoak.Orchestrator.Features.Vpn.Subscriptions;
+using NexaLoak.Orchestrator.Compatibility.Panels;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NUnit.Framework;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using NexaLoak.Orchestrator.Features.Vpn.Subscriptions;
-using NexaLoak.Orchestrator.Features.Vpn.Users;
+using NexaLoak.Orchestrator.Features.Subscriptions;
+using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Fleet.Users;

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
-using NexaLoak.Orchestrator.Emulators.Cloudflare.NameServer;
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare.NameServer;
 using NexaLoak.Tests.Orchestrator;
 using Raft.Jepsen.Running.Namespaces;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using NexaLoak.Orchestrator.Features;
-using NexaLoak.Orchestrator.Features.Vpn.Subscriptions;
+using NexaLoak.Orchestrator.Features.Subscriptions;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Vpn;

@@ -1,5 +1,5 @@
 using System.Text;
-using NexaLoak.Orchestrator.Features.Vpn.Subscriptions;
+using NexaLoak.Orchestrator.Features.Subscriptions;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Vpn;

@@ -4,10 +4,10 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
 using NexaLoak.Orchestrator.Demo.Events;
 using NexaLoak.Orchestrator.Demo.Processes;
 using NexaLoak.Orchestrator.Demo.Scenarios;
-using NexaLoak.Orchestrator.Emulators.Cloudflare;
 using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Orchestrator.Demo.Networks;

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
 using NexaLoak.Orchestrator.Demo.Events;
 using NexaLoak.Orchestrator.Demo.Processes;
 using NexaLoak.Orchestrator.Demo.Reporting;
-using NexaLoak.Orchestrator.Emulators.Cloudflare;
 using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Orchestrator.Demo.Networks;

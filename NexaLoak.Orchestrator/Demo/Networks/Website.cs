@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Net;
-using NexaLoak.Orchestrator.Emulators;
+using NexaLoak.Orchestrator.Demo.Emulators;
 
 namespace NexaLoak.Orchestrator.Demo.Networks;
 

@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Configuration;
-using NexaLoak.Orchestrator.Emulators.Clouds;
+using NexaLoak.Orchestrator.Demo.Emulators.Clouds;
 using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Orchestrator.Demo.Processes;

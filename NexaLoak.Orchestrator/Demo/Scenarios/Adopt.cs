@@ -1,6 +1,6 @@
 using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
 using NexaLoak.Orchestrator.Demo.Processes;
-using NexaLoak.Orchestrator.Emulators.Cloudflare;
 using NexaLoak.Orchestrator.Providers.Dns;
 using NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
 

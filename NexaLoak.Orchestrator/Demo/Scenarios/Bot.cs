@@ -1,7 +1,7 @@
 using System.Text.Json;
+using NexaLoak.Orchestrator.Demo.Emulators.Chats;
 using NexaLoak.Orchestrator.Demo.Events;
 using NexaLoak.Orchestrator.Demo.Processes;
-using NexaLoak.Orchestrator.Emulators.Chats;
 
 namespace NexaLoak.Orchestrator.Demo.Scenarios;
 

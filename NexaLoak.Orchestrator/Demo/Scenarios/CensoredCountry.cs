@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Demo.Emulators.Censor;
 using NexaLoak.Orchestrator.Demo.Processes;
-using NexaLoak.Orchestrator.Emulators.Censor;
 
 namespace NexaLoak.Orchestrator.Demo.Scenarios;
 

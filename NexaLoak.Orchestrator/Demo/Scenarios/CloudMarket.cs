@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Demo.Emulators.Clouds;
 using NexaLoak.Orchestrator.Demo.Events;
 using NexaLoak.Orchestrator.Demo.Processes;
-using NexaLoak.Orchestrator.Emulators.Clouds;
 
 namespace NexaLoak.Orchestrator.Demo.Scenarios;
 

@@ -1,7 +1,7 @@
 using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Demo.Emulators.Faults;
 using NexaLoak.Orchestrator.Demo.Events;
 using NexaLoak.Orchestrator.Demo.Processes;
-using NexaLoak.Orchestrator.Emulators.Faults;
 
 namespace NexaLoak.Orchestrator.Demo.Scenarios;
 

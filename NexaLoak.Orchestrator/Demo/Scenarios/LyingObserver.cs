@@ -1,5 +1,5 @@
+using NexaLoak.Orchestrator.Demo.Emulators.Censor;
 using NexaLoak.Orchestrator.Demo.Processes;
-using NexaLoak.Orchestrator.Emulators.Censor;
 
 namespace NexaLoak.Orchestrator.Demo.Scenarios;
 

@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Net;
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare.NameServer;
 using NexaLoak.Orchestrator.Demo.Networks;
 using NexaLoak.Orchestrator.Demo.Processes;
-using NexaLoak.Orchestrator.Emulators.Cloudflare.NameServer;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using AddressResolver = NexaLoak.Orchestrator.Demo.Observation.AddressResolver;

@@ -1,8 +1,8 @@
 using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
 using NexaLoak.Orchestrator.Demo.Events;
 using NexaLoak.Orchestrator.Demo.Observation;
 using NexaLoak.Orchestrator.Demo.Processes;
-using NexaLoak.Orchestrator.Emulators.Cloudflare;
 
 namespace NexaLoak.Orchestrator.Demo.Scenarios;
 

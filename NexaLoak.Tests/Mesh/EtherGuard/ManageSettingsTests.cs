@@ -1,5 +1,5 @@
 using NexaLoak.Orchestrator;
-using NexaLoak.Orchestrator.Features.Mesh.EtherGuard;
+using NexaLoak.Orchestrator.Compatibility.EtherGuard;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Mesh.EtherGuard;

@@ -1,7 +1,7 @@
 using System.Text;
 using NexaLoak.Orchestrator;
+using NexaLoak.Orchestrator.Compatibility.EtherGuard;
 using NexaLoak.Orchestrator.Configuration;
-using NexaLoak.Orchestrator.Features.Mesh.EtherGuard;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Mesh.EtherGuard;

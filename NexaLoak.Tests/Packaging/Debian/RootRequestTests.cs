@@ -2,7 +2,7 @@ using System.Runtime.Versioning;
 using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Features;
-using NexaLoak.Orchestrator.Features.Registration;
+using NexaLoak.Orchestrator.Features.Membership.Registration;
 using NexaLoak.Orchestrator.Features.Upgrades;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Running;

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Features.Vpn.Subscriptions;
-using NexaLoak.Orchestrator.Features.Vpn.Users;
+using NexaLoak.Orchestrator.Features.Subscriptions;
+using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Tests.Orchestrator;
 using NexaLoak.Tests.Storage;
 using NUnit.Framework;

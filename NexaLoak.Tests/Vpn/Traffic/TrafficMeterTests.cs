@@ -1,8 +1,8 @@
 using System.Net;
 using Google.Protobuf;
 using Microsoft.AspNetCore.Builder;
+using NexaLoak.Orchestrator.Features.Traffic;
 using NexaLoak.Orchestrator.Features.Vpn;
-using NexaLoak.Orchestrator.Features.Vpn.Traffic;
 using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Orchestrator.Protos;

@@ -1,6 +1,6 @@
 using FsCheck;
 using FsCheck.Fluent;
-using NexaLoak.Orchestrator.Features.Vpn.Traffic;
+using NexaLoak.Orchestrator.Features.Traffic;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Protos;

@@ -1,0 +1,234 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using System.Net;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+
+namespace NexaLoak.Orchestrator.Demo.Emulators.Chats;
+
+/// <summary>
+/// The parts of Telegram's Bot API and of Discord's that the fleet uses, on one port of 127.0.0.1, with one operator who writes in both. Like the real ones, Telegram forgets a message
+/// once later ones are asked for, and lets one program listen at a time; Discord keeps all.
+/// </summary>
+internal sealed class ChatEmulator : IAsyncDisposable
+{
+    /// <summary>The operator's account, and his chat with the bot.</summary>
+    public const long Operator = 4711;
+
+    /// <summary>The channel at Discord.</summary>
+    public const long Channel = 815;
+
+    /// <summary>The token of both bots.</summary>
+    public const string Token = "123456789:AAF0emulated0token0of0a0bot0000000000";
+
+    private const int MaxTextLength = 4_096;
+    private const int MaxCallbackBytes = 64;
+
+    private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(20);
+
+    private readonly WebApplication _app;
+    private readonly Lock _gate = new();
+    private readonly List<(long Id, JsonObject Update)> _updates = [];
+    /// <summary>An account at Telegram that has blocked the bot.</summary>
+    public const long Blocker = 5;
+
+    private readonly List<JsonObject> _messages = [];
+    private readonly ConcurrentQueue<ChatReply> _replies = new();
+    private long _last = 1_000;
+    private int _listeners;
+
+    private ChatEmulator()
+    {
+        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.Services.AddSingleton<IHostLifetime, EmbeddedHostLifetime>();
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
+        _app = builder.Build();
+        _app.Run(AnswerAsync);
+    }
+
+    /// <summary>Where both are.</summary>
+    public Uri Address { get; private set; } = null!;
+
+    /// <summary>What the fleet has said, the oldest first.</summary>
+    public IReadOnlyCollection<ChatReply> Replies => _replies;
+
+    /// <summary>How many messages Telegram keeps still.</summary>
+    public int Waiting
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _updates.Count;
+            }
+        }
+    }
+
+    /// <summary>What an operator writes to have the fleet use both.</summary>
+    public string Document => new JsonObject
+    {
+        ["afterSeconds"] = 3,
+        ["telegram"] = new JsonObject { ["api"] = Address.ToString(), ["token"] = Token, ["people"] = People() },
+        ["discord"] = new JsonObject { ["api"] = new Uri(Address, "discord/").ToString(), ["token"] = Token, ["channel"] = Channel, ["people"] = People() },
+    }.ToJsonString();
+
+    /// <summary>Starts it on a free port.</summary>
+    public static async Task<ChatEmulator> StartAsync(CancellationToken cancellationToken)
+    {
+        var emulator = new ChatEmulator();
+        await emulator._app.StartAsync(cancellationToken);
+        emulator.Address = new Uri(emulator._app.Urls.Single() + "/");
+        return emulator;
+    }
+
+    /// <summary>Somebody writes to the bot at Telegram; the operator unless it is said otherwise.</summary>
+    public void Write(string text, long author = Operator)
+    {
+        lock (_gate)
+        {
+            _updates.Add((++_last, new JsonObject
+            {
+                ["update_id"] = _last,
+                ["message"] = new JsonObject { ["message_id"] = _last, ["date"] = Now(), ["chat"] = Chat(author), ["from"] = Person(author), ["text"] = text },
+            }));
+        }
+    }
+
+    /// <summary>The operator presses the key below a message at Telegram.</summary>
+    public void Press(string data)
+    {
+        lock (_gate)
+        {
+            _updates.Add((++_last, new JsonObject
+            {
+                ["update_id"] = _last,
+                ["callback_query"] = new JsonObject
+                {
+                    ["id"] = _last.ToString(CultureInfo.InvariantCulture), ["from"] = Person(Operator), ["chat_instance"] = "1", ["data"] = data,
+                    ["message"] = new JsonObject { ["message_id"] = 1, ["date"] = Now(), ["chat"] = Chat(Operator), ["text"] = "?" },
+                },
+            }));
+        }
+    }
+
+    /// <summary>The operator writes into the channel at Discord.</summary>
+    public void WriteToChannel(string text)
+    {
+        lock (_gate)
+        {
+            _messages.Add(Message(text, Operator));
+        }
+    }
+
+    /// <inheritdoc/>
+    public ValueTask DisposeAsync() => _app.DisposeAsync();
+
+    private static long Now() => DateTimeOffset.UtcNow.ToUnixTimeSeconds();
+
+    private static JsonArray People() => new(new JsonObject { ["id"] = Operator, ["may"] = "operate" });
+
+    private static JsonObject Person(long id) => new() { ["id"] = id, ["is_bot"] = false, ["first_name"] = "Operator", ["username"] = id == Operator ? "operator" : "stranger" };
+
+    private static JsonObject Chat(long id) => new() { ["id"] = id, ["type"] = "private" };
+
+    private JsonObject Message(string text, long author) => new()
+    {
+        ["id"] = (++_last).ToString(CultureInfo.InvariantCulture), ["content"] = text,
+        ["author"] = new JsonObject { ["id"] = author.ToString(CultureInfo.InvariantCulture), ["username"] = author == Operator ? "operator" : "nexaloak" },
+    };
+
+    private async Task AnswerAsync(HttpContext context)
+    {
+        string path = context.Request.Path.Value!;
+        JsonElement body = HttpMethods.IsPost(context.Request.Method) ? (await JsonDocument.ParseAsync(context.Request.Body)).RootElement : default;
+        (int status, JsonNode answer) = path.StartsWith("/discord/", StringComparison.Ordinal)
+            ? context.Request.Headers.Authorization != $"Bot {Token}" ? (StatusCodes.Status401Unauthorized, new JsonObject()) : (StatusCodes.Status200OK, AnswerChannel(context.Request, body))
+            : !path.StartsWith($"/bot{Token}/", StringComparison.Ordinal) ? (StatusCodes.Status401Unauthorized, Refusal(StatusCodes.Status401Unauthorized, "Unauthorized"))
+            : await AnswerBotAsync(path[(path.LastIndexOf('/') + 1)..], body, context.RequestAborted);
+        context.Response.StatusCode = status;
+        context.Response.ContentType = "application/json";
+        await context.Response.WriteAsync(answer.ToJsonString(), context.RequestAborted);
+    }
+
+    private static JsonObject Refusal(int status, string why) => new() { ["ok"] = false, ["error_code"] = status, ["description"] = why };
+
+    private static (int Status, JsonNode Answer) BadRequest(string why) =>
+        (StatusCodes.Status400BadRequest, Refusal(StatusCodes.Status400BadRequest, $"Bad Request: {why}"));
+
+    private async Task<(int Status, JsonNode Answer)> AnswerBotAsync(string method, JsonElement body, CancellationToken aborted)
+    {
+        switch (method)
+        {
+            case "getUpdates":
+                return await UpdatesAsync(body.TryGetProperty("offset", out JsonElement offset) ? offset.GetInt64() : 0, aborted);
+            case "sendMessage" when body.GetProperty("chat_id").ToString() == Blocker.ToString(CultureInfo.InvariantCulture):
+                return (StatusCodes.Status403Forbidden, Refusal(StatusCodes.Status403Forbidden, "Forbidden: bot was blocked by the user"));
+            case "sendMessage" when body.Text("text").Length is 0 or > MaxTextLength:
+                return BadRequest("message text is empty or too long");
+            case "sendMessage":
+                string? key = body.TryGetProperty("reply_markup", out JsonElement keys) ? keys.GetProperty("inline_keyboard")[0][0].GetProperty("callback_data").GetString() : null;
+                if (key is not null && Encoding.UTF8.GetByteCount(key) is 0 or > MaxCallbackBytes)
+                {
+                    return BadRequest("BUTTON_DATA_INVALID");
+                }
+
+                _replies.Enqueue(new ChatReply("telegram", body.GetProperty("text").GetString()!, key));
+                return (StatusCodes.Status200OK, new JsonObject { ["ok"] = true, ["result"] = new JsonObject { ["message_id"] = 2, ["date"] = Now(), ["chat"] = Chat(Operator), ["text"] = "" } });
+            case "answerCallbackQuery":
+                return body.Text("callback_query_id").Length == 0
+                    ? BadRequest("query ID is invalid")
+                    : (StatusCodes.Status200OK, new JsonObject { ["ok"] = true, ["result"] = true });
+            default:
+                return (StatusCodes.Status404NotFound, Refusal(StatusCodes.Status404NotFound, "Not Found"));
+        }
+    }
+
+    private async Task<(int Status, JsonNode Answer)> UpdatesAsync(long offset, CancellationToken aborted)
+    {
+        int listener = Interlocked.Increment(ref _listeners);
+        long until = Environment.TickCount64 + (long)LongestWait.TotalMilliseconds;
+        while (true)
+        {
+            lock (_gate)
+            {
+                if (listener != _listeners)
+                {
+                    return (StatusCodes.Status409Conflict, Refusal(StatusCodes.Status409Conflict, "Conflict: terminated by other getUpdates request"));
+                }
+
+                _updates.RemoveAll(update => update.Id < offset);
+                if (_updates.Count > 0 || Environment.TickCount64 >= until)
+                {
+                    return (StatusCodes.Status200OK, new JsonObject { ["ok"] = true, ["result"] = new JsonArray([.. _updates.Select(update => update.Update.DeepClone())]) });
+                }
+            }
+
+            await Task.Delay(Look, aborted);
+        }
+    }
+
+    private JsonNode AnswerChannel(HttpRequest request, JsonElement body)
+    {
+        lock (_gate)
+        {
+            if (HttpMethods.IsPost(request.Method))
+            {
+                string text = body.GetProperty("content").GetString()!;
+                const string Mark = "send: `";
+                int at = text.IndexOf(Mark, StringComparison.Ordinal);
+                _replies.Enqueue(new ChatReply("discord", text, at < 0 ? null : text[(at + Mark.Length)..].TrimEnd('`')));
+                JsonObject sent = Message(text, author: 1);
+                _messages.Add(sent);
+                return sent.DeepClone();
+            }
+
+            // The newest first, as Discord has it.
+            long after = long.TryParse(request.Query["after"], NumberStyles.None, CultureInfo.InvariantCulture, out long place) ? place : 0;
+            int limit = int.Parse(request.Query["limit"].ToString(), CultureInfo.InvariantCulture);
+            IEnumerable<JsonObject> later = _messages.Where(message => long.Parse(message["id"]!.GetValue<string>(), CultureInfo.InvariantCulture) > after);
+            return new JsonArray([.. (request.Query.ContainsKey("after") ? later.Take(limit) : later.TakeLast(limit)).Reverse().Select(message => message.DeepClone())]);
+        }
+    }
+}

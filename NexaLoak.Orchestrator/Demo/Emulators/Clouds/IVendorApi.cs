@@ -1,0 +1,14 @@
+namespace NexaLoak.Orchestrator.Demo.Emulators.Clouds;
+
+/// <summary>The API of one provider, over the servers that all of them share.</summary>
+internal interface IVendorApi
+{
+    /// <summary>Root of its paths.</summary>
+    string Root { get; }
+
+    /// <summary>Carries a request out.</summary>
+    CloudAnswer Handle(CloudRequest request);
+
+    /// <summary>Refuses a request as the provider does.</summary>
+    CloudAnswer Refuse(CloudRefusal refusal);
+}

@@ -1,8 +1,0 @@
-namespace NexaLoak.Orchestrator.Features.Leaving;
-
-/// <summary>How servers leave the fleet.</summary>
-internal static class LeavingServices
-{
-    /// <summary>Registers the feature. The routes are added by <see cref="LeavingEndpoints.MapLeaving"/>.</summary>
-    public static IServiceCollection AddLeaving(this IServiceCollection services) => services.AddController<DecommissionController>();
-}

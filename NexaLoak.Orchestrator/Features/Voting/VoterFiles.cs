@@ -1,6 +1,0 @@
-namespace NexaLoak.Orchestrator.Features.Voting;
-
-/// <summary>Files of a voter that follow the state.</summary>
-/// <param name="Certificate">Its certificate.</param>
-/// <param name="Revocations">Certificates that are locked out.</param>
-internal sealed record VoterFiles(string Certificate, string Revocations);

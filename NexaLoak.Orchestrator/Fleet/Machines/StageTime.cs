@@ -1,6 +1,0 @@
-using NexaLoak.Orchestrator.Protos;
-
-namespace NexaLoak.Orchestrator.Fleet.Machines;
-
-/// <summary>When a rented server came to a stage, in milliseconds since 1970-01-01 UTC.</summary>
-internal readonly record struct StageTime(MachineStage Stage, long UnixMs);

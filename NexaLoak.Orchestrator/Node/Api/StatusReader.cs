@@ -1,0 +1,290 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Text.Json;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Dns.Operations;
+using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Vitals;
+using NexaLoak.Orchestrator.Fleet.Traffic;
+using NexaLoak.Orchestrator.Fleet.Vpn;
+using NexaLoak.Orchestrator.Protos;
+using Raft.Core.Membership;
+using Raft.Core.Node;
+
+namespace NexaLoak.Orchestrator.Api;
+
+/// <summary>Puts together what this node knows, for the API. Safe to use from any thread.</summary>
+internal sealed class StatusReader(
+    NodeDescription node, IRaft raft, FleetState state, OwnSightings sightings, IVpnReporter vpn, DataDisk disk, DnsAccessReport dns,
+    ControllerRegistry controllers, AuxiliaryFiles auxiliary, TimeProvider time)
+{
+    /// <summary>Version of this program.</summary>
+    public static readonly string Version = typeof(StatusReader).Assembly.GetName().Version?.ToString(3) ?? "0.0.0";
+
+    private readonly long _started = time.GetTimestamp();
+    private long _leaderHeardUnixMs;
+
+    /// <summary>The node and the fleet as of now.</summary>
+    public NodeStatus Read()
+    {
+        RaftStatus status = raft.Status;
+        FleetView view = state.View;
+        NodeView own = Look(status);
+        FleetSummary summary = FleetSummary.Of(view.Fleet, own);
+        return new NodeStatus
+        {
+            Cluster = node.Cluster,
+            Node = node.Name,
+            Version = Version,
+            UptimeSeconds = Math.Round(time.GetElapsedTime(_started).TotalSeconds, 1),
+            Role = node.IsExit ? "exit" : Word(status.Role),
+            Ready = status.IsReady,
+            Trouble = NullIfEmpty(Joined(RaftHealth.Evaluate(status).Reason, disk.Trouble, DnsTrouble())),
+            Term = status.Term,
+            Leader = NameOf(status.Leader),
+            LastIndex = status.LastIndex,
+            CommitIndex = status.CommitIndex,
+            AppliedIndex = status.AppliedIndex,
+            BaseIndex = status.BaseIndex,
+            SnapshotIndex = status.SnapshotIndex,
+            State = node.IsExit ? new StateStatus(0, "") : new StateStatus(view.AppliedIndex, view.StateHash),
+            Nodes = Nodes(view.Fleet, own.IsFresh),
+            Domain = Domain(view.Fleet, own),
+            Operations = [.. view.Fleet.Operations.Values.Select(operation => Operation(operation, DomainOf(view.Fleet, own)))],
+            Verdict = Verdict(summary.Verdict),
+            Picture = new PictureStatus(own.IsFresh, Moment(own.LeaderHeardUnixMs), Moment(FleetSummary.LastChangeUnixMs(view.Fleet))),
+            Servers = Servers(view.Fleet, summary, status),
+            Names = new NamesStatus(
+                [.. view.Fleet.Names.Served], [.. view.Fleet.Names.Found.Select(found => new FoundStatus(found.Name, found.Address, found.IsWanted))]),
+            Vpn = Vpn(view.Fleet, own),
+            Rented = Rented(view.Fleet),
+            Deletions = DeletionFindings.Describe(view.Fleet, status.Term, own.NowUnixMs),
+            Mesh = node.IsExit ? null : NullIfEmpty(MeshReview.Describe(view.Fleet)),
+            Failure = status.Failure?.Message,
+            CorruptFiles = auxiliary.SetAside,
+            Degraded =
+            [
+                .. ControllerFindings.Degraded(view.Fleet, own)
+                    .Select(one => new DegradedStatus(one.Server, one.Controller, DateTimeOffset.FromUnixTimeMilliseconds(one.SinceUnixMs))),
+            ],
+        };
+    }
+
+    /// <summary>Every registered node, by name.</summary>
+    public IReadOnlyList<FleetNodeStatus> ReadNodes() => Nodes(state.View.Fleet, raft.Status.IsReady);
+
+    /// <summary>The newest incidents, the newest last.</summary>
+    public IReadOnlyList<IncidentStatus> ReadIncidents() =>
+    [
+        .. state.View.Fleet.Incidents.Select(incident => new IncidentStatus(
+            incident.Number,
+            DateTimeOffset.FromUnixTimeMilliseconds(incident.TimeUnixMs),
+            Word(incident.Kind),
+            incident.Node,
+            incident.Address,
+            NullIfEmpty(incident.Note))),
+    ];
+
+    /// <summary>What people read about the fleet, from this node.</summary>
+    public FleetSummary Summarize() => FleetSummary.Of(state.View.Fleet, Look(raft.Status));
+
+    /// <summary>What this node knows of its own.</summary>
+    public NodeView Look(RaftStatus status)
+    {
+        long now = time.GetUtcNow().ToUnixTimeMilliseconds();
+        return new NodeView
+        {
+            Name = node.Name,
+            IsExit = node.IsExit,
+            MostPublished = node.MostPublished,
+            ReplaceAfterMs = (long)node.ReplaceAfter.TotalMilliseconds,
+            Members = Members(status).ToImmutableSortedDictionary(member => member.Value, member => NameOf(member)!),
+            NowUnixMs = now,
+            StartedUnixMs = now - (long)time.GetElapsedTime(_started).TotalMilliseconds,
+            Term = status.Term,
+            Leader = NameOf(status.Leader),
+            IsFresh = status.IsReady,
+            LeaderHeardUnixMs = status.SinceLeaderContact is { } silence ? Steady(now - (long)silence.TotalMilliseconds) : 0,
+            Trouble = OwnTrouble(status),
+            Degraded = controllers.Degraded,
+            Sightings = sightings.Newest,
+            Vpn = vpn.Report,
+            Announcements = state.Announcements,
+        };
+    }
+
+    /// <summary>
+    /// The name that the published addresses belong to: the leader's. This node may still have another one, since a change of the configuration goes from server
+    /// to server.
+    /// </summary>
+    public string DomainOf(FleetData fleet, NodeView own) => fleet.Names.Configured.GetValueOrDefault(own.Leader ?? own.Name, node.Domain);
+
+    /// <summary>A verdict as the API words it.</summary>
+    public static VerdictStatus Verdict(Verdict verdict) => new(
+        JsonNamingPolicy.KebabCaseLower.ConvertName(verdict.Level.ToString()), verdict.Headline, Moment(verdict.SinceUnixMs), verdict.Doing, verdict.You);
+
+    /// <summary>The servers as the API words them.</summary>
+    public ServerStatus[] Servers(FleetData fleet, FleetSummary summary, RaftStatus status)
+    {
+        long now = time.GetUtcNow().ToUnixTimeMilliseconds();
+        Dictionary<string, uint> answers = ServerVitals.Answers(fleet, now);
+        return [.. summary.Servers.Select(server => Server(server, fleet, status, now) with { ResponseMs = answers.TryGetValue(server.Name, out uint response) ? response : null })];
+    }
+
+    /// <summary>The VPN service of this node and the document of the fleet as the API words them.</summary>
+    public static VpnStatus Vpn(FleetData fleet, NodeView own) => new(
+        Word(own.Vpn.State),
+        VpnReview.Describe(own.Vpn),
+        NullIfEmpty(own.Vpn.Engine),
+        own.Vpn.DocumentVersion,
+        NullIfEmpty(own.Vpn.Error),
+        fleet.Vpn.Version == 0 ? null : new VpnDocumentStatus(
+            fleet.Vpn.Version, NullIfEmpty(fleet.Vpn.Author), NullIfEmpty(fleet.Vpn.Node), DateTimeOffset.FromUnixTimeMilliseconds(fleet.Vpn.SetUnixMs)))
+    {
+        Users = fleet.Users.Users.Count,
+        Traffic = fleet.Traffic.Servers.IsEmpty || own.IsExit ? null : Traffic(fleet.Traffic, own.NowUnixMs),
+    };
+
+    private ServerStatus Server(ServerSummary server, FleetData fleet, RaftStatus status, long nowUnixMs)
+    {
+        const double Whole = 1_000;
+        FleetNode? node = fleet.Nodes.GetValueOrDefault(server.Name);
+        ServerVitals? vitals = fleet.Vitals.GetValueOrDefault(server.Name) is { } told && told.IsFresh(nowUnixMs) ? told : null;
+        return new ServerStatus
+        {
+            Id = server.Name,
+            Address = server.Address,
+            Ipv6 = fleet.Ipv6.GetValueOrDefault(server.Name),
+            Role = server.Name == NameOf(status.Leader) ? "leader"
+                : Members(status).Any(member => NameOf(member) == server.Name) ? "voter"
+                : node is not null ? "exit" : null,
+            State = ServerReview.Word(server.State),
+            Since = Moment(server.SinceUnixMs),
+            Published = server.IsPublished,
+            ByHand = server.IsByHand,
+            Why = server.Why,
+            Through = node is null ? [] : [.. fleet.Relays.OpenTo(node).Select(relay => relay.Entry)],
+            Relays = fleet.Relays.Entries.Contains(server.Name),
+            DocumentVersion = fleet.DocumentUses.GetValueOrDefault(server.Name, DocumentUse.None).Version,
+            Country = NullIfEmpty(node?.Profile.Country ?? ""),
+            Provider = NullIfEmpty(node?.Profile.Provider ?? ""),
+            Users = fleet.Traffic.Servers.GetValueOrDefault(server.Name) is { } traffic ? Figures.Of(traffic, nowUnixMs).Online : null,
+            Processor = vitals?.Processor / Whole,
+            Memory = vitals?.Memory / Whole,
+            MegabitsPerSecond = fleet.Machines.Loads.GetValueOrDefault(server.Name) is { } load && load.IsFresh(nowUnixMs) ? load.KilobitsPerSecond / Whole : null,
+            Term = vitals is { Term: > 0 } ? vitals.Term : null,
+            LogIndex = vitals is { LogIndex: > 0 } ? vitals.LogIndex : null,
+            ReachedBy = status.IsReady ? Observers(fleet, server.Name, ServiceState.Up) : [],
+            NotReachedBy = status.IsReady ? Observers(fleet, server.Name, ServiceState.Down) : [],
+        };
+    }
+
+    private static TrafficStatus Traffic(FleetTraffic traffic, long nowUnixMs)
+    {
+        var figures = Figures.Of(traffic, nowUnixMs);
+        string text = string.Create(
+            CultureInfo.InvariantCulture, $"{figures.Online} online; {ByteSize.Describe(figures.Day)} in 24 hours, {ByteSize.Describe(figures.Week)} in 7 days, {ByteSize.Describe(figures.Month)} in 30 days");
+        return new TrafficStatus(figures.Online, figures.Day, figures.Week, figures.Month, Figures.Count(traffic.Crashes, nowUnixMs), Figures.Count(traffic.Bans, nowUnixMs), text);
+    }
+
+    /// <summary>The rented servers as the API words them.</summary>
+    public static RentedStatus[] Rented(FleetData fleet) =>
+    [
+        .. fleet.Machines.Machines.Values.Where(machine => machine.IsStanding).OrderBy(machine => machine.Name, StringComparer.Ordinal).Select(machine => new RentedStatus(
+            machine.Name,
+            machine.Place,
+            MachineReview.Describe(machine),
+            DateTimeOffset.FromUnixTimeMilliseconds(machine.StageUnixMs),
+            machine.MonthlyCents / 100m,
+            NullIfEmpty(machine.Note.Length > 0 ? machine.Note : machine.Quality),
+            [.. machine.Stages.Select(stage => new RentedStageStatus(MachineReview.Describe(stage.Stage), DateTimeOffset.FromUnixTimeMilliseconds(stage.UnixMs)))])),
+    ];
+
+    /// <summary>A time of the replicated state; <c>null</c> for none.</summary>
+    public static DateTimeOffset? Moment(long unixMs) => unixMs == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds(unixMs);
+
+    // Counted back from now, the same moment comes out a little differently each time.
+    private long Steady(long unixMs)
+    {
+        const long Difference = 100;
+        long known = Interlocked.Read(ref _leaderHeardUnixMs);
+        if (Math.Abs(unixMs - known) < Difference)
+        {
+            return known;
+        }
+
+        Interlocked.Exchange(ref _leaderHeardUnixMs, unixMs);
+        return unixMs;
+    }
+
+    // The lack of a leader is the fleet's trouble, and has words of its own.
+    private string OwnTrouble(RaftStatus status)
+    {
+        RaftHealth health = RaftHealth.Evaluate(status with { SinceLeaderContact = TimeSpan.Zero, Leader = status.Id });
+        return Joined(health.Reason, disk.Trouble, DnsTrouble());
+    }
+
+    // When the leader fails too, the domain's own status reports it.
+    private string DnsTrouble() => state.View.Fleet.Domain.Error.Length > 0 ? "" : dns.Refusal;
+
+    private static string Joined(params string?[] texts) => string.Join(' ', texts.Where(text => !string.IsNullOrEmpty(text)));
+
+    private static FleetNodeStatus[] Nodes(FleetData fleet, bool isFresh) => [.. fleet.Nodes.Values.Select(node => new FleetNodeStatus
+    {
+        Name = node.Name,
+        RaftId = node.RaftId,
+        Address = node.Address,
+        ServicePort = node.ServicePort,
+        Api = node.ApiAddress,
+        Condition = Word(isFresh ? NodeConditions.Of(fleet, node) : NodeCondition.Unknown),
+        Health = Word(node.Health),
+        HealthSince = Moment(node.HealthSinceUnixMs),
+        Control = Word(node.Control),
+        ServiceUp = Observers(fleet, node.Name, ServiceState.Up),
+        ServiceDown = Observers(fleet, node.Name, ServiceState.Down),
+        Published = fleet.Published.ContainsKey(node.Address),
+    })];
+
+    private static string[] Observers(FleetData fleet, string target, ServiceState seen) =>
+    [
+        .. from report in fleet.Reports
+           where report.Key.Target == target && report.Value.State == seen
+               && (report.Key.Observer == target || Watchers.Of(fleet, target).Contains(report.Key.Observer))
+           select report.Key.Observer,
+    ];
+
+    private static OperationStatus Operation(Operation operation, string domain) => new(
+        operation.Id,
+        Word(operation.Subject.Kind),
+        operation.Subject.Node,
+        operation.Subject.Address,
+        Word(operation.State),
+        operation.Term,
+        operation.Attempt,
+        DateTimeOffset.FromUnixTimeMilliseconds(operation.ChangedUnixMs),
+        NullIfEmpty(operation.Note),
+        operation.Subject.Domain == domain ? null : NullIfEmpty(operation.Subject.Domain));
+
+    private static string? NullIfEmpty(string text) => text.Length == 0 ? null : text;
+
+    private static string Word<T>(T value)
+        where T : struct, Enum
+        => JsonNamingPolicy.CamelCase.ConvertName(value.ToString());
+
+    private DomainReport Domain(FleetData fleet, NodeView own) => new(
+        DomainOf(fleet, own),
+        [.. fleet.Published.Keys],
+        Moment(fleet.Domain.ListedUnixMs),
+        NullIfEmpty(fleet.Domain.Frozen),
+        NullIfEmpty(fleet.Domain.Error));
+
+    // A node that is still to hear of its cluster knows the members that it was told of. Who is still catching up does not vote yet.
+    private IEnumerable<NodeId> Members(RaftStatus status) =>
+        status.Configuration.IsEmpty ? node.Members.Keys : status.Configuration.Members.Where(status.Configuration.IsVoter);
+
+    private string? NameOf(NodeId id) => id.IsNone
+        ? null
+        : state.View.Fleet.NodeByRaftId(id.Value)?.Name ?? node.Members.GetValueOrDefault(id) ?? node.FindName(id) ?? $"server {id}";
+}

@@ -1,0 +1,114 @@
+using System.Collections.Immutable;
+using NexaLoak.Orchestrator.Features.Mesh;
+using NexaLoak.Orchestrator.Features.Mesh.Guests;
+using NexaLoak.Orchestrator.Fleet.Mesh;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using YamlDotNet.Core;
+using YamlDotNet.RepresentationModel;
+
+namespace NexaLoak.Orchestrator.Compatibility.EtherGuard;
+
+/// <summary>What the manage API goes by: the keys of EtherGuard's super node that are about it.</summary>
+internal sealed record ManageSettings
+{
+    /// <summary>The parts of the API, each with a password of its own.</summary>
+    public const string ShowState = "ShowState", AddPeer = "AddPeer", DelPeer = "DelPeer", UpdatePeer = "UpdatePeer", UpdateSuper = "UpdateSuper";
+
+    private const string Section = "Passwords";
+    private static readonly string[] Parts = [ShowState, AddPeer, DelPeer, UpdatePeer, UpdateSuper];
+
+    /// <summary>With every part switched off.</summary>
+    public static ManageSettings None { get; } = new();
+
+    /// <summary>The passwords by part. A part without one is switched off.</summary>
+    public ImmutableDictionary<string, string> Passwords { get; init; } = ImmutableDictionary<string, string>.Empty;
+
+    /// <summary>Whether passwords and private keys may stand in addresses, which proxies and shells write down.</summary>
+    public bool PasswordInUrl { get; init; }
+
+    /// <summary>An operator's lines for the configuration of each guest; empty for none.</summary>
+    public string EdgeTemplate { get; init; } = "";
+
+    /// <summary>Whether the document names a file in place of such lines, as EtherGuard's own does.</summary>
+    public bool NamesFile { get; init; }
+
+    /// <summary>What the document says of the mesh itself, as <c>nexaloak mesh set</c> takes it.</summary>
+    public ImmutableArray<string> OfMesh { get; init; } = [];
+
+    /// <summary>What somebody who has set it is told.</summary>
+    public string Summary
+    {
+        get
+        {
+            string[] on = [.. Parts.Where(Passwords.ContainsKey)], off = [.. Parts.Except(on)];
+            return string.Join('\n',
+            [
+                on.Length == 0 ? "The manage API is off: no part has a password." : $"The manage API answers below {ManageEndpoints.Prefix} to those who know the password for {Words.List(on)}.{(off.Length > 0 ? $" Without a password, and off: {Words.List(off)}." : "")}",
+                .. NamesFile ? ["EdgeTemplate names a file of EtherGuard's, which has no meaning here. Write lines of a WireGuard configuration in its place, or leave it out."] : Array.Empty<string>(),
+                .. OfMesh.IsEmpty ? Array.Empty<string>() : [$"What the document says of the mesh itself is set by: nexaloak mesh set {string.Join(' ', OfMesh)}"],
+            ]);
+        }
+    }
+
+    /// <summary>Reads the document, YAML or JSON: EtherGuard's own file does.</summary>
+    /// <exception cref="OperatorException">It can't be used.</exception>
+    public static ManageSettings Parse(string text)
+    {
+        if (string.IsNullOrWhiteSpace(text))
+        {
+            return None;
+        }
+
+        YamlMappingNode root = YamlText.Read(text, $"Write '{Section}:', and below it a line such as '  {ShowState}: …'");
+        YamlMappingNode passwords = root.Find(Section) as YamlMappingNode ?? new YamlMappingNode();
+        string template = root.Find(nameof(EdgeTemplate)).Text();
+        bool namesFile = template.Length > 0 && !template.Contains('\n', StringComparison.Ordinal) && template.EndsWith(".yaml", StringComparison.OrdinalIgnoreCase);
+        return passwords.Children.Keys.Select(key => key.Text()).FirstOrDefault(name => !Parts.Contains(name, StringComparer.OrdinalIgnoreCase)) is { } unknown
+                ? throw new OperatorException($"There is no password '{unknown}'. Take {Words.List(Parts)}.")
+            : !namesFile && GuestFile.Objection(template) is { } objection ? throw new OperatorException($"EdgeTemplate holds lines for the guests' WireGuard configuration. {objection}")
+            : new ManageSettings
+            {
+                Passwords = Parts.Select(part => KeyValuePair.Create(part, passwords.Find(part).Text())).Where(part => part.Value.Length > 0).ToImmutableDictionary(),
+                PasswordInUrl = root.Find(nameof(PasswordInUrl)).Text().Equals("true", StringComparison.OrdinalIgnoreCase),
+                EdgeTemplate = namesFile ? "" : template,
+                NamesFile = namesFile,
+                OfMesh = [.. ReadMesh(root)],
+            };
+    }
+
+    /// <summary>What <see cref="Parse"/> reads again, and nothing else of the document: that may hold keys of another network. Empty when there is nothing to keep.</summary>
+    public string ToText()
+    {
+        // Guests get the template, and leave by their own keys, also when every part is off.
+        if (Passwords.IsEmpty && EdgeTemplate.Length == 0 && !PasswordInUrl)
+        {
+            return "";
+        }
+
+        var root = new YamlMappingNode
+        {
+            { Section, new YamlMappingNode(Passwords.Select(part => KeyValuePair.Create<YamlNode, YamlNode>(part.Key, Quoted(part.Value)))) },
+            { nameof(PasswordInUrl), PasswordInUrl ? "true" : "false" },
+            { nameof(EdgeTemplate), Quoted(EdgeTemplate) },
+        };
+        using var text = new StringWriter();
+        new YamlStream(new YamlDocument(root)).Save(text, assignAnchors: false);
+        return text.ToString();
+    }
+
+    private static YamlScalarNode Quoted(string value) => new(value) { Style = ScalarStyle.DoubleQuoted };
+
+    // EtherGuard has some of them at the top, and others in a section.
+    private static IEnumerable<string> ReadMesh(YamlMappingNode root)
+    {
+        var section = root.Find("GraphRecalculateSetting") as YamlMappingNode;
+        foreach (string name in SettingWords.Of(new MeshSettings()).Select(setting => setting.Split('=')[0]))
+        {
+            string value = (root.Find(name) ?? section?.Find(name)).Text();
+            if (value.Length > 0)
+            {
+                yield return $"{name}={value.ToLowerInvariant() switch { "true" => "on", "false" => "off", var other => other }}";
+            }
+        }
+    }
+}

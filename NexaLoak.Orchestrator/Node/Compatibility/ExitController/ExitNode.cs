@@ -1,0 +1,64 @@
+using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Countries;
+using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Vitals;
+using NexaLoak.Orchestrator.Fleet.Traffic;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Compatibility.ExitController;
+
+/// <summary>Describes a server with the fields of a VPN Exit Controller: a pure function.</summary>
+internal static class ExitNode
+{
+    private const double PerPercent = 10;
+    private const double KilobitsPerMegabit = 1_000;
+
+    /// <summary>The server. What the fleet does not know is <c>null</c>.</summary>
+    public static JsonObject Of(FleetData fleet, FleetNode node, long nowUnixMs)
+    {
+        ServerVitals? vitals = fleet.Vitals.GetValueOrDefault(node.Name);
+        ServerTraffic? traffic = fleet.Traffic.Servers.GetValueOrDefault(node.Name);
+        long day = (nowUnixMs / TimeSpan.MillisecondsPerHour) - TimeSpan.HoursPerDay + 1;
+        return new JsonObject
+        {
+            ["id"] = node.Name,
+            ["country"] = CountryCodes.Of(node.Profile.Country) is { Length: > 0 } country ? country : null,
+            ["status"] = fleet.Services.GetValueOrDefault(node.Name) switch
+            {
+                _ when node.Health == NodeHealth.Crashed => "error",
+                { IsStopped: true } => "stopped",
+                { IsDown: true } => "error",
+                _ => node.Health == NodeHealth.Healthy ? "running" : "starting",
+            },
+            ["vpn_server"] = node.Address,
+            ["tailscale_ip"] = null,
+            ["started_at"] = Moment(node.HealthSinceUnixMs),
+            ["health_status"] = node.Health == NodeHealth.Unknown ? "unknown" : NodeConditions.Serves(fleet, node) ? "healthy" : "unhealthy",
+            ["metrics"] = new JsonObject
+            {
+                ["cpu_percent"] = vitals?.Processor / PerPercent,
+                ["memory_percent"] = vitals?.Memory / PerPercent,
+                ["memory_mb"] = null,
+                ["network_rx"] = traffic?.Up.Since(day),
+                ["network_tx"] = traffic?.Down.Since(day),
+                ["connected_clients"] = Chooser.Users(fleet, node.Name, nowUnixMs),
+                ["vpn_connected"] = NodeConditions.Serves(fleet, node),
+                ["last_health_check"] = Moment(vitals?.SeenUnixMs ?? 0),
+            },
+        };
+    }
+
+    /// <summary>How fast it was.</summary>
+    public static JsonObject Describe(string id, SpeedTest speed) => new()
+    {
+        ["node_id"] = id,
+        ["download_mbps"] = speed.DownKilobits / KilobitsPerMegabit,
+        ["upload_mbps"] = speed.UpKilobits / KilobitsPerMegabit,
+        ["latency_ms"] = speed.LatencyMs,
+        ["tested_at"] = Moment(speed.UnixMs),
+    };
+
+    private static JsonValue? Moment(long unixMs) => unixMs == 0 ? null : JsonValue.Create(DateTimeOffset.FromUnixTimeMilliseconds(unixMs));
+}

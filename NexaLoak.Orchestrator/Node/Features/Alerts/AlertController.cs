@@ -1,0 +1,91 @@
+using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Alerts;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Protos;
+using Raft.Core.Node;
+
+namespace NexaLoak.Orchestrator.Features.Alerts;
+
+/// <summary>
+/// While this node leads, tells the operator once of each trouble that lasts, and once when it is over. What he was told is replicated, so that the next leader does not
+/// begin anew.
+/// </summary>
+internal sealed class AlertController(
+    IRaft raft, FleetState state, FleetProposer proposer, StatusReader reader, AlertPlanReader plans, Messenger messenger,
+    IDomainCertificate certificate, TimeProvider time, ILogger<AlertController> logger)
+    : LeaderController(raft, time, logger)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PingInterval = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(30);
+
+    private readonly Dictionary<string, long> _seen = new(StringComparer.Ordinal);
+    private long? _pinged;
+
+    /// <inheritdoc/>
+    protected override Trigger Trigger => Trigger.Every(Interval);
+
+    /// <inheritdoc/>
+    protected override void BeginRun()
+    {
+        _seen.Clear();
+        _pinged = null;
+    }
+
+    /// <inheritdoc/>
+    protected override async Task ReconcileAsync(ulong term, CancellationToken lost)
+    {
+        AlertPlan plan = plans.Current;
+        if (plan.Ping is { } ping && (_pinged is not { } last || Time.GetElapsedTime(last) >= PingInterval))
+        {
+            _pinged = Time.GetTimestamp();
+            await messenger.PingAsync(ping, lost).ConfigureAwait(false);
+        }
+
+        if (!plan.IsEmpty && Raft.Status.IsReady && CommandKinds.IsAgreed(state.View.Fleet, Command.KindOneofCase.NoteAlerts))
+        {
+            await TellAsync(plan, term, lost).ConfigureAwait(false);
+        }
+    }
+
+    private async Task TellAsync(AlertPlan plan, ulong term, CancellationToken lost)
+    {
+        FleetData fleet = state.View.Fleet;
+        long now = proposer.NowUnixMs;
+        IReadOnlyList<Alarm> alarms = Alarms.Of(fleet, reader.Look(Raft.Status), certificate.EndsUnixMs());
+        foreach (Alarm alarm in alarms)
+        {
+            _seen.TryAdd(alarm.Key, now);
+        }
+
+        foreach (string gone in _seen.Keys.Except(alarms.Select(alarm => alarm.Key)).ToArray())
+        {
+            _seen.Remove(gone);
+        }
+
+        Alarm[] begun =
+        [
+            .. alarms.Where(alarm => now - _seen[alarm.Key] >= (long)plan.After.TotalMilliseconds && !fleet.Alerts.Open.ContainsKey(alarm.Key) && !fleet.Alerts.IsMuted(alarm.Server, now)),
+        ];
+        KeyValuePair<string, Alert>[] over = [.. fleet.Alerts.Open.Where(alert => alarms.All(alarm => alarm.Key != alert.Key))];
+        if (begun.Length == 0 && over.Length == 0)
+        {
+            return;
+        }
+
+        string[] lines = [.. begun.Select(alarm => alarm.Text), .. over.Select(alert => $"Over after {Words.Duration(now - alert.Value.SinceUnixMs)}: {alert.Value.Text}")];
+        IReadOnlyList<string> failures = await messenger.TellAsync(plan, string.Join('\n', lines), lost).ConfigureAwait(false);
+        if (failures.Count == plan.Webhooks.Count + plan.Chats.Count)
+        {
+            await Task.Delay(Pause, Time, lost).ConfigureAwait(false);
+            return;
+        }
+
+        var note = new NoteAlerts();
+        note.Open.AddRange(fleet.Alerts.Open.Except(over).Concat(begun.Select(alarm => KeyValuePair.Create(alarm.Key, new Alert(FleetRules.ToText(alarm.Text), now))))
+            .Select(alert => new AlertRecord { Key = alert.Key, Text = alert.Value.Text, SinceUnixMs = alert.Value.SinceUnixMs }));
+        await proposer.ProposeAsync(new Command { NoteAlerts = note }, term, lost).ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,139 @@
+using System.Globalization;
+using System.Text;
+using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Api.Access;
+using NexaLoak.Orchestrator.Api.Operator;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Access;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Fleet.Traffic;
+using NexaLoak.Orchestrator.Providers.Chats;
+
+namespace NexaLoak.Orchestrator.Features.Alerts;
+
+/// <summary>
+/// Answers people in chats. Whatever changes something goes through the same routes as all commands do, after a question that is good for some minutes; each message is carried out
+/// once, also when the next leader reads it again.
+/// </summary>
+internal sealed partial class ChatDesk(NodeDescription self, StatusReader reader, FleetState state, FloodGuard floods, TimeProvider time, ILogger<ChatDesk> logger)
+{
+    private const string Yes = "yes-";
+    private const int UsualMuteMinutes = 120;
+    private const double SaysPerSecond = 0.5;
+    private const int SaysAtOnce = 20;
+    private static readonly TimeSpan QuestionValidity = TimeSpan.FromMinutes(5);
+
+    private static readonly ChatCommand[] Commands =
+    [
+        new("status", Scopes.Read, "how the fleet is"),
+        new("servers", Scopes.Read, "each server"),
+        new("traffic", Scopes.Read, "users online, and what has passed"),
+        new("bans", Scopes.Read, "who reaches which server") { Path = _ => "bans" },
+        new("users", Scopes.Users, "all users") { Path = _ => "users/" },
+        new("user", Scopes.Users, "NAME: a user with all links") { Path = name => $"users/one?name={Uri.EscapeDataString(name)}", NeedsName = true },
+        new("drain", Scopes.Operate, "SERVER: takes it out of the domain") { Path = name => $"servers/{Uri.EscapeDataString(name)}/drain", NeedsName = true, IsChange = true },
+        new("undrain", Scopes.Operate, "SERVER: brings it back") { Path = name => $"servers/{Uri.EscapeDataString(name)}/undrain", NeedsName = true, IsChange = true },
+        new("restart", Scopes.Operate, "SERVER: starts its VPN service anew") { Path = name => $"servers/{Uri.EscapeDataString(name)}/service/restart", NeedsName = true, IsChange = true },
+        new("replace", Scopes.Operate, "SERVER: rents another one in its place") { Path = name => $"machines?replaces={Uri.EscapeDataString(name)}", NeedsName = true, IsChange = true, Done = "A server is ordered. 'status' shows how far it is." },
+        new("provision", Scopes.Operate, "rents one more server") { Path = _ => "machines", IsChange = true, Done = "A server is ordered. 'status' shows how far it is." },
+        new("announce", Scopes.Operate, "TEXT: tells everybody") { Path = text => $"announcements?text={Uri.EscapeDataString(text)}", NeedsName = true, IsChange = true, IsAtOnce = true },
+        new("mute", Scopes.Operate, "[SERVER]: no alerts for two hours") { Path = name => string.Create(CultureInfo.InvariantCulture, $"alerts/mute?server={Uri.EscapeDataString(name)}&minutes={UsualMuteMinutes}"), IsChange = true },
+        new("unmute", Scopes.Operate, "[SERVER]: alerts again") { Path = name => $"alerts/mute?server={Uri.EscapeDataString(name)}&minutes=0", IsChange = true },
+    ];
+
+    /// <summary>Answers a message; <c>null</c> to say nothing.</summary>
+    public async Task<ChatAnswer?> AnswerAsync(IChat chat, ChatMessage message, CancellationToken cancellationToken)
+    {
+        // Strangers learn nothing, not even that somebody listens. The operator finds their number in the log.
+        if (message.Scopes == Scopes.None)
+        {
+            LogStranger(message.Author, chat.Kind);
+            return null;
+        }
+
+        if (floods.Look($"{chat.Kind} {message.Author}", SaysPerSecond, SaysAtOnce) is { IsWelcome: false } flood)
+        {
+            return flood.Stage == FloodStage.Refused ? new ChatAnswer("That was too fast, and not heard. Say it again in a moment.") : null;
+        }
+
+        // "/drain@name_of_the_bot n3", as phones write it in groups, "Drain n3" and "/drain n3" are the same.
+        string[] words = message.Text.Split(default(char[]), StringSplitOptions.RemoveEmptyEntries);
+        string verb = words.Length == 0 ? "" : words[0].TrimStart('/').Split('@')[0].ToLowerInvariant();
+        if (Commands.FirstOrDefault(known => known.Verb == verb) is not { } command)
+        {
+            return new ChatAnswer(Help(message.Scopes));
+        }
+
+        string? consent = words.Skip(1).LastOrDefault() is { } last && last.StartsWith(Yes, StringComparison.Ordinal) ? last : null;
+        string name = string.Join(' ', words.Skip(1).SkipLast(consent is null ? 0 : 1));
+        return (message.Scopes & (command.Needs | Scopes.Admin)) == 0 ? new ChatAnswer($"You may not {verb}. The fleet's operator says who may.")
+            : command.NeedsName && name.Length == 0 ? new ChatAnswer($"{verb} {command.Help}")
+            : command.Path is null ? new ChatAnswer(Tell(verb))
+            : await AskAsync(chat, message, command, name, consent, cancellationToken).ConfigureAwait(false);
+    }
+
+    private async Task<ChatAnswer> AskAsync(IChat chat, ChatMessage message, ChatCommand command, string name, string? consent, CancellationToken cancellationToken)
+    {
+        using var node = new OperatorClient(self.DataDirectory, author: $"{message.Author} ({chat.Kind})") { Key = $"{chat.Kind} {message.Id}" };
+        string path = command.Path!(name);
+        try
+        {
+            if (!command.IsChange)
+            {
+                return new ChatAnswer(await node.GetAsync(path, cancellationToken).ConfigureAwait(false));
+            }
+
+            if (command.IsAtOnce)
+            {
+                return new ChatAnswer(await node.PostAsync(path, "", cancellationToken).ConfigureAwait(false));
+            }
+
+            if (consent is null)
+            {
+                string effect = await node.PostAsync($"{path}{(path.Contains('?', StringComparison.Ordinal) ? '&' : '?')}dryRun=true", "", cancellationToken).ConfigureAwait(false);
+                return new ChatAnswer(effect, $"{command.Verb} {name}".TrimEnd() + $" {Yes}{(time.GetUtcNow() + QuestionValidity).ToUnixTimeSeconds():x}");
+            }
+
+            bool isGood = long.TryParse(consent[Yes.Length..], NumberStyles.HexNumber, CultureInfo.InvariantCulture, out long until) && until >= time.GetUtcNow().ToUnixTimeSeconds();
+            return !isGood ? new ChatAnswer($"That question is too old. Say '{$"{command.Verb} {name}".TrimEnd()}' once more.")
+                : new ChatAnswer(await node.PostAsync(path, "", cancellationToken).ConfigureAwait(false) is var done && command.Done.Length > 0 ? command.Done : done);
+        }
+        catch (OperatorException refusal)
+        {
+            return new ChatAnswer(refusal.Message);
+        }
+    }
+
+    private string Tell(string verb)
+    {
+        FleetSummary summary = reader.Summarize();
+        if (verb == "servers")
+        {
+            return string.Join('\n', summary.Servers.Select(server => $"{server.Name} {ServerReview.Word(server.State)}{(server.Why.Length > 0 && server.State != ServerState.Healthy ? $": {server.Why}" : "")}"));
+        }
+
+        if (verb == "traffic")
+        {
+            var figures = Figures.Of(state.View.Fleet.Traffic, time.GetUtcNow().ToUnixTimeMilliseconds());
+            return string.Create(
+                CultureInfo.InvariantCulture,
+                $"{figures.Online} users online\n24 hours: {ByteSize.Describe(figures.Day)}\n7 days: {ByteSize.Describe(figures.Week)}\n30 days: {ByteSize.Describe(figures.Month)}");
+        }
+
+        return $"{summary.Verdict.Headline}\nFleet: {summary.Verdict.Doing}\nYou: {summary.Verdict.You}";
+    }
+
+    private static string Help(Scopes scopes)
+    {
+        var text = new StringBuilder("You can say:");
+        foreach (ChatCommand command in Commands.Where(command => (scopes & (command.Needs | Scopes.Admin)) != 0))
+        {
+            text.Append('\n').Append(command.Verb).Append(": ").Append(command.Help);
+        }
+
+        return text.ToString();
+    }
+
+    [LoggerMessage(LogLevel.Information, "{Author} talks to the fleet at {Chat}, and is not on the list.")]
+    private partial void LogStranger(string author, string chat);
+}

@@ -1,0 +1,83 @@
+using System.Net.Http.Headers;
+using System.Text;
+using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Configuration;
+using Raft.Core.Consensus;
+using Raft.Core.Node;
+
+namespace NexaLoak.Orchestrator.Features.Backups;
+
+/// <summary>Keeps backups on each server that votes, so that no single disk has them all, and puts them elsewhere while it leads.</summary>
+internal sealed partial class BackupController(
+    BackupPlanReader plans, BackupMaker maker, NodeDescription self, IRaft raft, TimeProvider time, ILogger<BackupController> logger)
+    : Controller(time, logger)
+{
+    private const string Pattern = "nexaloak-*.backup";
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+
+    private readonly HttpClient _http = new(new SocketsHttpHandler { UseProxy = false, UseCookies = false }) { Timeout = Patience };
+    private string _pendingUpload = "";
+
+    /// <summary>Where they lie.</summary>
+    public string Folder => Path.Combine(self.DataDirectory, "backups");
+
+    /// <inheritdoc/>
+    public override Placement Placement => Placement.Voters;
+
+    /// <inheritdoc/>
+    protected override Trigger Trigger => Trigger.Every(Interval);
+
+    /// <inheritdoc/>
+    public override void Dispose()
+    {
+        _http.Dispose();
+        base.Dispose();
+    }
+
+    /// <inheritdoc/>
+    protected override async Task ReconcileAsync(CancellationToken cancellationToken)
+    {
+        BackupPlan plan = plans.Current;
+        if (plan.Key.Length > 0 && raft.Status.IsReady && Time.GetUtcNow() - Newest() >= plan.Every)
+        {
+            string name = Save(plan);
+            _pendingUpload = raft.Status.Role == Role.Leader ? name : "";
+        }
+
+        if (_pendingUpload.Length > 0 && plan.Upload is { } place)
+        {
+            await UploadAsync(new Uri(place, _pendingUpload), await File.ReadAllBytesAsync(Path.Combine(Folder, _pendingUpload), cancellationToken).ConfigureAwait(false), cancellationToken).ConfigureAwait(false);
+            _pendingUpload = "";
+        }
+    }
+
+    private string Save(BackupPlan plan)
+    {
+        PrivateFile.CreateFolder(Folder);
+        string name = maker.NameNow();
+        byte[] backup = maker.Make(plan);
+        PrivateFile.Replace(Path.Combine(Folder, name), backup);
+        foreach (string old in Directory.GetFiles(Folder, Pattern).OrderDescending(StringComparer.Ordinal).Skip(plan.Kept))
+        {
+            File.Delete(old);
+        }
+
+        LogMade(name, backup.Length);
+        return name;
+    }
+
+    private DateTimeOffset Newest() => Directory.Exists(Folder) ? Directory.GetFiles(Folder, Pattern).Select(file => new DateTimeOffset(File.GetLastWriteTimeUtc(file))).DefaultIfEmpty().Max() : default;
+
+    private async Task UploadAsync(Uri place, byte[] backup, CancellationToken cancellationToken)
+    {
+        using var request = new HttpRequestMessage(HttpMethod.Put, new UriBuilder(place) { UserName = "", Password = "" }.Uri) { Content = new ByteArrayContent(backup) };
+        request.Headers.Authorization = place.UserInfo.Length == 0 ? null
+            : new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(Uri.UnescapeDataString(place.UserInfo))));
+        using HttpResponseMessage answer = await _http.SendAsync(request, cancellationToken).ConfigureAwait(false);
+        answer.EnsureSuccessStatusCode();
+    }
+
+    [LoggerMessage(LogLevel.Information, "There is a new backup, {Name}, of {Bytes} bytes.")]
+    private partial void LogMade(string name, int bytes);
+}

@@ -1,0 +1,37 @@
+using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Secrets;
+using NexaLoak.Orchestrator.Sealing;
+
+namespace NexaLoak.Orchestrator.Features.Backups;
+
+/// <summary>Reads the plan out of the fleet's secrets: the address for uploads may hold a password. Thread-safe.</summary>
+internal sealed partial class BackupPlanReader(IFleetSecrets secrets, FleetState state, ILogger<BackupPlanReader> logger)
+    : SecretDocument<BackupPlan>(SecretNames.Backup, BackupPlan.None, secrets, state)
+{
+    private const int MostHours = 24 * 30;
+    private const int MostKept = 1_000;
+
+    /// <summary>Reads a document.</summary>
+    /// <exception cref="OperatorException">It can't be used; the message says where and why.</exception>
+    public static BackupPlan Parse(string text)
+    {
+        ConfigurationSource source = ConfigurationSource.Parse("backup", text, "Correct it.");
+        var root = new SettingsSection(source, source.Root, "$");
+        byte[] key = BackupFile.ReadKey(root.Text("key")) ?? throw root.Error("key", "this is no key that 'nexaloak snapshot key' has printed.");
+        var plan = new BackupPlan(
+            key, TimeSpan.FromHours(root.Number("everyHours", 1, MostHours, 24)), root.Number("keep", 1, MostKept, 14),
+            root.Text("upload", "") is { Length: > 0 } ? root.Address("upload", "https://backups.example.com/nexaloak") : null);
+        root.Close();
+        return plan;
+    }
+
+    /// <inheritdoc/>
+    protected override BackupPlan Read(string text) => Parse(text);
+
+    /// <inheritdoc/>
+    protected override void OnUnusable(string reason) => LogUnusable(reason);
+
+    [LoggerMessage(LogLevel.Error, "There are no backups: {Reason} Say for whom with 'nexaloak snapshot schedule'.")]
+    private partial void LogUnusable(string reason);
+}

@@ -1,0 +1,62 @@
+using System.Net;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Features.Bans.Connections;
+
+/// <summary>Counts by network how the connections of the last ten minutes fared. Only the counts are told to others.</summary>
+internal sealed class ConnectionCensus(NetworkTable networks)
+{
+    private const long WindowMs = 600_000;
+
+    private readonly Dictionary<IPEndPoint, Seen> _seen = [];
+
+    /// <summary>Takes in what there is now.</summary>
+    public void Add(IEnumerable<TcpConnection> connections, long nowMs)
+    {
+        foreach (TcpConnection connection in connections)
+        {
+            if (!_seen.TryGetValue(connection.Remote, out Seen? seen))
+            {
+                _seen[connection.Remote] = seen = new Seen();
+            }
+
+            // One that has come through was not frozen, whatever it looked like before.
+            seen.LastMs = nowMs;
+            seen.IsOpen |= !connection.IsHalfOpen;
+            seen.IsGood |= connection.IsGood;
+            seen.IsStalled = !seen.IsGood && (connection.IsStalled || (seen.IsStalled && connection.Backoff > 0));
+        }
+
+        foreach (IPEndPoint gone in _seen.Where(known => nowMs - known.Value.LastMs > WindowMs).Select(known => known.Key).ToArray())
+        {
+            _seen.Remove(gone);
+        }
+    }
+
+    /// <summary>The counts, of the networks with the most users.</summary>
+    public IReadOnlyList<NetworkUse> Count() =>
+    [
+        .. _seen.GroupBy(known => networks.Find(known.Key.Address))
+            .Select(network => new NetworkUse
+            {
+                Network = network.Key.Network,
+                Country = network.Key.Country,
+                Clients = (uint)network.Where(known => known.Value.IsOpen).Select(known => known.Key.Address).Distinct().Count(),
+                Stalled = (uint)network.Count(known => known.Value.IsStalled),
+                Good = (uint)network.Count(known => known.Value.IsGood),
+                HalfOpen = (uint)network.Count(known => !known.Value.IsOpen),
+            })
+            .OrderByDescending(network => network.Clients + network.HalfOpen)
+            .ThenBy(network => network.Network, StringComparer.Ordinal)
+            .Take(FleetLimits.NetworksPerServer),
+    ];
+
+    private sealed class Seen
+    {
+        public long LastMs;
+        public bool IsOpen;
+        public bool IsGood;
+        public bool IsStalled;
+    }
+}

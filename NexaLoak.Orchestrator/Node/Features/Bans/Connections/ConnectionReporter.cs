@@ -1,0 +1,61 @@
+using System.ComponentModel;
+using System.Net;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Features.Bans.Connections;
+
+/// <summary>Watches the connections to this server's VPN port, and tells the fleet how they fare by network. No address of a user leaves the server.</summary>
+internal sealed partial class ConnectionReporter(
+    int port, ConnectionSettings settings, NetworkTable networks, FleetState state, FleetProposer proposer, TimeProvider time,
+    ILogger<ConnectionReporter> logger)
+    : Controller(time, logger)
+{
+    // A frozen connection is given up by its user after half a minute or so.
+    private static readonly TimeSpan LongestInterval = TimeSpan.FromSeconds(10);
+
+    private readonly ConnectionCensus _census = new(networks);
+    private long _reportedAt;
+    private bool _isUnable;
+
+    /// <inheritdoc/>
+    protected override Trigger Trigger => Trigger.Every(settings.Every < LongestInterval ? settings.Every : LongestInterval);
+
+    /// <inheritdoc/>
+    protected override void BeginRun() => _reportedAt = Time.GetTimestamp();
+
+    /// <inheritdoc/>
+    protected override Task ReconcileAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            _census.Add(TcpTable.Read(port).Where(connection => !IsLedHere(connection.Remote.Address)), proposer.NowUnixMs);
+            _isUnable = false;
+        }
+        catch (Exception error) when (error is Win32Exception or InvalidDataException)
+        {
+            if (!_isUnable)
+            {
+                LogUnable(error.Message);
+            }
+
+            _isUnable = true;
+            return Task.CompletedTask;
+        }
+
+        if (Time.GetElapsedTime(_reportedAt) >= settings.Every && CommandKinds.IsAgreed(state.View.Fleet, Command.KindOneofCase.ReportConnections))
+        {
+            _reportedAt = Time.GetTimestamp();
+            proposer.TryForward(new Command { ReportConnections = new ReportConnections { Networks = { _census.Count() } } });
+        }
+
+        return Task.CompletedTask;
+    }
+
+    // Whoever comes through another server says nothing about the way from his own network.
+    private bool IsLedHere(IPAddress address) => state.View.Fleet.Relays.Relays.Values.Any(relay => relay.IsReverse ? IPAddress.IsLoopback(address) : relay.EntryAddress == address.ToString());
+
+    [LoggerMessage(LogLevel.Warning, "This server does not learn about bans from its users' connections now: {Reason}. Other observers do without.")]
+    private partial void LogUnable(string reason);
+}

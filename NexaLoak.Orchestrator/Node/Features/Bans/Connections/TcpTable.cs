@@ -1,0 +1,155 @@
+using System.Buffers.Binary;
+using System.ComponentModel;
+using System.Net;
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
+
+namespace NexaLoak.Orchestrator.Features.Bans.Connections;
+
+/// <summary>Asks Linux for the connections of one port, by netlink's <c>sock_diag</c>: what <c>ss</c> shows, without a process and for thousands at once.</summary>
+internal static partial class TcpTable
+{
+    private const int NetlinkFamily = 16;
+    private const int RawCloseOnExec = 3 | 0x80000;
+    private const int SocketDiagnostics = 4;
+    private const ushort ByFamily = 20;
+    private const ushort RequestAll = 0x301;
+    private const ushort Done = 3;
+    private const ushort Failure = 2;
+
+    // inet_diag_req_v2, inet_diag_msg and the parts of tcp_info that matter, as in linux/inet_diag.h and linux/tcp.h.
+    private const int HeaderBytes = 16;
+    private const int RequestBytes = 56;
+    private const int MessageBytes = 72;
+    private const byte WithTcpInfo = 1 << 1;
+    private const ushort TcpInfo = 2;
+    private const int Established = 1;
+    private const int SynReceived = 3;
+    private const int BackoffAt = 4;
+    private const int UnackedAt = 24;
+    private const int LastAckReceivedAt = 56;
+    private const int BytesAckedAt = 120;
+
+    private const int BufferBytes = 256 << 10;
+
+    /// <summary>The connections that users have to a port of this server.</summary>
+    /// <exception cref="Win32Exception">The kernel does not tell.</exception>
+    public static List<TcpConnection> Read(int port)
+    {
+        var connections = new List<TcpConnection>();
+        using var socket = new SafeFileHandle(Socket(NetlinkFamily, RawCloseOnExec, SocketDiagnostics), ownsHandle: true);
+        Check(socket.IsInvalid ? -1 : 0);
+        byte[] buffer = new byte[BufferBytes];
+
+        // A service that listens on all addresses has its IPv4 users as IPv6 connections.
+        foreach (AddressFamily family in (ReadOnlySpan<AddressFamily>)[AddressFamily.InterNetwork, AddressFamily.InterNetworkV6])
+        {
+            byte[] request = Request((byte)(family == AddressFamily.InterNetwork ? 2 : 10), port);
+            Check(Send(socket, request, request.Length, 0));
+            while (Take(buffer.AsSpan(0, (int)Check(Receive(socket, buffer, buffer.Length, 0))), connections))
+            {
+                // The next part of the answer.
+            }
+        }
+
+        return connections;
+    }
+
+    private static byte[] Request(byte family, int port)
+    {
+        byte[] request = new byte[HeaderBytes + RequestBytes];
+        BinaryPrimitives.WriteInt32LittleEndian(request, request.Length);
+        BinaryPrimitives.WriteUInt16LittleEndian(request.AsSpan(4), ByFamily);
+        BinaryPrimitives.WriteUInt16LittleEndian(request.AsSpan(6), RequestAll);
+        Span<byte> body = request.AsSpan(HeaderBytes);
+        (body[0], body[1], body[2]) = (family, (byte)ProtocolType.Tcp, WithTcpInfo);
+        BinaryPrimitives.WriteInt32LittleEndian(body[4..], (1 << Established) | (1 << SynReceived));
+        BinaryPrimitives.WriteUInt16BigEndian(body[8..], (ushort)port);
+        return request;
+    }
+
+    /// <returns>Whether there is more to come.</returns>
+    private static bool Take(ReadOnlySpan<byte> answer, List<TcpConnection> connections)
+    {
+        while (answer.Length >= HeaderBytes)
+        {
+            int length = BinaryPrimitives.ReadInt32LittleEndian(answer);
+            ushort type = BinaryPrimitives.ReadUInt16LittleEndian(answer[4..]);
+            if (type == Done)
+            {
+                return false;
+            }
+
+            if (type == Failure)
+            {
+                throw new Win32Exception(-BinaryPrimitives.ReadInt32LittleEndian(answer[HeaderBytes..]));
+            }
+
+            if (length < HeaderBytes + MessageBytes || length > answer.Length)
+            {
+                throw new InvalidDataException("The kernel's list of connections can't be read.");
+            }
+
+            connections.Add(Read(answer[HeaderBytes..length]));
+            answer = answer[Math.Min(answer.Length, Align(length))..];
+        }
+
+        return true;
+    }
+
+    private static TcpConnection Read(ReadOnlySpan<byte> message)
+    {
+        bool isIPv4 = message[0] == 2;
+        var address = new IPAddress(message.Slice(24, isIPv4 ? 4 : 16));
+        var remote = new IPEndPoint(address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address, BinaryPrimitives.ReadUInt16BigEndian(message[6..]));
+        ReadOnlySpan<byte> info = Find(message[MessageBytes..], TcpInfo);
+        return message[1] == SynReceived || info.Length < BytesAckedAt + sizeof(ulong)
+            ? new TcpConnection(remote) { IsHalfOpen = message[1] == SynReceived }
+            : new TcpConnection(remote)
+            {
+                Backoff = info[BackoffAt],
+                Unconfirmed = BinaryPrimitives.ReadUInt32LittleEndian(info[UnackedAt..]),
+                SilentMs = BinaryPrimitives.ReadUInt32LittleEndian(info[LastAckReceivedAt..]),
+                Confirmed = BinaryPrimitives.ReadUInt64LittleEndian(info[BytesAckedAt..]),
+            };
+    }
+
+    private static ReadOnlySpan<byte> Find(ReadOnlySpan<byte> attributes, ushort wanted)
+    {
+        const int AttributeHeader = 4;
+        while (attributes.Length >= AttributeHeader)
+        {
+            int length = BinaryPrimitives.ReadUInt16LittleEndian(attributes);
+            if (length < AttributeHeader || length > attributes.Length)
+            {
+                break;
+            }
+
+            if (BinaryPrimitives.ReadUInt16LittleEndian(attributes[2..]) == wanted)
+            {
+                return attributes[AttributeHeader..length];
+            }
+
+            attributes = attributes[Math.Min(attributes.Length, Align(length))..];
+        }
+
+        return [];
+    }
+
+    private static int Align(int length) => (length + 3) & ~3;
+
+    private static nint Check(nint result) => result >= 0 ? result : throw new Win32Exception(Marshal.GetLastPInvokeError());
+
+    [LibraryImport("libc", EntryPoint = "socket", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial int Socket(int family, int type, int protocol);
+
+    [LibraryImport("libc", EntryPoint = "send", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial nint Send(SafeFileHandle socket, ReadOnlySpan<byte> bytes, nint length, int flags);
+
+    [LibraryImport("libc", EntryPoint = "recv", SetLastError = true)]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial nint Receive(SafeFileHandle socket, Span<byte> bytes, nint length, int flags);
+}

@@ -1,0 +1,115 @@
+using System.Collections.Concurrent;
+using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Bans;
+using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
+using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Orchestrator.Providers.Reach;
+using Raft.Core.Node;
+
+namespace NexaLoak.Orchestrator.Features.Bans;
+
+/// <summary>
+/// While this node leads, has the observers look at the servers round by round, and replicates what they found. Rounds are numbered by the time, so that one which two
+/// leaders tell of counts once.
+/// </summary>
+internal sealed partial class ReachRounds(
+    IRaft raft, FleetState state, FleetProposer proposer, ObservationPlanReader plan, ConnectionSource connections,
+    NodeDescription self, IServedPort port, TimeProvider time, ILogger<ReachRounds> logger)
+    : LeaderController(raft, time, logger)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
+
+    // Observers whose silence is known: it is told once.
+    private readonly ConcurrentDictionary<string, bool> _silent = new(StringComparer.Ordinal);
+
+    // One task per source, so that a slow source does not delay the others.
+    private readonly Dictionary<string, (ulong Round, Task Looking)> _running = new(StringComparer.Ordinal);
+
+    /// <inheritdoc/>
+    protected override Trigger Trigger => Trigger.Every(Interval);
+
+    /// <inheritdoc/>
+    protected override async Task ReconcileAsync(ulong term, CancellationToken lost)
+    {
+        ObservationPlan now = plan.Current;
+        await ForgetOthersAsync(now, term, lost).ConfigureAwait(false);
+        ulong round = (ulong)(proposer.NowUnixMs / (long)now.Every.TotalMilliseconds);
+        foreach (IReachSource source in now.Sources.Append(connections))
+        {
+            (ulong last, Task looking) = _running.GetValueOrDefault(source.Name, (Round: 0UL, Looking: Task.CompletedTask));
+            if (looking.IsCompleted && last < round && CommandKinds.IsAgreed(state.View.Fleet, Command.KindOneofCase.ReportReach))
+            {
+                await looking.ConfigureAwait(false);
+                _running[source.Name] = (round, LookAsync(source, round, term, lost));
+            }
+        }
+    }
+
+    /// <inheritdoc/>
+    protected override async Task EndRunAsync()
+    {
+        await Task.WhenAll(_running.Values.Select(one => one.Looking)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _running.Clear();
+    }
+
+    private async Task ForgetOthersAsync(ObservationPlan now, ulong term, CancellationToken lost)
+    {
+        FleetData fleet = state.View.Fleet;
+        string[] names = [.. now.Sources.Select(source => source.Name)];
+        if (plan.IsKnown && fleet.Bans.Observers.Any(observer => !observer.Value.IsNamed(observer.Key, names)) && CommandKinds.IsAgreed(fleet, Command.KindOneofCase.NameObservers))
+        {
+            await proposer.ProposeAsync(new Command { NameObservers = new NameObservers { Names = { names } } }, term, lost).ConfigureAwait(false);
+        }
+    }
+
+    private async Task LookAsync(IReachSource source, ulong number, ulong term, CancellationToken lost)
+    {
+        string page = port.IsTls ? state.View.Fleet.Bans.Page : "";
+
+        // What the fleet itself does not reach is down, and no censor's doing.
+        ReachTarget[] servers =
+        [
+            .. from node in state.View.Fleet.Nodes.Values
+               where !node.IsBehindNat && NodeConditions.Of(state.View.Fleet, node) is NodeCondition.Healthy or NodeCondition.Banned
+               select new ReachTarget(node.Name, node.Address, node.ServicePort) { Domain = self.Domain, Page = page },
+        ];
+        if (servers.Length == 0)
+        {
+            return;
+        }
+
+        foreach (ReachRound round in await source.LookAsync(servers, lost).ConfigureAwait(false))
+        {
+            Observer? known = state.View.Fleet.Bans.Observers.GetValueOrDefault(round.Observer);
+            var report = new ReportReach
+            {
+                Observer = round.Observer,
+                Source = source.Kind,
+                Network = round.Network,
+                Country = round.Country,
+                Round = number,
+                ReachesSome = round.IsPartial || round.Sights.Any(sight => sight.Reach == ReachClass.Ok),
+                Sights = { round.Sights.Where(sight => IsNews(known, sight)) },
+            };
+
+            // Who says nothing at all has not seen that nothing is reached.
+            if (round.IsPartial || round.Sights.Any(sight => sight.Reach != ReachClass.Unknown))
+            {
+                _silent.TryRemove(round.Observer, out _);
+                await proposer.ProposeAsync(new Command { ReportReach = report }, term, lost).ConfigureAwait(false);
+            }
+            else if (_silent.TryAdd(round.Observer, true))
+            {
+                LogSilent(round.Observer, round.Sights[0].Evidence);
+            }
+        }
+    }
+
+    private static bool IsNews(Observer? observer, ReachSight sight) => sight.Reach != ReachClass.Unknown
+        && (observer?.Servers.GetValueOrDefault(sight.Node) is not { } known || known.After(sight, known.SinceUnixMs, isAlone: false) != known);
+
+    [LoggerMessage(LogLevel.Warning, "Observer {Name} tells nothing: {Reason}.")]
+    private partial void LogSilent(string name, string reason);
+}

@@ -1,0 +1,21 @@
+using NexaLoak.Orchestrator.Fleet;
+using Raft.Core.Node;
+
+namespace NexaLoak.Orchestrator.Features.ControlChannel.Exit;
+
+/// <summary>What takes the place of Raft on a server that does not vote.</summary>
+internal static class ExitServices
+{
+    /// <summary>Registers it.</summary>
+    public static IServiceCollection AddSessions(this IServiceCollection services, ExitSite site, ulong raftId) => services
+        .AddSingleton(site)
+        .AddSingleton<IVoterReferral, VoterReferral>()
+        .AddSingleton<IStartupFilter, VoterReferral>()
+        .AddSingleton<FleetState>()
+        .AddSingleton(all => new RemoteCluster(
+            raftId, all.GetRequiredService<FleetState>(), all.GetRequiredService<VoterList>(), all.GetRequiredService<TimeProvider>()))
+        .AddSingleton<IRaft>(all => all.GetRequiredService<RemoteCluster>())
+        .AddSingleton<IDomainCertificate>(all => all.GetRequiredService<RemoteCluster>())
+        .AddController<SessionController>()
+        .AddHostedService<NetworkCleanup>();
+}

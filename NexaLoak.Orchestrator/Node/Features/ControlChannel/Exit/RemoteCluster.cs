@@ -1,0 +1,185 @@
+using System.Net;
+using System.Runtime.CompilerServices;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Protos;
+using Raft.Core.Consensus;
+using Raft.Core.Membership;
+using Raft.Core.Node;
+using Raft.Core.Node.Events;
+
+namespace NexaLoak.Orchestrator.Features.ControlChannel.Exit;
+
+/// <summary>
+/// The cluster as a server sees it that does not vote, through its session with one voter. It looks like a follower that never leads, so the features need not know
+/// the difference. Thread-safe.
+/// </summary>
+internal sealed class RemoteCluster(ulong raftId, FleetState state, VoterList voters, TimeProvider time) : IRaft, IDomainCertificate
+{
+    // A voter says something every two seconds.
+    private static readonly TimeSpan Silence = TimeSpan.FromSeconds(8);
+
+    private readonly Lock _gate = new();
+    private readonly TaskCompletionSource _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private VoterSession? _main;
+    private VpnRecord? _document;
+    private FleetUsers _users = FleetUsers.None;
+    private SessionNews _news = new();
+    private ulong _count;
+    private bool _hasExtract;
+    private long? _heard;
+
+    /// <inheritdoc/>
+    public NodeId Id { get; } = new(raftId);
+
+    /// <inheritdoc/>
+    public Task Completion => _completion.Task;
+
+    /// <inheritdoc/>
+    public CancellationToken LeadershipToken { get; } = new(canceled: true);
+
+    /// <inheritdoc/>
+    public string Pem
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _news.DomainTls;
+            }
+        }
+    }
+
+    /// <summary>The certificate with which this server is to vote; empty while it is not to.</summary>
+    public string Certificate
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _news.Certificate;
+            }
+        }
+    }
+
+    /// <inheritdoc/>
+    public RaftStatus Status
+    {
+        get
+        {
+            lock (_gate)
+            {
+                TimeSpan? silence = _heard is { } heard ? time.GetElapsedTime(heard) : null;
+                return new RaftStatus
+                {
+                    Id = Id,
+                    Role = Role.Follower,
+                    Term = _news.Term,
+                    Leader = new NodeId(_news.Leader),
+                    SinceLeaderContact = silence,
+                    IsReady = _main is not null && _hasExtract && silence < Silence,
+                    LastIndex = 0,
+                    CommitIndex = 0,
+                    AppliedIndex = 0,
+                    Configuration = voters.Current.IsEmpty
+                        ? ClusterConfiguration.Empty
+                        : new ClusterConfiguration(voters.Current.Select(voter => new NodeId(voter.RaftId))),
+                };
+            }
+        }
+    }
+
+    /// <summary>Makes a session the one that the server's extract comes through, unless there is one.</summary>
+    /// <returns>Whether it is.</returns>
+    public bool TryChoose(VoterSession session)
+    {
+        lock (_gate)
+        {
+            _main ??= session.IsOver ? null : session;
+            return _main == session;
+        }
+    }
+
+    /// <summary>A session has ended: the next one to ask takes its place.</summary>
+    public void Leave(VoterSession session)
+    {
+        lock (_gate)
+        {
+            session.IsOver = true;
+            if (_main == session)
+            {
+                (_main, _hasExtract) = (null, false);
+            }
+        }
+    }
+
+    /// <summary>Takes in what the chosen session's voter says.</summary>
+    public void Take(VoterSession session, SessionNews news)
+    {
+        FleetUsers users;
+        lock (_gate)
+        {
+            if (_main != session)
+            {
+                return;
+            }
+
+            _heard = time.GetTimestamp();
+            if (news.Extract is null)
+            {
+                return;
+            }
+
+            // A new session begins with the document, so that none is kept from another voter.
+            _document = news.KeepsDocument ? _document : news.Extract.Vpn;
+            news.Extract.Vpn = _document;
+
+            // Each time the same ones, as long as nothing about them changes: whoever follows them sees that at once.
+            _users = news.Extract.Users is { } all ? FleetUsers.From(all) : news.Users is { } change ? _users.With(change) : _users;
+            users = _users;
+            news.Extract.AppliedIndex = ++_count;
+            _news = news;
+        }
+
+        voters.Set(news.Voters.Select(voter => new KnownVoter(voter.Name, voter.RaftId, IPEndPoint.Parse(voter.FleetAddress))));
+        state.Show(news.Extract, users);
+
+        // Whoever waits for the fleet looks at its state next. To an empty one it would seem that there are no users any more.
+        lock (_gate)
+        {
+            _hasExtract |= _main == session;
+        }
+    }
+
+    /// <inheritdoc/>
+    public bool TryForward(ReadOnlyMemory<byte> command)
+    {
+        lock (_gate)
+        {
+            return _main?.TryReport(Command.Parser.ParseFrom(command.Span)) ?? false;
+        }
+    }
+
+    /// <inheritdoc/>
+    public async IAsyncEnumerable<RaftEvent> WatchAsync([EnumeratorCancellation] CancellationToken cancellationToken = default)
+    {
+        await Task.Delay(Timeout.InfiniteTimeSpan, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        yield break;
+    }
+
+    /// <inheritdoc/>
+    public ValueTask ReadBarrierAsync(ReadConsistency consistency, CancellationToken cancellationToken = default) =>
+        consistency != ReadConsistency.Leader && Status.IsReady ? ValueTask.CompletedTask : throw NotHere();
+
+    /// <inheritdoc/>
+    public ValueTask<ProposalResult> ProposeAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken = default) => throw NotHere();
+
+    /// <inheritdoc/>
+    public ValueTask TransferLeadershipAsync(NodeId target = default, CancellationToken cancellationToken = default) => throw NotHere();
+
+    /// <inheritdoc/>
+    public ValueTask<ClusterConfiguration> ChangeMembershipAsync(
+        ConfigurationChange change, ulong? expectedIndex = null, CancellationToken cancellationToken = default) => throw NotHere();
+
+    private NotLeaderException NotHere() => new(Status.Leader);
+}

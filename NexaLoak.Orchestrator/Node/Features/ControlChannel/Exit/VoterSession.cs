@@ -1,0 +1,104 @@
+using System.Threading.Channels;
+using Grpc.Core;
+using Grpc.Net.Client;
+using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Features.ControlChannel.Exit;
+
+/// <summary>One session with one voter, from the call to its end.</summary>
+internal sealed class VoterSession(RemoteCluster cluster, RecentLog log, TimeProvider time)
+{
+    // The leader takes whoever is silent for five seconds or more for lost.
+    private static readonly TimeSpan Beat = TimeSpan.FromSeconds(1);
+
+    // A voter says something every two seconds.
+    private static readonly TimeSpan Silence = TimeSpan.FromSeconds(8);
+
+    private readonly Channel<Command> _reports =
+        Channel.CreateBounded<Command>(new BoundedChannelOptions(64) { FullMode = BoundedChannelFullMode.DropWrite });
+
+    private volatile bool _wantsLog;
+
+    /// <summary>Whether it has ended. Until it has noticed that itself it still asks to be the one that counts.</summary>
+    public bool IsOver { get; set; }
+
+    /// <summary>Sends a report soon; false when too many wait.</summary>
+    public bool TryReport(Command report) => _reports.Writer.TryWrite(report);
+
+    /// <summary>Talks to the voter until that is no longer possible.</summary>
+    /// <exception cref="RpcException">The voter refused, or can't be reached.</exception>
+    public async Task RunAsync(GrpcChannel channel, CancellationToken stopping)
+    {
+        using var round = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+
+        // The reads and writes get the token, and the call must not: gRPC ignores a write's token if it is also the call's, and stops
+        // observing the call's once the voter has ended the call. A write in progress could then wait for flow-control credit forever.
+        using AsyncDuplexStreamingCall<SessionReport, SessionNews> call = new FleetLink.FleetLinkClient(channel).Session(new CallOptions());
+        Task reporting = ReportAsync(call.RequestStream, round.Token);
+        try
+        {
+            while (await NextAsync(call.ResponseStream, round.Token))
+            {
+                _wantsLog |= call.ResponseStream.Current.WantsLog;
+                if (cluster.TryChoose(this))
+                {
+                    cluster.Take(this, call.ResponseStream.Current);
+                }
+            }
+        }
+        finally
+        {
+            cluster.Leave(this);
+            await round.CancelAsync();
+            await reporting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private async Task<bool> NextAsync(IAsyncStreamReader<SessionNews> news, CancellationToken end)
+    {
+        using var patience = new CancellationTokenSource(Silence, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, end);
+        try
+        {
+            return await news.MoveNext(either.Token);
+        }
+        catch (Exception error) when (patience.IsCancellationRequested && error is OperationCanceledException or RpcException { StatusCode: StatusCode.Cancelled })
+        {
+            throw new RpcException(new Status(StatusCode.Unavailable, $"The voter has said nothing for {Silence.TotalSeconds:0} s."));
+        }
+    }
+
+    private async Task ReportAsync(IClientStreamWriter<SessionReport> stream, CancellationToken end)
+    {
+        while (true)
+        {
+            var next = new SessionReport { WantsExtract = cluster.TryChoose(this) };
+            if (_reports.Reader.TryRead(out Command? report))
+            {
+                next.Report = report;
+            }
+
+            if (_wantsLog)
+            {
+                _wantsLog = false;
+                next.Log = new ReadLogReply { Lines = { log.Lines } };
+            }
+
+            await stream.WriteAsync(next, end);
+            if (_reports.Reader.Count == 0)
+            {
+                await WaitAsync(end);
+            }
+        }
+    }
+
+    private async Task WaitAsync(CancellationToken end)
+    {
+        using var beat = CancellationTokenSource.CreateLinkedTokenSource(end);
+        Task waiting = _reports.Reader.WaitToReadAsync(beat.Token).AsTask();
+        await Task.WhenAny(waiting, Task.Delay(Beat, time, beat.Token));
+        await beat.CancelAsync();
+        end.ThrowIfCancellationRequested();
+    }
+}

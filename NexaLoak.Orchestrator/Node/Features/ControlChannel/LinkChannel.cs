@@ -1,0 +1,63 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
+using Grpc.Net.Client;
+
+namespace NexaLoak.Orchestrator.Features.ControlChannel;
+
+/// <summary>Makes the way to one voter's fleet port.</summary>
+internal static class LinkChannel
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+
+    /// <summary>Opens a channel; nothing is sent yet.</summary>
+    /// <param name="voter">Where the voter listens.</param>
+    /// <param name="name">The authority's name, by <see cref="LinkAuthority.NameOf"/>.</param>
+    /// <param name="own">What the caller shows.</param>
+    /// <param name="trusts">Judges what the voter shows, for each connection.</param>
+    /// <param name="from">The address to call from; <c>null</c> for whichever the system takes.</param>
+    public static GrpcChannel Open(IPEndPoint voter, string name, X509Certificate2 own, Func<X509Certificate2?, bool> trusts, IPAddress? from = null)
+    {
+        var handler = new SocketsHttpHandler
+        {
+            UseProxy = false,
+            ActivityHeadersPropagator = null,
+            ConnectTimeout = Patience,
+            KeepAlivePingDelay = Patience,
+            KeepAlivePingTimeout = Patience,
+            ConnectCallback = (_, cancellation) => ConnectAsync(voter, from, cancellation),
+            SslOptions = new SslClientAuthenticationOptions
+            {
+                EnabledSslProtocols = SslProtocols.Tls13,
+                ClientCertificates = [own],
+                LocalCertificateSelectionCallback = (_, _, _, _, _) => own,
+                RemoteCertificateValidationCallback = (_, shown, _, _) => trusts(shown as X509Certificate2),
+            },
+        };
+
+        // The server name of the handshake comes from here; the connection is made elsewhere.
+        return GrpcChannel.ForAddress($"https://{name}", new GrpcChannelOptions { HttpHandler = handler, DisposeHttpClient = true });
+    }
+
+    private static async ValueTask<Stream> ConnectAsync(IPEndPoint voter, IPAddress? from, CancellationToken cancellationToken)
+    {
+        var socket = new Socket(voter.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        try
+        {
+            if (from is not null)
+            {
+                socket.Bind(new IPEndPoint(from, 0));
+            }
+
+            await socket.ConnectAsync(voter, cancellationToken);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+}

@@ -1,0 +1,72 @@
+using Google.Protobuf;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Membership;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Fleet.Vpn;
+using NexaLoak.Orchestrator.Protos;
+using Raft.Core.Node;
+
+namespace NexaLoak.Orchestrator.Features.ControlChannel.Voter;
+
+/// <summary>Finds what one server has not heard yet. The document of the VPN services and their users, by far the largest parts, go out only when they have changed.</summary>
+internal sealed class ExtractFeed(string server, IRaft raft, IDomainCertificate certificate)
+{
+    private ulong? _seen;
+    private ulong _term;
+    private byte[] _sent = [];
+    private VpnDocument? _document;
+    private FleetUsers? _users;
+
+    /// <summary>The next message; <c>null</c> when there is nothing new.</summary>
+    public SessionNews? Next(FleetView view)
+    {
+        RaftStatus status = raft.Status;
+        if (_seen == view.AppliedIndex && _term == status.Term)
+        {
+            return null;
+        }
+
+        (_seen, _term) = (view.AppliedIndex, status.Term);
+        FleetData fleet = view.Fleet;
+        FleetData extract = Extract.For(fleet, server);
+        FleetNode self = fleet.Nodes[server];
+        var news = new SessionNews
+        {
+            Extract = FleetSnapshotCodec.Encode(new FleetView(0, extract with { Vpn = VpnDocument.None, Users = FleetUsers.None })),
+            KeepsDocument = true,
+            Leader = status.Leader.Value,
+            Term = status.Term,
+            DomainTls = certificate.Pem,
+            Certificate = self.SummonedUnixMs != 0 ? fleet.Membership.Admissions[server].Certificate : "",
+        };
+        news.Voters.AddRange(fleet.ReachableVoters
+            .Select(node => new VoterPlace { Name = node.Name, RaftId = node.RaftId, FleetAddress = node.Profile.FleetAddress }));
+        byte[] bytes = news.ToByteArray();
+        bool isNewDocument = _document != extract.Vpn;
+        FleetUsers? users = _users;
+        if (!isNewDocument && users == extract.Users && _sent.AsSpan().SequenceEqual(bytes))
+        {
+            return null;
+        }
+
+        (_sent, _document, _users) = (bytes, extract.Vpn, extract.Users);
+        if (isNewDocument)
+        {
+            news.KeepsDocument = false;
+            news.Extract.Vpn = extract.Vpn.ToRecord();
+        }
+
+        if (users is null)
+        {
+            // A new session begins with all of them, like with the document.
+            news.Extract.Users = extract.Users.ToRecord() ?? new UsersRecord();
+        }
+        else if (users != extract.Users)
+        {
+            news.Users = extract.Users.ChangeSince(users);
+        }
+
+        return news;
+    }
+}

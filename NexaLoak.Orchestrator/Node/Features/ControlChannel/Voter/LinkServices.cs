@@ -1,0 +1,24 @@
+namespace NexaLoak.Orchestrator.Features.ControlChannel.Voter;
+
+/// <summary>What a voter does for servers that don't vote.</summary>
+internal static class LinkServices
+{
+    /// <summary>Registers the feature. The routes are added by <see cref="FleetPort.MapLink"/> and <see cref="JoinEndpoints.MapJoining"/>.</summary>
+    public static IServiceCollection AddLink(this IServiceCollection services, LinkSite site)
+    {
+        services.AddGrpc();
+        return services
+            .AddSingleton(site)
+            .AddSingleton<MajorityWatch>()
+            .AddSingleton<IJoinTokens, JoinTokens>()
+            .AddSingleton<JoinDesk>()
+            .AddSingleton<SessionHost>()
+            .AddSingleton<AdmissionDesk>()
+            .AddSingleton<LogWishes>()
+            .AddSingleton<LogDesk>()
+            .AddSingleton<PackageDesk>()
+            .AddSingleton<SubscriptionRelay>()
+            .AddSingleton<LinkService>()
+            .AddController<VoterDiscoveryController>();
+    }
+}

@@ -1,0 +1,33 @@
+using Google.Protobuf;
+using Grpc.Core;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Features.ControlChannel.Voter;
+
+/// <summary>Writes subscriptions for servers that don't vote, whose users ask for them there.</summary>
+internal sealed class SubscriptionRelay(ISubscriptions subscriptions, FleetState state)
+{
+    /// <summary>Answers a server.</summary>
+    /// <exception cref="RpcException">The caller does not belong to the fleet.</exception>
+    public async Task<SubscribeReply> FindAsync(SubscribeRequest request, ByteString key, CancellationToken cancellationToken)
+    {
+        if (!state.View.Fleet.HasServer(key))
+        {
+            throw new RpcException(new Status(StatusCode.PermissionDenied, "Only servers of the fleet may ask for subscriptions."));
+        }
+
+        var query = new SubscriptionQuery(request.Token)
+        {
+            Agent = request.Agent, Accept = request.Accept, Host = request.Host, Form = request.Form, Network = request.Network, Country = request.Country,
+        };
+        return await subscriptions.FindAsync(query, cancellationToken) is not { } found ? new SubscribeReply() : new SubscribeReply
+        {
+            IsFound = true,
+            ContentType = found.ContentType,
+            Headers = { found.Headers.Select(header => new SubscribeHeader { Name = header.Key, Value = header.Value }) },
+            Body = found.Body,
+            Status = (uint)found.Status,
+        };
+    }
+}

@@ -1,0 +1,63 @@
+using System.Net;
+using NexaLoak.Orchestrator.Features.ControlChannel.Exit;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Providers.Dns;
+using Raft.Core.Node;
+
+namespace NexaLoak.Orchestrator.Features.ControlChannel.Voter;
+
+/// <summary>While this node leads, publishes the voters at the <see cref="MeetingPlace"/>, once exit nodes may need them.</summary>
+internal sealed partial class VoterDiscoveryController(
+    IRaft raft,
+    FleetState state,
+    MeetingPlace place,
+    ITextRecords records,
+    TimeProvider time,
+    ILogger<VoterDiscoveryController> logger
+) : LeaderController(raft, time, logger)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Pause = TimeSpan.FromMinutes(1);
+
+    private string[] _published = [];
+
+    /// <inheritdoc/>
+    protected override Trigger Trigger => Trigger.Every(Interval);
+
+    /// <inheritdoc/>
+    protected override void BeginRun() => _published = [];
+
+    /// <inheritdoc/>
+    protected override async Task ReconcileAsync(ulong term, CancellationToken lost)
+    {
+        FleetData fleet = state.View.Fleet;
+        string[] texts = fleet.Nodes.Values.All(fleet.Membership.Votes)
+            ? _published
+            :
+            [
+                .. fleet
+                    .ReachableVoters.Select(node =>
+                        MeetingPlace.Write(new KnownVoter(node.Name, node.RaftId, IPEndPoint.Parse(node.Profile.FleetAddress)))
+                    )
+                    .Order(StringComparer.Ordinal),
+            ];
+        if (texts.SequenceEqual(_published))
+        {
+            return;
+        }
+
+        try
+        {
+            await records.SetAsync(place.Name, "voters", texts, lost).ConfigureAwait(false);
+            _published = texts;
+        }
+        catch (DnsException failure)
+        {
+            LogFailed(failure.Message);
+            await Task.Delay(Pause, Time, lost).ConfigureAwait(false);
+        }
+    }
+
+    [LoggerMessage(LogLevel.Warning, "Servers that lose all voters at once would not find the next ones: {Reason}")]
+    private partial void LogFailed(string reason);
+}

@@ -1,0 +1,101 @@
+using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using Raft.Core.Node;
+
+namespace NexaLoak.Orchestrator.Features.Health;
+
+/// <summary>
+/// Probes the service ports of the nodes that this one watches, and its own, and reports what differs from the replicated state until it shows there.
+/// </summary>
+internal sealed class ServiceProber(
+    IRaft raft, FleetState state, FleetProposer proposer, OwnSightings sightings, HealthOptions options, TimeProvider time,
+    ILogger<ServiceProber> logger)
+    : Controller(time, logger)
+{
+    private readonly Dictionary<string, ProbedService> _services = new(StringComparer.Ordinal);
+    private readonly List<(ProbedService Service, Task<ProbeResult> Result)> _probes = [];
+
+    /// <inheritdoc/>
+    protected override Trigger Trigger => Trigger.Continuous;
+
+    /// <inheritdoc/>
+    protected override void BeginRun() => _probes.Clear();
+
+    /// <inheritdoc/>
+    protected override async Task ReconcileAsync(CancellationToken cancellationToken)
+    {
+        using var timer = new PeriodicTimer(options.ProbeInterval, Time);
+        Task<bool> next;
+        do
+        {
+            Follow(state.View.Fleet);
+            _probes.AddRange(_services.Values.Select(service => (service, AskAsync(service, cancellationToken))));
+
+            // The next round begins in time even while a service hangs: so three silences take two intervals more than one, and not three times as long.
+            next = timer.WaitForNextTickAsync(cancellationToken).AsTask();
+            await Task.WhenAny(next, Task.WhenAll(_probes.Select(probe => probe.Result))).ConfigureAwait(false);
+            await TakeInAsync().ConfigureAwait(false);
+            sightings.Set(
+                _services.Select(seen => KeyValuePair.Create(seen.Key, new ServiceReport(seen.Value.State, seen.Value.SinceUnixMs))),
+                _services.Where(seen => seen.Value.ResponseMs is not null).Select(seen => KeyValuePair.Create(seen.Key, seen.Value.ResponseMs!.Value)));
+            Report(state.View.Fleet);
+        }
+        while (await next.ConfigureAwait(false));
+    }
+
+    private async Task<ProbeResult> AskAsync(ProbedService service, CancellationToken stopping)
+    {
+        long begun = Time.GetTimestamp();
+        TimeSpan connected = TimeSpan.Zero;
+        ProbeResult result = await ServiceProbe.AskAsync(service.Endpoint, options, Time, () => connected = Time.GetElapsedTime(begun), stopping).ConfigureAwait(false);
+        service.ResponseMs = result == ProbeResult.Success ? (uint)connected.TotalMilliseconds : null;
+        return result;
+    }
+
+    private void Follow(FleetData fleet)
+    {
+        FleetNode[] targets = [.. Watchers.TargetsOf(fleet, fleet.NodeByRaftId(raft.Id.Value)?.Name ?? "")];
+        foreach (string gone in _services.Keys.Except(targets.Select(node => node.Name)).ToArray())
+        {
+            _services.Remove(gone);
+        }
+
+        foreach (FleetNode node in targets)
+        {
+            if (!_services.TryGetValue(node.Name, out ProbedService? service))
+            {
+                _services[node.Name] = new ProbedService(node, fleet.Vpn, options);
+            }
+            else if (!service.IsOf(node, fleet.Vpn))
+            {
+                _services[node.Name] = service.Renew(node, fleet.Vpn, proposer.NowUnixMs);
+            }
+        }
+    }
+
+    // What ends in the same round counts once: the end of a process that hung answers all its open connections at once, and says no more by that than one does.
+    private async Task TakeInAsync()
+    {
+        FleetData fleet = state.View.Fleet;
+        List<(ProbedService Service, Task<ProbeResult> Result)> ended = [.. _probes.Where(probe => probe.Result.IsCompleted)];
+        _probes.RemoveAll(ended.Contains);
+        foreach ((ProbedService service, Task<ProbeResult> result) in ended.AsEnumerable().Reverse().DistinctBy(probe => probe.Service))
+        {
+            bool isKnownToAnswer = fleet.Services.GetValueOrDefault(service.Node) is { Answers: true };
+            service.Add(await result.ConfigureAwait(false), isKnownToAnswer, proposer.NowUnixMs);
+        }
+    }
+
+    // A report may get lost on its way to the leader, or be dropped there: it is repeated at every round until this node's own state shows it.
+    private void Report(FleetData fleet)
+    {
+        IEnumerable<ProbedService> current = _services.Values.Where(
+            service => fleet.Nodes.TryGetValue(service.Node, out FleetNode? node) && service.IsOf(node, fleet.Vpn));
+        if (fleet.NodeByRaftId(raft.Id.Value) is { } self && ServiceNews.Of(fleet, self.Name, raft.Status.Term, current) is { } news)
+        {
+            proposer.TryForward(news);
+        }
+    }
+}

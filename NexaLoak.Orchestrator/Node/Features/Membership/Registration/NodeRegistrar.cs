@@ -1,0 +1,69 @@
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Protos;
+using Raft.Core.Node;
+
+namespace NexaLoak.Orchestrator.Features.Membership.Registration;
+
+/// <summary>Announces this node to the fleet until the replicated state shows it as it is configured.</summary>
+internal sealed partial class NodeRegistrar(
+    LocalNode self, IRaft raft, FleetState state, FleetProposer proposer, TimeProvider time, ILogger<NodeRegistrar> logger)
+    : Controller(time, logger)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    private string? _refusal;
+
+    /// <inheritdoc/>
+    public override Placement Placement => Placement.Voters;
+
+    /// <inheritdoc/>
+    protected override Trigger Trigger => Trigger.NowAndEvery(Interval);
+
+    /// <inheritdoc/>
+    protected override Task ReconcileAsync(CancellationToken cancellationToken)
+    {
+        FleetData fleet = state.View.Fleet;
+        if (IsRegistered(fleet))
+        {
+            Complete();
+            return Task.CompletedTask;
+        }
+
+        // The answer to a forwarded command does not come back, so the reason for a refusal is looked up here.
+        RegisterNode register = Registration(fleet);
+        string? refusal = NodeCommands.WhyNotRegister(fleet, register, raft.Id.Value);
+        if (refusal is null)
+        {
+            proposer.TryForward(new Command { RegisterNode = register });
+        }
+        else if (refusal != _refusal)
+        {
+            LogRefused(self.Name, refusal);
+        }
+
+        _refusal = refusal;
+        return Task.CompletedTask;
+    }
+
+    private bool IsRegistered(FleetData fleet) => fleet.Nodes.TryGetValue(self.Name, out FleetNode? node)
+        && node.RaftId == raft.Id.Value
+        && node.Address == AddressIn(fleet)
+        && node.ServicePort == self.ServicePort
+        && node.ApiAddress == self.ApiAddress;
+
+    // The fleet may have rented another address for it since it was set up.
+    private string AddressIn(FleetData fleet) => fleet.Machines.AddressOf(self.Name) ?? self.Address;
+
+    private RegisterNode Registration(FleetData fleet) => new()
+    {
+        Name = self.Name,
+        Address = AddressIn(fleet),
+        ServicePort = (uint)self.ServicePort,
+        ApiAddress = self.ApiAddress,
+    };
+
+    [LoggerMessage(
+        LogLevel.Error, "The fleet does not take in node {Name} as it is configured: {Reason} Correct this node's configuration and start it again.")]
+    private partial void LogRefused(string name, string reason);
+}

@@ -1,0 +1,30 @@
+using System.Net;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Membership;
+using Raft.Core.Node;
+
+namespace NexaLoak.Orchestrator.Features.Membership.Registration;
+
+/// <summary>How a node announces itself to the fleet.</summary>
+internal static class RegistrationServices
+{
+    /// <summary>Registers the feature.</summary>
+    public static IServiceCollection AddRegistration(this IServiceCollection services, LocalNode self) => services
+        .AddSingleton(self)
+        .AddController<NodeRegistrar>();
+
+    /// <summary>Registers what tells of the server's IPv6 address.</summary>
+    public static IServiceCollection AddSecondAddress(this IServiceCollection services, IPEndPoint? address) => services.AddController(all => new SecondAddress(
+        address, all.GetRequiredService<IRaft>(), all.GetRequiredService<FleetState>(), all.GetRequiredService<FleetProposer>(), all.GetRequiredService<TimeProvider>(),
+        all.GetRequiredService<ILogger<SecondAddress>>()));
+
+    /// <summary>Registers what takes the addresses that the fleet rents for this server.</summary>
+    public static IServiceCollection AddAddressTaking(this IServiceCollection services, string dataDirectory) =>
+        services.AddController(all => ActivatorUtilities.CreateInstance<AddressTaker>(all, dataDirectory));
+
+    /// <summary>Registers what every server does, also one that does not vote.</summary>
+    /// <param name="services">The node's services.</param>
+    /// <param name="describe">Makes what tells the server's profile as of now.</param>
+    public static IServiceCollection AddDescribing(this IServiceCollection services, Func<IServiceProvider, Func<ServerProfile>> describe) => services
+        .AddController(all => ActivatorUtilities.CreateInstance<ServerDescriber>(all, describe(all)));
+}

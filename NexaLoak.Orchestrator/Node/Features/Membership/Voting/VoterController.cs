@@ -1,0 +1,146 @@
+using System.Collections.Immutable;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
+using NexaLoak.Orchestrator.Protos;
+using Raft.Core.Membership;
+using Raft.Core.Node;
+
+namespace NexaLoak.Orchestrator.Features.Membership.Voting;
+
+/// <summary>While this node leads, sees to it that enough servers vote, and that the right ones do.</summary>
+internal sealed partial class VoterController(
+    IRaft raft, FleetState state, FleetProposer proposer, Contacts contacts, VotingOptions options, TimeProvider time,
+    ILogger<VoterController> logger)
+    : LeaderController(raft, time, logger)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    // Who did not come is not asked again at once.
+    private static readonly TimeSpan Rested = TimeSpan.FromMinutes(10);
+
+    private readonly Dictionary<string, long> _failed = new(StringComparer.Ordinal);
+
+    /// <inheritdoc/>
+    protected override Trigger Trigger => Trigger.Every(Interval);
+
+    /// <inheritdoc/>
+    protected override async Task ReconcileAsync(ulong term, CancellationToken lost)
+    {
+        RaftStatus status = Raft.Status;
+        if (!CommandKinds.IsAgreed(state.View.Fleet, Command.KindOneofCase.SetVoters) || status.Configuration.IsJoint)
+        {
+            return;
+        }
+
+        ImmutableSortedSet<ulong> voters = [.. status.Configuration.Voters.Select(voter => voter.Value)];
+        if (!voters.SetEquals(state.View.Fleet.Membership.Voters))
+        {
+            await proposer.ProposeAsync(new Command { SetVoters = new SetVoters { RaftIds = { voters } } }, term, lost).ConfigureAwait(false);
+        }
+
+        if (VoterPlanner.Next(Candidates(), voters, SilentFor, proposer.NowUnixMs, options) is { } change)
+        {
+            await ChangeAsync(change, term, lost).ConfigureAwait(false);
+        }
+    }
+
+    private FleetData Candidates()
+    {
+        FleetData fleet = state.View.Fleet;
+        string[] resting = [.. _failed.Where(failed => Time.GetElapsedTime(failed.Value) < Rested).Select(failed => failed.Key)];
+        return resting.Length == 0 ? fleet : fleet with { Membership = fleet.Membership with { Admissions = fleet.Membership.Admissions.RemoveRange(resting) } };
+    }
+
+    private TimeSpan SilentFor(FleetNode node)
+    {
+        RaftStatus status = Raft.Status;
+        PeerStatus? peer = status.Peers.FirstOrDefault(other => other.Id.Value == node.RaftId);
+        return node.RaftId == status.Id.Value ? TimeSpan.Zero : peer?.SinceContact ?? contacts.Since(node.RaftId) ?? status.LeadingFor;
+    }
+
+    private async Task ChangeAsync(VoterChange change, ulong term, CancellationToken lost)
+    {
+        if (change.Goes?.RaftId == Raft.Id.Value)
+        {
+            // The next leader does it, and this one is there to vote on that.
+            await HandOverAsync(lost).ConfigureAwait(false);
+            return;
+        }
+
+        ConfigurationChange members = ConfigurationChange.Empty;
+        if (change.Comes is { } comes)
+        {
+            await SummonAsync(comes.Name, isOver: false, term, lost).ConfigureAwait(false);
+            members = members.AddVoter(new NodeId(comes.RaftId), $"https://{RaftPlace.Of(comes, Raft.Status.Configuration)}");
+        }
+
+        if (change.Goes is { } goes)
+        {
+            members = members.Remove(new NodeId(goes.RaftId));
+        }
+
+        LogChange(change.Comes?.Name ?? "nobody", change.Goes?.Name ?? "nobody");
+        using var patience = new CancellationTokenSource(options.ChangeTimeout, Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, lost);
+        try
+        {
+            if (change.Comes is { } reader)
+            {
+                await WaitForKeyAsync(reader.Name, either.Token).ConfigureAwait(false);
+            }
+
+            await Raft.ChangeMembershipAsync(members, cancellationToken: either.Token).ConfigureAwait(false);
+        }
+        catch (Exception error) when (error is MembershipChangeException || (error is OperationCanceledException && !lost.IsCancellationRequested))
+        {
+            LogNotChanged(error is MembershipChangeException ? error.Message : $"{change.Comes?.Name} did not come within {options.ChangeTimeout.TotalMinutes:0.#} minutes.");
+            if (change.Comes is { } absent)
+            {
+                await GiveUpAsync(absent, term, lost).ConfigureAwait(false);
+            }
+        }
+    }
+
+    // A voter that can't read the fleet's secrets could lead, and not keep the domain.
+    private async Task WaitForKeyAsync(string name, CancellationToken cancellationToken)
+    {
+        FleetView view = state.View;
+        while (view.Fleet.Secrets.KeyNumber > 0 && !view.Fleet.Secrets.Boxes.ContainsKey(name))
+        {
+            view = await state.WaitForChangeAsync(view.AppliedIndex, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private async Task GiveUpAsync(FleetNode absent, ulong term, CancellationToken lost)
+    {
+        _failed[absent.Name] = Time.GetTimestamp();
+        await SummonAsync(absent.Name, isOver: true, term, lost).ConfigureAwait(false);
+        var id = new NodeId(absent.RaftId);
+        if (Raft.Status.Configuration.Learners.Contains(id))
+        {
+            await Raft.ChangeMembershipAsync(ConfigurationChange.Empty.Remove(id), cancellationToken: lost).ConfigureAwait(false);
+        }
+    }
+
+    private async Task SummonAsync(string name, bool isOver, ulong term, CancellationToken lost) =>
+        await proposer.ProposeAsync(new Command { SummonNode = new SummonNode { Name = name, IsOver = isOver } }, term, lost).ConfigureAwait(false);
+
+    private async Task HandOverAsync(CancellationToken lost)
+    {
+        try
+        {
+            await Raft.TransferLeadershipAsync(cancellationToken: lost).ConfigureAwait(false);
+        }
+        catch (LeadershipTransferException error)
+        {
+            LogNotChanged(error.Message);
+        }
+    }
+
+    [LoggerMessage(LogLevel.Information, "Who votes is about to change: {Comes} comes, {Goes} goes.")]
+    private partial void LogChange(string comes, string goes);
+
+    [LoggerMessage(LogLevel.Warning, "Who votes has not changed: {Reason}")]
+    private partial void LogNotChanged(string reason);
+}

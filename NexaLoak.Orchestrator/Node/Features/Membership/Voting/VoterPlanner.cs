@@ -1,0 +1,62 @@
+using System.Collections.Immutable;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Features.Membership.Voting;
+
+/// <summary>
+/// Decides who votes: a pure function. One change at a time; a voter that is lost or leaves is replaced by an admitted server that has been well for a while. Nobody loses
+/// his vote just because there are many.
+/// </summary>
+internal static class VoterPlanner
+{
+    private const int Few = 3;
+    private const int Many = 5;
+
+    // With a spare for each of two losses at a time.
+    private const int EnoughForMany = 7;
+
+    /// <summary>The next change; <c>null</c> when all is as it should be, or nothing can be done.</summary>
+    /// <param name="fleet">The state.</param>
+    /// <param name="voters">Raft ids of those that vote.</param>
+    /// <param name="silentFor">Tells how long the leader has not heard a server.</param>
+    /// <param name="nowUnixMs">The leader's clock.</param>
+    /// <param name="options">The times that matter.</param>
+    public static VoterChange? Next(
+        FleetData fleet, ImmutableSortedSet<ulong> voters, Func<FleetNode, TimeSpan> silentFor, long nowUnixMs, VotingOptions options)
+    {
+        FleetNode[] voting = [.. fleet.Nodes.Values.Where(node => voters.Contains(node.RaftId))];
+        FleetNode? leaving = voting.FirstOrDefault(node => node.RemovalDueUnixMs != 0 && node.RemovalDueUnixMs <= nowUnixMs);
+        FleetNode? lost = voting.Where(node => silentFor(node) >= options.ReplaceAfter).MaxBy(silentFor);
+        FleetNode? goes = leaving ?? lost;
+        FleetNode[] spares = [.. fleet.Nodes.Values.Where(node => !voters.Contains(node.RaftId) && IsSpare(fleet, node, nowUnixMs, options))];
+        FleetNode? comes = spares.MinBy(node => (voting.Count(other => other != goes && node.Profile.IsNeighbourOf(other.Profile)), node.HealthSinceUnixMs));
+        if (goes is null)
+        {
+            return voters.Count < Wanted(voters.Count + spares.Length) && comes is not null ? new VoterChange(comes, null) : null;
+        }
+
+        // Without a spare a lost voter keeps its vote: the fewer vote, the fewer losses the fleet outlives, and this one may come back.
+        if (comes is null && leaving is null)
+        {
+            return null;
+        }
+
+        // Both the voters of before and those of after have to decide, so most of either have to be there.
+        int heard = voting.Count(node => silentFor(node) < options.ReplaceAfter);
+        int coming = comes is null ? 0 : 1;
+        int after = voting.Count(node => node != goes && silentFor(node) < options.ReplaceAfter) + coming;
+        return heard > voters.Count / 2 && after > (voters.Count - 1 + coming) / 2 ? new VoterChange(comes, goes) : null;
+    }
+
+    private static int Wanted(int able) => able < EnoughForMany ? Math.Min(able, Few) : Many;
+
+    private static bool IsSpare(FleetData fleet, FleetNode node, long nowUnixMs, VotingOptions options) =>
+        fleet.Membership.Admissions.ContainsKey(node.Name)
+        && !node.Profile.SealKey.IsEmpty
+        && !ServerVersion.IsTooOldFor(node, fleet.AgreedKinds)
+        && node is { Health: NodeHealth.Healthy, Control: ControlState.Reachable, DrainedUnixMs: 0 }
+        && nowUnixMs - Math.Max(node.HealthSinceUnixMs, node.ControlSinceUnixMs) >= options.ProvenAfter.TotalMilliseconds;
+}

@@ -1,0 +1,12 @@
+namespace NexaLoak.Orchestrator.Features.Membership.Voting;
+
+/// <summary>Who votes, on a server that does.</summary>
+internal static class VotingServices
+{
+    /// <summary>Registers the feature.</summary>
+    public static IServiceCollection AddVoting(this IServiceCollection services, VotingOptions options, VoterFiles files) => services
+        .AddSingleton(options)
+        .AddSingleton(files)
+        .AddController<VoterCredentials>()
+        .AddController<VoterController>();
+}

@@ -1,0 +1,67 @@
+using System.Globalization;
+using Google.Protobuf;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Mesh;
+using NexaLoak.Orchestrator.Fleet.Mesh.Guests;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Features.Mesh.Guests;
+
+/// <summary>Lets machines into the mesh that are no servers of the fleet, and sends them away, when an operator says so.</summary>
+internal sealed class GuestDesk(FleetState state, FleetRequests requests)
+{
+    // Far from the servers' ids, which are counted from 1.
+    private const ulong FirstId = 1_000;
+
+    /// <summary>Lets one in.</summary>
+    /// <param name="guest">Who; without an id he gets one, without a key to share one is drawn, and without a gate the server gets him that has the fewest.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <exception cref="OperatorException">It can't be done.</exception>
+    public async Task<Guest> AddAsync(AddGuest guest, CancellationToken cancellationToken)
+    {
+        FleetData fleet = state.View.Fleet;
+        if (fleet.Guests.TryGetValue(guest.Id, out Guest? known))
+        {
+            throw new OperatorException($"{known.Name} has the id {guest.Id} already. Take another one.");
+        }
+
+        guest.Id = guest.Id == 0 ? FleetGuests.FreeId(fleet.Guests, FirstId) : guest.Id;
+        guest.SharedKey = guest.SharedKey.IsEmpty ? ByteString.FromBase64(WireGuardKey.Create()) : guest.SharedKey;
+        guest.Gate = guest.Gate.Length > 0 ? guest.Gate : Gate(fleet).Name;
+        await requests.SendAsync(new Command { AddGuest = guest }, cancellationToken).ConfigureAwait(false);
+        return await FindAsync(added => added.Id == guest.Id && added.Key == guest.Key, guest.Name, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Sends one away.</summary>
+    /// <exception cref="OperatorException">It can't be done.</exception>
+    public Task RemoveAsync(Guest guest, CancellationToken cancellationToken) => requests.SendAsync(
+        new Command { RemoveGuest = new RemoveGuest { Id = guest.Id }, ExpectedRevision = Revisions.Of(guest) }, cancellationToken);
+
+    /// <summary>Has one come through another server.</summary>
+    /// <exception cref="OperatorException">It can't be done.</exception>
+    public async Task<Guest> MoveAsync(Guest guest, string gate, CancellationToken cancellationToken)
+    {
+        var move = new Command { MoveGuest = new MoveGuest { Id = guest.Id, Gate = gate }, ExpectedRevision = Revisions.Of(guest) };
+        await requests.SendAsync(move, cancellationToken).ConfigureAwait(false);
+        return await FindAsync(known => known.Id == guest.Id && state.View.Fleet.NodeByRaftId(known.Gate)?.Name == gate, guest.Name, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Finds one by name or id.</summary>
+    /// <exception cref="OperatorException">There is none.</exception>
+    public Guest Find(string name) => state.View.Fleet.Guests.Values.FirstOrDefault(guest => guest.Name == name || guest.Id.ToString(CultureInfo.InvariantCulture) == name)
+        ?? throw new OperatorException($"The mesh has no guest {FleetRules.ToText(name)}. 'nexaloak mesh guests' lists all.");
+
+    private static FleetNode Gate(FleetData fleet) => !fleet.Mesh.IsOn
+        ? throw new OperatorException("The fleet has no mesh yet. Switch it on with 'nexaloak mesh on'.")
+        : fleet.Nodes.Values.Where(node => node is { IsBehindNat: false, Health: not NodeHealth.Crashed, DrainedUnixMs: 0 } && fleet.Mesh.Members.GetValueOrDefault(node.RaftId, MeshMember.Unknown) is { Key.IsEmpty: false, Trouble: "" })
+            .MinBy(node => fleet.Guests.Values.Count(guest => guest.Gate == node.RaftId))
+            ?? throw new OperatorException("No server has a part in the mesh yet. 'nexaloak mesh' says why.");
+
+    // The leader has the answer a moment before this server has the state.
+    private async Task<Guest> FindAsync(Func<Guest, bool> isMeant, string name, CancellationToken cancellationToken)
+    {
+        await requests.WaitAsync(fleet => fleet.Guests.Values.Any(isMeant), TimeSpan.FromSeconds(10), cancellationToken).ConfigureAwait(false);
+        return state.View.Fleet.Guests.Values.FirstOrDefault(isMeant) ?? throw new OperatorException($"This server does not know yet what became of {name}. Look at 'nexaloak mesh guests' in a moment.");
+    }
+}

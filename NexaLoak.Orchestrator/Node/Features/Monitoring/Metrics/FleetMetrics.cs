@@ -1,0 +1,111 @@
+using System.Diagnostics.Metrics;
+using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Vitals;
+using NexaLoak.Orchestrator.Fleet.Provisioning;
+using NexaLoak.Orchestrator.Fleet.Relays;
+using NexaLoak.Orchestrator.Fleet.Traffic;
+using Raft.Core.Node;
+
+namespace NexaLoak.Orchestrator.Features.Monitoring.Metrics;
+
+/// <summary>The fleet in figures, as this node knows it. What is replicated is the same whoever is asked.</summary>
+internal sealed class FleetMetrics : IDisposable
+{
+    /// <summary>Name of the meter.</summary>
+    public const string MeterName = "NexaLoak";
+
+    private const double Whole = 1_000;
+
+    private readonly Meter _meter = new(MeterName);
+    private readonly StatusReader _reader;
+    private readonly FleetState _state;
+    private readonly IRaft _raft;
+    private readonly IDomainCertificate _certificate;
+    private readonly TimeProvider _time;
+
+    public FleetMetrics(
+        StatusReader reader, FleetState state, IRaft raft, IDomainCertificate certificate, DataDisk disk, ControllerRegistry controllers,
+        TimeProvider time)
+    {
+        (_reader, _state, _raft, _certificate, _time) = (reader, state, raft, certificate, time);
+        Gauge("nexaloak_verdict", "1 for who has to act: nobody (well), the fleet (handled) or you (needs-you).", Verdicts);
+        Gauge("nexaloak_leader_known", "1 while this node follows a leader, and its figures are those of now.", () => [new(_raft.Status.IsReady ? 1 : 0)]);
+        Gauge("nexaloak_servers", "Servers by state.", () => Enum.GetValues<ServerState>().Select(state => new Measurement<double>(Servers.Count(server => server.State == state), Label("state", ServerReview.Word(state)))));
+        Gauge("nexaloak_server_serves", "1 for a server that serves its users.", () => PerServer(server => server.State == ServerState.Healthy ? 1 : 0));
+        Gauge("nexaloak_server_failing", "1 for a server that should serve and does not: it is down, silent, crashed or banned.", () => PerServer(server => server.State is ServerState.Down or ServerState.Silent or ServerState.Crashed or ServerState.Banned ? 1 : 0));
+        Gauge("nexaloak_server_in_domain", "1 for a server that the domain names.", () => PerServer(server => server.IsPublished || server.IsByHand ? 1 : 0));
+        Gauge("nexaloak_server_response_seconds", "How long it takes the others to connect to a server's VPN service.", () => ServerVitals.Answers(Fleet, Now).Select(answer => Of(answer.Key, answer.Value / Whole)));
+        Gauge("nexaloak_server_processor_ratio", "Share of a server's processors that is busy.", () => PerVitals(vitals => vitals.Processor / Whole));
+        Gauge("nexaloak_server_memory_ratio", "Share of a server's memory that is taken.", () => PerVitals(vitals => vitals.Memory / Whole));
+        Gauge("nexaloak_server_users", "Users who are connected through a server.", () => Fleet.Traffic.Servers.Where(server => server.Key.Length > 0).Select(server => Of(server.Key, Figures.Of(server.Value, Now).Online)));
+        Gauge("nexaloak_server_throughput_bytes_per_second", "What passes through a server's network interfaces, the busier direction.", () => Fleet.Machines.Loads.Where(load => load.Value.IsFresh(Now)).Select(load => Of(load.Key, BytesOf(load.Value))));
+        Gauge("nexaloak_server_relays", "Other servers that lead users to one which they can't reach itself.", () => Fleet.Nodes.Values.Where(node => EntryChoice.IsNeededFor(Fleet, node)).Select(node => Of(node.Name, Fleet.Relays.OpenTo(node).Count())));
+        Gauge("nexaloak_users", "Users of the VPN services.", () => [new(Fleet.Users.Users.Count)]);
+        Gauge("nexaloak_users_online", "Users who are connected.", () => [new(Figures.Of(Fleet.Traffic, Now).Online)]);
+        Gauge("nexaloak_traffic_bytes", "What has passed through all servers, both ways, in the past day, week and month.", Traffic);
+        Gauge("nexaloak_crashes", "Crashes of servers in the past thirty days.", () => [new(Figures.Count(Fleet.Traffic.Crashes, Now))]);
+        Gauge("nexaloak_bans", "Bans of servers in the past thirty days.", () => [new(Figures.Count(Fleet.Traffic.Bans, Now))]);
+        Gauge("nexaloak_domain_frozen", "1 while changes of the domain are held back.", () => [new(Fleet.Domain.Frozen.Length > 0 ? 1 : 0)]);
+        Gauge("nexaloak_domain_failing", "1 while the domain can't be changed or read.", () => [new(Fleet.Domain.Error.Length > 0 ? 1 : 0)]);
+        Gauge("nexaloak_certificate_expiry_timestamp_seconds", "When the certificate of the service's domain ends.", Certificate);
+        Gauge("nexaloak_disk_free_bytes", "Room on the disk of this node's data folder.", () => [new(disk.ReadFreeBytes())]);
+        Gauge("nexaloak_controller_degraded", "1 for a controller that has failed and is being retried.", () => Degraded(controllers));
+        _meter.CreateObservableCounter(
+            "nexaloak_controller_failures",
+            () => controllers.All.Select(one => new Measurement<long>(one.Value.Failures, Label("controller", one.Key))),
+            description: "Failures of this node's controllers since it started.");
+        Gauge("nexaloak_rented_cost", "What the rented servers cost a month, in the providers' currency.", () => [new(Fleet.Machines.Machines.Values.Where(machine => machine.IsStanding).Sum(machine => (long)machine.MonthlyCents) / 100d)]);
+    }
+
+    private FleetData Fleet => _state.View.Fleet;
+
+    private long Now => _time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    private IEnumerable<ServerSummary> Servers => _reader.Summarize().Servers;
+
+    /// <inheritdoc/>
+    public void Dispose() => _meter.Dispose();
+
+    private static KeyValuePair<string, object?> Label(string name, string value) => KeyValuePair.Create<string, object?>(name, value);
+
+    private static Measurement<double> Of(string server, double value) => new(value, Label("server", server));
+
+    private static double BytesOf(ServerLoad load)
+    {
+        const double BytesPerKilobit = 125;
+        return load.KilobitsPerSecond * BytesPerKilobit;
+    }
+
+    private void Gauge(string name, string description, Func<IEnumerable<Measurement<double>>> read) => _meter.CreateObservableGauge(name, read, description: description);
+
+    private IEnumerable<Measurement<double>> PerServer(Func<ServerSummary, double> read) => Servers.Select(server => Of(server.Name, read(server)));
+
+    private IEnumerable<Measurement<double>> PerVitals(Func<ServerVitals, double> read) => Fleet.Vitals.Where(server => server.Value.IsFresh(Now)).Select(server => Of(server.Key, read(server.Value)));
+
+    private IEnumerable<Measurement<double>> Verdicts()
+    {
+        string level = StatusReader.Verdict(_reader.Summarize().Verdict).Level;
+        return ((string[])["well", "handled", "needs-you"]).Select(one => new Measurement<double>(one == level ? 1 : 0, Label("level", one)));
+    }
+
+    // Other servers report only their degraded controllers; this node's healthy ones are listed with 0.
+    private IEnumerable<Measurement<double>> Degraded(ControllerRegistry controllers)
+    {
+        NodeView view = _reader.Look(_raft.Status);
+        return ControllerFindings.Degraded(Fleet, view).Select(one => Sample(one.Server, one.Controller, 1))
+            .Concat(controllers.All.Keys.Except(view.Degraded.Keys).Select(controller => Sample(view.Name, controller, 0)));
+
+        static Measurement<double> Sample(string server, string controller, double value) =>
+            new(value, Label("server", server), Label("controller", controller));
+    }
+
+    private IEnumerable<Measurement<double>> Traffic()
+    {
+        var figures = Figures.Of(Fleet.Traffic, Now);
+        return [new(figures.Day, Label("window", "day")), new(figures.Week, Label("window", "week")), new(figures.Month, Label("window", "month"))];
+    }
+
+    private IEnumerable<Measurement<double>> Certificate() => _certificate.EndsUnixMs() is > 0 and var ends ? [new(ends / Whole)] : [];
+}

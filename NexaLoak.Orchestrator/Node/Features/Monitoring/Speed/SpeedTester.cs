@@ -1,0 +1,132 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Features.Subscriptions;
+using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Vitals;
+using NexaLoak.Orchestrator.Processes;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Features.Monitoring.Speed;
+
+/// <summary>
+/// Becomes a user of a server's VPN for a moment, with the engine that is installed here, and measures what he gets. The fleet lets in one such user at a time, so two tests never disturb each other.
+/// </summary>
+internal sealed class SpeedTester(FleetState state, FleetRequests requests, ServerWays ways, EngineShelf engines, ChildLauncher launcher, VpnSite site, TimeProvider time) : ISpeedTests
+{
+    private const string User = "speed test";
+    private const string Purpose = "made by nexaloak speed";
+    private static readonly Uri From = new("https://speed.cloudflare.com/__down?bytes=100000000");
+    private static readonly Uri To = new("https://speed.cloudflare.com/__up");
+
+    // By then he is kept out, should nobody remove him.
+    private static readonly TimeSpan Longest = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan Again = TimeSpan.FromMilliseconds(250);
+
+    private DateTimeOffset Now => time.GetUtcNow();
+
+    /// <inheritdoc/>
+    public async Task<SpeedTest> RunAsync(string server, Uri? place, CancellationToken cancellationToken)
+    {
+        FleetNode node = state.View.Fleet.Nodes.GetValueOrDefault(server) ?? throw new OperatorException($"The fleet has no server {FleetRules.ToText(server)}. 'nexaloak status' lists all.");
+        if (state.View.Fleet.Users.Users.GetValueOrDefault(User) is { } last)
+        {
+            if (last.Note != Purpose)
+            {
+                throw new OperatorException($"A speed test makes a user of its own, and you have one called '{User}'. Remove yours first, or give that person another name.");
+            }
+
+            if (!last.IsExpired(Now.ToUnixTimeMilliseconds()))
+            {
+                throw new OperatorException("Another speed test is under way. Try again in a minute.");
+            }
+
+            await RemoveAsync().ConfigureAwait(false);
+        }
+
+        Engine engine = await engines.ChooseAsync(cancellationToken).ConfigureAwait(false);
+        var user = new UserRecord { Name = User, Id = Guid.NewGuid().ToString(), Note = Purpose, ExpiresUnixMs = (Now + Longest).ToUnixTimeMilliseconds() };
+        await requests.SendAsync(new Command { SaveUsers = new SaveUsers { Users = { user }, AreNew = true } }, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            FleetData fleet = state.View.Fleet;
+            ClientServer way = ways.Into([new OrderedServer(node, ReachClass.Ok, node.IsBehindNat ? [.. fleet.Relays.OpenTo(node)] : [])], fleet, fleet.Users.Users[User]) is [var first, ..] ? first
+                : throw new OperatorException("The VPN document has no place for the fleet's users (${user}), so nobody can be tried out.");
+            SpeedTest speed = await MeasureAsync(way, engine, place, cancellationToken).ConfigureAwait(false);
+            await requests.SendAsync(
+                new Command { NoteSpeed = new NoteSpeed { Node = server, DownKilobits = speed.DownKilobits, UpKilobits = speed.UpKilobits, LatencyMs = speed.LatencyMs } }, cancellationToken).ConfigureAwait(false);
+            return speed;
+        }
+        finally
+        {
+            await RemoveAsync().ConfigureAwait(false);
+        }
+    }
+
+    private async Task RemoveAsync() => await requests.SendAsync(new Command { RemoveUsers = new RemoveUsers { Names = { User } } }, CancellationToken.None);
+
+    private async Task<SpeedTest> MeasureAsync(ClientServer way, Engine engine, Uri? place, CancellationToken cancellationToken)
+    {
+        int port = FreePorts.Find([IPAddress.Loopback], count: 1)[0];
+        string file = Path.Combine(site.RuntimeDirectory, "speed.json");
+        PrivateFile.CreateFolder(site.RuntimeDirectory);
+        PrivateFile.Write(file, Configuration(way, engine, port));
+        try
+        {
+            await using ChildProcess client = await launcher.StartAsync("The VPN client", engine.Run(file)).ConfigureAwait(false);
+            using var handler = new SocketsHttpHandler { Proxy = new WebProxy($"socks5://{IPAddress.Loopback}:{port}") };
+            using var http = new HttpClient(handler) { Timeout = Patience };
+            await WaitAsync(http, place ?? To, way.Title, cancellationToken).ConfigureAwait(false);
+            return await new SpeedMeter(http).MeasureAsync(place ?? From, place ?? To, Now, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception error) when (error is HttpRequestException or IOException || (error is OperationCanceledException && !cancellationToken.IsCancellationRequested))
+        {
+            throw new OperatorException($"Nothing came through {way.Title}: {error.Message} Try another place with --url.", error);
+        }
+        finally
+        {
+            File.Delete(file);
+        }
+    }
+
+    // The server lets a new user in within a second or two.
+    private async Task WaitAsync(HttpClient http, Uri place, string server, CancellationToken cancellationToken)
+    {
+        for (long begun = time.GetTimestamp(); ;)
+        {
+            try
+            {
+                using var question = new HttpRequestMessage(HttpMethod.Head, place);
+                using HttpResponseMessage answer = await http.SendAsync(question, cancellationToken).ConfigureAwait(false);
+                return;
+            }
+            catch (HttpRequestException error) when (time.GetElapsedTime(begun) >= Patience)
+            {
+                throw new OperatorException($"Nobody gets to {place.Host} through {server}: {error.Message} Name another place with --url, or look whether its VPN service runs.", error);
+            }
+            catch (HttpRequestException)
+            {
+                await Task.Delay(Again, time, cancellationToken).ConfigureAwait(false);
+            }
+        }
+    }
+
+    private static string Configuration(ClientServer way, Engine engine, int port)
+    {
+        JsonNode root = XrayProfile.Of([way])[0]!;
+        root["inbounds"] = new JsonArray(new JsonObject { ["listen"] = "127.0.0.1", ["port"] = port, ["protocol"] = "socks", ["settings"] = new JsonObject { ["udp"] = false } });
+
+        // The server is known by its address, and nothing of worth is sent. Newer versions of Xray don't know the key.
+        if (engine.Kind is EngineKind.V2Ray && root["outbounds"]![0]!["streamSettings"]!["tlsSettings"] is JsonObject tls)
+        {
+            tls["allowInsecure"] = true;
+        }
+
+        return root.ToJsonString();
+    }
+}

@@ -1,0 +1,27 @@
+using System.Globalization;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Countries;
+
+namespace NexaLoak.Orchestrator.Features.Provisioning;
+
+/// <summary>Holds the countries to the least and the most servers that the operator wants there: pure functions.</summary>
+internal static class CountryCount
+{
+    /// <summary>How many servers a country has, or will soon. One that was lost is replaced for that reason, and not missed here too.</summary>
+    public static int Of(FleetData fleet, string country) =>
+        fleet.Nodes.Values.Count(node => FleetPools.IsIn(node, country) && node.DrainedUnixMs == 0 && !fleet.Machines.IsTested(node.Name))
+        + fleet.Machines.Machines.Values.Count(machine => machine.IsComing && machine.Replaces.Length == 0 && CountryCodes.Of(machine.Region) == country);
+
+    /// <summary>Whether a country has all the servers that it may have.</summary>
+    public static bool IsFull(FleetData fleet, string country) => fleet.Pools.Pools.GetValueOrDefault(country) is { Most: > 0, IsForUsers: false } pool && Of(fleet, country) >= pool.Most;
+
+    /// <summary>A server for each country that has too few, one after the other.</summary>
+    public static IEnumerable<MachineNeed> Needs(FleetData fleet, long nowUnixMs) =>
+        from pool in fleet.Pools.Pools.Values
+        where pool.Least > 0 && !fleet.Machines.Machines.Values.Any(machine => machine.IsComing && CountryCodes.Of(machine.Region) == pool.Country)
+        let count = Of(fleet, pool.Country)
+        where count < pool.Least
+        select new MachineNeed(
+            MachineNeed.IdOf("country", pool.Country, (nowUnixMs / TimeSpan.MillisecondsPerMinute).ToString(CultureInfo.InvariantCulture)),
+            string.Create(CultureInfo.InvariantCulture, $"for {pool.Country} has {count} servers, and {pool.Least} are the least")) { Country = pool.Country };
+}

@@ -1,0 +1,122 @@
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Fleet.Provisioning;
+using NexaLoak.Orchestrator.Protos;
+using Raft.Core.Node;
+using Raft.Core.Node.Recovery;
+
+namespace NexaLoak.Orchestrator.Features.Provisioning;
+
+/// <summary>Carries out an operator's decisions about deletions. Each method returns the text for the operator.</summary>
+internal sealed class DeletionService(IRaft raft, FleetState state, FleetRequests requests, CloudPlanReader plans)
+{
+    /// <summary>Exempts an unknown server from automatic deletion.</summary>
+    public async Task<string> KeepAsync(string name, CancellationToken cancellationToken)
+    {
+        UnknownServer server = await DecideAsync(name, ServerDecision.Keep, cancellationToken).ConfigureAwait(false);
+        return $"{server.Title} is kept, and billed, until 'nexaloak clouds delete {server.Handle}'. "
+            + "It learns of no change to your users unless it joins the fleet again.";
+    }
+
+    /// <summary>Deletes an unknown server, or the server of an unfinished order.</summary>
+    public async Task<string> DeleteAsync(string name, CancellationToken cancellationToken)
+    {
+        FleetData fleet = state.View.Fleet;
+        if (fleet.Machines.Of(name) is { IsComing: true } machine && !MachineMembers.IsNameTaken(fleet, machine))
+        {
+            await StepAsync(machine, MachineStage.Deleting, cancellationToken).ConfigureAwait(false);
+            return $"The order for {name} is cancelled, and its server is being deleted.";
+        }
+
+        UnknownServer server = await DecideAsync(name, ServerDecision.Delete, cancellationToken).ConfigureAwait(false);
+        return $"{server.Title} is being deleted.";
+    }
+
+    /// <summary>Ends a deletion that the provider cannot confirm.</summary>
+    public async Task<string> ForgetAsync(string name, CancellationToken cancellationToken)
+    {
+        if (state.View.Fleet.Machines.Of(name) is not { Stage: MachineStage.Deleting } machine)
+        {
+            throw new OperatorException($"No server '{FleetRules.ToText(name)}' is being deleted. 'nexaloak status' lists those that are.");
+        }
+
+        await StepAsync(machine, MachineStage.Gone, cancellationToken).ConfigureAwait(false);
+        return $"{name} counts as deleted. Check at the provider that the server and its addresses are gone.";
+    }
+
+    /// <summary>Ends the pause after a restore, once the operator has decided on every unknown server.</summary>
+    public async Task<string> AllowAsync(CancellationToken cancellationToken)
+    {
+        if (!DeletionRules.ArePaused(state.View.Fleet, raft.Status.Term))
+        {
+            return "Automatic deletions are not paused.";
+        }
+
+        // The leader may not have reached every provider yet, so an empty list in the state proves nothing.
+        CloudInventory inventory = await ListAllAsync(cancellationToken).ConfigureAwait(false);
+        FleetData fleet = state.View.Fleet;
+        string[] undecided =
+        [
+            .. from server in inventory.Unknown(fleet).Select(listed => listed.AsUnknown())
+               where DeletionRules.DecisionOn(fleet, server.Key) == ServerDecision.None
+               select server.Title,
+        ];
+        if (undecided.Length > 0)
+        {
+            throw new OperatorException(
+                $"Decide on {Words.List(undecided)} first: 'nexaloak clouds keep SERVER' or 'nexaloak clouds delete SERVER'.");
+        }
+
+        Command allow = DeletionRules.AreReplicated(fleet) ? new() { AllowDeletions = new() } : InterimDecisions.Allow(raft.Status.Term);
+        await requests.SendAsync(allow, cancellationToken).ConfigureAwait(false);
+        return $"The fleet deletes servers by itself again, at most {fleet.Machines.Deletions.PerHour} an hour.";
+    }
+
+    private async Task<UnknownServer> DecideAsync(string name, ServerDecision decision, CancellationToken cancellationToken)
+    {
+        FleetData fleet = state.View.Fleet;
+        if (fleet.Nodes.ContainsKey(name))
+        {
+            throw new OperatorException($"{name} is a member: 'nexaloak remove {name}' removes it. Name an unknown server as CLOUD/ID.");
+        }
+
+        bool isInterim = !DeletionRules.AreReplicated(fleet);
+        if (isInterim && (raft.Status.Term < QuorumRecovery.TermGap || !InterimDecisions.HasRoom(fleet)))
+        {
+            throw new OperatorException(
+                "This needs 'nexaloak upgrade finish'. Until then, delete the server at its provider, or remove its labels to keep it.");
+        }
+
+        IEnumerable<UnknownServer> unknown = isInterim
+            ? (await ListAllAsync(cancellationToken).ConfigureAwait(false)).Unknown(fleet).Select(listed => listed.AsUnknown())
+            : fleet.Machines.Deletions.Unknown.Values;
+        UnknownServer[] matches =
+            [.. unknown.Where(one => name.Length > 0 && (name == one.Handle || name == one.Name || name == one.Address))];
+        if (matches is not [var server])
+        {
+            throw new OperatorException($"'{FleetRules.ToText(name)}' matches {matches.Length} of the unknown servers that "
+                + "'nexaloak clouds' lists. Name one as CLOUD/ID, or by its address.");
+        }
+
+        Command decide = isInterim
+            ? InterimDecisions.Decide(server, decision)
+            : new Command { DecideServer = new DecideServer { Key = server.Key, Decision = decision } };
+        await requests.SendAsync(decide, cancellationToken).ConfigureAwait(false);
+        return server;
+    }
+
+    private async Task<CloudInventory> ListAllAsync(CancellationToken cancellationToken)
+    {
+        if (!plans.IsKnown)
+        {
+            throw new OperatorException("This server cannot read the cloud config yet. Run the command on the leader.");
+        }
+
+        CloudInventory inventory = await CloudInventory.TakeAsync(plans.Current.Clouds, cancellationToken).ConfigureAwait(false);
+        return inventory.Failures.Values.FirstOrDefault() is not { } failure ? inventory : throw new OperatorException(
+            $"{Words.Sentence(failure.Message)} It may have servers that are in use: try again, or correct the cloud config.", failure);
+    }
+
+    private Task<CommandReply> StepAsync(Machine machine, MachineStage to, CancellationToken cancellationToken) => requests.SendAsync(
+        new Command { StepMachine = new StepMachine { Id = machine.Id, From = machine.Stage, To = to } }, cancellationToken);
+}

@@ -1,0 +1,60 @@
+using System.Globalization;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Features.Provisioning;
+
+/// <summary>
+/// Watches how much the servers have to do, while this node leads. A moment's load is no reason to rent, and a quiet hour is needed before one is given back.
+/// </summary>
+internal sealed class LoadWatch
+{
+    private const double BusyOnAverage = 0.7;
+    private const double BusyAtWorst = 0.9;
+    private const double Idle = 0.4;
+    private const long BusyMs = 300_000;
+    private const long IdleMs = 3_600_000;
+    private const long RestMs = 600_000;
+    private const int Kilo = 1_000;
+
+    private long _busySince;
+    private long _idleSince;
+
+    /// <summary>Looks at the load as of now.</summary>
+    /// <returns>A server that is needed, or one that can be spared; neither when all is well.</returns>
+    public (MachineNeed? Need, FleetNode? Spare) Look(FleetData fleet, ScaleRules rules, long nowUnixMs)
+    {
+        double[] loads =
+        [
+            .. from node in fleet.Nodes.Values
+               where NodeConditions.Serves(fleet, node)
+               let load = fleet.Machines.Loads.GetValueOrDefault(node.Name)
+               where load is not null && load.IsFresh(nowUnixMs)
+               select (double)load.KilobitsPerSecond / (rules.Megabits * Kilo),
+        ];
+        int serving = MachinePlanner.Count(fleet);
+        bool isBusy = loads.Length > 0 && (loads.Average() > BusyOnAverage || loads.Max() > BusyAtWorst);
+        bool isIdle = loads.Length > 1 && loads.Sum() / (loads.Length - 1) < Idle;
+        _busySince = !isBusy ? 0 : _busySince == 0 ? nowUnixMs : _busySince;
+        _idleSince = !isIdle ? 0 : _idleSince == 0 ? nowUnixMs : _idleSince;
+        if (IsChanging(fleet, nowUnixMs))
+        {
+            return (null, null);
+        }
+
+        if (isBusy && nowUnixMs - _busySince >= BusyMs && serving < rules.Most)
+        {
+            string cause = string.Create(CultureInfo.InvariantCulture, $"for the servers carry {loads.Average() * 100:0} % of what they can");
+            return (new MachineNeed(MachineNeed.IdOf("load", _busySince.ToString(CultureInfo.InvariantCulture)), cause), null);
+        }
+
+        return (null, isIdle && nowUnixMs - _idleSince >= IdleMs && serving > Math.Max(1, rules.Least) ? MachinePlanner.Spare(fleet, nowUnixMs).FirstOrDefault() : null);
+    }
+
+    // What was done lately has to show in the load first.
+    private static bool IsChanging(FleetData fleet, long nowUnixMs) => fleet.Machines.Machines.Values.Any(machine =>
+        machine.Stage is not (MachineStage.Serving or MachineStage.Gone) || nowUnixMs - machine.StageUnixMs < RestMs)
+        || fleet.Nodes.Values.Any(node => node.RemovalDueUnixMs != 0);
+}

@@ -1,0 +1,129 @@
+using System.Globalization;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Bans;
+using NexaLoak.Orchestrator.Fleet.Countries;
+using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Provisioning;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Features.Provisioning;
+
+/// <summary>Decides when servers are rented, get another address, and are given back: pure functions. A new server comes before the old one leaves.</summary>
+internal static class MachinePlanner
+{
+    /// <summary>How often an order is tried again that failed.</summary>
+    public const int MostTries = 3;
+
+    // After so long what kept a successor from its work may be over.
+    private const long AgainMs = 6 * TimeSpan.MillisecondsPerHour;
+
+    // A new server that starts slowly looks crashed. Its successor would have it deleted after it has begun to serve.
+    private const long SlowStartMs = 10 * TimeSpan.MillisecondsPerMinute;
+
+    /// <summary>The next server that is needed; <c>null</c> for none.</summary>
+    public static MachineNeed? Next(FleetData fleet, CloudPlan plan, long nowUnixMs)
+    {
+        IEnumerable<MachineNeed> again = fleet.Machines.Machines.Values.Where(machine => IsToBeTriedAgain(fleet, machine, nowUnixMs)).Select(machine =>
+            new MachineNeed(MachineNeed.IdOf("again", machine.Id), machine.Cause) { Replaces = machine.Replaces, Removes = machine.Removes, Country = CountryOf(fleet, machine.Region), After = machine });
+        return again.Concat(Lost(fleet, plan, nowUnixMs)).Concat(CountryCount.Needs(fleet, nowUnixMs)).FirstOrDefault() ?? TooFew(fleet, plan.Scale, nowUnixMs);
+    }
+
+    /// <summary>What else there is to do: other addresses for banned servers.</summary>
+    public static IEnumerable<Command> Steps(FleetData fleet, CloudPlan plan, long nowUnixMs)
+    {
+        foreach (Machine machine in fleet.Machines.Machines.Values.Where(machine => machine.Stage == MachineStage.Serving))
+        {
+            if (fleet.Nodes.GetValueOrDefault(machine.Name) is { } node && IsToMove(fleet, plan, machine, node, nowUnixMs))
+            {
+                yield return new Command { StepMachine = new StepMachine { Id = machine.Id, From = MachineStage.Serving, To = MachineStage.Moving } };
+            }
+        }
+    }
+
+    /// <summary>The rented servers that can be spared, the least used first, or the worst off where the fleet ranks by that. None of them votes, and no country gets too few.</summary>
+    public static IEnumerable<FleetNode> Spare(FleetData fleet, long nowUnixMs)
+    {
+        Dictionary<string, int> surplus = fleet.Pools.Pools.Values.Where(pool => pool.Least > 0).ToDictionary(pool => pool.Country, pool => CountryCount.Of(fleet, pool.Country) - pool.Least);
+        foreach (FleetNode node in LeastUsed(fleet, fleet.Pools.StrategyOf("") == Strategy.HealthScore ? Chooser.Scores(fleet, nowUnixMs) : []))
+        {
+            string country = CountryCodes.Of(node.Profile.Country);
+            if (!surplus.TryGetValue(country, out int left))
+            {
+                yield return node;
+            }
+            else if (left > 0)
+            {
+                surplus[country] = left - 1;
+                yield return node;
+            }
+        }
+    }
+
+    /// <summary>How many servers serve, or will soon.</summary>
+    public static int Count(FleetData fleet) =>
+        fleet.Nodes.Values.Count(node => NodeConditions.Serves(fleet, node)) + fleet.Machines.Machines.Values.Count(machine => machine.IsComing && machine.Replaces.Length == 0);
+
+    // A country with a name of its own has users who are led there by it.
+    private static string CountryOf(FleetData fleet, string place) => CountryCodes.Of(place) is var country && fleet.Pools.Pools.GetValueOrDefault(country) is { IsForUsers: false } ? country : "";
+
+    private static IEnumerable<FleetNode> LeastUsed(FleetData fleet, Dictionary<string, int> scores) =>
+        from node in fleet.Nodes.Values
+        let machine = fleet.Machines.Of(node.Name)
+        where machine is { Stage: MachineStage.Serving } && node.RemovalDueUnixMs == 0 && !fleet.Membership.Votes(node) && !fleet.Membership.Admissions.ContainsKey(node.Name)
+        orderby NodeConditions.Serves(fleet, node), scores.GetValueOrDefault(node.Name), fleet.Traffic.Servers.GetValueOrDefault(node.Name)?.Users ?? 0, fleet.Machines.Loads.GetValueOrDefault(node.Name)?.Connections ?? 0, machine.MonthlyCents descending
+        select node;
+
+    private static bool IsToBeTriedAgain(FleetData fleet, Machine machine, long nowUnixMs) =>
+        machine is { Stage: MachineStage.Gone, ServedUnixMs: 0, Failure.Length: > 0 } && machine.Tries < MostTries && nowUnixMs - machine.StageUnixMs < TimeSpan.MillisecondsPerDay
+        && fleet.Machines.Machines.Values.All(other => other.After != machine.Id)
+        && (machine.Replaces.Length == 0 || (MachineMembers.ReplacedBy(fleet, machine) is { } replaced
+            && !IsSucceeded(fleet, replaced, machine.OrderedUnixMs)
+            && (machine.Removes || LostSince(fleet, replaced) != 0)));
+
+    private static IEnumerable<MachineNeed> Lost(FleetData fleet, CloudPlan plan, long nowUnixMs) =>
+        from node in fleet.Nodes.Values
+        let since = LostSince(fleet, node)
+        where since != 0 && node.DrainedUnixMs == 0 && !IsSucceeded(fleet, node, since)
+        let isBanned = node.Health != NodeHealth.Crashed
+        where isBanned ? NeedsOther(fleet, plan, node, nowUnixMs) : nowUnixMs - since >= plan.ReplaceAfter.TotalMilliseconds
+        where fleet.Machines.Of(node.Name) is not { IsComing: true } || nowUnixMs - since >= SlowStartMs
+        let tried = fleet.Machines.Machines.Values.Where(machine => machine.Replaces == node.Name && machine.OrderedUnixMs >= since).ToList()
+        where tried.Count == 0 || (tried.TrueForAll(machine => !machine.IsStanding) && nowUnixMs - tried.Max(machine => machine.StageUnixMs) >= AgainMs)
+        select new MachineNeed(
+            MachineNeed.IdOf("lost", node.Name, since.ToString(CultureInfo.InvariantCulture), tried.Count.ToString(CultureInfo.InvariantCulture)),
+            $"in the place of {node.Name}, which {(isBanned ? "is banned" : "has crashed")}")
+        {
+            // Somebody may repair a server of his own, and would find it locked out.
+            Replaces = node.Name, Removes = MachineMembers.IsProvisioned(fleet, node), Country = CountryOf(fleet, node.Profile.Country),
+        };
+
+    private static MachineNeed? TooFew(FleetData fleet, ScaleRules? rules, long nowUnixMs)
+    {
+        int count = Count(fleet);
+        return rules is not null && count < rules.Least && !fleet.Machines.Machines.Values.Any(machine => machine.IsComing)
+            ? new MachineNeed(MachineNeed.IdOf("least", (nowUnixMs / 60_000).ToString(CultureInfo.InvariantCulture)), $"for {count} servers serve, and {rules.Least} are the least")
+            : null;
+    }
+
+    // 0 for a server that is not lost.
+    private static long LostSince(FleetData fleet, FleetNode node) =>
+        node.Health == NodeHealth.Crashed ? node.HealthSinceUnixMs
+        : fleet.Bans.IsStanding(node) && fleet.Machines.Of(node.Name) is null or { Stage: MachineStage.Serving } ? fleet.Bans.Of(node)?.SinceUnixMs ?? 0
+        : 0;
+
+    private static bool IsSucceeded(FleetData fleet, FleetNode node, long sinceUnixMs) =>
+        fleet.Machines.Machines.Values.Any(machine => machine.Replaces == node.Name && machine.OrderedUnixMs >= sinceUnixMs && machine.ServedUnixMs != 0);
+
+    private static bool NeedsOther(FleetData fleet, CloudPlan plan, FleetNode node, long nowUnixMs) =>
+        RemedyLadder.For(fleet, node, fleet.Bans.Of(node)!.Class).Contains(Remedy.OtherServer)
+        && (fleet.Machines.Of(node.Name) is not { } machine || !IsToMove(fleet, plan, machine, node, nowUnixMs));
+
+    // Another address on the same server takes seconds, and its users, keys and counters stay. Where one is blocked soon again, the range is.
+    private static bool IsToMove(FleetData fleet, CloudPlan plan, Machine machine, FleetNode node, long nowUnixMs) =>
+        machine.Stage == MachineStage.Serving && fleet.Bans.Of(node) is { State: BanState.Standing } ban
+        && (plan.Find(machine.Cloud)?.HasFurtherAddresses ?? plan.Clouds.Any(cloud => cloud.HasFurtherAddresses))
+        && RemedyLadder.For(fleet, node, ban.Class).Contains(Remedy.OtherAddress)
+        && node is { Health: NodeHealth.Healthy, Control: ControlState.Reachable, DrainedUnixMs: 0 } && !fleet.Membership.Votes(node)
+        && !machine.Stages.Any(stage => stage.Stage == MachineStage.Moving && nowUnixMs - stage.UnixMs < TimeSpan.MillisecondsPerDay);
+}

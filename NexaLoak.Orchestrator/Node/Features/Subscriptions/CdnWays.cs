@@ -1,0 +1,26 @@
+using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Features.Subscriptions;
+
+/// <summary>The ways through Cloudflare, for users whose network keeps them from all servers: pure functions.</summary>
+internal static class CdnWays
+{
+    // Cloudflare carries requests, no bare connections, and takes them at these ports only.
+    private static readonly string[] Networks = ["ws", "httpupgrade", "xhttp"];
+    private static readonly int[] Ports = [443, 2053, 2083, 2087, 2096, 8443];
+
+    /// <summary>Adds them: last, or first when no server is known to be reached otherwise.</summary>
+    /// <param name="direct">The direct ways to all servers.</param>
+    /// <param name="servers">The servers.</param>
+    /// <param name="name">The name that leads through Cloudflare; empty for none.</param>
+    public static IReadOnlyList<ClientServer> Add(IReadOnlyList<ClientServer> direct, IReadOnlyList<OrderedServer> servers, string name)
+    {
+        ClientServer[] through = name.Length == 0 ? [] :
+        [
+            .. direct.Where(way => way.Security == "tls" && Networks.Contains(way.Network) && Ports.Contains(way.Port)).DistinctBy(way => (way.Protocol, way.Network, way.Path, way.Port))
+                .Select(way => way with { Title = $"CDN {way.Network}", Host = name, ServerName = name, RequestHost = name, Fingerprint = "chrome" }),
+        ];
+        return servers.Any(server => server.Obstacle is ReachClass.Ok or ReachClass.Unknown) ? [.. direct, .. through] : [.. through, .. direct];
+    }
+}

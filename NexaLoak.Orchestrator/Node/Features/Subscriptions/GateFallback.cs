@@ -1,0 +1,47 @@
+using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Vpn.Merging;
+
+namespace NexaLoak.Orchestrator.Features.Subscriptions;
+
+/// <summary>Has the service hand whoever is no user to the node, which knows subscriptions and passes everybody else on to where the operator's document leads them.</summary>
+internal static class GateFallback
+{
+    // The engines take no notice of them.
+    private const string Otherwise = "nexaloakOtherwise";
+    private const string OtherwiseVersion = "nexaloakOtherwiseXver";
+
+    /// <summary>Adds it to those of some inbounds that can have it.</summary>
+    /// <param name="root">The configuration.</param>
+    /// <param name="inbounds">Tags of the inbounds that let the fleet's users in.</param>
+    /// <param name="socket">The Unix socket on which the node waits.</param>
+    public static void Add(JsonObject root, IReadOnlyCollection<string> inbounds, string socket)
+    {
+        // An old port of another panel may be an inbound of its own.
+        foreach (JsonObject inbound in root.Items("inbounds").OfType<JsonObject>().Where(inbound => inbounds.Contains(inbound.Text("tag") ?? "") && PageFallback.CanHave(inbound) && PageFallback.IsTls(inbound)))
+        {
+            JsonArray fallbacks = inbound.Part("settings").Items("fallbacks");
+            JsonObject? own = fallbacks.OfType<JsonObject>().FirstOrDefault(IsForAll);
+
+            // The node learns the visitor's network by his address, and hands that on to where the operator's document wants to hear it.
+            var ours = new JsonObject { ["dest"] = socket, ["xver"] = 1 };
+            (ours[Otherwise], ours[OtherwiseVersion]) = (own?["dest"]?.DeepClone(), own?["xver"]?.DeepClone());
+            fallbacks.Remove(own);
+
+            fallbacks.Add((JsonNode)ours);
+
+            // In HTTP/2 nobody could read what is asked for.
+            inbound.Part("streamSettings").Part("tlsSettings")["alpn"] ??= new JsonArray("http/1.1");
+        }
+    }
+
+    /// <summary>Where a configuration leads everybody else, for each inbound that has a fallback to the node.</summary>
+    public static IReadOnlyList<Decoy> Read(JsonObject root) =>
+    [
+        .. from inbound in root.Items("inbounds").OfType<JsonObject>()
+           from fallback in ((inbound["settings"] as JsonObject)?["fallbacks"] as JsonArray)?.OfType<JsonObject>() ?? []
+           where fallback.ContainsKey(Otherwise)
+           select new Decoy(inbound["port"]?.ToString() ?? "", fallback[Otherwise]?.ToString() ?? "", int.TryParse(fallback[OtherwiseVersion]?.ToString(), out int version) ? version : 0),
+    ];
+
+    private static bool IsForAll(JsonObject fallback) => ((string[])["path", "alpn", "name"]).All(key => string.IsNullOrEmpty(fallback[key]?.ToString()));
+}

@@ -1,0 +1,57 @@
+using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Countries;
+using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Features.Subscriptions;
+
+/// <summary>
+/// Decides which servers an app hears of, and in which order: pure functions. Those come first that its network reaches. Among equals the fleet's strategy decides. Without one each user has an order of
+/// his own, which stays: many apps take the first server, and all users would meet there.
+/// </summary>
+internal static class ServerOrder
+{
+    // What an app's settings can get around comes before what they can't.
+    private const int Last = 4;
+
+    /// <summary>The servers for a user who asks from a network.</summary>
+    public static IReadOnlyList<OrderedServer> For(FleetData fleet, FleetUser user, string network, string country, long nowUnixMs)
+    {
+        OrderedServer[] all = [.. Chooser.Rank(fleet, fleet.Nodes.Values, fleet.Pools.StrategyOf(""), user.Number, nowUnixMs).Select(node => OrderedServer.Find(fleet, node, network, country))];
+        OrderedServer[] serving = [.. all.Where(server => !fleet.Machines.IsTested(server.Node.Name) && NodeConditions.WhyOut(fleet, server.Node) switch
+        {
+            UnassignReason.Unspecified => true,
+
+            // Banned in one country is not banned in the next.
+            UnassignReason.Banned => server.Obstacle == ReachClass.Ok || server.Relays.Count > 0,
+            _ => false,
+        })];
+
+        // An empty list would take from the app what it has.
+        return [.. (serving.Length > 0 ? serving : all).OrderBy(server => server.Relays.Count > 0 ? Rank(ReachClass.Unknown) : Rank(server.Obstacle))];
+    }
+
+    /// <summary>The ways into one server, changed to what gets around an obstacle: another port, fewer connections that look like another browser's, or IPv6.</summary>
+    /// <param name="ways">All of them.</param>
+    /// <param name="server">The server.</param>
+    /// <param name="ipv6">Its IPv6 address; <c>null</c> for none.</param>
+    public static IEnumerable<ClientServer> Around(IEnumerable<ClientServer> ways, OrderedServer server, string? ipv6) => server.Obstacle switch
+    {
+        ReachClass.Port => ways.OrderBy(way => way.Port == server.Node.ServicePort),
+        ReachClass.Policed => ways.OrderByDescending(way => way.Network == "xhttp").Select(way => way with { Fingerprint = "firefox", IsSingle = true }),
+        ReachClass.Dark when ipv6 is not null => ways.Select(way => way with { Host = ipv6 }),
+        _ => ways,
+    };
+
+    /// <summary>The place of a server by what is in the way to it; 0 is the first.</summary>
+    public static int Rank(ReachClass obstacle) => obstacle switch
+    {
+        ReachClass.Ok => 0,
+        ReachClass.Unknown => 1,
+        ReachClass.Policed => 2,
+        ReachClass.Port => 3,
+        _ => Last,
+    };
+}

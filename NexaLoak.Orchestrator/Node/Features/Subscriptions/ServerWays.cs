@@ -1,0 +1,52 @@
+using System.Globalization;
+using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Relays;
+using NexaLoak.Orchestrator.Fleet.Users;
+
+namespace NexaLoak.Orchestrator.Features.Subscriptions;
+
+/// <summary>Finds the ways into servers for a user, by the operator's document.</summary>
+internal sealed class ServerWays(VpnConfigurator configurator, NodeDescription self)
+{
+    /// <summary>All of them, in the order of the servers. By address: names are blocked before addresses, and an app changes servers faster than DNS does.</summary>
+    public IReadOnlyList<ClientServer> Into(IEnumerable<OrderedServer> servers, FleetData fleet, FleetUser user)
+    {
+        OperatorDocument document = OperatorDocument.Parse(fleet.Vpn.Text, "the document");
+        return
+        [
+            .. servers.SelectMany(server => Into(
+                server, ClientServer.In(configurator.Fill(document, server.Node), user, server.Node.Address, self.Domain, TitleOf(server.Node)), fleet.Ipv6.GetValueOrDefault(server.Node.Name))),
+        ];
+    }
+
+    /// <summary>Those into one server: through others, by its own address, or both.</summary>
+    /// <param name="server">The server.</param>
+    /// <param name="direct">The ways by its own address.</param>
+    /// <param name="ipv6">Its IPv6 address; <c>null</c> for none.</param>
+    public static IEnumerable<ClientServer> Into(OrderedServer server, IReadOnlyList<ClientServer> direct, string? ipv6)
+    {
+        bool isDirect = !server.Node.IsBehindNat && (server.IsOnTrial || server.Relays.Count == 0);
+        return
+        [
+            .. server.Relays.SelectMany((relay, number) => Through(relay, direct).Select(way => Number(way, number))),
+            .. isDirect ? ServerOrder.Around(direct, server, ipv6).Select(way => Number(way, server.Relays.Count)) : [],
+        ];
+    }
+
+    // What the relay does not lead to, nobody reaches.
+    private static IEnumerable<ClientServer> Through(Relay relay, IEnumerable<ClientServer> direct) =>
+        from way in direct
+        let port = relay.Towards(way.Port)
+        where port is not null
+        select way with { Host = relay.EntryAddress, Port = port.Value };
+
+    private static ClientServer Number(ClientServer way, int number) => number == 0 ? way : way with { Title = string.Create(CultureInfo.InvariantCulture, $"{way.Title} ({number + 1})") };
+
+    // Apps remember a choice by it, so it says nothing that changes.
+    private static string TitleOf(FleetNode node) => $"{node.Profile.Country.ToUpperInvariant()} {node.Name}".Trim();
+}

@@ -1,0 +1,103 @@
+using System.Globalization;
+using System.Text;
+using System.Text.Json;
+using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Compatibility.Panels;
+using NexaLoak.Orchestrator.Features.Traffic;
+using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Fleet.Secrets;
+using NexaLoak.Orchestrator.Fleet.Traffic;
+using NexaLoak.Orchestrator.Fleet.Users;
+
+namespace NexaLoak.Orchestrator.Features.Subscriptions;
+
+/// <summary>Writes the subscriptions, on servers that vote: they know all servers, and which of them serve.</summary>
+internal sealed class SubscriptionDesk(FleetState state, ServerWays ways, ServerAssignment assignment, IFleetSecrets secrets, NodeDescription self, TimeProvider time) : ISubscriptions
+{
+    private const int UsualHours = 12;
+    private const int SoonHours = 1;
+    private const int TitleLength = 25;
+
+    // What apps show of it.
+    private const int AnnouncementLength = 200;
+
+    // Apps want a server in any case, and this one never answers.
+    private const string Nowhere = "00000000-0000-0000-0000-000000000000";
+
+    private static readonly JsonSerializerOptions Readable = new() { WriteIndented = true };
+
+    /// <inheritdoc/>
+    public async Task<Subscription?> FindAsync(SubscriptionQuery query, CancellationToken cancellationToken)
+    {
+        FleetData fleet = state.View.Fleet;
+        long now = time.GetUtcNow().ToUnixTimeMilliseconds();
+        FleetUser? user = fleet.Users.Find(query.Token, now)
+            ?? (secrets.Read(SecretNames.Marzban) is { } key ? PanelTokens.Find(fleet.Users, query.Token, key, now) : null);
+        return user is null ? null
+            : ServerAssignment.IsMeant(query) ? await assignment.FindAsync(user, query, cancellationToken).ConfigureAwait(false)
+            : SubscriptionForms.For(query) is { } form ? Write(fleet, user, query, form, now)
+            : null;
+    }
+
+    private Subscription Write(FleetData fleet, FleetUser user, SubscriptionQuery query, SubscriptionForm form, long now)
+    {
+        string state = StateOf(user, fleet.Traffic, now);
+        (ulong up, ulong down) = Quota.Used(user, fleet.Traffic, now);
+        IReadOnlyList<OrderedServer> order = ServerOrder.For(fleet, user, query.Network, query.Country, now);
+        IReadOnlyList<ClientServer> all = CdnWays.Add(ways.Into(order, fleet, user), order, fleet.Names.Proxied);
+        IReadOnlyList<ClientServer> servers = user.IsServed(now) ? all : [new ClientServer { Title = state, Protocol = "vless", Host = "127.0.0.1", Port = 1, Id = Nowhere }];
+        string[] links = [.. servers.Select(ClientLinks.Of)];
+
+        // Where a name is blocked, another one that the fleet serves may not be.
+        string host = query.Host.Split(':')[0].ToLowerInvariant();
+        string domain = fleet.Names.Served.Contains(host) ? host : self.Domain;
+        string address = AddressOf(all, domain);
+        string[] news = [.. fleet.Announcements.After(heard: 0, now).Select(one => one.Text)];
+        (string type, string body) = form switch
+        {
+            SubscriptionForm.Page => ("text/html; charset=utf-8", UserPage.Of(domain, state, news, address, user.IsServed(now) ? links : [])),
+            SubscriptionForm.SingBox => ("application/json; charset=utf-8", SingBoxProfile.Of(servers).ToJsonString(Readable)),
+            SubscriptionForm.Clash => ("text/yaml; charset=utf-8", ClashProfile.Write(servers)),
+            SubscriptionForm.Xray => ("application/json; charset=utf-8", XrayProfile.Of(servers).ToJsonString(Readable)),
+            _ => ("text/plain; charset=utf-8", Convert.ToBase64String(Encoding.UTF8.GetBytes(string.Join('\n', links)))),
+        };
+        string title = Convert.ToBase64String(Encoding.UTF8.GetBytes(FleetRules.ToText(self.Domain, TitleLength)));
+        int hours = user.IsServed(now) ? HoursFor(fleet) : SoonHours;
+        var headers = new Dictionary<string, string>
+        {
+            ["profile-title"] = $"base64:{title}",
+            ["profile-update-interval"] = hours.ToString(CultureInfo.InvariantCulture),
+            ["subscription-userinfo"] = string.Create(CultureInfo.InvariantCulture, $"upload={up}; download={down}; total={user.QuotaBytes}; expire={user.ExpiresUnixMs / 1_000}"),
+            ["profile-web-page-url"] = address,
+            ["cache-control"] = "no-store",
+        };
+        if (news.Length > 0)
+        {
+            headers["announce"] = $"base64:{Convert.ToBase64String(Encoding.UTF8.GetBytes(FleetRules.ToText(news[^1], AnnouncementLength)))}";
+        }
+
+        return new Subscription(type, headers, body);
+    }
+
+    /// <summary>After how many hours an app looks again: soon while there is a ban, or a way around one that may come back.</summary>
+    public static int HoursFor(FleetData fleet) => fleet.Bans.Bans.IsEmpty && fleet.Relays.Relays.Values.All(relay => relay.IsReverse) ? UsualHours : SoonHours;
+
+    /// <summary>Where the subscription is; empty when no inbound can have it.</summary>
+    public static string AddressOf(IEnumerable<ClientServer> servers, string domain) => servers.Where(server => server.HasSubscription).MinBy(server => server.Port == 443 ? 0 : server.Port) is { } server
+        ? string.Create(CultureInfo.InvariantCulture, $"https://{domain}{(server.Port == 443 ? "" : $":{server.Port}")}/{server.Id}")
+        : "";
+
+    private static string StateOf(FleetUser user, FleetTraffic traffic, long now)
+    {
+        string use = TrafficText.DescribeUse(user, traffic, now);
+        string time = TimeOf(user, now);
+        return user.IsServed(now) ? string.Join("; ", ((string[])[time, use]).Where(text => text.Length > 0)) : user.IsUsedUp(now) && !user.IsOff && !user.IsExpired(now) ? $"This account is used up: {use}" : time;
+    }
+
+    private static string TimeOf(FleetUser user, long now) => user.IsOff ? "This account is switched off"
+        : user.ExpiresUnixMs != 0 ? $"{(user.IsExpired(now) ? "This account has expired on" : "Good until")} {Words.Moment(user.ExpiresUnixMs)}"
+        : user.HoldMs != 0 ? string.Create(CultureInfo.InvariantCulture, $"Good for {TimeSpan.FromMilliseconds(user.HoldMs).TotalDays:0.#} days from the first connection on")
+        : "";
+}

@@ -1,0 +1,114 @@
+using Google.Protobuf;
+using NexaLoak.Orchestrator.Fleet.Traffic;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Features.Traffic;
+
+/// <summary>
+/// What has passed through this server and was not counted by the fleet yet. A report stays as it is, and is told again and again, until the fleet has counted it: neither a lost one nor one that comes
+/// twice changes a sum. Whatever changes is saved first. Thread-safe.
+/// </summary>
+internal sealed class TrafficBook
+{
+    private readonly Lock _gate = new();
+    private readonly Action<byte[]> _save;
+    private readonly SortedDictionary<uint, TrafficHour> _open = [];
+    private ulong _epoch;
+    private ulong _number;
+    private ReportTraffic? _sent;
+
+    /// <param name="saved">What was saved last; empty for a new book.</param>
+    /// <param name="epoch">Number of a new book: greater than that of any before.</param>
+    /// <param name="save">Saves all of it, so that the next run finds either this or what was there before.</param>
+    /// <exception cref="InvalidProtocolBufferException">What was saved can't be read.</exception>
+    public TrafficBook(byte[] saved, ulong epoch, Action<byte[]> save)
+    {
+        _save = save;
+        TrafficBookRecord record = TrafficBookRecord.Parser.ParseFrom(saved);
+        (_epoch, _number, _sent) = (record.Epoch == 0 ? epoch : record.Epoch, record.Number, record.Sent);
+        foreach (TrafficPart part in record.Open)
+        {
+            HourOf(part.Hour).Add(part);
+        }
+    }
+
+    /// <summary>Notes down what has passed.</summary>
+    /// <param name="hour">When, in hours since 1970-01-01 UTC.</param>
+    /// <param name="passed">The user's number, or 0 for one of the operator's own, and what was sent and received.</param>
+    public void Add(uint hour, IReadOnlyCollection<(ulong User, ulong Up, ulong Down)> passed)
+    {
+        if (passed.Count == 0)
+        {
+            return;
+        }
+
+        lock (_gate)
+        {
+            TrafficHour open = HourOf(hour);
+            foreach ((ulong user, ulong up, ulong down) in passed)
+            {
+                open.Add(user, up, down);
+            }
+
+            Save();
+        }
+    }
+
+    /// <summary>What to tell the fleet; <c>null</c> for nothing.</summary>
+    /// <param name="counted">What the fleet has counted of this server.</param>
+    public ReportTraffic? Next(ServerTraffic counted)
+    {
+        lock (_gate)
+        {
+            if (_sent is not null && counted.Epoch == _sent.Epoch && counted.Number >= _sent.Number)
+            {
+                _sent = null;
+            }
+
+            if (counted.Epoch > _epoch)
+            {
+                // This book is an old copy, or the clock was ahead when the last one began.
+                (_epoch, _number) = (counted.Epoch + 1, 0);
+                _sent = _sent is null ? null : Renumber(_sent);
+                Save();
+            }
+
+            if (_sent is null && _open.Count > 0)
+            {
+                _sent = Renumber(new ReportTraffic { Parts = { Take() } });
+                Save();
+            }
+
+            return _sent?.Clone();
+        }
+    }
+
+    private ReportTraffic Renumber(ReportTraffic report)
+    {
+        (report.Epoch, report.Number) = (_epoch, ++_number);
+        return report;
+    }
+
+    // The oldest hours first, as many as fit into a report.
+    private IEnumerable<TrafficPart> Take()
+    {
+        int room = TrafficCommands.MostUsers;
+        while (room > 0 && _open.Count > 0)
+        {
+            (uint hour, TrafficHour open) = _open.First();
+            yield return open.Take(hour, ref room);
+            if (open.IsEmpty)
+            {
+                _open.Remove(hour);
+            }
+        }
+    }
+
+    private TrafficHour HourOf(uint hour) => _open.TryGetValue(hour, out TrafficHour? open) ? open : _open[hour] = new TrafficHour();
+
+    private void Save()
+    {
+        int room = int.MaxValue;
+        _save(new TrafficBookRecord { Epoch = _epoch, Number = _number, Sent = _sent, Open = { _open.Select(hour => hour.Value.Copy().Take(hour.Key, ref room)) } }.ToByteArray());
+    }
+}

@@ -1,0 +1,69 @@
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Features.Traffic;
+
+/// <summary>What has passed through this server in one hour.</summary>
+internal sealed class TrafficHour
+{
+    private readonly SortedDictionary<ulong, (ulong Up, ulong Down)> _users = [];
+    private ulong _up;
+    private ulong _down;
+
+    /// <summary>Whether there is nothing in it.</summary>
+    public bool IsEmpty => _users.Count == 0 && _up == 0 && _down == 0;
+
+    /// <summary>Adds what a user has sent and received. 0 is a user whom the fleet does not know.</summary>
+    public void Add(ulong user, ulong up, ulong down)
+    {
+        (_up, _down) = (_up + up, _down + down);
+        if (user != 0)
+        {
+            (ulong Up, ulong Down) before = _users.GetValueOrDefault(user);
+            _users[user] = (before.Up + up, before.Down + down);
+        }
+    }
+
+    /// <summary>Adds what was written by <see cref="Take"/>.</summary>
+    public void Add(TrafficPart part)
+    {
+        (_up, _down) = (_up + part.Up, _down + part.Down);
+        ulong user = 0;
+        for (int i = 0; i < part.Users.Count; i++)
+        {
+            user += part.Users[i];
+            (ulong Up, ulong Down) before = _users.GetValueOrDefault(user);
+            _users[user] = (before.Up + part.UsersUp[i], before.Down + part.UsersDown[i]);
+        }
+    }
+
+    /// <summary>Takes out as many users as there is room for, and the sums with the first of them.</summary>
+    public TrafficPart Take(uint hour, ref int room)
+    {
+        var part = new TrafficPart { Hour = hour, Up = _up, Down = _down };
+        (_up, _down) = (0, 0);
+        ulong last = 0;
+        foreach ((ulong user, (ulong up, ulong down)) in _users.Take(room).ToList())
+        {
+            part.Users.Add(user - last);
+            part.UsersUp.Add(up);
+            part.UsersDown.Add(down);
+            last = user;
+            _users.Remove(user);
+        }
+
+        room -= part.Users.Count;
+        return part;
+    }
+
+    /// <summary>The same once more.</summary>
+    public TrafficHour Copy()
+    {
+        var copy = new TrafficHour { _up = _up, _down = _down };
+        foreach ((ulong user, (ulong, ulong) passed) in _users)
+        {
+            copy._users[user] = passed;
+        }
+
+        return copy;
+    }
+}

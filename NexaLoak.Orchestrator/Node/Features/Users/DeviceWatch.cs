@@ -1,0 +1,79 @@
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Features.Users;
+
+/// <summary>Tells the fleet from where those users are connected to this server for whom that matters, and ends the connections that the fleet refuses.</summary>
+internal sealed class DeviceWatch(
+    OpenSessions sessions, FleetState state, FleetProposer proposer, TimeProvider time, ILogger<DeviceWatch> logger)
+    : Controller(time, logger)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
+
+    // A report may get lost, and the fleet forgets those of a server that it does not hear.
+    private static readonly TimeSpan Anew = TimeSpan.FromMinutes(5);
+
+    private readonly Dictionary<ulong, HashSet<uint>> _told = [];
+    private FleetUsers? _users;
+    private HashSet<ulong> _watched = [];
+    private long? _fullReportAt;
+
+    /// <inheritdoc/>
+    protected override Trigger Trigger => Trigger.Every(Interval).WhenAgreed(state, Command.KindOneofCase.ReportDevices);
+
+    /// <inheritdoc/>
+    protected override Task ReconcileAsync(CancellationToken cancellationToken)
+    {
+        FleetData fleet = state.View.Fleet;
+        if (!ReferenceEquals(_users, fleet.Users))
+        {
+            (_users, _watched) = (fleet.Users, [.. fleet.Users.Users.Values.Where(user => user.IsWatched).Select(user => user.Number)]);
+        }
+
+        IReadOnlyDictionary<ulong, HashSet<uint>> present = _watched.Count == 0 ? new Dictionary<ulong, HashSet<uint>>() : sessions.DevicesOf(_watched);
+        bool isAnew = _fullReportAt is not { } last || Time.GetElapsedTime(last) >= Anew;
+        if (isAnew)
+        {
+            _fullReportAt = Time.GetTimestamp();
+            _told.Clear();
+        }
+
+        Report(present, isAnew);
+        if (!fleet.Devices.Refused.IsEmpty)
+        {
+            sessions.End((user, device) => fleet.Devices.Refused.Contains((user, device)));
+        }
+
+        return Task.CompletedTask;
+    }
+
+    private void Report(IReadOnlyDictionary<ulong, HashSet<uint>> present, bool isAnew)
+    {
+        UserDevices[] changes =
+        [
+            .. present.Where(user => !(_told.GetValueOrDefault(user.Key)?.SetEquals(user.Value) ?? false)).Select(user => new UserDevices { User = user.Key, Devices = { user.Value.Order().Take(DeviceCommands.DevicesPerUser) } }),
+            .. _told.Keys.Where(user => !present.ContainsKey(user)).Select(user => new UserDevices { User = user }),
+        ];
+        foreach (UserDevices[] some in isAnew && changes.Length == 0 ? [[]] : changes.Chunk(DeviceCommands.MostAtOnce))
+        {
+            if (!proposer.TryForward(new Command { ReportDevices = new ReportDevices { IsFirst = isAnew, Users = { some } } }))
+            {
+                return;
+            }
+
+            isAnew = false;
+            foreach (UserDevices user in some)
+            {
+                if (user.Devices.Count == 0)
+                {
+                    _told.Remove(user.User);
+                }
+                else
+                {
+                    _told[user.User] = present[user.User];
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,64 @@
+using System.Text.Json.Nodes;
+using Google.Protobuf;
+using Grpc.Core;
+using Grpc.Net.Client;
+using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Features.Vpn.Merging;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Features.Users;
+
+/// <summary>Changes the users of an engine that runs.</summary>
+internal sealed class EngineUsers : IDisposable
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+
+    private readonly GrpcChannel _channel;
+    private readonly HandlerService.HandlerServiceClient _client;
+    private readonly string _types;
+
+    /// <param name="kind">Which engine it is.</param>
+    /// <param name="socket">The socket that its configuration opens for this.</param>
+    public EngineUsers(EngineKind kind, string socket)
+    {
+        _types = kind is EngineKind.Xray ? "xray." : "v2ray.core.";
+        _channel = GrpcChannel.ForAddress("http://engine", new GrpcChannelOptions { HttpHandler = LocalSocket.HandlerFor(socket), DisposeHttpClient = true });
+        _client = new HandlerService.HandlerServiceClient(_channel);
+    }
+
+    /// <summary>Makes one change. Making it twice does no harm.</summary>
+    /// <exception cref="RpcException">The engine does not answer, or can't do it.</exception>
+    public async Task ApplyAsync(UserChange change, CancellationToken cancellationToken)
+    {
+        TypedMessage operation = change.Seat is { } seat
+            ? Typed("app.proxyman.command.AddUserOperation", new AddUserOperation { User = Describe(change, seat) })
+            : Typed("app.proxyman.command.RemoveUserOperation", new RemoveUserOperation { Email = change.Label });
+        try
+        {
+            await _client.AlterInboundAsync(new AlterInboundRequest { Tag = change.Inbound, Operation = operation }, deadline: DateTime.UtcNow + Patience, cancellationToken: cancellationToken);
+        }
+        catch (RpcException refusal) when (refusal.Status.Detail.Contains(change.Seat is null ? "not found" : "already exists", StringComparison.OrdinalIgnoreCase))
+        {
+            // It is as it should be.
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Dispose() => _channel.Dispose();
+
+    private EngineUser Describe(UserChange change, UserSeat seat)
+    {
+        string flow = seat.Client.Text("flow") ?? "";
+        TypedMessage account = seat.Protocol switch
+        {
+            "vmess" => Typed("proxy.vmess.Account", new VmessAccount { Id = change.Id, AlterId = Number(seat.Client["alterId"]) }),
+            "trojan" => Typed("proxy.trojan.Account", new TrojanAccount { Password = change.Id, Flow = flow }),
+            _ => Typed("proxy.vless.Account", new VlessAccount { Id = change.Id, Flow = flow, Encryption = "none" }),
+        };
+        return new EngineUser { Email = change.Label, Level = Number(seat.Client["level"]), Account = account };
+    }
+
+    private TypedMessage Typed(string type, IMessage message) => new() { Type = _types + type, Value = message.ToByteString() };
+
+    private static uint Number(JsonNode? node) => node is JsonValue value && value.TryGetValue(out uint number) ? number : 0;
+}

@@ -1,0 +1,119 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Grpc.Core;
+using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Features.Vpn.Running;
+using NexaLoak.Orchestrator.Fleet.Users;
+
+namespace NexaLoak.Orchestrator.Features.Users;
+
+/// <summary>Lets users into a service that runs, and out of it, without a restart: that would cut all others off.</summary>
+internal sealed partial class RunningUsers(VpnSettings settings, VpnSite site, IServiceHost host, EngineSupervisor service, OpenSessions sessions, TimeProvider time, ILogger<RunningUsers> logger)
+{
+    // The engine takes one a call. Many on their way together cost both sides a fraction of what they do one by one.
+    private const int AtOnce = 64;
+
+    private FleetUsers? _done;
+    private long _doneUntilUnixMs;
+    private string _told = "";
+
+    /// <summary>The service runs by another configuration.</summary>
+    public void LookAnew() => _done = null;
+
+    /// <summary>Brings the service's users up to date.</summary>
+    public async Task FollowAsync(FleetUsers users, CancellationToken stopping)
+    {
+        long now = time.GetUtcNow().ToUnixTimeMilliseconds();
+        if (site.UsersSocket.Length == 0 || !File.Exists(host.File) || (ReferenceEquals(users, _done) && now < _doneUntilUnixMs))
+        {
+            return;
+        }
+
+        try
+        {
+            string configuration = await File.ReadAllTextAsync(host.File, stopping);
+            IReadOnlyDictionary<string, ServedUser> served = users.Served(now);
+            JsonObject root = UserLists.Read(configuration);
+            UserChange[] changes = Compare(UserSeat.In(root), UserLists.LabelsIn(configuration), served);
+            if (changes.Length > 0)
+            {
+                await ChangeAsync(changes, UserLists.Write(root, served), stopping);
+            }
+
+            (_done, _doneUntilUnixMs) = (users, users.NextChange(now));
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException or InvalidOperationException or OperatorException)
+        {
+            // The next look comes by itself. A new document writes the file anew.
+            if (error.Message != _told)
+            {
+                _told = error.Message;
+                LogNotChanged(host.File, error.Message);
+            }
+        }
+    }
+
+    private static UserChange[] Compare(IReadOnlyList<UserSeat> seats, IReadOnlySet<string> present, IReadOnlyDictionary<string, ServedUser> served)
+    {
+        UserSeat[][] inbounds = [.. seats.GroupBy(seat => seat.Inbound).Select(inbound => inbound.ToArray())];
+        return
+        [
+            .. from label in present
+               where !served.ContainsKey(label)
+               from inbound in inbounds
+               select new UserChange(inbound[0].Inbound, label, "", Seat: null),
+            .. from user in served
+               where !present.Contains(user.Key)
+               from inbound in inbounds
+               let seat = inbound.FirstOrDefault(seat => user.Value.User.IsIn(seat.Group))
+               where seat is not null
+               select new UserChange(seat.Inbound, user.Key, user.Value.Id, seat),
+        ];
+    }
+
+    private async Task ChangeAsync(IReadOnlyList<UserChange> changes, string configuration, CancellationToken stopping)
+    {
+        int run = service.Runs;
+        bool isTold = await TryTellAsync(changes, stopping);
+        await host.ConfigureAsync(configuration, stopping);
+        LogChanged(changes.Count(change => change.Seat is not null), changes.Count(change => change.Seat is null));
+        if (!isTold || run != service.Runs)
+        {
+            // One that has just been started may have read the file from before.
+            service.Restart();
+            return;
+        }
+
+        sessions.End(changes.Where(change => change.Seat is null).Select(change => change.Label).ToHashSet(StringComparer.Ordinal));
+    }
+
+    private async Task<bool> TryTellAsync(IReadOnlyList<UserChange> changes, CancellationToken stopping)
+    {
+        using var engine = new EngineUsers(settings.Engine, site.UsersSocket);
+        try
+        {
+            // Who changes seats leaves the old one first.
+            foreach (IGrouping<bool, UserChange> kind in changes.GroupBy(change => change.Seat is not null).OrderBy(kind => kind.Key))
+            {
+                await Parallel.ForEachAsync(kind, new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = stopping }, async (change, end) => await engine.ApplyAsync(change, end));
+            }
+
+            return true;
+        }
+        catch (RpcException error)
+        {
+            stopping.ThrowIfCancellationRequested();
+            LogNotTold(error.Status.Detail);
+            return false;
+        }
+    }
+
+    [LoggerMessage(LogLevel.Information, "The VPN service lets {Added} more users in, and {Removed} no more.")]
+    private partial void LogChanged(int added, int removed);
+
+    [LoggerMessage(LogLevel.Error, "The VPN service keeps its users, since {File} can't be changed: {Reason}")]
+    private partial void LogNotChanged(string file, string reason);
+
+    [LoggerMessage(LogLevel.Warning, "The VPN service is started again for a change of its users, since it takes none while it runs: {Reason}")]
+    private partial void LogNotTold(string reason);
+}

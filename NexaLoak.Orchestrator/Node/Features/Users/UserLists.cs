@@ -1,0 +1,108 @@
+using System.Globalization;
+using System.Text;
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Vpn.Merging;
+using NexaLoak.Orchestrator.Fleet.Users;
+
+namespace NexaLoak.Orchestrator.Features.Users;
+
+/// <summary>
+/// The fleet's users in the text of a configuration by which a service runs. Each has a line of its own, so that what they come and go with is text: as JSON thousands of them take a server's memory.
+/// </summary>
+internal static class UserLists
+{
+    private const string Here = "nexaloak-users-here-";
+
+    private static readonly JsonSerializerOptions Readable = new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+
+    /// <summary>Reads a configuration, but for the fleet's users.</summary>
+    /// <exception cref="JsonException">It is none.</exception>
+    public static JsonObject Read(string configuration) => JsonNode.Parse(
+        Without(configuration), new JsonNodeOptions { PropertyNameCaseInsensitive = true }, new JsonDocumentOptions { AllowTrailingCommas = true })!.AsObject();
+
+    /// <summary>A configuration without the fleet's users: what a restart is needed for.</summary>
+    public static string Without(string configuration)
+    {
+        if (!configuration.Contains(FleetUsers.LabelPrefix, StringComparison.Ordinal))
+        {
+            return configuration;
+        }
+
+        var text = new StringBuilder();
+        foreach (ReadOnlySpan<char> line in configuration.AsSpan().EnumerateLines())
+        {
+            if (!line.Contains(FleetUsers.LabelPrefix, StringComparison.Ordinal))
+            {
+                text.Append(line).Append('\n');
+            }
+        }
+
+        // The last line has no end.
+        return text.ToString(0, text.Length - 1);
+    }
+
+    /// <summary>The users that a configuration names, by what the engine knows them by.</summary>
+    public static IReadOnlySet<string> LabelsIn(string configuration)
+    {
+        var labels = new HashSet<string>(StringComparer.Ordinal);
+        foreach (ReadOnlySpan<char> line in configuration.AsSpan().EnumerateLines())
+        {
+            if (line.IndexOf(FleetUsers.LabelPrefix, StringComparison.Ordinal) is >= 0 and var begin)
+            {
+                labels.Add(line[begin..(begin + line[begin..].IndexOf('"'))].ToString());
+            }
+        }
+
+        return labels;
+    }
+
+    /// <summary>Writes a configuration with those users who have a seat in it.</summary>
+    /// <param name="root">The configuration. Its users' seats were set apart.</param>
+    /// <param name="served">Who is let in.</param>
+    public static string Write(JsonObject root, IReadOnlyDictionary<string, ServedUser> served)
+    {
+        UserSeat[][] inbounds = [.. UserSeat.In(root).GroupBy(seat => seat.Inbound).Select(inbound => inbound.ToArray())];
+        var copy = (JsonObject)root.DeepClone();
+        foreach ((int number, UserSeat[] seats) in inbounds.Index())
+        {
+            copy.Items("inbounds").OfType<JsonObject>().First(inbound => inbound.Text("tag") == seats[0].Inbound).Part("settings").Items("clients")
+                .Insert(0, string.Create(CultureInfo.InvariantCulture, $"{Here}{number}"));
+        }
+
+        var text = new StringBuilder();
+        foreach (ReadOnlySpan<char> line in copy.ToJsonString(Readable).AsSpan().EnumerateLines())
+        {
+            if (line.IndexOf(Here, StringComparison.Ordinal) is >= 0 and var begin)
+            {
+                int number = int.Parse(line[(begin + Here.Length)..line.LastIndexOf('"')], CultureInfo.InvariantCulture);
+                WriteUsers(text, inbounds[number], served, line[..(begin - 1)], isLast: line[^1] != ',');
+            }
+            else
+            {
+                text.Append(line).Append('\n');
+            }
+        }
+
+        return text.ToString(0, text.Length - 1);
+    }
+
+    private static void WriteUsers(StringBuilder text, UserSeat[] seats, IReadOnlyDictionary<string, ServedUser> served, ReadOnlySpan<char> indent, bool isLast)
+    {
+        (string Before, string Between)[] forms = [.. seats.Select(seat => seat.Write())];
+        int begin = text.Length;
+        foreach ((string label, ServedUser user) in served)
+        {
+            if (Array.FindIndex(seats, seat => user.User.IsIn(seat.Group)) is >= 0 and var seat)
+            {
+                text.Append(indent).Append(forms[seat].Before).Append(user.Id).Append(forms[seat].Between).Append(label).Append("\"},\n");
+            }
+        }
+
+        if (isLast && text.Length > begin)
+        {
+            text.Remove(text.Length - 2, 1);
+        }
+    }
+}

@@ -1,0 +1,61 @@
+using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
+using NexaLoak.Orchestrator.Features.Vpn.Merging;
+
+namespace NexaLoak.Orchestrator.Features.Users;
+
+/// <summary>Where users of the fleet get in: a client of an inbound that has <c>${user}</c> or <c>${user:GROUP}</c> for its id or password in the operator's document.</summary>
+/// <param name="Inbound">The inbound's tag.</param>
+/// <param name="Protocol">What is spoken there.</param>
+/// <param name="Group">Who gets in; empty for everybody.</param>
+/// <param name="Key">Where a user's UUID goes: <c>id</c> or <c>password</c>.</param>
+/// <param name="Client">What each user has there besides.</param>
+internal sealed record UserSeat(string Inbound, string Protocol, string Group, string Key, JsonObject Client)
+{
+    // The engines take no notice of it. A configuration by which a service runs says by it how its users came in.
+    private const string Seats = "nexaloakUsers";
+
+    private static readonly string[] Keys = ["id", "password"];
+
+    /// <summary>The group that one of an inbound's clients stands for; <c>null</c> for a client of the operator's own.</summary>
+    public static string? GroupOf(JsonObject client) =>
+        Keys.Select(client.Text).OfType<string>().SelectMany(Placeholders.In).Select(Placeholders.GroupIn).FirstOrDefault(group => group is not null);
+
+    /// <summary>Sets the clients of a configuration apart that stand for users.</summary>
+    public static void SetApart(JsonObject root)
+    {
+        int number = 0;
+        foreach (JsonObject inbound in root.Items("inbounds").OfType<JsonObject>())
+        {
+            number++;
+            if (inbound["settings"] is JsonObject settings && settings["clients"] is JsonArray clients && clients.OfType<JsonObject>().Where(client => GroupOf(client) is not null).ToArray() is { Length: > 0 } seats)
+            {
+                Array.ForEach(seats, seat => clients.Remove(seat));
+                settings[Seats] = new JsonArray([.. seats]);
+                if (string.IsNullOrEmpty(inbound.Text("tag")))
+                {
+                    inbound["tag"] = $"nexaloak-users-{number}";
+                }
+            }
+        }
+    }
+
+    /// <summary>What <see cref="SetApart"/> has set apart.</summary>
+    public static IReadOnlyList<UserSeat> In(JsonObject root) =>
+    [
+        .. from inbound in root.Items("inbounds").OfType<JsonObject>()
+           from client in ((inbound["settings"] as JsonObject)?[Seats] as JsonArray)?.OfType<JsonObject>() ?? []
+           select new UserSeat(
+               inbound.Text("tag") ?? "", inbound.Text("protocol")?.ToLowerInvariant() ?? "", GroupOf(client) ?? "", Keys.First(key => client.Text(key)?.Contains("${", StringComparison.Ordinal) == true), client),
+    ];
+
+    /// <summary>How a user's client is written: what stands before the UUID, and between that and the name that the engine knows.</summary>
+    public (string Before, string Between) Write()
+    {
+        var others = (JsonObject)Client.DeepClone();
+        others.Remove(Key);
+        others.Remove("email");
+        string rest = others.ToJsonString()[1..^1];
+        return ($"{{{(rest.Length > 0 ? $"{rest}," : "")}\"{Key}\":\"", "\",\"email\":\"");
+    }
+}

@@ -1,0 +1,80 @@
+using NexaLoak.Orchestrator.Features.Vpn.Running;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Features.Vpn.Engines;
+
+/// <summary>Tells the fleet which version of the engine is installed here, and changes to the one that the fleet wants.</summary>
+internal sealed partial class EngineWatch(
+    VpnSite site, EngineShelf shelf, VpnConfigurator configurator, IServiceHost host, EngineSupervisor service, FleetState state,
+    FleetProposer proposer, TimeProvider time, ILogger<EngineWatch> logger)
+    : Controller(time, logger)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
+
+    // What can't serve ends at once, or when it comes to listen.
+    private static readonly TimeSpan Probation = TimeSpan.FromSeconds(5);
+
+    private DateTime _seen;
+
+    /// <inheritdoc/>
+    protected override Trigger Trigger => Trigger.Every(Interval);
+
+    /// <inheritdoc/>
+    protected override async Task ReconcileAsync(CancellationToken cancellationToken)
+    {
+        FleetData fleet = state.View.Fleet;
+        if (shelf is not { Running: { } running, Installed: { } installed } || !CommandKinds.IsAgreed(fleet, Command.KindOneofCase.PinEngine))
+        {
+            return;
+        }
+
+        // To ask a program for its version costs as much as to start it, so only one that has changed is asked.
+        DateTime changed = File.GetLastWriteTimeUtc(File.ResolveLinkTarget(installed.Program, returnFinalTarget: true)?.FullName ?? installed.Program);
+        if (changed != _seen)
+        {
+            await shelf.ChooseAsync(cancellationToken);
+            _seen = changed;
+        }
+        else if (fleet.Engine.Offers.GetValueOrDefault(site.Node) != installed.Name)
+        {
+            proposer.TryForward(new Command { OfferEngine = new OfferEngine { Name = installed.Name } });
+        }
+        else if (fleet.Engine.On(site.Node) is { Length: > 0 } wanted && wanted != running.Name && await shelf.ChooseAsync(cancellationToken) is var next && next.Name != running.Name)
+        {
+            await ChangeAsync(running, next, installed.Name, cancellationToken);
+        }
+    }
+
+    private async Task ChangeAsync(Engine last, Engine next, string installed, CancellationToken stopping)
+    {
+        string why;
+        try
+        {
+            await configurator.TestAsync(await File.ReadAllTextAsync(host.File, stopping), stopping);
+            if (await service.TryOutAsync(Probation, stopping) is not { } end)
+            {
+                LogChanged(next.Name);
+                return;
+            }
+
+            why = end;
+        }
+        catch (OperatorException refusal)
+        {
+            why = refusal.Message;
+        }
+
+        shelf.Avoid(next.Name, last.Name);
+        service.Start();
+        proposer.TryForward(new Command { OfferEngine = new OfferEngine { Name = installed, Failure = FleetRules.ToText($"{next.Name} does not serve on {site.Node}: {why}") } });
+        LogFailed(why);
+    }
+
+    [LoggerMessage(LogLevel.Information, "The VPN service runs by {Engine} from now on.")]
+    private partial void LogChanged(string engine);
+
+    [LoggerMessage(LogLevel.Warning, "The VPN service keeps its engine: {Reason}")]
+    private partial void LogFailed(string reason);
+}

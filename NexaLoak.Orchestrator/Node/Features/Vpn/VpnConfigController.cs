@@ -1,0 +1,187 @@
+using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
+using NexaLoak.Orchestrator.Features.Vpn.Running;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Vpn;
+using Raft.Core.Node;
+
+namespace NexaLoak.Orchestrator.Features.Vpn;
+
+/// <summary>
+/// Lets this server's service run by the fleet's document. What the service ran by last stays on the disk, so that a server without a leader serves as before.
+/// </summary>
+internal sealed partial class VpnConfigController(
+    VpnSite site, VpnConfigurator configurator, CertificateFile certificate, IServiceHost host, EngineSupervisor service,
+    ConfigurationTrial trial, RunningUsers users, VpnReporter reporter, IRaft raft, FleetState state, TimeProvider time,
+    ILogger<VpnConfigController> logger)
+    : Controller(time, logger)
+{
+    // The nodes of a new fleet announce their addresses one after the other, and a server gets its own one by one at boot. Each new address is a restart of the service.
+    private static readonly TimeSpan Settling = TimeSpan.FromSeconds(5);
+
+    // What was wrong may be put right without a new document: a missing file, another engine. And the machine tells nobody when it gets another address.
+    private static readonly TimeSpan Again = TimeSpan.FromSeconds(30);
+
+    private WantedService _taken = new(0, []);
+    private string _told = "";
+    private bool _hasStartedService;
+    private bool _hasCaughtUp;
+
+    /// <inheritdoc/>
+    protected override Trigger Trigger => Trigger.Continuous;
+
+    /// <inheritdoc/>
+    protected override async Task ReconcileAsync(CancellationToken cancellationToken)
+    {
+        if (!_hasStartedService)
+        {
+            await StartServiceAsync(cancellationToken);
+            _hasStartedService = true;
+        }
+
+        if (!_hasCaughtUp)
+        {
+            // Until then the state passes through all the documents that there were.
+            Task ready = raft.WhenReadyAsync(cancellationToken);
+            await RestoreCertificateAsync(ready, cancellationToken);
+            await ready;
+            _hasCaughtUp = true;
+        }
+
+        await FollowAsync(cancellationToken);
+    }
+
+    private async Task FollowAsync(CancellationToken cancellationToken)
+    {
+        FleetData fleet = state.View.Fleet;
+        await users.FollowAsync(fleet.Users, cancellationToken);
+        WantedService wanted = Wanted(fleet);
+        if (wanted.Version == 0 || _taken.Covers(wanted))
+        {
+            await WaitForOtherAsync(wanted, cancellationToken);
+        }
+        else if (wanted.Version == _taken.Version && !await HasSettledAsync(wanted, cancellationToken))
+        {
+            return;
+        }
+        else if (configurator.Inside(fleet) is var inside && await TryTakeAsync(fleet.Vpn, inside, cancellationToken))
+        {
+            _taken = wanted with { Inside = inside };
+        }
+        else
+        {
+            await WaitForOtherAsync(wanted, cancellationToken);
+        }
+    }
+
+    private async Task StartServiceAsync(CancellationToken stopping)
+    {
+        try
+        {
+            await trial.GoBackAsync(stopping);
+        }
+        catch (Exception error) when (error is OperatorException or IOException or UnauthorizedAccessException)
+        {
+            LogNotBack(error.Message);
+        }
+
+        if (File.Exists(host.File))
+        {
+            service.Start();
+        }
+    }
+
+    // A reboot empties the runtime directory. A voter finds the certificate of its last configuration in its own log, without a leader.
+    private async Task RestoreCertificateAsync(Task ready, CancellationToken stopping)
+    {
+        try
+        {
+            string configuration = File.Exists(host.File) ? UserLists.Without(await File.ReadAllTextAsync(host.File, stopping)) : "";
+            while (!ready.IsCompleted && !stopping.IsCancellationRequested)
+            {
+                ulong applied = state.View.AppliedIndex;
+                if (certificate.IsUsedBy(configuration))
+                {
+                    certificate.Provide();
+                    return;
+                }
+
+                await Task.WhenAny(ready, state.WaitForChangeAsync(applied, stopping));
+            }
+        }
+        catch (Exception error) when (error is OperatorException or IOException or UnauthorizedAccessException)
+        {
+            LogNoCertificate(error.Message);
+        }
+    }
+
+    private WantedService Wanted(FleetData fleet) => new(fleet.Vpn.Version, configurator.Needed(fleet), certificate.Content)
+    {
+        Address = configurator.AddressIn(fleet),
+        Users = fleet.Users,
+        UsersAtStart = site.UsersSocket.Length > 0 ? "" : string.Join(' ', fleet.Users.Served(Time.GetUtcNow().ToUnixTimeMilliseconds()).Keys),
+    };
+
+    private async Task<bool> HasSettledAsync(WantedService wanted, CancellationToken stopping)
+    {
+        await Task.Delay(Settling, Time, stopping);
+        return Wanted(state.View.Fleet).IsSameAs(wanted);
+    }
+
+    private async Task WaitForOtherAsync(WantedService known, CancellationToken stopping)
+    {
+        using var round = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        Task again = Task.Delay(Again, Time, round.Token);
+        FleetView view = state.View;
+
+        // Being told to stop wakes this loop from within the cancellation, when the alarm is not told yet: without a look at it the loop would spin.
+        while (!again.IsCompleted && !stopping.IsCancellationRequested && Wanted(view.Fleet).IsSameAs(known))
+        {
+            await Task.WhenAny(again, state.WaitForChangeAsync(view.AppliedIndex, round.Token));
+            view = state.View;
+        }
+
+        await round.CancelAsync();
+        stopping.ThrowIfCancellationRequested();
+    }
+
+    private async Task<bool> TryTakeAsync(VpnDocument document, IReadOnlyList<string> inside, CancellationToken stopping)
+    {
+        try
+        {
+            FleetData fleet = state.View.Fleet;
+            OperatorDocument parsed = OperatorDocument.Parse(document.Text, $"version {document.Version} of the document");
+            string configuration = configurator.Merge(parsed, inside, fleet);
+            string engine = await configurator.TestAsync(configuration, stopping);
+            await trial.RunAsync(configuration, stopping);
+            users.LookAnew();
+            reporter.OnAccepted(document.Version, engine);
+            LogTaken(document.Version);
+            return true;
+        }
+        catch (Exception error) when (error is OperatorException or IOException or UnauthorizedAccessException)
+        {
+            string refusal = $"Version {document.Version} of the document is not in use on {site.Node}: {error.Message}";
+            reporter.OnRefused(refusal);
+            if (refusal != _told)
+            {
+                _told = refusal;
+                LogRefused(document.Version, error.Message);
+            }
+
+            return false;
+        }
+    }
+
+    [LoggerMessage(LogLevel.Error, "Failed to restore the VPN certificate; the next attempt is when there is a leader: {Reason}")]
+    private partial void LogNoCertificate(string reason);
+
+    [LoggerMessage(LogLevel.Information, "The VPN service has version {Version} of the fleet's document.")]
+    private partial void LogTaken(ulong version);
+
+    [LoggerMessage(LogLevel.Error, "The VPN service keeps its configuration, since version {Version} of the fleet's document can't be used here: {Reason}")]
+    private partial void LogRefused(ulong version, string reason);
+
+    [LoggerMessage(LogLevel.Error, "The VPN service starts by a configuration that was not tried to the end, since the last one can't be put back: {Reason}")]
+    private partial void LogNotBack(string reason);
+}

@@ -1,0 +1,142 @@
+using System.Globalization;
+using System.Net;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Features.Subscriptions;
+using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
+using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Features.Vpn.Merging;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Processes;
+
+namespace NexaLoak.Orchestrator.Features.Vpn;
+
+/// <summary>Makes the configuration of this server's service out of the fleet's document, and asks the engine what it thinks of it.</summary>
+internal sealed class VpnConfigurator(VpnSettings settings, VpnSite site, ChildLauncher launcher, EngineShelf engines, CertificateFile certificate, TimeProvider time)
+{
+    private const int MostFileBytes = 64 << 10;
+    private const int SiteDigits = 16;
+
+    /// <summary>The networks that users don't reach, the addresses of all servers that this one knows among them.</summary>
+    public IReadOnlyList<string> Inside(FleetData fleet) => Inside(fleet.Nodes.Values, fleet.Ipv6.Values);
+
+    /// <summary>
+    /// Those for which a service that runs is started again. That a server has joined which does not vote is no reason: it would cut the users of all the others.
+    /// </summary>
+    public IReadOnlyList<string> Needed(FleetData fleet) => Inside(site.IsExit ? [] : fleet.Nodes.Values.Where(fleet.Membership.Votes), []);
+
+    /// <summary>The address of this server: its configuration's, unless the fleet has rented another one for it.</summary>
+    public string AddressIn(FleetData fleet) =>
+        fleet.Nodes.GetValueOrDefault(site.Node) is { IsBehindNat: true } ? IPAddress.Loopback.ToString()
+        : (site.IsExit ? fleet.Nodes.GetValueOrDefault(site.Node)?.Address : fleet.Machines.AddressOf(site.Node)) ?? site.Address.ToString();
+
+    /// <summary>The whole configuration for this server.</summary>
+    /// <param name="document">The fleet's document.</param>
+    /// <param name="inside">The networks that users don't reach.</param>
+    /// <param name="fleet">What the fleet knows: where the observers' page is, and which address this server has.</param>
+    /// <exception cref="OperatorException">A file that the document names can't be read.</exception>
+    public string Merge(OperatorDocument document, IReadOnlyList<string> inside, FleetData fleet)
+    {
+        JsonObject root = Fill(document, fleet);
+        UserSeat.SetApart(root);
+        string[] seats = [.. UserSeat.In(root).Select(seat => seat.Inbound).Distinct()];
+        PageFallback.Add(root, fleet.Bans.Page, site.Page);
+        ConfigurationMerger.Merge(root, inside, settings.Engine is EngineKind.Xray ? new FinalRulesGuard() : new SecondPassGuard(Site()));
+        if (seats.Length > 0 && site.UsersSocket.Length > 0)
+        {
+            EngineApi.Open(root, site.UsersSocket);
+            AccessLog.Enable(root);
+        }
+
+        if (site.GateSocket.Length > 0)
+        {
+            GateFallback.Add(root, seats, site.GateSocket);
+        }
+
+        return UserLists.Write(root, fleet.Users.Served(time.GetUtcNow().ToUnixTimeMilliseconds()));
+    }
+
+    /// <summary>The fleet's document with this server's values in it. The users are still missing.</summary>
+    /// <exception cref="OperatorException">A file that the document names can't be read.</exception>
+    public JsonObject Fill(OperatorDocument document, FleetData fleet)
+    {
+        JsonObject root = document.ToJson();
+        string address = AddressIn(fleet);
+        Placeholders.Fill(root, name => name == "address" ? address : Value(name));
+        return root;
+    }
+
+    /// <summary>The same for another server, as far as it is known here: whatever lies in files is taken to be alike.</summary>
+    /// <exception cref="OperatorException">A file that the document names can't be read.</exception>
+    public JsonObject Fill(OperatorDocument document, FleetNode server)
+    {
+        JsonObject root = document.ToJson();
+        Placeholders.Fill(root, name => name switch
+        {
+            "address" => server.Address,
+            "node" => server.Name,
+            "port" => server.ServicePort.ToString(CultureInfo.InvariantCulture),
+            _ => Value(name),
+        });
+        return root;
+    }
+
+    /// <summary>Has the engine test a configuration.</summary>
+    /// <returns>The engine's name.</returns>
+    /// <exception cref="OperatorException">It refuses the configuration, or there is no engine.</exception>
+    public async Task<string> TestAsync(string configuration, CancellationToken cancellationToken)
+    {
+        Engine engine = await engines.ChooseAsync(cancellationToken);
+        string file = Path.Combine(site.DataDirectory, $"vpn-test-{Guid.NewGuid():N}.json");
+        try
+        {
+            PrivateFile.Write(file, configuration);
+            ProgramOutcome outcome = await ProgramOutcome.OfAsync(launcher, engine.Test(file), cancellationToken);
+            return outcome.IsSuccess ? engine.Name : throw new OperatorException($"{engine.Name} refuses the configuration: {Reason(PrivateValues.Hide(outcome.LastLine, configuration), file)}");
+        }
+        finally
+        {
+            File.Delete(file);
+        }
+    }
+
+    // The engines name each function that an error has passed, outermost first.
+    private static string Reason(string line, string file)
+    {
+        string[] parts = line.Replace(file, "the configuration", StringComparison.Ordinal).Split(" > ");
+        return $"{string.Join(": ", parts.Length > 1 ? parts[1..] : parts).TrimEnd('.')}.";
+    }
+
+    private string Value(string name) => name switch
+    {
+        "node" => site.Node,
+        "port" => settings.Port.ToString(CultureInfo.InvariantCulture),
+        "folder" => site.Folder,
+        Placeholders.Tls => certificate.Provide(),
+        _ when Placeholders.GroupIn(name) is not null => $"${{{name}}}",
+        _ => ReadFile(Path.Combine(site.Folder, name[Placeholders.FilePrefix.Length..])),
+    };
+
+    private IReadOnlyList<string> Inside(IEnumerable<FleetNode> nodes, IEnumerable<string> others) =>
+        InsideAddresses.With([site.Address, .. site.Members, .. site.Machine(), .. nodes.Select(node => node.Address).Concat(others).Select(IPAddress.Parse)]);
+
+    private static string ReadFile(string file)
+    {
+        try
+        {
+            return new FileInfo(file).Length <= MostFileBytes
+                ? File.ReadAllText(file).Trim()
+                : throw new OperatorException($"{file}, which the document names, has more than {MostFileBytes >> 10} KiB. Put there what belongs there.");
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new OperatorException($"{file}, which the document names, can't be read: {error.Message} Put the file there on each server.", error);
+        }
+    }
+
+    private string Site() => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(site.DataDirectory)))[..SiteDigits];
+}

@@ -1,0 +1,51 @@
+using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Features.Subscriptions;
+using NexaLoak.Orchestrator.Features.Traffic;
+using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Features.Vpn.Running;
+using NexaLoak.Orchestrator.Processes;
+
+namespace NexaLoak.Orchestrator.Features.Vpn;
+
+/// <summary>How a node runs its server's VPN service, and by which configuration.</summary>
+internal static class VpnServices
+{
+    /// <summary>Registers the feature. The routes are added by <see cref="VpnEndpoints.MapVpn"/>.</summary>
+    public static IServiceCollection AddVpn(this IServiceCollection services, VpnSettings settings, VpnSite site)
+    {
+        services.AddSingleton(settings)
+            .AddSingleton(site)
+            .AddSingleton<ChildLauncher>()
+            .AddSingleton<EngineShelf>()
+            .AddSingleton<IVpnEngine>(all => all.GetRequiredService<EngineShelf>())
+            .AddSingleton<CertificateFile>()
+            .AddSingleton<VpnConfigurator>()
+            .AddSingleton<VpnReporter>()
+            .AddSingleton<IVpnReporter>(all => all.GetRequiredService<VpnReporter>())
+            .AddSingleton<DocumentSetter>()
+            .AddSingleton<IServedPort, ServedPort>()
+            .AddSingleton<ServedConfiguration>()
+            .AddSingleton<ServerWays>()
+            .AddSingleton<ServerAssignment>()
+            .AddSingleton<UserDesk>()
+            .AddSingleton<UserImport>();
+        return settings.Run is VpnRun.Elsewhere ? services : services
+            .AddSingleton<IServiceHost>(all => settings.Run is VpnRun.Child
+                ? ActivatorUtilities.CreateInstance<ChildHost>(all)
+                : new UnitHost(
+                    settings, all.GetRequiredService<ChildLauncher>(), all.GetRequiredService<TimeProvider>(),
+                    all.GetRequiredService<ILogger<UnitHost>>(), requests: UnitHost.PackageRequests))
+            .AddSingleton<ConfigurationTrial>()
+            .AddSingleton<OpenSessions>()
+            .AddSingleton<EngineLog>()
+            .AddSingleton<RunningUsers>()
+            .AddController<EngineSupervisor>()
+            .AddController<VpnConfigController>()
+            .AddController<ServiceSteering>()
+            .AddController<SubscriptionGate>()
+            .AddTraffic()
+            .AddController<DeviceWatch>()
+            .AddController<EngineWatch>();
+    }
+}

@@ -1,0 +1,167 @@
+using System.ComponentModel.DataAnnotations;
+using Microsoft.AspNetCore.Connections;
+using NexaLoak.Orchestrator.Api.Operator;
+using NexaLoak.Orchestrator.Features;
+using NexaLoak.Orchestrator.Features.ControlChannel.Exit;
+using NexaLoak.Orchestrator.Features.Dns;
+using Raft.Core.Node;
+using Raft.Core.Storage;
+using Raft.Storage.Faster;
+using Raft.Transport.Grpc.Security;
+
+namespace NexaLoak.Orchestrator.Hosting;
+
+/// <summary>Runs one node from its start until it is told to stop, and says in one line why it can't.</summary>
+internal static partial class NodeHost
+{
+    /// <summary>Runs the node until the process is told to stop: as a voter or without a vote, and as the other one when the fleet wants that.</summary>
+    /// <exception cref="OperatorException">It can't start, or could not go on.</exception>
+    public static async Task RunAsync(NodeConfiguration configuration, LogFormat logFormat)
+    {
+        var standing = new Standing(configuration.DataDirectory, !configuration.Self.IsJoined, configuration.Tls.Certificate);
+        bool votes;
+        do
+        {
+            votes = standing.Votes;
+            await RunAsync(configuration, standing, logFormat);
+        }
+        while (standing.Votes != votes);
+    }
+
+    private static async Task RunAsync(NodeConfiguration configuration, Standing standing, LogFormat logFormat)
+    {
+        WebApplication app = await PrepareAsync(configuration, standing, logFormat);
+        await using (app.ConfigureAwait(false))
+        {
+            string socket = OperatorSocket.PathIn(configuration.DataDirectory);
+            string page = CommonServices.PageSocketOf(configuration, standing.Votes);
+            OperatorSocket.Clear(socket);
+            OperatorSocket.Clear(page);
+            if (await TryStartAsync(app))
+            {
+                OperatorSocket.Close(socket);
+                OperatorSocket.Close(page);
+            }
+
+            await WaitForShutdownAsync(app);
+            ThrowIfFailed(app.Services);
+            if (app.Services.GetService<SessionController>() is { IsRemoved: true })
+            {
+                // Nobody who finds the machine later shall learn who its users were.
+                Array.ForEach(Directory.GetFiles(configuration.RuntimeDirectory), File.Delete);
+            }
+        }
+    }
+
+    // Everything that can be wrong with the node's own files is found before anything is heard of the node outside.
+    private static async Task<WebApplication> PrepareAsync(NodeConfiguration configuration, Standing standing, LogFormat logFormat)
+    {
+        try
+        {
+            bool votes = standing.Votes;
+            WebApplication app = votes ? NodeServices.Build(configuration, standing, logFormat) : ExitNodeServices.Build(configuration, standing, logFormat);
+            try
+            {
+                ILogger logger = app.Services.GetRequiredService<ILoggerFactory>().CreateLogger(typeof(NodeHost).FullName!);
+                DataFolder.Close(configuration.DataDirectory, votes ? NodeServices.Storage(configuration).Directory : configuration.RuntimeDirectory, logger);
+                if (!votes)
+                {
+                    ExitNodeServices.Map(app);
+                    return app;
+                }
+
+                NodeServices.Map(app);
+                if (HeartbeatMargin.Complaint(configuration) is { } complaint)
+                {
+                    LogShortTimeout(logger, configuration.File, complaint);
+                }
+
+                var storage = app.Services.GetRequiredService<IRaftStorage>();
+                _ = app.Services.GetRequiredService<RaftNode>();
+                if (configuration.Dns.TokenFile is not null)
+                {
+                    bool isFirstStart = storage.Recovered.IsEmpty && !standing.HasChanged;
+                    await app.Services.GetRequiredService<DomainAccess>().CheckAsync(isFirstStart);
+                }
+
+                return app;
+            }
+            catch (Exception)
+            {
+                await app.DisposeAsync();
+                throw;
+            }
+        }
+        catch (Exception error) when (error is StorageOpenException or StorageCorruptedException)
+        {
+            throw new OperatorException(error.Message, error);
+        }
+        catch (Exception error) when (error is CertificateException or ValidationException)
+        {
+            throw new OperatorException(
+                $"{configuration.File}, $.tls: {error.Message} Give the node its own files of those that 'nexaloak init' wrote.", error);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new OperatorException(
+                $"{configuration.DataDirectory} can't be used: {error.Message} Check the folder, its permissions and the disk.", error);
+        }
+    }
+
+    /// <summary>Starts the node. Returns false when it was told to stop meanwhile, as a server is that gets its vote, or because a part of it has failed.</summary>
+    internal static async Task<bool> TryStartAsync(WebApplication app)
+    {
+        try
+        {
+            await app.StartAsync();
+            return true;
+        }
+        catch (IOException error) when (error.InnerException is AddressInUseException)
+        {
+            throw new OperatorException(
+                $"{error.Message.TrimEnd('.')}. Another program, or another run of this node, has the port: "
+                    + "stop it, or change the port in the configuration.", error);
+        }
+        catch (System.Net.Sockets.SocketException error)
+        {
+            throw new OperatorException(
+                $"An address to listen on can't be bound: {error.Message}. Correct raft.listen or api.listen: "
+                    + "both must be addresses of this machine.", error);
+        }
+        catch (OperationCanceledException) when (app.Lifetime.ApplicationStopping.IsCancellationRequested)
+        {
+            return false;
+        }
+    }
+
+    private static async Task WaitForShutdownAsync(WebApplication app)
+    {
+        try
+        {
+            await app.WaitForShutdownAsync();
+        }
+        catch (OperationCanceledException error)
+        {
+            throw new OperatorException(
+                "The node did not stop in time and was cut off: what it acknowledged is on its disk. Start it again as usual.", error);
+        }
+    }
+
+    private static void ThrowIfFailed(IServiceProvider services)
+    {
+        Exception? failure = services.GetRequiredService<IRaft>().Status.Failure
+            ?? services.GetServices<IHostedService>()
+                .OfType<BackgroundService>()
+                .Select(service => service.ExecuteTask?.Exception)
+                .FirstOrDefault(error => error is not null);
+        if (failure is not null)
+        {
+            string reason = (failure as AggregateException)?.InnerException?.Message ?? failure.Message;
+            throw new OperatorException(
+                $"The node could not go on: {reason} Put that right and start it again: what it acknowledged is on its disk.", failure);
+        }
+    }
+
+    [LoggerMessage(LogLevel.Warning, "{File}, $.detection.contactTimeoutMs: {Complaint}")]
+    private static partial void LogShortTimeout(ILogger logger, string file, string complaint);
+}

@@ -1,0 +1,26 @@
+using System.Net.Sockets;
+using NexaLoak.Orchestrator.Fleet.Dns;
+
+namespace NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
+
+/// <summary>The names that the token can reach: the configured one in its zone, and others wherever they lie.</summary>
+internal sealed class CloudflareServiceDomains(CloudflareClient client, CloudflareSettings settings) : IServiceDomains
+{
+    private readonly CloudflareZone _zone = CloudflareZone.Named(client, settings.Zone, settings.ZoneId);
+
+    /// <inheritdoc/>
+    public IServiceDomain Main => Find(settings.Domain);
+
+    /// <inheritdoc/>
+    public IServiceDomain Find(string name) => Create(name, AddressFamily.InterNetwork);
+
+    /// <inheritdoc/>
+    public IServiceDomain FindProxied(string name) => new CloudflareServiceDomain(client, ZoneOf(name), name, CloudflareServiceDomain.AutomaticTtl) { IsProxied = true };
+
+    /// <inheritdoc/>
+    public IServiceDomain FindIpv6(string name) => Create(name, AddressFamily.InterNetworkV6);
+
+    private CloudflareServiceDomain Create(string name, AddressFamily family) => new(client, ZoneOf(name), name, (int)settings.Ttl.TotalSeconds, family);
+
+    private CloudflareZone ZoneOf(string name) => DomainName.IsWithin(name, settings.Zone) ? _zone : CloudflareZone.Of(client, name);
+}

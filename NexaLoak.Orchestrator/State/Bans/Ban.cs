@@ -1,0 +1,74 @@
+using System.Collections.Immutable;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Fleet.Bans;
+
+/// <summary>A server that a censor keeps from its users.</summary>
+internal sealed record Ban
+{
+    /// <summary>The address that it has. With another one it is not banned.</summary>
+    public required string Address { get; init; }
+
+    /// <summary>Whether the address leaves the domain, or only looks banned.</summary>
+    public required BanState State { get; init; }
+
+    /// <summary>What is in the way.</summary>
+    public required ReachClass Class { get; init; }
+
+    /// <summary>The networks that are cut off, in ascending order.</summary>
+    public ImmutableArray<string> Networks { get; init; } = [];
+
+    /// <summary>What an observer saw.</summary>
+    public string Evidence { get; init; } = "";
+
+    /// <summary>Why the address stays in the domain; empty when it does not.</summary>
+    public string HeldBecause { get; init; } = "";
+
+    /// <summary>Since when, in milliseconds since 1970-01-01 UTC.</summary>
+    public required long SinceUnixMs { get; init; }
+
+    /// <summary>Whether an operator said so.</summary>
+    public bool IsConfirmed { get; init; }
+
+    /// <summary>The ban in a few words: "frozen from AS64501 and AS64502".</summary>
+    public string Describe() => Networks.IsEmpty ? Word(Class) : $"{Word(Class)} from {Monitoring.Summary.Words.List(Networks)}";
+
+    /// <summary>What is in the way, as part of a sentence.</summary>
+    public static string Word(ReachClass reach) => reach switch
+    {
+        ReachClass.Frozen => "frozen",
+        ReachClass.Policed => "policed",
+        ReachClass.Name => "blocked by name",
+        ReachClass.Port => "blocked by port",
+        ReachClass.Dark => "out of reach",
+        ReachClass.Ok => "reached",
+        _ => "not known to be reached",
+    };
+
+    /// <summary>What a snapshot holds of it.</summary>
+    public BanRecord ToRecord(string node) => new()
+    {
+        Node = node,
+        Address = Address,
+        State = State,
+        Reach = Class,
+        Networks = { Networks },
+        Evidence = Evidence,
+        HeldBecause = HeldBecause,
+        SinceUnixMs = SinceUnixMs,
+        IsConfirmed = IsConfirmed,
+    };
+
+    /// <summary>What <see cref="ToRecord"/> was called on.</summary>
+    public static Ban From(BanRecord record) => new()
+    {
+        Address = record.Address,
+        State = record.State,
+        Class = record.Reach,
+        Networks = [.. record.Networks],
+        Evidence = record.Evidence,
+        HeldBecause = record.HeldBecause,
+        SinceUnixMs = record.SinceUnixMs,
+        IsConfirmed = record.IsConfirmed,
+    };
+}

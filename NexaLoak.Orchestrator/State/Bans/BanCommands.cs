@@ -1,0 +1,194 @@
+using System.Collections.Immutable;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Provisioning;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Fleet.Bans;
+
+/// <summary>Commands about servers that a censor keeps from their users.</summary>
+internal static class BanCommands
+{
+    // An observer that says nothing for so long is gone.
+    private const long ForgottenMs = 86_400_000;
+
+    // And one that says nothing for so long contradicts nobody.
+    private const long QuietMs = 900_000;
+
+    /// <summary>An observer's round.</summary>
+    public static Transition Report(FleetData fleet, ReportReach report, CommandOrigin origin)
+    {
+        if (!IsObserver(report) || report.Sights.Count > FleetLimits.Nodes)
+        {
+            return Transition.Refused(fleet, "The report names no observer, too many servers, or a text that is too long.");
+        }
+
+        ImmutableSortedDictionary<string, Observer> observers = fleet.Bans.Observers;
+        observers = observers.RemoveRange(observers.Where(known => origin.TimeUnixMs - known.Value.SeenUnixMs > ForgottenMs).Select(known => known.Key));
+        Observer? known = observers.GetValueOrDefault(report.Observer);
+        if (known is not null && report.Round <= known.Round)
+        {
+            return Transition.Accepted(fleet);
+        }
+
+        if (known is null && observers.Count >= FleetLimits.Observers)
+        {
+            return Transition.Refused(fleet, $"There are {FleetLimits.Observers} observers, which is the limit.");
+        }
+
+        // What was seen from another network says nothing about this one.
+        Observer before = known is not null && known.Network == report.Network ? known : new Observer();
+        bool isAlone = !observers.Any(other =>
+            other.Key != report.Observer && other.Value.BlindSinceUnixMs == 0 && origin.TimeUnixMs - other.Value.SeenUnixMs < QuietMs);
+        Observer next = before with
+        {
+            Source = report.Source,
+            Network = report.Network,
+            Country = report.Country,
+            Round = report.Round,
+            SeenUnixMs = origin.TimeUnixMs,
+            BlindSinceUnixMs = report.ReachesSome ? 0 : before.BlindSinceUnixMs > 0 ? before.BlindSinceUnixMs : origin.TimeUnixMs,
+            Servers = report.ReachesSome ? Look(fleet, before.Servers, report, origin, isAlone) : before.Servers,
+        };
+        return Transition.Accepted(fleet with { Bans = fleet.Bans with { Observers = observers.SetItem(report.Observer, next) } });
+    }
+
+    /// <summary>An operator's document names other observers than before.</summary>
+    public static Transition Name(FleetData fleet, NameObservers observers) => Transition.Accepted(fleet with
+    {
+        Bans = fleet.Bans with
+        {
+            Observers = fleet.Bans.Observers.RemoveRange(
+                fleet.Bans.Observers.Where(observer => !observer.Value.IsNamed(observer.Key, observers.Names)).Select(observer => observer.Key)),
+        },
+    });
+
+    /// <summary>A server tells how its users fare.</summary>
+    public static Transition Use(FleetData fleet, ReportConnections report, CommandOrigin origin)
+    {
+        if (fleet.NodeByRaftId(origin.Proposer) is not { } node)
+        {
+            return Transition.Refused(fleet, $"No node with Raft id {origin.Proposer} is registered.");
+        }
+
+        // A server that somebody else has may claim what it likes, but not more users than there are.
+        bool isSound = report.Networks.Count <= FleetLimits.NetworksPerServer && report.Networks.All(network =>
+            network.Network.Length is > 0 and <= FleetLimits.ObserverLength && network.Country.Length <= FleetLimits.ObserverLength
+            && FleetRules.IsText(network.Network) && FleetRules.IsText(network.Country)
+            && Math.Max(Math.Max(network.Clients, network.Stalled), Math.Max(network.Good, network.HalfOpen)) <= FleetLimits.ConnectionsPerNetwork);
+        return isSound
+            ? Transition.Accepted(fleet with { Bans = fleet.Bans with { Uses = fleet.Bans.Uses.SetItem(node.Name, new ServerUse(origin.TimeUnixMs, ServerUse.ByName(report.Networks))) } })
+            : Transition.Refused(fleet, "The report has too many networks, a count beyond reason, or a text that is too long.");
+    }
+
+    /// <summary>The leader judges whether a server is banned.</summary>
+    public static Transition Judge(FleetData fleet, JudgeBan verdict, CommandOrigin origin)
+    {
+        if (!fleet.Nodes.TryGetValue(verdict.Name, out FleetNode? node))
+        {
+            return Transition.Refused(fleet, "The verdict is on a node that is not registered.");
+        }
+
+        if (!Enum.IsDefined(verdict.State) || !Enum.IsDefined(verdict.Reach) || verdict.Networks.Count > FleetLimits.Observers
+            || !verdict.Networks.Append(verdict.Evidence).Append(verdict.HeldBecause).All(FleetRules.IsText))
+        {
+            return Transition.Refused(fleet, "The verdict has an unknown state, too many networks, or a text that is too long.");
+        }
+
+        Ban? known = fleet.Bans.Of(node);
+        if (verdict.State == BanState.None)
+        {
+            return Transition.Accepted(known is null ? fleet : Lift(fleet, node, known, origin));
+        }
+
+        var ban = new Ban
+        {
+            Address = node.Address,
+            State = verdict.State,
+            Class = verdict.Reach,
+            Networks = [.. verdict.Networks.Order(StringComparer.Ordinal)],
+            Evidence = verdict.Evidence,
+            HeldBecause = verdict.HeldBecause,
+            SinceUnixMs = known?.State == verdict.State ? known.SinceUnixMs : origin.TimeUnixMs,
+            IsConfirmed = known is { IsConfirmed: true },
+        };
+        return Transition.Accepted(Set(fleet, node, known, ban, origin));
+    }
+
+    /// <summary>An operator settles it.</summary>
+    public static Transition Settle(FleetData fleet, SettleBan settle, CommandOrigin origin)
+    {
+        if (!fleet.Nodes.TryGetValue(settle.Name, out FleetNode? node))
+        {
+            return Transition.Refused(fleet, $"The fleet has no server {FleetRules.ToText(settle.Name)}. 'nexaloak status' lists all.");
+        }
+
+        FleetData told = fleet with
+        {
+            Bans = fleet.Bans with
+            {
+                Observers = fleet.Bans.Observers.SetItems(
+                    from observer in fleet.Bans.Observers
+                    let reach = observer.Value.Servers.GetValueOrDefault(node.Name)
+                    where reach is not null && reach.Address == node.Address
+                    select KeyValuePair.Create(observer.Key, observer.Value with
+                    {
+                        Servers = observer.Value.Servers.SetItem(node.Name, settle.IsBanned ? reach.Confirm() : reach.Dismiss()),
+                    })),
+            },
+        };
+        Ban? known = fleet.Bans.Of(node);
+        if (!settle.IsBanned)
+        {
+            return Transition.Accepted(known is null ? told : Lift(told, node, known, origin));
+        }
+
+        Observer[] cut = [.. told.Bans.Observers.Values.Where(observer => observer.Servers.GetValueOrDefault(node.Name) is { IsCut: true } reach && reach.Address == node.Address)];
+        var ban = new Ban
+        {
+            Address = node.Address,
+            State = BanState.Standing,
+            Class = cut.Length > 0 ? cut[0].Servers[node.Name].Class : ReachClass.Dark,
+            Networks = [.. cut.Select(observer => observer.Network).Distinct().Order(StringComparer.Ordinal)],
+            Evidence = cut.Length > 0 ? cut[0].Servers[node.Name].Evidence : "",
+            SinceUnixMs = known is { State: BanState.Standing } ? known.SinceUnixMs : origin.TimeUnixMs,
+            IsConfirmed = true,
+        };
+        return Transition.Accepted(Set(told, node, known, ban, origin));
+    }
+
+    private static bool IsObserver(ReportReach report) =>
+        report.Observer.Length > 0 && report.Network.Length > 0
+        && ((string[])[report.Observer, report.Source, report.Network, report.Country]).All(text => text.Length <= FleetLimits.ObserverLength && FleetRules.IsText(text));
+
+    private static ImmutableSortedDictionary<string, Reach> Look(
+        FleetData fleet, ImmutableSortedDictionary<string, Reach> servers, ReportReach report, CommandOrigin origin, bool isAlone)
+    {
+        ImmutableSortedDictionary<string, Reach>.Builder next = servers.ToBuilder();
+        foreach (ReachSight sight in report.Sights)
+        {
+            if (fleet.Nodes.TryGetValue(sight.Node, out FleetNode? node) && node.Address == sight.Address && Enum.IsDefined(sight.Reach))
+            {
+                next[node.Name] = (next.GetValueOrDefault(node.Name) ?? new Reach { Address = node.Address }).After(sight, origin.TimeUnixMs, isAlone);
+            }
+        }
+
+        return next.ToImmutable();
+    }
+
+    private static FleetData Set(FleetData fleet, FleetNode node, Ban? known, Ban ban, CommandOrigin origin)
+    {
+        FleetData next = fleet with { Bans = fleet.Bans with { Bans = fleet.Bans.Bans.SetItem(node.Name, ban) } };
+        return ban.State == BanState.Standing && known?.State != BanState.Standing
+            ? MachineCommands.Burn(next, node.Name, node.Address, origin.TimeUnixMs).WithIncident(IncidentKind.Banned, origin.TimeUnixMs, node.Name, node.Address, Evidence(ban))
+            : next;
+    }
+
+    private static FleetData Lift(FleetData fleet, FleetNode node, Ban known, CommandOrigin origin)
+    {
+        FleetData next = fleet with { Bans = fleet.Bans with { Bans = fleet.Bans.Bans.Remove(node.Name) } };
+        return known.State == BanState.Standing ? next.WithIncident(IncidentKind.Unbanned, origin.TimeUnixMs, node.Name, node.Address) : next;
+    }
+
+    private static string Evidence(Ban ban) =>
+        FleetRules.ToText($"{ban.Describe()}{(ban.IsConfirmed ? ", by an operator's word" : ban.Evidence.Length > 0 ? $": {ban.Evidence}" : "")}");
+}

@@ -1,0 +1,92 @@
+using System.Collections.Immutable;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Fleet.Bans;
+
+/// <summary>What is known of servers that a censor keeps from their users, and from whom.</summary>
+internal sealed record FleetBans
+{
+    /// <summary>Before anybody has looked.</summary>
+    public static FleetBans None { get; } = new();
+
+    /// <summary>Who looks at the servers, by name.</summary>
+    public ImmutableSortedDictionary<string, Observer> Observers { get; init; } = ImmutableSortedDictionary.Create<string, Observer>(StringComparer.Ordinal);
+
+    /// <summary>Servers that are banned or look so, by name.</summary>
+    public ImmutableSortedDictionary<string, Ban> Bans { get; init; } = ImmutableSortedDictionary.Create<string, Ban>(StringComparer.Ordinal);
+
+    /// <summary>How the servers' users fare, by name of the server.</summary>
+    public ImmutableSortedDictionary<string, ServerUse> Uses { get; init; } = ImmutableSortedDictionary.Create<string, ServerUse>(StringComparer.Ordinal);
+
+    /// <summary>Agents inside the countries of the users, by name.</summary>
+    public ImmutableSortedDictionary<string, Probe> Probes { get; init; } = ImmutableSortedDictionary.Create<string, Probe>(StringComparer.Ordinal);
+
+    /// <summary>Path of the page that observers load from each server; empty before there is one.</summary>
+    public string Page { get; init; } = "";
+
+    /// <summary>The ban of a server at its present address, or <c>null</c>.</summary>
+    public Ban? Of(FleetNode node) => Bans.GetValueOrDefault(node.Name) is { } ban && ban.Address == node.Address ? ban : null;
+
+    /// <summary>Whether a server is to be out of the domain for a ban.</summary>
+    public bool IsStanding(FleetNode node) => Of(node) is { State: BanState.Standing };
+
+    /// <summary>The networks from which an observer does not reach a server, in ascending order.</summary>
+    public IReadOnlyList<string> Accusers(FleetNode node) =>
+    [
+        .. Observers.Values.Where(observer => observer.Servers.GetValueOrDefault(node.Name) is { IsOpen: true } reach && reach.Address == node.Address)
+            .Select(observer => observer.Network).Distinct().Order(StringComparer.Ordinal),
+    ];
+
+    /// <summary>
+    /// What is in the way from a network to a server, by the observers there, or else by all in its country, or else by the server's users from there; unknown when nobody can tell.
+    /// </summary>
+    public ReachClass Between(string network, string country, FleetNode node)
+    {
+        Observer[] there = [.. Observers.Values.Where(observer => observer.Servers.GetValueOrDefault(node.Name) is { IsKnown: true } reach && reach.Address == node.Address)];
+        Observer[] near = [.. there.Where(observer => observer.Network == network)];
+        near = near.Length > 0 ? near : [.. there.Where(observer => country.Length > 0 && observer.Country == country)];
+        if (near.Length > 0)
+        {
+            return near.Select(observer => observer.Servers[node.Name]).FirstOrDefault(reach => reach.IsCut || reach.IsOpen)?.Class ?? ReachClass.Ok;
+        }
+
+        return Uses.GetValueOrDefault(node.Name)?.Networks.GetValueOrDefault(network) is { } use && use.Good > use.Stalled ? ReachClass.Ok : ReachClass.Unknown;
+    }
+
+    /// <summary>The same without a server that has left the fleet.</summary>
+    public FleetBans Without(string node) => this with
+    {
+        Bans = Bans.Remove(node),
+        Uses = Uses.Remove(node),
+        Observers = Observers.SetItems(Observers
+            .Where(observer => observer.Value.Servers.ContainsKey(node))
+            .Select(observer => KeyValuePair.Create(observer.Key, observer.Value with { Servers = observer.Value.Servers.Remove(node) }))),
+    };
+
+    /// <summary>What a snapshot holds of it; <c>null</c> for <see cref="None"/>.</summary>
+    public BansRecord? ToRecord()
+    {
+        if (Observers.IsEmpty && Bans.IsEmpty && Uses.IsEmpty && Probes.IsEmpty && Page.Length == 0)
+        {
+            return null;
+        }
+
+        var record = new BansRecord { Page = Page };
+        record.Observers.AddRange(Observers.Select(observer => observer.Value.ToRecord(observer.Key)));
+        record.Bans.AddRange(Bans.Select(ban => ban.Value.ToRecord(ban.Key)));
+        record.Probes.AddRange(Probes.Select(probe => probe.Value.ToRecord(probe.Key)));
+        record.Uses.AddRange(Uses.Select(use => use.Value.ToRecord(use.Key)));
+        return record;
+    }
+
+    /// <summary>What <see cref="ToRecord"/> was called on.</summary>
+    public static FleetBans From(BansRecord? record) => record is null ? None : new FleetBans
+    {
+        Observers = None.Observers.AddRange(record.Observers.Select(observer => KeyValuePair.Create(observer.Name, Observer.From(observer)))),
+        Bans = None.Bans.AddRange(record.Bans.Select(ban => KeyValuePair.Create(ban.Node, Ban.From(ban)))),
+        Uses = None.Uses.AddRange(record.Uses.Select(use => KeyValuePair.Create(use.Node, ServerUse.From(use)))),
+        Probes = None.Probes.AddRange(record.Probes.Select(probe => KeyValuePair.Create(probe.Name, Probe.From(probe)))),
+        Page = record.Page,
+    };
+}

@@ -1,0 +1,27 @@
+namespace NexaLoak.Orchestrator.Fleet.Countries;
+
+/// <summary>Which country a server stands in, by what its operator or its provider calls the place. All nodes have the same answers: what is added belongs to a new version of the protocol.</summary>
+internal static class CountryCodes
+{
+    private const int CodeLength = 2;
+
+    // Regions of the providers that the fleet rents from. Those of DigitalOcean have a number at the end.
+    private static readonly Dictionary<string, string> Regions = new(StringComparer.Ordinal)
+    {
+        ["fsn"] = "de", ["nbg"] = "de", ["hel"] = "fi", ["ash"] = "us", ["hil"] = "us", ["sin"] = "sg",
+        ["nyc"] = "us", ["sfo"] = "us", ["ams"] = "nl", ["sgp"] = "sg", ["lon"] = "gb", ["fra"] = "de", ["tor"] = "ca", ["blr"] = "in", ["syd"] = "au", ["atl"] = "us",
+        ["ewr"] = "us", ["ord"] = "us", ["dfw"] = "us", ["sea"] = "us", ["lax"] = "us", ["sjc"] = "us", ["mia"] = "us", ["hnl"] = "us", ["yto"] = "ca", ["mex"] = "mx", ["sao"] = "br", ["scl"] = "cl",
+        ["lhr"] = "gb", ["man"] = "gb", ["cdg"] = "fr", ["mad"] = "es", ["sto"] = "se", ["waw"] = "pl", ["tlv"] = "il", ["jnb"] = "za",
+        ["nrt"] = "jp", ["itm"] = "jp", ["icn"] = "kr", ["bom"] = "in", ["del"] = "in", ["mel"] = "au",
+    };
+
+    /// <summary>True for two lower-case letters.</summary>
+    public static bool IsCode(string text) => text.Length == CodeLength && text.All(char.IsAsciiLetterLower);
+
+    /// <summary>The code of a country; empty for a place that is not known.</summary>
+    public static string Of(string place)
+    {
+        string name = place.Trim().ToLowerInvariant().TrimEnd('0', '1', '2', '3', '4', '5', '6', '7', '8', '9');
+        return IsCode(name) ? name : Regions.GetValueOrDefault(name, "");
+    }
+}

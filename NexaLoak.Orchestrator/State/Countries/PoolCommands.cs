@@ -1,0 +1,71 @@
+using System.Collections.Immutable;
+using NexaLoak.Orchestrator.Fleet.Dns;
+using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Fleet.Countries;
+
+/// <summary>The commands about countries, and about who is sent where.</summary>
+internal static class PoolCommands
+{
+    /// <summary>An operator gives a country a name, or changes how its servers are dealt with.</summary>
+    public static Transition Save(FleetData fleet, SavePool save)
+    {
+        FleetPools pools = fleet.Pools;
+        Pool? before = pools.Pools.GetValueOrDefault(save.Country);
+        if (WhyNot(fleet, save, before) is { } refusal)
+        {
+            return Transition.Refused(fleet, refusal);
+        }
+
+        var pool = Pool.From(save);
+        FleetNames names = before is not null && before.Name != pool.Name ? Retire(fleet.Names, before.Name) : fleet.Names;
+        return Transition.Accepted(fleet with
+        {
+            Pools = pools with { Pools = pools.Pools.SetItem(pool.Country, pool) },
+            Names = pool.Name.Length == 0 ? names : names with { Served = names.Served.Add(pool.Name), Retiring = names.Retiring.Remove(pool.Name) },
+        });
+    }
+
+    /// <summary>An operator gives a country up: its name is retired, and its servers stay.</summary>
+    public static Transition Remove(FleetData fleet, RemovePool remove) => !fleet.Pools.Pools.TryGetValue(remove.Country, out Pool? pool)
+        ? Transition.Refused(fleet, $"The fleet has no name for {FleetRules.ToText(remove.Country)}. 'nexaloak countries' lists all.")
+        : Transition.Accepted(fleet with { Pools = fleet.Pools with { Pools = fleet.Pools.Pools.Remove(pool.Country) }, Names = Retire(fleet.Names, pool.Name) });
+
+    /// <summary>Chooses a server for a user, and counts him there.</summary>
+    public static Transition Assign(FleetData fleet, AssignServer assign, CommandOrigin origin)
+    {
+        FleetNode[] candidates = [.. fleet.Nodes.Values.Where(node => FleetPools.IsIn(node, assign.Country) && IsOpen(fleet, node, assign))];
+        if (candidates.Length == 0)
+        {
+            return Transition.Refused(fleet, assign.Country.Length == 0 ? "No server serves at the moment." : $"No server in {FleetRules.ToText(assign.Country)} serves at the moment.");
+        }
+
+        // Whoever asks again is not in his own way.
+        FleetData others = fleet with { Pools = fleet.Pools with { Reserved = fleet.Pools.Reserved.Sweep(origin.TimeUnixMs).Without(assign.User) } };
+        string chosen = Chooser.Rank(others, candidates, Chooser.ForUsers(fleet, assign.Country), assign.Draw, origin.TimeUnixMs)[0].Name;
+        return new Transition(fleet with { Pools = others.Pools.Reserve(assign.User, chosen, origin.TimeUnixMs) }, new CommandReply { Accepted = true, Server = chosen });
+    }
+
+    // Banned in one country is not banned in the next, and the other way round. Versions without the kind of command named here choose nobody who is only reached through others.
+    private static bool IsOpen(FleetData fleet, FleetNode node, AssignServer assign) =>
+        NodeConditions.IsWell(fleet, node) && fleet.Bans.Between(assign.Network, assign.NetworkCountry, node) is var obstacle
+        && (obstacle == ReachClass.Ok || (!fleet.Bans.IsStanding(node) && obstacle == ReachClass.Unknown)
+            || (CommandKinds.IsAgreed(fleet, Command.KindOneofCase.ReachDirectly) && fleet.Relays.OpenTo(node).Any()));
+
+    private static string? WhyNot(FleetData fleet, SavePool save, Pool? before) =>
+        save.Country.Length > 0 && !CountryCodes.IsCode(save.Country) ? "A country is two letters, such as de."
+        : save.Country.Length == 0 && (save.Name.Length > 0 || save.Least > 0 || save.Most > 0 || save.ForUsers) ? "The fleet as a whole has its name and its limits elsewhere."
+        : save.Country.Length > 0 && !DomainName.IsValid(save.Name) ? "A country's name is a domain name in lower case."
+        : save.ForUsers && save.Least > 0 ? "A name for users shows servers wherever they stand, so there is no least number of them."
+        : !Enum.IsDefined(save.Strategy) ? "This version does not know the strategy."
+        : save.Least > FleetLimits.Nodes || save.Most > FleetLimits.Nodes || (save.Most > 0 && save.Least > save.Most) ? "The least number of servers must not be above the most."
+        : before is null && fleet.Pools.Pools.Count >= FleetLimits.Pools ? $"The fleet has names for {FleetLimits.Pools} countries, which is the limit."
+        : save.Name.Length > 0 && fleet.Pools.Named(save.Name) is { } other && other.Country != save.Country ? $"{save.Name} is the name of {other.Country}."
+        : save.Name.Length > 0 && fleet.Names.Served.Contains(save.Name) && before?.Name != save.Name ? $"{save.Name} shows the whole fleet. Give the country another name."
+        : null;
+
+    private static FleetNames Retire(FleetNames names, string name) => name.Length == 0 ? names : names.Retire(name);
+}

@@ -1,0 +1,168 @@
+using System.Collections.Immutable;
+using NexaLoak.Orchestrator.Fleet.Dns.Operations;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Fleet.Dns;
+
+/// <summary>Commands about the names that the fleet serves, and about the records that it found there.</summary>
+internal static class NameCommands
+{
+    /// <summary>A node tells which name it is configured with: the fleet begins to serve it.</summary>
+    public static Transition Serve(FleetData fleet, ServeName serve, CommandOrigin origin)
+    {
+        if (WhyNotServe(fleet, serve.Name, origin.Proposer) is { } refusal)
+        {
+            return Transition.Refused(fleet, refusal);
+        }
+
+        string node = fleet.NodeByRaftId(origin.Proposer)!.Name;
+        return Transition.Accepted(fleet with
+        {
+            Names = fleet.Names with
+            {
+                Served = fleet.Names.Served.Add(serve.Name),
+                Retiring = fleet.Names.Retiring.Remove(serve.Name),
+                Configured = fleet.Names.Configured.SetItem(node, serve.Name),
+            },
+        });
+    }
+
+    /// <summary>Why a node's name is not served, or <c>null</c>.</summary>
+    public static string? WhyNotServe(FleetData fleet, string name, ulong raftId) =>
+        fleet.NodeByRaftId(raftId) is null ? "The node is not registered."
+        : !DomainName.IsValid(name) ? "A served name is a domain name in lower case."
+        : !fleet.Names.IsKnown(name) && fleet.CommonNames.Count() + fleet.Names.Retiring.Count >= FleetLimits.ServedNames
+            ? $"The fleet serves {FleetLimits.ServedNames} names, which is the limit. Give up one that nobody needs with 'nexaloak dns retire'."
+        : null;
+
+    /// <summary>An operator gives up a name: its records are deleted, and then it is forgotten.</summary>
+    public static Transition Retire(FleetData fleet, RetireName retire, CommandOrigin origin)
+    {
+        string name = retire.Name;
+        if (!fleet.Names.IsKnown(name))
+        {
+            string served = string.Join(", ", fleet.Names.Served);
+            return Transition.Refused(fleet, $"The fleet does not serve {FleetRules.ToText(name)}. It serves {(served.Length == 0 ? "no name yet" : served)}.");
+        }
+
+        if (fleet.Pools.Named(name) is { } pool)
+        {
+            return Transition.Refused(fleet, $"{name} shows the servers in {pool.Country}. Give it up with 'nexaloak countries remove {pool.Country}'.");
+        }
+
+        string[] users = [.. fleet.Nodes.Values.Where(node => IsConfigured(fleet, node, name)).Select(node => node.Name)];
+        if (users.Length > 0)
+        {
+            return Transition.Refused(
+                fleet,
+                $"{name} is the configured name of {string.Join(", ", users)}. Change dns.domain there and start the node again; then retire the old name.");
+        }
+
+        if (!fleet.CommonNames.Except([name]).Any())
+        {
+            return Transition.Refused(fleet, $"{name} is the only name that the fleet serves.");
+        }
+
+        // A server that has crashed with the name in its configuration says it again when it comes back.
+        FleetNames names = fleet.Names with
+        {
+            Configured = fleet.Names.Configured.RemoveRange(fleet.Names.Configured.Where(entry => entry.Value == name).Select(entry => entry.Key)),
+        };
+        return Transition.Accepted(retire.LeaveRecords
+            ? Forget(fleet with { Names = names }, name, origin)
+            : fleet with { Names = names.Retire(name) });
+    }
+
+    /// <summary>An operator has a new name lead to the servers through the DNS provider's own network.</summary>
+    public static Transition Proxy(FleetData fleet, ProxyName proxy)
+    {
+        string? refusal = !DomainName.IsValid(proxy.Name) ? "A served name is a domain name in lower case."
+            : fleet.Names.Proxied == proxy.Name ? null
+            : fleet.Names.Proxied.Length > 0 ? $"{fleet.Names.Proxied} does that already. Give it up first, with 'nexaloak dns retire {fleet.Names.Proxied}'."
+            : fleet.Names.IsKnown(proxy.Name) ? $"{proxy.Name} leads straight to the servers. Take a name that leads nowhere yet."
+            : null;
+        return refusal is not null ? Transition.Refused(fleet, refusal)
+            : Transition.Accepted(fleet with { Names = fleet.Names with { Served = fleet.Names.Served.Add(proxy.Name), Proxied = proxy.Name } });
+    }
+
+    /// <summary>The leader tells which records of others it found, and whether it can keep the names in line.</summary>
+    public static Transition Report(FleetData fleet, ReportRecords report, CommandOrigin origin)
+    {
+        if (!AreDistinct(report.Found, IsFound, found => found.RecordId)
+            || !AreDistinct(report.Notes, IsNote, note => note.Address)
+            || !report.Emptied.All(fleet.Names.Retiring.Contains))
+        {
+            return Transition.Refused(fleet, "The report holds something malformed or twice, or too much.");
+        }
+
+        ImmutableHashSet<string> wanted = [.. fleet.Names.Found.Where(found => found.IsWanted).Select(found => found.RecordId)];
+        FleetData next = fleet with
+        {
+            Names = fleet.Names with
+            {
+                Found =
+                [
+                    .. report.Found.Select(found => FoundRecord.From(found) with { IsWanted = wanted.Contains(found.RecordId) })
+                        .OrderBy(found => found.Name, StringComparer.Ordinal)
+                        .ThenBy(found => found.Address, StringComparer.Ordinal)
+                        .ThenBy(found => found.RecordId, StringComparer.Ordinal),
+                ],
+                Notes = FleetNames.None.Notes.AddRange(report.Notes.Select(note => KeyValuePair.Create(note.Address, note.Text))),
+            },
+            Domain = fleet.Domain with
+            {
+                FailingSinceUnixMs = !report.Failing ? 0 : fleet.Domain.FailingSinceUnixMs is not 0 and var since ? since : origin.TimeUnixMs,
+                NeedsOperator = report.Failing && report.NeedsOperator,
+            },
+        };
+        return Transition.Accepted(report.Emptied.Aggregate(next, (state, name) => Forget(state, name, origin)));
+    }
+
+    /// <summary>An operator lets the fleet take over records. Those that it does not find any more, or has taken over already, don't matter.</summary>
+    public static Transition Adopt(FleetData fleet, AdoptRecords adopt, CommandOrigin origin)
+    {
+        if (adopt.RecordIds.Count > FleetLimits.FoundRecords)
+        {
+            return Transition.Refused(fleet, $"At most {FleetLimits.FoundRecords} records can be taken over at once.");
+        }
+
+        ImmutableHashSet<string> wanted = [.. adopt.RecordIds];
+        return Transition.Accepted(fleet with
+        {
+            Names = fleet.Names with
+            {
+                Found = [.. fleet.Names.Found.Select(found => wanted.Contains(found.RecordId) ? found with { IsWanted = true } : found)],
+            },
+        });
+    }
+
+    // A server that is gone for good would keep its name for ever.
+    private static bool IsConfigured(FleetData fleet, FleetNode node, string name) =>
+        node.Health != NodeHealth.Crashed && fleet.Names.Configured.GetValueOrDefault(node.Name) == name;
+
+    private static FleetData Forget(FleetData fleet, string name, CommandOrigin origin) => fleet with
+    {
+        Names = fleet.Names with
+        {
+            Proxied = fleet.Names.Proxied == name ? "" : fleet.Names.Proxied,
+            Served = fleet.Names.Served.Remove(name),
+            Retiring = fleet.Names.Retiring.Remove(name),
+            Found = fleet.Names.Found.RemoveAll(found => found.Name == name),
+        },
+        Operations = fleet.Operations.SetItems(fleet.Operations
+            .Where(entry => entry.Value.IsUnfinished && entry.Value.Subject.Domain == name)
+            .Select(entry => KeyValuePair.Create(entry.Key, Abandoned(entry.Value, origin)))),
+    };
+
+    private static Operation Abandoned(Operation operation, CommandOrigin origin) =>
+        operation with { State = OperationState.Abandoned, ChangedUnixMs = origin.TimeUnixMs, RetryUnixMs = 0, Note = "The name was retired." };
+
+    private static bool AreDistinct<T>(IReadOnlyCollection<T> items, Func<T, bool> isValid, Func<T, string> key) =>
+        items.Count <= FleetLimits.FoundRecords && items.All(isValid) && items.DistinctBy(key).Count() == items.Count;
+
+    private static bool IsFound(FoundRecordRecord found) => DomainName.IsValid(found.Name) && FleetRules.IsAddress(found.Address)
+        && found.RecordId.Length > 0 && FleetRules.IsText(found.RecordId) && FleetRules.IsText(found.Comment);
+
+    private static bool IsNote(AddressNote note) => FleetRules.IsAddress(note.Address) && note.Text.Length > 0 && FleetRules.IsText(note.Text);
+}

@@ -1,0 +1,52 @@
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Fleet;
+
+/// <summary>Applies commands to the state: pure functions of both, and of the term in which the command was committed.</summary>
+internal static class FleetCommands
+{
+    /// <summary>Applies one command; a command that can't be carried out is refused and changes nothing.</summary>
+    public static Transition Apply(FleetData fleet, Command command, ulong committedTerm)
+    {
+        if (!FleetRules.IsTime(command.TimeUnixMs))
+        {
+            return Transition.Refused(fleet, "The command's time is out of range.");
+        }
+
+        if (!CommandKinds.IsAgreed(fleet, command.KindCase))
+        {
+            return Transition.Refused(fleet, "Not every node is known to know this kind of command: run the same version on all of them.");
+        }
+
+        if (CommandTable.Find(command.KindCase)?.Sender is CommandSender.Leader && command.Term != committedTerm)
+        {
+            return Transition.Refused(fleet, $"The command was made in term {command.Term} and committed in term {committedTerm}.");
+        }
+
+        if (command.Action.Length == 0 || !CommandKinds.IsAgreed(fleet, Command.KindOneofCase.SaveToken))
+        {
+            return CarryOut(fleet, command, committedTerm);
+        }
+
+        if (fleet.Access.HasDone(command.RequestId))
+        {
+            return Transition.Accepted(fleet);
+        }
+
+        Transition done = CarryOut(fleet, command, committedTerm);
+        return done.Reply.Accepted ? done with { Fleet = done.Fleet with { Access = done.Fleet.Access.With(command) } } : done;
+    }
+
+    private static Transition CarryOut(FleetData fleet, Command command, ulong committedTerm)
+    {
+        if (Revisions.IsStale(fleet, command))
+        {
+            return Transition.Refused(fleet, "Another change to the same item came first, so this one was not applied. Try again.");
+        }
+
+        var origin = new CommandOrigin(command.Proposer, committedTerm, command.TimeUnixMs);
+        return CommandTable.Find(command.KindCase)?.Apply(fleet, command, origin)
+            ?? Transition.Refused(fleet, "This version does not know the kind of command.");
+    }
+}

@@ -1,0 +1,47 @@
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Fleet.Health;
+
+/// <summary>Lets the live nodes that watch a service vote on whether it is up.</summary>
+internal static class ServiceElectorate
+{
+    /// <summary>
+    /// What a majority of the live watchers reports about a node's service; unknown without a majority. A node's own word counts only when nobody
+    /// else is alive: a port that answers locally may be cut off from everybody. A service counts as down only if a server that votes finds it down too, where one
+    /// watches it: the others stand in hostile places, and shall not be able to take each other out of the domain.
+    /// </summary>
+    /// <remarks>
+    /// In a fleet of two the other node decides alone. It may be wrong, when only its own way to the port is cut; then the domain is left with one server
+    /// that serves, for the last one is never taken out. If both had to agree, a port that a firewall closed would stay in the domain, and fail half of the
+    /// users.
+    /// </remarks>
+    /// <param name="fleet">The state with the reports.</param>
+    /// <param name="target">The node whose service is in question.</param>
+    /// <param name="isLive">Whether a node's reports are current.</param>
+    /// <param name="sinceTerm">Reports that were last said in an earlier term are left out: what they tell may be over.</param>
+    public static ServiceState Judge(FleetData fleet, string target, Func<FleetNode, bool> isLive, ulong sinceTerm = 0)
+    {
+        if (fleet.Nodes.GetValueOrDefault(target) is { IsBehindNat: true } hidden)
+        {
+            return fleet.Relays.OpenTo(hidden).Any() ? ServiceState.Up : fleet.Relays.To(target).Any(relay => relay.State == RelayState.Shut) ? ServiceState.Down : ServiceState.Unknown;
+        }
+
+        List<FleetNode> watchers = [.. Watchers.Of(fleet, target).Select(name => fleet.Nodes[name]).Where(isLive)];
+        if (watchers.Count == 0 && fleet.Nodes.TryGetValue(target, out FleetNode? self) && isLive(self))
+        {
+            watchers.Add(self);
+        }
+
+        List<FleetNode> down = Saying(ServiceState.Down);
+        return Saying(ServiceState.Up).Count > watchers.Count / 2 ? ServiceState.Up
+            : down.Count > watchers.Count / 2 && (down.Exists(fleet.Membership.Votes) || !watchers.Exists(fleet.Membership.Votes)) ? ServiceState.Down
+            : ServiceState.Unknown;
+
+        List<FleetNode> Saying(ServiceState state) => watchers.FindAll(watcher =>
+            fleet.Reports.GetValueOrDefault(new ReportKey(watcher.Name, target)) is { } report && report.State == state && report.Term >= sinceTerm);
+    }
+
+    /// <summary>The same, by the replicated verdicts on who is reachable.</summary>
+    public static ServiceState Judge(FleetData fleet, string target) => Judge(fleet, target, node => node.Control == ControlState.Reachable);
+}

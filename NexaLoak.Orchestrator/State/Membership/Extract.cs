@@ -1,0 +1,79 @@
+using System.Collections.Immutable;
+using NexaLoak.Orchestrator.Fleet.Bans;
+using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Mesh;
+using NexaLoak.Orchestrator.Fleet.Mesh.Guests;
+using NexaLoak.Orchestrator.Fleet.Provisioning;
+using NexaLoak.Orchestrator.Fleet.Vpn;
+
+namespace NexaLoak.Orchestrator.Fleet.Membership;
+
+/// <summary>
+/// What a server gets to know that does not vote: its own part of the state. Such servers stand in hostile places, and whoever takes one shall find nothing about
+/// the others but the addresses that it has to watch, and those that it has links to.
+/// </summary>
+internal static class Extract
+{
+    /// <summary>The part of a registered server: a pure function.</summary>
+    public static FleetData For(FleetData fleet, string name)
+    {
+        FleetNode self = fleet.Nodes[name];
+        FleetNode[] watched = [.. Watchers.TargetsOf(fleet, name).Where(node => node != self)];
+        return new FleetData
+        {
+            Nodes = FleetData.Empty.Nodes.Add(name, self).AddRange(watched.Select(node => KeyValuePair.Create(node.Name, Target(node)))),
+            Reports = FleetData.Empty.Reports.AddRange(fleet.Reports.Where(report => report.Key.Observer == name)),
+            Published = FleetData.Empty.Published.AddRange(fleet.Published.Where(published => published.Key == self.Address)),
+            AgreedKinds = fleet.AgreedKinds,
+            Services = FleetData.Empty.Services
+                .AddRange(fleet.Services.Where(service => service.Key == name))
+                .AddRange(watched.Where(node => fleet.Services.GetValueOrDefault(node.Name) is { Answers: true })
+                    .Select(node => KeyValuePair.Create(node.Name, ServiceVerdict.None with { Answers = true }))),
+            Vpn = fleet.Vpn,
+            DocumentUses = FleetData.Empty.DocumentUses.AddRange(fleet.DocumentUses.Where(use => use.Key == name)),
+            Rollout = fleet.Rollout is { } rollout && rollout.Current == name ? rollout : null,
+            Ipv6 = FleetData.Empty.Ipv6.AddRange(fleet.Ipv6.Where(server => server.Key == name)),
+            Machines = Rented(fleet.Machines.Of(name)),
+            Users = fleet.Users.Nameless,
+            Devices = fleet.Devices.OnlyRefused,
+            Traffic = fleet.Traffic.OnlyMark(name),
+            Engine = FleetEngine.None with { Name = fleet.Engine.On(name), Offers = FleetEngine.None.Offers.AddRange(fleet.Engine.Offers.Where(offer => offer.Key == name)) },
+            Relays = fleet.Relays.Of(name),
+            Bans = PageAccess(fleet.Bans),
+            Mesh = FleetMesh.Extract(fleet, self.RaftId),
+            Guests = FleetGuests.Extract(fleet.Guests, self.RaftId),
+            Membership = FleetMembership.None with { Revocations = fleet.Membership.Revocations },
+        };
+    }
+
+    // The public keys that verify probe agents, and nothing of where the agents are.
+    private static FleetBans PageAccess(FleetBans bans) => FleetBans.None with
+    {
+        Page = bans.Page,
+        Probes = FleetBans.None.Probes.AddRange(
+            bans.Probes.Select(probe => KeyValuePair.Create(probe.Key, probe.Value with { Network = "", Country = "" }))),
+    };
+
+    // The address that it is to take, and nothing of who rents it out and why.
+    private static FleetMachines Rented(Machine? machine) => machine is not { NextAddress.Length: > 0 } ? FleetMachines.None : FleetMachines.None.With(new Machine
+    {
+        Id = "",
+        Name = machine.Name,
+        Cloud = "",
+        Region = "",
+        Stages = [new StageTime(machine.Stage, 0)],
+        NextAddress = machine.NextAddress,
+    });
+
+    // Where its service is, and nothing else.
+    private static FleetNode Target(FleetNode node) => new()
+    {
+        Name = node.Name,
+        RaftId = node.RaftId,
+        Address = node.Address,
+        ServicePort = node.ServicePort,
+        ApiAddress = "",
+        RegisteredUnixMs = 0,
+    };
+}

@@ -1,0 +1,128 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Security.Cryptography;
+using Google.Protobuf;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
+using NexaLoak.Orchestrator.Fleet.Mesh.Guests;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Fleet.Membership;
+
+/// <summary>Commands by which a server joins.</summary>
+internal static class JoinCommands
+{
+    private const long LongestOfferMs = 3_600_000;
+
+    /// <summary>An operator offers a place.</summary>
+    public static Transition Offer(FleetData fleet, OfferJoin offer, CommandOrigin origin)
+    {
+        ImmutableSortedDictionary<string, JoinOffer> offers = fleet.Membership.Offers;
+        offers = offers.RemoveRange(offers.Where(known => known.Value.ExpiresUnixMs < origin.TimeUnixMs).Select(known => known.Key));
+        string? refusal =
+            offer.SecretHash.Length != SHA256.HashSizeInBytes ? "A token's hash has 32 bytes."
+            : offer.ExpiresUnixMs - origin.TimeUnixMs is <= 0 or > LongestOfferMs ? "A token can be used for at most an hour."
+            : offer.Name.Length > 0 && !FleetRules.IsName(offer.Name) ? $"A server's name is 1 to {FleetLimits.NameLength} lower-case letters, digits and hyphens."
+            : fleet.Nodes.ContainsKey(offer.Name) ? $"The fleet has a server {offer.Name} already. Choose another name, or remove that server first."
+            : offer.Address.Length > 0 && !FleetRules.IsAddress(offer.Address) ? "A server's address is an IPv4 address of a single host in dotted form."
+            : fleet.NodeByAddress(offer.Address) is { } neighbour ? $"{offer.Address} is the address of {neighbour.Name}. Remove that server first."
+            : offers.Values.Count(known => known.Key.IsEmpty) >= FleetLimits.JoinOffers ? $"{FleetLimits.JoinOffers} tokens can be used at the moment, which is the limit. Wait until some expire."
+            : null;
+        return refusal is not null ? Transition.Refused(fleet, refusal) : Transition.Accepted(fleet with
+        {
+            Membership = fleet.Membership with { Offers = offers.SetItem(Digits(offer.SecretHash), new JoinOffer(offer.Name, offer.Address, offer.ExpiresUnixMs)) },
+        });
+    }
+
+    /// <summary>A server takes the place. The same server may ask again: its first answer may have got lost.</summary>
+    public static Transition Join(FleetData fleet, JoinFleet join, CommandOrigin origin)
+    {
+        if (!fleet.Membership.Offers.TryGetValue(Digits(join.SecretHash), out JoinOffer? offer))
+        {
+            return Transition.Refused(fleet, "The fleet does not know this token. Make a new one on a server that votes, with 'nexaloak join-token'.");
+        }
+
+        if (!offer.Key.IsEmpty)
+        {
+            return offer.Key == join.Key && fleet.Nodes.GetValueOrDefault(offer.Node)?.Profile.Key == join.Key
+                ? Transition.Accepted(fleet)
+                : Transition.Refused(fleet, WhyUsed(offer));
+        }
+
+        ulong id = NextId(fleet, join.AboveId);
+        string address = join.IsBehindNat ? PrivateAddress.Of(id) : join.Address;
+        string name = offer.Name.Length > 0 ? offer.Name : join.Name.Length > 0 ? join.Name : FreeName(fleet, id);
+        if (WhyNotJoin(fleet, offer, join, name, address, origin.TimeUnixMs) is { } refusal)
+        {
+            return Transition.Refused(fleet, refusal);
+        }
+
+        var node = new FleetNode
+        {
+            Name = name,
+            RaftId = id,
+            Address = address,
+            ServicePort = (int)join.ServicePort,
+            ApiAddress = "",
+            RegisteredUnixMs = origin.TimeUnixMs,
+            Profile = new ServerProfile { Key = join.Key, Country = join.Country, Provider = join.Provider },
+            RaftAddress = string.Create(CultureInfo.InvariantCulture, $"{address}:{join.RaftPort}"),
+            IsBehindNat = join.IsBehindNat,
+        };
+        JoinOffer used = offer with { Key = join.Key, Node = name, UsedFrom = join.Address, UsedUnixMs = origin.TimeUnixMs };
+        return Transition.Accepted((fleet with
+        {
+            Nodes = fleet.Nodes.Add(name, node),
+            Membership = fleet.Membership with { HighestId = id, Offers = fleet.Membership.Offers.SetItem(Digits(join.SecretHash), used) },
+        }).WithIncident(IncidentKind.Registered, origin.TimeUnixMs, name, node.Address));
+    }
+
+    /// <summary>Somebody else showed a secret that is used up: it is known to more than one.</summary>
+    public static Transition Contest(FleetData fleet, ContestOffer contest, CommandOrigin origin)
+    {
+        string hash = Digits(contest.SecretHash);
+        if (!fleet.Membership.Offers.TryGetValue(hash, out JoinOffer? offer) || offer.Key.IsEmpty || !FleetRules.IsAddress(contest.Address))
+        {
+            return Transition.Refused(fleet, "There is no used token with this hash, or the address is malformed.");
+        }
+
+        JoinOffer contested = offer with { ContestedFrom = contest.Address, ContestedUnixMs = origin.TimeUnixMs };
+        return Transition.Accepted(fleet with { Membership = fleet.Membership with { Offers = fleet.Membership.Offers.SetItem(hash, contested) } });
+    }
+
+    /// <summary>A Raft id that nobody of the fleet has had.</summary>
+    /// <param name="fleet">What the fleet knows.</param>
+    /// <param name="above">The highest one that Raft itself knows of.</param>
+    public static ulong NextId(FleetData fleet, ulong above) =>
+        FleetGuests.FreeId(fleet.Guests, Math.Max(Math.Max(fleet.Membership.HighestId, above), fleet.Nodes.Values.Max(node => (ulong?)node.RaftId) ?? 0) + 1);
+
+    /// <summary>The hash of a secret, as the state's key.</summary>
+    public static string Digits(ByteString hash) => Convert.ToHexStringLower(hash.Span);
+
+    private static string? WhyNotJoin(FleetData fleet, JoinOffer offer, JoinFleet join, string name, string address, long now) =>
+        offer.ExpiresUnixMs < now ? $"The token expired at {Moment(offer.ExpiresUnixMs)}; by the fleet's clock it is {Moment(now)}. Make a new one."
+        : offer.Address.Length > 0 && offer.Address != join.Address ? $"The token is for the server at {offer.Address}, and this one is at {join.Address}."
+        : !FleetRules.IsAddress(join.Address) ? $"The fleet sees this server at {FleetRules.ToText(join.Address)}, which is not a public IPv4 address."
+        : !FleetRules.IsName(name) ? $"A server's name is 1 to {FleetLimits.NameLength} lower-case letters, digits and hyphens."
+        : fleet.Nodes.ContainsKey(name) ? $"The fleet has a server {name} already. Choose another name, or remove that server first."
+        : join.IsBehindNat && !CommandKinds.IsAgreed(fleet, Command.KindOneofCase.SeekRelays) ? "Not all servers know how to reach one behind NAT yet: run the same version on all of them."
+        : fleet.NodeByAddress(address) is { } neighbour ? $"{address} is the address of {neighbour.Name}. Remove that server first."
+        : fleet.Nodes.Count >= FleetLimits.Nodes ? $"The fleet has {FleetLimits.Nodes} servers, which is the limit."
+        : !FleetRules.IsPort(join.ServicePort) || !FleetRules.IsPort(join.RaftPort) ? "A port is 1 to 65535."
+        : join.Key.Length is 0 or > FleetLimits.KeyBytes || !MembershipCommands.IsLabel(join.Country) || !MembershipCommands.IsLabel(join.Provider)
+            ? "The server's key, country or provider is malformed."
+        : null;
+
+    private static string WhyUsed(JoinOffer offer) =>
+        $"The token was used at {Moment(offer.UsedUnixMs)} from {offer.UsedFrom}, by a server that is {offer.Node} now. A token is for one server: make a new one. "
+        + "If that was not your server, remove it with 'nexaloak remove --seized'.";
+
+    private static string FreeName(FleetData fleet, ulong id)
+    {
+        string name = string.Create(CultureInfo.InvariantCulture, $"n{id}");
+        return fleet.Nodes.ContainsKey(name) ? FreeName(fleet, id + 1) : name;
+    }
+
+    private static string Moment(long unixMs) =>
+        DateTimeOffset.FromUnixTimeMilliseconds(unixMs).ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture);
+}

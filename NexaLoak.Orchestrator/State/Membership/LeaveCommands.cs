@@ -1,0 +1,114 @@
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Provisioning;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Fleet.Membership;
+
+/// <summary>Commands by which a server takes leave, for a while or for good.</summary>
+internal static class LeaveCommands
+{
+    /// <summary>An operator drains a server, or ends that.</summary>
+    public static Transition Drain(FleetData fleet, DrainNode drain, CommandOrigin origin)
+    {
+        if (!fleet.Nodes.TryGetValue(drain.Name, out FleetNode? node))
+        {
+            return Unknown(fleet, drain.Name);
+        }
+
+        if (drain.IsOver && node.RemovalDueUnixMs != 0)
+        {
+            return Transition.Refused(fleet, $"{node.Name} is leaving the fleet for good. Let it join anew afterwards.");
+        }
+
+        return drain.IsOver == (node.DrainedUnixMs == 0)
+            ? Transition.Accepted(fleet)
+            : Transition.Accepted((fleet with { Nodes = fleet.Nodes.SetItem(node.Name, node with { DrainedUnixMs = drain.IsOver ? 0 : origin.TimeUnixMs }) })
+                .WithIncident(drain.IsOver ? IncidentKind.Undrained : IncidentKind.Drained, origin.TimeUnixMs, node.Name, node.Address));
+    }
+
+    /// <summary>An operator has a server leave.</summary>
+    public static Transition Remove(FleetData fleet, RemoveNode remove, CommandOrigin origin)
+    {
+        if (!fleet.Nodes.TryGetValue(remove.Name, out FleetNode? node))
+        {
+            return Unknown(fleet, remove.Name);
+        }
+
+        if (fleet.Membership.Voters.Count == 1 && fleet.Membership.Votes(node))
+        {
+            return Transition.Refused(fleet, $"{node.Name} is the only server that votes: without it there is no fleet. Let others join and admit them first.");
+        }
+
+        if (!FleetRules.IsTime(remove.DueUnixMs))
+        {
+            return Transition.Refused(fleet, "The time of the removal is out of range.");
+        }
+
+        // Whoever says it again can only make it sooner and graver.
+        long due = Math.Max(1, remove.DueUnixMs);
+        FleetNode leaving = node with
+        {
+            DrainedUnixMs = node.DrainedUnixMs == 0 ? origin.TimeUnixMs : node.DrainedUnixMs,
+            RemovalDueUnixMs = node.RemovalDueUnixMs == 0 ? due : Math.Min(due, node.RemovalDueUnixMs),
+        };
+        FleetData next = fleet with { Nodes = fleet.Nodes.SetItem(node.Name, leaving) };
+        return Transition.Accepted(remove.IsSeized ? LockOut(next, node, origin) : next);
+    }
+
+    /// <summary>The leader ends a server's membership: nobody knows its key from now on, and a certificate that it had is revoked.</summary>
+    public static Transition Forget(FleetData fleet, ForgetNode forget, CommandOrigin origin)
+    {
+        if (!fleet.Nodes.TryGetValue(forget.Name, out FleetNode? node))
+        {
+            return Unknown(fleet, forget.Name);
+        }
+
+        if (node.RemovalDueUnixMs == 0 || fleet.Membership.Votes(node))
+        {
+            return Transition.Refused(fleet, $"{node.Name} is not to leave, or votes still.");
+        }
+
+        return Transition.Accepted((fleet with
+        {
+            Nodes = fleet.Nodes.Remove(node.Name),
+            Reports = fleet.Reports.RemoveRange(fleet.Reports.Keys.Where(key => key.Observer == node.Name || key.Target == node.Name)),
+            Services = fleet.Services.Remove(node.Name),
+            DocumentUses = fleet.DocumentUses.Remove(node.Name),
+            Bans = fleet.Bans.Without(node.Name),
+            Ipv6 = fleet.Ipv6.Remove(node.Name),
+            Vitals = fleet.Vitals.Remove(node.Name),
+            Engine = fleet.Engine with { Offers = fleet.Engine.Offers.Remove(node.Name) },
+            Traffic = fleet.Traffic.Without(node.Name),
+            Pools = fleet.Pools.Without(node.Name),
+            Speeds = fleet.Speeds.Remove(node.Name),
+            Relays = fleet.Relays.Without(node.Name),
+            Mesh = fleet.Mesh.Without(node.RaftId),
+            Devices = fleet.Devices.Without(node.Name).Judge(fleet.Users),
+            Machines = MachineCommands.Release(fleet.Machines, node.Name, origin.TimeUnixMs),
+            Names = fleet.Names with { Configured = fleet.Names.Configured.Remove(node.Name) },
+            Membership = Revoke(fleet.Membership, node) with
+            {
+                HighestId = Math.Max(fleet.Membership.HighestId, node.RaftId),
+                Admissions = fleet.Membership.Admissions.Remove(node.Name),
+                Unconfirmed = fleet.Membership.Unconfirmed.Remove(node.Name),
+            },
+        }).WithIncident(IncidentKind.Removed, origin.TimeUnixMs, node.Name, node.Address));
+    }
+
+    // Whoever has the server has what it knew, and its certificate: that is refused at once, before the server has left in order.
+    private static FleetData LockOut(FleetData fleet, FleetNode node, CommandOrigin origin)
+    {
+        bool wasTrusted = fleet.Membership.Votes(node) || fleet.Membership.Admissions.ContainsKey(node.Name);
+        FleetMembership revoked = Revoke(fleet.Membership, node);
+        return fleet with { Mesh = fleet.Mesh.Without(node.RaftId), Membership = revoked with { Seizures = revoked.Seizures.SetItem(node.Name, new Seizure(origin.TimeUnixMs, wasTrusted)) } };
+    }
+
+    private static FleetMembership Revoke(FleetMembership membership, FleetNode node)
+    {
+        string[] revocations = [membership.Admissions.GetValueOrDefault(node.Name)?.Revocation ?? "", node.Profile.Revocation];
+        return membership with { Revocations = membership.Revocations.Union(revocations.Where(text => text.Length > 0)) };
+    }
+
+    private static Transition Unknown(FleetData fleet, string name) =>
+        Transition.Refused(fleet, $"The fleet has no server {FleetRules.ToText(name)}. 'nexaloak status' lists all.");
+}

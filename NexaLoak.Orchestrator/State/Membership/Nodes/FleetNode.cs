@@ -1,0 +1,58 @@
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+
+/// <summary>A registered node. Times are milliseconds since 1970-01-01 UTC, by the clock of whoever proposed the change.</summary>
+internal sealed record FleetNode
+{
+    /// <summary>Short name, such as "n1"; unique.</summary>
+    public required string Name { get; init; }
+
+    /// <summary>Its Raft id; unique.</summary>
+    public required ulong RaftId { get; init; }
+
+    /// <summary>Public IPv4 address in dotted form; unique.</summary>
+    public required string Address { get; init; }
+
+    /// <summary>TCP port of its VPN service.</summary>
+    public required int ServicePort { get; init; }
+
+    /// <summary>Where its HTTP API listens.</summary>
+    public required string ApiAddress { get; init; }
+
+    /// <summary>When it registered first.</summary>
+    public required long RegisteredUnixMs { get; init; }
+
+    /// <summary>The leader's verdict: decides whether the domain names the node.</summary>
+    public NodeHealth Health { get; init; }
+
+    /// <summary>When <see cref="Health"/> changed last; 0 before the first verdict.</summary>
+    public long HealthSinceUnixMs { get; init; }
+
+    /// <summary>Whether the leader hears the node's Raft messages.</summary>
+    public ControlState Control { get; init; }
+
+    /// <summary>When <see cref="Control"/> changed last; 0 before the first verdict.</summary>
+    public long ControlSinceUnixMs { get; init; }
+
+    /// <summary>Term of the leader that judged <see cref="Control"/>.</summary>
+    public ulong ControlTerm { get; init; }
+
+    /// <summary>What it tells of itself beyond its addresses.</summary>
+    public ServerProfile Profile { get; init; } = ServerProfile.None;
+
+    /// <summary>Where its Raft port is once it votes, as <c>address:port</c>; empty for a server that the fleet was founded with.</summary>
+    public string RaftAddress { get; init; } = "";
+
+    /// <summary>Since when an operator wants it out of the domain; 0 when he does not.</summary>
+    public long DrainedUnixMs { get; init; }
+
+    /// <summary>When it is to leave the fleet; 0 when it stays.</summary>
+    public long RemovalDueUnixMs { get; init; }
+
+    /// <summary>Since when the leader wants it to vote; 0 when it does not.</summary>
+    public long SummonedUnixMs { get; init; }
+
+    /// <summary>Whether it can't be reached from outside, but through others. Then its address is its <see cref="PrivateAddress"/>.</summary>
+    public bool IsBehindNat { get; init; }
+}

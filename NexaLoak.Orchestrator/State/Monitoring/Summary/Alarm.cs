@@ -1,0 +1,7 @@
+namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+
+/// <summary>A trouble that an operator wants to be told of.</summary>
+/// <param name="Key">What stays the same as long as it goes on.</param>
+/// <param name="Server">The server that it is about; empty for the fleet.</param>
+/// <param name="Text">What to tell.</param>
+internal sealed record Alarm(string Key, string Server, string Text);

@@ -1,0 +1,42 @@
+using System.Collections.Immutable;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Vitals;
+
+namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+
+/// <summary>Finds what an operator wants to be told of without asking: a pure function.</summary>
+internal static class Alarms
+{
+    private const uint LeastDiskMib = 256;
+    private const long CertificateMs = 7 * 86_400_000L;
+
+    /// <summary>The troubles of now, each with a key that stays the same as long as it goes on.</summary>
+    /// <param name="fleet">The state.</param>
+    /// <param name="view">The leader's view.</param>
+    /// <param name="certificateEndsUnixMs">When the domain's certificate ends; 0 for none.</param>
+    public static IReadOnlyList<Alarm> Of(FleetData fleet, NodeView view, long certificateEndsUnixMs)
+    {
+        ImmutableArray<ServerSummary> servers = ServerReview.Fresh(fleet, view);
+        return
+        [
+            .. servers.Select(server => (server.Name, Text: Describe(fleet, server))).Where(server => server.Text is not null).Select(server => new Alarm($"server/{server.Name}", server.Name, server.Text!)),
+            .. fleet.Vitals.Where(server => server.Value.DiskFreeMib is > 0 and < LeastDiskMib).Select(server => Full(server.Key, server.Value)),
+            .. certificateEndsUnixMs != 0 && certificateEndsUnixMs - view.NowUnixMs < CertificateMs
+                ? [new Alarm("certificate", "", $"The domain's certificate ends {Words.Moment(certificateEndsUnixMs)}, and was not renewed. 'nexaloak certificate' says why.")]
+                : (Alarm[])[],
+            .. Findings.Beside(fleet, view, servers).Where(finding => finding.Level == VerdictLevel.NeedsYou).DistinctBy(finding => finding.Headline)
+                .Select(finding => new Alarm($"fleet/{FleetRules.ToText(finding.Headline, FleetLimits.TextLength / 2)}", "", $"{Words.Sentence(finding.Headline)} {finding.You}")),
+        ];
+    }
+
+    private static Alarm Full(string server, ServerVitals vitals) =>
+        new($"disk/{server}", server, $"The disk of {server} is nearly full: {vitals.DiskFreeMib} MiB are free. The node stops when it can't write.");
+
+    private static string? Describe(FleetData fleet, ServerSummary server) => server.State switch
+    {
+        ServerState.Crashed => $"{server.Name} has crashed.",
+        ServerState.Down => $"The VPN service of {server.Name} is down.",
+        ServerState.Silent => $"The fleet does not hear {server.Name}.",
+        ServerState.Banned => $"{server.Name} is banned: {fleet.Bans.Bans.GetValueOrDefault(server.Name)?.Describe() ?? "its users don't reach it"}.",
+        _ => null,
+    };
+}

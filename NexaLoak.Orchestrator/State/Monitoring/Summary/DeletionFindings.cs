@@ -1,0 +1,105 @@
+using NexaLoak.Orchestrator.Fleet.Provisioning;
+using NexaLoak.Orchestrator.Protos;
+using Raft.Core.Node.Recovery;
+
+namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+
+/// <summary>Reports deletions that are planned, held back or stuck.</summary>
+internal static class DeletionFindings
+{
+    private const long StuckMs = 10 * TimeSpan.MillisecondsPerMinute;
+
+    /// <summary>How much of the deletion limit is used; <c>null</c> without a cloud config.</summary>
+    public static string? Describe(FleetData fleet, ulong term, long nowUnixMs)
+    {
+        FleetDeletions deletions = fleet.Machines.Deletions;
+        return fleet.Machines.Limits is null ? null
+            : DeletionRules.ArePaused(fleet, term) ? "paused since a restore or recovery, until 'nexaloak clouds allow-deletions'"
+            : DeletionRules.AreReplicated(fleet) ? $"{deletions.WithinHour(nowUnixMs).Count} of {deletions.PerHour} in the last hour"
+            : $"at most {deletions.PerHour} an hour, counted by the leader until the upgrade is finished";
+    }
+
+    /// <summary>The unknown servers, for display. Until an upgrade is finished the state has only their handles.</summary>
+    public static IEnumerable<UnknownServer> UnknownServers(FleetData fleet) => fleet.Machines.Deletions.Unknown.Values.Concat(
+        from orphan in fleet.Machines.Orphans
+        let parts = orphan.Key.Split('/', 2)
+        select new UnknownServer("", parts[1], parts[0], "", "")
+        {
+            Decision = InterimDecisions.ShownFor(fleet, orphan.Key), SinceUnixMs = orphan.Value,
+        });
+
+    /// <summary>The findings.</summary>
+    public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view)
+    {
+        string? obstacle = DeletionRules.WhyNot(fleet, view.Term, view.NowUnixMs);
+        Verdict[] findings =
+        [
+            .. UnknownServers(fleet).Select(server => Unknown(server, obstacle, view.NowUnixMs)).OfType<Verdict>(),
+            .. fleet.Machines.Machines.Values.Select(machine => Provisioned(fleet, machine, view.NowUnixMs)).OfType<Verdict>(),
+            .. obstacle is null ? [] : Superseded(fleet),
+            .. DeletionRules.ArePaused(fleet, view.Term) ? JoinedLater(fleet, view.Term) : [],
+        ];
+        return obstacle is not null && Array.Exists(findings, finding => finding.Level == VerdictLevel.NeedsYou)
+            ? [.. findings, new Verdict(VerdictLevel.NeedsYou, "Automatic deletions are on hold", 0, "", obstacle)]
+            : findings;
+    }
+
+    private static Verdict? Unknown(UnknownServer server, string? obstacle, long nowUnixMs) => server.Decision switch
+    {
+        ServerDecision.None => Undecided(server, obstacle),
+        ServerDecision.Keep => null,
+        _ when nowUnixMs - server.SinceUnixMs >= StuckMs => Stuck(server.Title, server.SinceUnixMs, server.Error, ""),
+        _ => new Verdict(
+            VerdictLevel.Handled, $"{server.Title} is being deleted", server.SinceUnixMs, Words.Sentence(server.Error),
+            Findings.NothingToDo),
+    };
+
+    private static Verdict Undecided(UnknownServer server, string? obstacle) => new(
+        obstacle is null ? VerdictLevel.Handled : VerdictLevel.NeedsYou,
+        $"The fleet has no record of the server {server.Title}, which carries its labels",
+        server.SinceUnixMs,
+        obstacle is null ? $"{server.Title} will be deleted." : $"{server.Title} keeps running.",
+        $"Run 'nexaloak clouds keep {server.Handle}' or 'nexaloak clouds delete {server.Handle}'.");
+
+    private static Verdict? Provisioned(FleetData fleet, Machine machine, long nowUnixMs) => machine switch
+    {
+        { Stage: MachineStage.Deleting } when nowUnixMs - machine.StageUnixMs >= StuckMs =>
+            Stuck(machine.Name, machine.StageUnixMs, machine.Note, $" and run 'nexaloak clouds forget {machine.Name}'"),
+        { IsComing: true } when MachineMembers.IsNameTaken(fleet, machine) => new Verdict(
+            VerdictLevel.NeedsYou, $"Another server joined as {machine.Name} while the fleet provisioned one of that name", 0, "",
+            $"Run 'nexaloak remove {machine.Name}', which also cancels the order, and let your server join under another name."),
+        { IsComing: true } when machine.Note.StartsWith(DeletionRules.HeldNote, StringComparison.Ordinal) => new Verdict(
+            VerdictLevel.NeedsYou, $"Provisioning {machine.Name} did not finish", machine.StageUnixMs, "",
+            $"Run 'nexaloak clouds delete {machine.Name}' unless it has users."),
+        _ => null,
+    };
+
+    private static Verdict Stuck(string server, long sinceUnixMs, string error, string then) => new(
+        VerdictLevel.NeedsYou,
+        $"The deletion of {server} is stuck, and it may still be billed",
+        sinceUnixMs,
+        "The fleet keeps trying.",
+        $"Fix the cause ({(error.Length > 0 ? error : "the provider still lists it")}), "
+            + $"or delete the server and its addresses at the provider{then}.");
+
+    private static IEnumerable<Verdict> Superseded(FleetData fleet) =>
+        from pair in MachineMembers.Superseded(fleet)
+        where !pair.Successor.IsRequested
+        select new Verdict(
+            VerdictLevel.NeedsYou, $"{pair.Member.Name} was replaced, but is not deleted", pair.Successor.ServedUnixMs, "",
+            $"'nexaloak remove {pair.Member.Name}' deletes it now.");
+
+    // No provider lists an operator's own servers. Their DNS records are the only trace of those that joined after the backup.
+    private static IEnumerable<Verdict> JoinedLater(FleetData fleet, ulong term) =>
+        from record in fleet.Operations.Values
+            .Where(operation => operation.Reason == UnassignReason.Stale && operation.Term + QuorumRecovery.TermGap > term)
+            .Select(operation => (operation.Subject.Node, operation.Subject.Address, operation.BegunUnixMs))
+            .DistinctBy(removed => removed.Node)
+        where !fleet.Nodes.ContainsKey(record.Node) && fleet.NodeByAddress(record.Address) is null
+            && !fleet.Incidents.Exists(incident => incident.Kind == IncidentKind.Removed && incident.Node == record.Node)
+            && !fleet.Machines.Deletions.Unknown.Values.Any(server => server.Address == record.Address || server.Name == record.Node)
+        select new Verdict(
+            VerdictLevel.NeedsYou, $"The restored state has no record of {record.Node} ({record.Address})", record.BegunUnixMs,
+            $"If {record.Node} still runs, it serves the users that it knows.",
+            $"To make {record.Node} a member, let it join again with 'nexaloak join-token'.");
+}

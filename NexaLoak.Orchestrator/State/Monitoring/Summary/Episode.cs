@@ -1,0 +1,10 @@
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+
+/// <summary>Something that befell a server, and how it ended.</summary>
+/// <param name="TimeUnixMs">When it began.</param>
+/// <param name="Kind">What it was.</param>
+/// <param name="Text">What it was, in words.</param>
+/// <param name="Outcome">What became of it; <c>null</c> while it goes on.</param>
+internal sealed record Episode(long TimeUnixMs, IncidentKind Kind, string Text, string? Outcome);

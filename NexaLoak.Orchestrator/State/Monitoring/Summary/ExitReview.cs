@@ -1,0 +1,56 @@
+using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+
+/// <summary>Sums up what a server can tell that does not vote: of itself, and whether it hears the fleet.</summary>
+internal static class ExitReview
+{
+    // Longer than it takes to find another voter.
+    private const long PatienceMs = 30_000;
+
+    /// <summary>The summary.</summary>
+    public static FleetSummary Of(FleetData fleet, NodeView view)
+    {
+        List<Verdict> findings =
+            [.. Findings.Trouble(view), .. VpnFindings.Of(fleet, view), .. Contact(view), .. ControllerFindings.Of(fleet, view)];
+        Verdict verdict = findings.Count > 0
+            ? findings.MaxBy(finding => finding.Level)!
+            : new Verdict(
+                VerdictLevel.Well, $"{view.Name} serves, and hears the fleet", view.StartedUnixMs, "It does not vote, and knows of itself only.",
+                $"For the whole fleet, ask {Words.List([.. view.Members.Values])}.");
+        return new FleetSummary(verdict, fleet.Nodes.TryGetValue(view.Name, out FleetNode? self) ? [Own(fleet, view, self)] : []);
+    }
+
+    private static IEnumerable<Verdict> Contact(NodeView view)
+    {
+        if (view.IsFresh)
+        {
+            return [];
+        }
+
+        long since = Math.Max(view.LeaderHeardUnixMs, view.StartedUnixMs);
+        string voters = Words.List([.. view.Members.Values]);
+        return view.NowUnixMs - since < PatienceMs
+            ? [new Verdict(VerdictLevel.Handled, $"{view.Name} calls the fleet", since, "", "Nothing yet: it takes a few seconds.")]
+            : [new Verdict(
+                VerdictLevel.NeedsYou,
+                $"{view.Name} reaches no server that votes",
+                since,
+                "It goes on serving as it last heard.",
+                $"See to it that nexaloak runs on {voters}, and that {view.Name} reaches their fleet ports.")];
+    }
+
+    private static ServerSummary Own(FleetData fleet, NodeView view, FleetNode self)
+    {
+        ServiceReport? seen = view.Sightings.GetValueOrDefault(self.Name);
+        ServerState state = seen?.State switch
+        {
+            ServiceState.Up => ServerState.Healthy,
+            ServiceState.Down => ServerState.Down,
+            _ => ServerState.New,
+        };
+        return new ServerSummary(self.Name, self.Address, state, seen?.SinceUnixMs ?? 0, fleet.Published.ContainsKey(self.Address), "by its own probe");
+    }
+}

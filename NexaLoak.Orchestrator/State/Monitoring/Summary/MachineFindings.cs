@@ -1,0 +1,59 @@
+using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Fleet.Provisioning;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+
+/// <summary>Finds what there is to say about servers that the fleet rents, or would like to.</summary>
+internal static class MachineFindings
+{
+    // So long after the last try the operator has seen why, or nobody minds.
+    private const long MemoryMs = 6 * 3_600_000L;
+
+    /// <summary>What there is to say.</summary>
+    public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view)
+    {
+        FleetMachines machines = fleet.Machines;
+        return machines.Limits is null && machines.Machines.IsEmpty ? DeletionFindings.Of(fleet, view) :
+        [
+            .. DeletionFindings.Of(fleet, view),
+            .. machines.Machines.Values.Where(machine => machine.IsStanding && machine.Stage != MachineStage.Serving).Select(UnderWay),
+            .. machines.Machines.Values.Where(machine => IsGivenUp(machines, machine, view.NowUnixMs)).Select(GivenUp),
+            .. Held(fleet, view.NowUnixMs),
+            .. machines.Closed.Where(closed => !closed.Key.Contains('/', StringComparison.Ordinal) && closed.Value.UntilUnixMs > view.NowUnixMs).Select(closed => Closed(closed.Key, closed.Value)),
+        ];
+    }
+
+    private static Verdict UnderWay(Machine machine) => new(
+        VerdictLevel.Handled,
+        $"{machine.Name} is {MachineReview.Describe(machine)}",
+        machine.StageUnixMs,
+        $"{machine.Name} was rented in {machine.Place}, {machine.Cause}.{(machine.Note.Length > 0 ? $" {Words.Sentence(machine.Note)}" : "")}",
+        Findings.NothingToDo);
+
+    private static bool IsGivenUp(FleetMachines machines, Machine machine, long nowUnixMs) =>
+        machine is { Stage: MachineStage.Gone, ServedUnixMs: 0, Failure.Length: > 0 } && nowUnixMs - machine.StageUnixMs < MemoryMs
+        && machines.Machines.Values.All(other => other.After != machine.Id && (other.OrderedUnixMs <= machine.OrderedUnixMs || other.ServedUnixMs == 0));
+
+    private static Verdict GivenUp(Machine machine) => new(
+        VerdictLevel.NeedsYou,
+        $"{machine.Name} could not be set up in {machine.Place}",
+        machine.StageUnixMs,
+        $"{machine.Name} was given back: {Words.Sentence(machine.Failure)}",
+        "Put right what kept it from its work, if it is not tried again within minutes. 'nexaloak provision' tries at once.");
+
+    private static IEnumerable<Verdict> Held(FleetData fleet, long nowUnixMs) =>
+        from node in fleet.Nodes.Values
+        where node.DrainedUnixMs == 0 && NodeConditions.Of(fleet, node) is NodeCondition.Crashed or NodeCondition.Banned
+            && fleet.Machines.Machines.Values.All(machine => MachineMembers.ReplacedBy(fleet, machine) != node)
+        let refusal = MachineGates.WhyNotOrder(fleet, new OrderMachine { Replaces = node.Name }, nowUnixMs)
+        where refusal is not null
+        select new Verdict(VerdictLevel.NeedsYou, $"No server is rented in the place of {node.Name}", 0, "", refusal);
+
+    private static Verdict Closed(string cloud, ClosedCloud closed) => new(
+        VerdictLevel.NeedsYou,
+        $"{cloud} rents out no servers to the fleet",
+        0,
+        $"Others are asked meanwhile. {Words.Sentence(closed.Reason)}",
+        $"Put right what {cloud} complains about, then say 'nexaloak clouds resume'.");
+}

@@ -1,0 +1,131 @@
+using NexaLoak.Orchestrator.Fleet.Membership;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Secrets;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+
+/// <summary>Finds what is the matter with who votes, who joins and who leaves.</summary>
+internal static class MembershipFindings
+{
+    private const int Safe = 3;
+    private const long RenewalMs = 30L * 86_400_000;
+
+    /// <summary>What there is to say.</summary>
+    public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view) =>
+        fleet.Membership.Voters.IsEmpty ? [] : [.. Votes(fleet, view), .. Certificates(fleet, view), .. Contests(fleet), .. Seizures(fleet), .. Leaving(fleet), .. Unconfirmed(fleet)];
+
+    private static IEnumerable<Verdict> Votes(FleetData fleet, NodeView view)
+    {
+        FleetNode[] voters = [.. fleet.Nodes.Values.Where(fleet.Membership.Votes)];
+        FleetNode[] others = [.. fleet.Nodes.Values.Where(node => !fleet.Membership.Votes(node) && node.RemovalDueUnixMs == 0)];
+        FleetNode[] there = [.. others.Where(node => node is { Control: not ControlState.Unreachable, Health: not NodeHealth.Crashed })];
+        FleetNode[] ready = [.. there.Where(node => fleet.Membership.Admissions.ContainsKey(node.Name))];
+        FleetNode[] lost = [.. voters.Where(node => node.Control == ControlState.Unreachable && view.NowUnixMs - node.ControlSinceUnixMs > view.ReplaceAfterMs)];
+        string[] candidates = [.. there.Except(ready).Take(Safe).Select(node => node.Name)];
+        if (fleet.Membership.Voters.Count < Safe && candidates.Length > 0 && fleet.Membership.Voters.Count + ready.Length < Safe)
+        {
+            yield return new Verdict(
+                VerdictLevel.NeedsYou,
+                $"Only {Names(voters)} {(voters.Length == 1 ? "votes" : "vote")}: with fewer than {Safe} the fleet does not outlive the loss of one",
+                0,
+                "The other servers serve, and decide nothing.",
+                $"Run 'nexaloak admit {string.Join(' ', candidates)}' where ca.key lies.");
+        }
+        else if (lost.Length > 0 && ready.Length == 0 && others.Length > 0)
+        {
+            yield return new Verdict(
+                VerdictLevel.NeedsYou,
+                $"No server is ready to take the vote of {Names(lost)}",
+                lost.Min(node => node.ControlSinceUnixMs),
+                "",
+                candidates.Length > 0
+                    ? $"Run 'nexaloak admit {candidates[0]}' where ca.key lies, or repair {Names(lost)}."
+                    : $"Repair {Names(lost)}, or let another server join and run 'nexaloak admit' for it.");
+        }
+
+        FleetNode[] summoned = [.. fleet.Nodes.Values.Where(node => node.SummonedUnixMs != 0)];
+        if (summoned.Length > 0)
+        {
+            yield return new Verdict(
+                VerdictLevel.Handled, $"{Names(summoned)} {(summoned.Length == 1 ? "comes" : "come")} to vote", summoned.Min(node => node.SummonedUnixMs), "", Findings.NothingToDo);
+        }
+    }
+
+    private static IEnumerable<Verdict> Unconfirmed(FleetData fleet) => fleet.Membership.Unconfirmed.IsEmpty ? [] :
+    [
+        new Verdict(
+            VerdictLevel.NeedsYou,
+            $"The fleet was restored, and {Words.List([.. fleet.Membership.Unconfirmed])} {(fleet.Membership.Unconfirmed.Count == 1 ? "waits" : "wait")} for your word",
+            0,
+            "They go on as they are, and hear nothing new.",
+            "Remove those that are not yours any more with 'nexaloak remove NAME --seized', then run 'nexaloak confirm'."),
+    ];
+
+    private static IEnumerable<Verdict> Certificates(FleetData fleet, NodeView view)
+    {
+        FleetNode[] late =
+        [
+            .. fleet.Nodes.Values.Where(node => fleet.Membership.Votes(node)
+                && node.Profile.CertificateExpiresUnixMs != 0 && node.Profile.CertificateExpiresUnixMs - view.NowUnixMs < RenewalMs),
+        ];
+        return late.Length == 0 ? [] :
+        [
+            new Verdict(
+                VerdictLevel.NeedsYou,
+                $"The certificate of {Names(late)} expires at {Words.Moment(late.Min(node => node.Profile.CertificateExpiresUnixMs), view.NowUnixMs)}",
+                0,
+                "Then the other voters refuse it.",
+                $"Run 'nexaloak admit {string.Join(' ', late.Select(node => node.Name))}' where ca.key lies."),
+        ];
+    }
+
+    private static IEnumerable<Verdict> Contests(FleetData fleet) =>
+        from offer in fleet.Membership.Offers.Values
+        where offer.ContestedFrom.Length > 0 && fleet.Nodes.ContainsKey(offer.Node)
+        select new Verdict(
+            VerdictLevel.NeedsYou,
+            $"Somebody at {offer.ContestedFrom} tried the join token of {offer.Node}",
+            offer.ContestedUnixMs,
+            $"The token was used up already, from {offer.UsedFrom}, and lets nobody in any more.",
+            $"If the server at {offer.UsedFrom} is not yours, run 'nexaloak remove {offer.Node} --seized'.");
+
+    // What a taker has read stays known to him until it is replaced.
+    private static IEnumerable<Verdict> Seizures(FleetData fleet)
+    {
+        foreach ((string node, Seizure seizure) in fleet.Membership.Seizures)
+        {
+            // The fleet itself sees to the one that it has set itself.
+            string[] known =
+            [
+                .. fleet.Secrets.Secrets.Where(secret => secret.Key != SecretNames.SetUp && secret.Value.SetUnixMs < seizure.TimeUnixMs && (seizure.WasVoter || secret.Key == SecretNames.DomainTls))
+                    .Select(secret => secret.Key),
+            ];
+            if (known.Length > 0)
+            {
+                yield return new Verdict(
+                    VerdictLevel.NeedsYou,
+                    $"Whoever seized {node} knows {Words.List(known)}",
+                    seizure.TimeUnixMs,
+                    "",
+                    $"Get new ones, and set them with '{SecretNames.CommandFor(known[0])}'.");
+            }
+        }
+    }
+
+    private static IEnumerable<Verdict> Leaving(FleetData fleet)
+    {
+        FleetNode[] leaving = [.. fleet.Nodes.Values.Where(node => node.RemovalDueUnixMs != 0)];
+        return leaving.Length == 0 ? [] :
+        [
+            new Verdict(
+                VerdictLevel.Handled,
+                $"{Names(leaving)} {(leaving.Length == 1 ? "leaves" : "leave")} the fleet",
+                leaving.Min(node => node.DrainedUnixMs),
+                "Users that are still connected have time to go elsewhere.",
+                Findings.NothingToDo),
+        ];
+    }
+
+    private static string Names(IEnumerable<FleetNode> nodes) => Words.List([.. nodes.Select(node => node.Name)]);
+}

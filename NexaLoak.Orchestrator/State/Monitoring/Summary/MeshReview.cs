@@ -1,0 +1,39 @@
+using NexaLoak.Orchestrator.Fleet.Mesh;
+
+namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+
+/// <summary>Finds words for how the mesh is.</summary>
+internal static class MeshReview
+{
+    /// <summary>One line; empty for a fleet without a mesh.</summary>
+    public static string Describe(FleetData fleet)
+    {
+        if (!fleet.Mesh.IsOn)
+        {
+            return "";
+        }
+
+        int connected = fleet.Mesh.Members.Values.Count(member => !member.Links.IsEmpty);
+        string ways = fleet.Mesh.Ways.Detours.Length switch { 0 => "all ways lead straight", 1 => "1 way leads through another one", var detours => $"{detours} ways lead through others" };
+        return $"{connected} of {fleet.Nodes.Count} servers are connected; {ways}";
+    }
+
+    /// <summary>Names the servers that can't take part.</summary>
+    public static IEnumerable<Verdict> Of(FleetData fleet)
+    {
+        (string Name, string Trouble)[] without =
+        [
+            .. from node in fleet.Nodes.Values
+               let trouble = fleet.Mesh.Members.GetValueOrDefault(node.RaftId, MeshMember.Unknown).Trouble
+               where trouble.Length > 0
+               select (node.Name, trouble),
+        ];
+        if (without.Length > 0)
+        {
+            string names = Words.List([.. without.Select(one => one.Name)]);
+            yield return new Verdict(
+                VerdictLevel.NeedsYou, $"{names} {(without.Length == 1 ? "has" : "have")} no part in the mesh", 0, string.Join(' ', without.Select(one => Words.Sentence(one.Trouble)).Distinct()),
+                $"Put that right on {names}, or do without: 'nexaloak mesh off'.");
+        }
+    }
+}

@@ -1,0 +1,58 @@
+using System.Collections.Immutable;
+using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
+using NexaLoak.Orchestrator.Fleet.Vpn;
+
+namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+
+/// <summary>What a node knows of its own, beside the replicated state.</summary>
+internal sealed record NodeView
+{
+    /// <summary>Its name.</summary>
+    public required string Name { get; init; }
+
+    /// <summary>Whether it is a server that does not vote, and knows its own part of the state only.</summary>
+    public bool IsExit { get; init; }
+
+    /// <summary>How many servers the domain shows at most.</summary>
+    public int MostPublished { get; init; } = int.MaxValue;
+
+    /// <summary>How long a voter may be silent until another server takes its vote.</summary>
+    public long ReplaceAfterMs { get; init; } = 600_000;
+
+    /// <summary>Names of the cluster's members, by Raft id.</summary>
+    public required ImmutableSortedDictionary<ulong, string> Members { get; init; }
+
+    /// <summary>Its clock, in milliseconds since 1970-01-01 UTC.</summary>
+    public required long NowUnixMs { get; init; }
+
+    /// <summary>Its Raft term.</summary>
+    public ulong Term { get; init; }
+
+    /// <summary>The leader that it follows, by name; <c>null</c> while it knows of none.</summary>
+    public string? Leader { get; init; }
+
+    /// <summary>Whether it has applied all that was committed when it found its leader. Else the replicated state is old.</summary>
+    public bool IsFresh { get; init; }
+
+    /// <summary>When it last heard a leader, or led; 0 when it never did.</summary>
+    public long LeaderHeardUnixMs { get; init; }
+
+    /// <summary>When its process began.</summary>
+    public long StartedUnixMs { get; init; }
+
+    /// <summary>What is wrong with the node itself, in words; empty while all is well.</summary>
+    public string Trouble { get; init; } = "";
+
+    /// <summary>Its degraded controllers by name, each with the time of its first failure.</summary>
+    public ImmutableSortedDictionary<string, long> Degraded { get; init; } = ImmutableSortedDictionary<string, long>.Empty;
+
+    /// <summary>What its own probes of the VPN services show now, by name of the server.</summary>
+    public ImmutableDictionary<string, ServiceReport> Sightings { get; init; } = ImmutableDictionary<string, ServiceReport>.Empty;
+
+    /// <summary>How its own VPN service fares.</summary>
+    public VpnReport Vpn { get; init; } = VpnReport.Elsewhere;
+
+    /// <summary>Which kinds of commands the nodes said that they know.</summary>
+    public KindAnnouncements Announcements { get; init; } = KindAnnouncements.None;
+}

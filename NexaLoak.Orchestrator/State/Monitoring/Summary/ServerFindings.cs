@@ -1,0 +1,98 @@
+using System.Collections.Immutable;
+using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+
+/// <summary>Finds what is the matter with servers.</summary>
+internal static class ServerFindings
+{
+    /// <summary>One finding for each kind of trouble, with all servers that have it.</summary>
+    public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view, ImmutableArray<ServerSummary> servers)
+    {
+        List<ServerSummary> back = [.. In(ServerState.Crashed).Where(server => fleet.Nodes[server.Name].Control == ControlState.Reachable)];
+        List<ServerSummary> rented = fleet.Machines.Limits is null ? [] : [.. In(ServerState.Crashed).Except(back).Where(server => fleet.Machines.Of(server.Name) is not null)];
+        List<ServerSummary> answering = [.. In(ServerState.Down).Where(server => ServerReview.IsServiceBack(fleet, server.Name))];
+        return
+        [
+            .. Find([.. In(ServerState.Crashed).Except(back).Except(rented)], Crashed),
+            .. Find(rented, Replaced),
+            .. Find([.. In(ServerState.Down).Except(answering)], down => Down(fleet, view, down)),
+            .. Find(In(ServerState.Silent), silent => Silent(fleet, silent)),
+            .. Find(In(ServerState.Unknown), Missing),
+            .. Find([.. back, .. answering, .. In(ServerState.New)], tested => Tested(fleet, tested)),
+        ];
+
+        // One that was just rented is silent at first, which calls for nobody.
+        List<ServerSummary> In(ServerState state) => [.. servers.Where(server => server.State == state && !fleet.Machines.IsTested(server.Name))];
+    }
+
+    /// <summary>The names of servers, as part of a sentence.</summary>
+    public static string Names(IReadOnlyList<ServerSummary> servers) => Words.List([.. servers.Select(server => server.Name)]);
+
+    /// <summary>"is" or "are".</summary>
+    public static string Are(IReadOnlyList<ServerSummary> servers) => servers.Count == 1 ? "is" : "are";
+
+    private static IEnumerable<Verdict> Find(List<ServerSummary> servers, Func<List<ServerSummary>, Verdict> word) => servers.Count == 0 ? [] : [word(servers)];
+
+    private static Verdict Crashed(List<ServerSummary> servers) => new(
+        VerdictLevel.NeedsYou,
+        $"{Names(servers)} {Have(servers)} crashed",
+        Since(servers),
+        Whereabouts(servers),
+        $"Repair {Names(servers)}, or start nexaloak and the VPN service there again.");
+
+    private static Verdict Replaced(List<ServerSummary> servers) => new(
+        VerdictLevel.Handled,
+        $"{Names(servers)} {Have(servers)} crashed",
+        Since(servers),
+        $"{Whereabouts(servers)} The fleet rents another server if that lasts.",
+        Findings.NothingToDo);
+
+    private static Verdict Down(FleetData fleet, NodeView view, List<ServerSummary> servers) => new(
+        VerdictLevel.NeedsYou,
+        $"The VPN service of {Names(servers)} is down",
+        Since(servers),
+        Whereabouts(servers),
+        VpnFindings.AwaitsFirstDocument(fleet, view) ? VpnFindings.SetFirstDocument : $"Start the VPN service of {Names(servers)} again.");
+
+    private static Verdict Silent(FleetData fleet, List<ServerSummary> servers)
+    {
+        // The others may disagree, or not have said anything yet.
+        List<ServerSummary> serving = [.. servers.Where(server => ServiceElectorate.Judge(fleet, server.Name) == ServiceState.Up)];
+        return new Verdict(
+            VerdictLevel.NeedsYou,
+            $"The fleet does not hear {Names(servers)}",
+            Since(servers),
+            Whereabouts(servers) + (serving.Count == 0 ? "" : $" The VPN service of {Names(serving)} answers."),
+            $"Check nexaloak and the network of {Names(servers)}.");
+    }
+
+    private static Verdict Missing(List<ServerSummary> servers) => new(
+        VerdictLevel.NeedsYou, $"{Names(servers)} {Have(servers)} never reported", 0, "", $"Start nexaloak on {Names(servers)}.");
+
+    private static Verdict Tested(FleetData fleet, List<ServerSummary> servers)
+    {
+        // The domain never names those that only others lead to.
+        List<ServerSummary> hidden = [.. servers.Where(server => fleet.Nodes[server.Name].IsBehindNat)];
+        List<ServerSummary> shown = [.. servers.Except(hidden)];
+        string domain = shown.Count == 0 ? "" : $"{Names(shown)} {(shown.Count == 1 ? "comes" : "come")} into the domain once the test is passed.";
+        string relays = hidden.Count == 0 ? "" : $"Users are led to {Names(hidden)} once somebody has got through to {(hidden.Count == 1 ? "it" : "them")}.";
+        return new Verdict(VerdictLevel.Handled, $"{Names(servers)} {Are(servers)} being tested", Since(servers), $"{domain} {relays}".Trim(), Findings.NothingToDo);
+    }
+
+    private static string Whereabouts(List<ServerSummary> servers)
+    {
+        List<ServerSummary> inside = [.. servers.Where(server => server.IsPublished)];
+        List<ServerSummary> outside = [.. servers.Where(server => !server.IsPublished && !server.IsByHand)];
+        List<ServerSummary> byHand = [.. servers.Where(server => server.IsByHand)];
+        string left = outside.Count == 0 ? "" : $"{Names(outside)} {Are(outside)} out of the domain: users are sent to the other servers.";
+        string stays = inside.Count == 0 ? "" : $"{Names(inside)} {Are(inside)} still in the domain.";
+        string shown = byHand.Count == 0 ? "" : $"{Names(byHand)} {Are(byHand)} still in the domain, by somebody else's record.";
+        return string.Join(' ', new[] { left, stays, shown }.Where(text => text.Length > 0));
+    }
+
+    private static long Since(List<ServerSummary> servers) => servers.Min(server => server.SinceUnixMs);
+
+    private static string Have(List<ServerSummary> servers) => servers.Count == 1 ? "has" : "have";
+}

@@ -1,0 +1,127 @@
+using System.Collections.Immutable;
+using NexaLoak.Orchestrator.Fleet.Dns;
+using NexaLoak.Orchestrator.Fleet.Dns.Operations;
+using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+
+/// <summary>Tells for each server how it is, and why the domain does not name it.</summary>
+internal static class ServerReview
+{
+    /// <summary>The servers by a state that misses nothing.</summary>
+    public static ImmutableArray<ServerSummary> Fresh(FleetData fleet, NodeView view) => Review(fleet, view, node =>
+    {
+        (ServerState state, long since) = StateOf(fleet, node);
+        return fleet.Published.ContainsKey(node.Address)
+            ? new ServerSummary(node.Name, node.Address, state, since, true, WhyStill(fleet, node))
+            : new ServerSummary(node.Name, node.Address, state, since, false, WhyNot(fleet, node, view));
+    });
+
+    /// <summary>The servers by what a node knows without a leader: its own service, what it probes itself, and old verdicts.</summary>
+    public static ImmutableArray<ServerSummary> Old(FleetData fleet, NodeView view) => Review(fleet, view, node =>
+    {
+        ServiceReport? seen = view.Sightings.GetValueOrDefault(node.Name);
+        bool isPublished = fleet.Published.ContainsKey(node.Address);
+        if (node.Name == view.Name && seen is { State: not ServiceState.Unknown })
+        {
+            ServerState own = seen.State == ServiceState.Up ? ServerState.Healthy : ServerState.Down;
+            return new ServerSummary(node.Name, node.Address, own, seen.SinceUnixMs, isPublished, "by its own probe");
+        }
+
+        string now = seen?.State switch
+        {
+            ServiceState.Up => $"port {node.ServicePort} answers {view.Name}; ",
+            ServiceState.Down => $"port {node.ServicePort} does not answer {view.Name}; ",
+            _ => "",
+        };
+        (ServerState last, long since) = StateOf(fleet, node);
+        string old = since == 0 ? "never judged" : $"old verdict: {Word(last)} since {Words.Moment(since, view.NowUnixMs)}";
+        return new ServerSummary(node.Name, node.Address, ServerState.Unknown, view.LeaderHeardUnixMs, isPublished, now + old);
+    });
+
+    /// <summary>Whether a service that is held to be down answers again.</summary>
+    public static bool IsServiceBack(FleetData fleet, string node) =>
+        fleet.Services.GetValueOrDefault(node) is { IsDown: true } && ServiceElectorate.Judge(fleet, node) == ServiceState.Up;
+
+    /// <summary>The state as people read it.</summary>
+    public static string Word(ServerState state) => state.ToString().ToLowerInvariant();
+
+    private static ImmutableArray<ServerSummary> Review(FleetData fleet, NodeView view, Func<FleetNode, ServerSummary> review) =>
+    [
+        .. fleet.Nodes.Values.Select(node => review(node) with { IsByHand = !fleet.Published.ContainsKey(node.Address) && FoundAt(fleet, node) is not null })
+            .Concat(view.Members.Values.Where(name => !fleet.Nodes.ContainsKey(name))
+                .Select(name => new ServerSummary(name, "", ServerState.Unknown, 0, false, "has never reported to the fleet")))
+            .OrderBy(server => server.Name, StringComparer.Ordinal),
+    ];
+
+    private static (ServerState State, long SinceUnixMs) StateOf(FleetData fleet, FleetNode node) => node.DrainedUnixMs != 0
+        ? (ServerState.Drained, node.DrainedUnixMs)
+        : StateOf(fleet, node, NodeConditions.Of(fleet, node));
+
+    private static (ServerState State, long SinceUnixMs) StateOf(FleetData fleet, FleetNode node, NodeCondition condition) => condition switch
+    {
+        NodeCondition.Crashed => (ServerState.Crashed, node.HealthSinceUnixMs),
+        NodeCondition.ControlUnreachable => (ServerState.Silent, node.ControlSinceUnixMs),
+        NodeCondition.ServiceDown => (ServerState.Down, DownSince(fleet, node)),
+        NodeCondition.Banned => (ServerState.Banned, fleet.Bans.Of(node)!.SinceUnixMs),
+        NodeCondition.Healthy => (ServerState.Healthy, Math.Max(node.HealthSinceUnixMs, node.ControlSinceUnixMs)),
+        _ => (ServerState.New, node.RegisteredUnixMs),
+    };
+
+    private static long DownSince(FleetData fleet, FleetNode node) => fleet.Services.GetValueOrDefault(node.Name) is { IsDown: true } verdict
+        ? verdict.SinceUnixMs
+        : fleet.Reports.Where(report => report.Key.Target == node.Name && report.Value.State == ServiceState.Down)
+            .Max(report => (long?)report.Value.SinceUnixMs) ?? 0;
+
+    private static string WhyStill(FleetData fleet, FleetNode node)
+    {
+        bool isToLeave = NodeConditions.WhyOut(fleet, node) != UnassignReason.Unspecified;
+        return !isToLeave ? FoundAt(fleet, node) is { IsWanted: true } ? "" : fleet.Names.Notes.GetValueOrDefault(node.Address) ?? NotReached(fleet, node) ?? VpnReview.Lag(fleet, node.Name)
+            : fleet.Domain.Frozen.Length > 0 ? $"held back in the domain: {fleet.Domain.Frozen}"
+            : fleet.Domain.Error.Length > 0 ? $"still in the domain: {fleet.Domain.Error}"
+            : "about to leave the domain";
+    }
+
+    private static string? NotReached(FleetData fleet, FleetNode node) =>
+        fleet.Bans.Accusers(node) is { Count: > 0 } networks ? $"not reached from {Words.List(networks)}" : null;
+
+    private static FoundRecord? FoundAt(FleetData fleet, FleetNode node) => fleet.Names.Found.Find(found => found.Address == node.Address);
+
+    private static string WhyNot(FleetData fleet, FleetNode node, NodeView view) => FoundAt(fleet, node) switch
+    {
+        null => WhyOutside(fleet, node, view),
+        { IsWanted: true } => "its record is being taken over",
+        { IsProxied: true } => "in the domain by somebody else's record, behind Cloudflare's proxy, which a VPN can't pass",
+        _ => "in the domain by somebody else's record",
+    };
+
+    private static string WhyOutside(FleetData fleet, FleetNode node, NodeView view)
+    {
+        long nowUnixMs = view.NowUnixMs;
+        Operation? operation = fleet.Operations.Values.LastOrDefault(
+            operation => operation.IsUnfinished && operation.Subject.Kind == OperationKind.AssignIp && operation.Subject.Address == node.Address);
+        return node switch
+        {
+            { RemovalDueUnixMs: not 0 } => $"leaves the fleet at {Words.Moment(node.RemovalDueUnixMs, nowUnixMs)}",
+            { DrainedUnixMs: not 0 } => "drained by an operator",
+            { Health: NodeHealth.Crashed, Control: ControlState.Reachable } => "crashed, and is heard again: it has to serve for a while first",
+            { Health: NodeHealth.Crashed } => "crashed",
+            _ when IsServiceBack(fleet, node.Name) => "its VPN service answers again: it has to serve for a while first",
+            _ when NodeConditions.Of(fleet, node) == NodeCondition.ServiceDown => "its VPN service is down",
+            _ when fleet.Bans.IsStanding(node) => $"banned: {fleet.Bans.Of(node)!.Describe()}",
+            _ when fleet.Machines.IsTested(node.Name) => MachineReview.Describe(fleet.Machines.Of(node.Name)!),
+            { Health: NodeHealth.Unknown } => "not judged yet",
+            { IsBehindNat: true } => RelayFindings.Through(fleet, node) is { Length: > 0 } entries ? $"behind NAT, and reached through {entries}" : "behind NAT, and nobody leads there",
+            _ when fleet.Names.Notes.TryGetValue(node.Address, out string? note) => note,
+            _ when operation is { State: OperationState.Failed } =>
+                $"could not be added: {Words.Sentence(operation.Note)} Next try at {Words.Moment(operation.RetryUnixMs, nowUnixMs)}",
+            _ when fleet.Domain.Frozen.Length > 0 => $"held back: {fleet.Domain.Frozen}",
+            _ when fleet.Domain.Error.Length > 0 => $"the domain can't be changed: {fleet.Domain.Error}",
+            _ when fleet.Domain.ListedUnixMs == 0 => "the domain has not been listed yet",
+            _ when fleet.Published.Count >= view.MostPublished => $"in reserve: the domain shows {fleet.Published.Count} servers already",
+            _ => "about to come into the domain",
+        };
+    }
+}

@@ -1,0 +1,73 @@
+using NexaLoak.Orchestrator.Fleet.Vpn;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+
+/// <summary>Finds what is the matter with the VPN services that the fleet runs, beyond whether their ports answer.</summary>
+internal static class VpnFindings
+{
+    /// <summary>What starts the VPN services of a new fleet.</summary>
+    public const string SetFirstDocument = "On a voter, run 'nexaloak certificate get --agree', 'nexaloak vpn example > service.json' "
+        + "and 'nexaloak vpn set service.json'.";
+
+    /// <summary>Whether the node would run its VPN service if the fleet had a config for it.</summary>
+    public static bool AwaitsFirstDocument(FleetData fleet, NodeView view) =>
+        view.Vpn.State is VpnServiceState.Unconfigured && fleet.Vpn.Version == 0;
+
+    /// <summary>What there is to say of all documents, and of the asked node's own service.</summary>
+    public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view)
+    {
+        List<(string Server, string Why)> refusals = [.. Refusals(fleet, view)];
+        if (refusals.Count > 0)
+        {
+            string names = Words.List([.. refusals.Select(refusal => refusal.Server)]);
+            yield return new Verdict(
+                VerdictLevel.NeedsYou,
+                $"{names} can't use the newest VPN document",
+                0,
+                string.Join(' ', refusals.Select(refusal => Words.Sentence(refusal.Why))),
+                $"Put right what {names} {(refusals.Count == 1 ? "lacks" : "lack")}, or set another document with 'nexaloak vpn set'.");
+        }
+
+        if (fleet.Engine is { Tried.Length: > 0 } engine)
+        {
+            yield return new Verdict(
+                VerdictLevel.Handled, $"{engine.Server} tries {engine.Tried}", engine.SinceUnixMs, $"The other servers stay with {engine.Name} until that has gone well for ten minutes.", Findings.NothingToDo);
+        }
+        else if (fleet.Engine.Failure.Length > 0)
+        {
+            yield return new Verdict(
+                VerdictLevel.NeedsYou, $"A new version of the engine does not serve: all stay with {fleet.Engine.Name}", fleet.Engine.SinceUnixMs, Words.Sentence(fleet.Engine.Failure),
+                $"Install another version, or end this with 'nexaloak vpn engine \"{fleet.Engine.Name}\"'.");
+        }
+
+        if (view.IsFresh && AwaitsFirstDocument(fleet, view))
+        {
+            yield return new Verdict(
+                VerdictLevel.NeedsYou,
+                "The fleet has no VPN document yet",
+                0,
+                $"{view.Name} starts its VPN service once there is one.",
+                SetFirstDocument);
+        }
+
+        // Whether it stays down is the fleet's verdict, which calls for the operator.
+        if (view.Vpn.State is VpnServiceState.Stopped)
+        {
+            yield return new Verdict(
+                VerdictLevel.Handled,
+                $"The VPN service of {view.Name} has ended",
+                0,
+                $"{view.Name}: {Words.Sentence(view.Vpn.ProcessError)}",
+                "Nothing, if it runs again within a minute. Else: Put right why it ended.");
+        }
+    }
+
+    // What the asked node knows of itself is newer than what it has told the fleet. What a server lacks that is not heard, nobody knows.
+    private static IEnumerable<(string Server, string Why)> Refusals(FleetData fleet, NodeView view) => fleet.DocumentUses
+        .Where(use => view.IsFresh && use.Key != view.Name && fleet.Nodes[use.Key].Control == ControlState.Reachable)
+        .Select(use => (Server: use.Key, Why: use.Value.Refusal))
+        .Append((Server: view.Name, Why: view.Vpn.DocumentError))
+        .Where(refusal => refusal.Why.Length > 0)
+        .OrderBy(refusal => refusal.Server, StringComparer.Ordinal);
+}
