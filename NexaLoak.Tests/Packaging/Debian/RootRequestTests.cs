@@ -7,8 +7,8 @@ using NexaLoak.Orchestrator.Features.Upgrades;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Processes;
+using NexaLoak.Tests.Orchestrator.Vpn;
 using NexaLoak.Tests.Storage;
-using NexaLoak.Tests.Vpn;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Packaging.Debian;

@@ -1,0 +1,172 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using NexaLoak.Orchestrator;
+using NexaLoak.Orchestrator.Api.Operator;
+using NexaLoak.Tests.Orchestrator.Vpn;
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Orchestrator.Access;
+
+/// <summary>A dry run changes nothing on a real node. Every change that a request makes is in the audit log.</summary>
+[Platform("Linux")]
+[Parallelizable]
+[Slow]
+public sealed partial class DryRunTests
+{
+    private const string Previewing = "servers/n1/drain";
+    private const string Refusing = "tokens/other";
+    private const string Refusal = "has no dry run";
+
+    // These previews need a second server, and report that there is none.
+    private static readonly string[] MayConflict = ["/api/v1/relays/disconnect", "/api/v1/servers/{name}/remove"];
+
+    private ApiNode _node = null!;
+    private string _audit = "";
+
+    [OneTimeSetUp]
+    public async Task StartAsync()
+    {
+        _node = await ApiNode.StartAsync();
+        await _node.CallAsync("POST", "users/add?name=anna");
+        await _node.CallAsync("POST", "countries/de");
+        string clouds = Path.Combine(_node.Files.Root, "clouds.json");
+        await File.WriteAllTextAsync(Path.Combine(_node.Files.Root, "cloud.sh"), """cat >/dev/null; echo '{"servers":[]}'""");
+        await File.WriteAllTextAsync(clouds, """
+            { "limits": { "servers": 5, "monthly": 50 }, "clouds": [{ "name": "a", "exec": "cloud.sh", "regions": ["x"], "monthly": 5 }] }
+            """);
+        Assert.That((await _node.RunAsync("clouds", clouds)).Errors, Is.Empty);
+    }
+
+    [OneTimeTearDown]
+    public async Task StopAsync() => await _node.DisposeAsync();
+
+    [SetUp]
+    public async Task RememberAuditAsync() => _audit = await ReadAuditAsync();
+
+    [Test]
+    public async Task Every_route_that_can_write_previews_or_refuses()
+    {
+        JsonNode paths = (await _node.CallAsync("GET", "openapi.json"))["paths"]!;
+        ApiRoute[] routes = Array.FindAll(await ApiRoute.ListAsync(), route => route.CanWrite);
+        Assert.That(routes, Has.Length.GreaterThan(70));
+        var wrong = new List<string>();
+        foreach (ApiRoute route in routes)
+        {
+            bool previews = paths[route.Path]?[route.Method.ToLowerInvariant()]?["parameters"] is JsonArray parameters
+                && parameters.Any(parameter => (string?)parameter!["name"] is "dryRun" or "DryRun");
+            using var content = new StringContent(route.Path == "/api/v1/vpn" ? V2Ray.Document().ToString() : "");
+            (HttpStatusCode status, string body) = await _node.SendAsync(route.Method, UrlFor(route), content);
+            bool isRight = previews
+                ? status == HttpStatusCode.OK || (status == HttpStatusCode.Conflict && MayConflict.Contains(route.Path))
+                : status == HttpStatusCode.BadRequest && body.Contains(Refusal, StringComparison.Ordinal);
+            wrong.AddRange(isRight ? [] : [$"{route}: {status} {body}"]);
+            Assert.That(await ReadAuditAsync(), Is.EqualTo(_audit), route.ToString());
+        }
+
+        Assert.That(wrong, Is.Empty, string.Join('\n', wrong));
+    }
+
+    [Test]
+    public Task Every_spelling_counts([Values(
+        "dryRun=true", "dryRun=True", "DRYRUN=1", "dryRun=yes", "dryRun=", "dryRun", "dry_run=true", "dry-run", "dryRun=true&dryRun=1")]
+        string query) => AssertDryAsync(path => _node.SendAsync("POST", $"{path}?{query}"));
+
+    [Test]
+    public Task A_flag_in_the_body_counts([Values("a=b&dry_run=1", """{ "dryRun": true }""")] string body, [Values] bool chunked) =>
+        AssertDryAsync(path => _node.SendAsync("POST", path, new StringContent(body), chunked ? [("Transfer-Encoding", "chunked")] : []));
+
+    [Test]
+    public Task A_flag_in_a_multipart_form_counts() =>
+        AssertDryAsync(path => _node.SendAsync("POST", path, new MultipartFormDataContent { { new StringContent("true"), "dryRun" } }));
+
+    [Test]
+    public Task A_flag_in_a_header_counts() => AssertDryAsync(path => _node.SendAsync("POST", path, null, ("X-Dry-Run", "true")));
+
+    [TestCase("dryRun=ture", "")]
+    [TestCase("dryRun=false&dryRun=true", "")]
+    [TestCase("dryRun=false", "dry_run=true")]
+    [TestCase("", "{dryRun:true}")]
+    public async Task An_unclear_value_is_refused(string query, string content)
+    {
+        (HttpStatusCode status, string body) = await _node.SendAsync("POST", $"{Previewing}?{query}", new StringContent(content));
+
+        Assert.That(status, Is.EqualTo(HttpStatusCode.BadRequest));
+        Assert.That(body, Does.Contain("unclear"));
+        Assert.That(await ReadAuditAsync(), Is.EqualTo(_audit));
+    }
+
+    [TestCase("tokens/real?dryRun=false")]
+    [TestCase("alerts/mute?minutes=1&dry_run=0")]
+    public async Task A_false_flag_lets_the_change_through(string path)
+    {
+        await _node.CallAsync("POST", path);
+        Assert.That(await ReadAuditAsync(), Is.Not.EqualTo(_audit));
+    }
+
+    [Test]
+    public async Task A_route_receives_the_whole_body_after_the_guard_has_read_it([Values(0, 100_000)] int padding)
+    {
+        using var content = new StringContent($$"""{ {{new string(' ', padding)}} "strategy": "random" }""");
+        JsonNode response = await _node.CallAsync("POST", "/api/load-balancer/strategy", content, ("Transfer-Encoding", "chunked"));
+        Assert.That((string?)response["strategy"], Is.EqualTo("random"));
+    }
+
+    [TestCase(Refusing)]
+    [TestCase($"/operator/v1/{Refusing}")]
+    public async Task The_operator_socket_is_guarded_too(string path)
+    {
+        using var client = new OperatorClient(_node.Files.Data);
+        await Assert.ThatAsync(
+            () => client.PostAsync($"{path}?dryRun=true", "", CancellationToken.None),
+            Throws.TypeOf<OperatorException>().With.Message.Contains(Refusal));
+    }
+
+    [Test]
+    public async Task A_dry_run_does_not_use_up_an_idempotency_key()
+    {
+        await _node.CallAsync("POST", "announcements?text=hello", new StringContent("dryRun=true"), (OperatorClient.KeyHeader, "k"));
+        Assert.That(await ReadAuditAsync(), Is.EqualTo(_audit));
+
+        await _node.CallAsync("POST", "announcements?text=hello", null, (OperatorClient.KeyHeader, "k"));
+        Assert.That((await _node.CallAsync("GET", "announcements?dryRun=true")).ToJsonString(), Does.Contain("hello"));
+    }
+
+    [TestCase("announce maintenance tonight --dry-run")]
+    [TestCase("announce --dryrun=true maintenance")]
+    [TestCase("tokens remove test --dry-run")]
+    public async Task A_command_without_the_option_refuses_it(string command)
+    {
+        ProgramResult result = await _node.RunAsync(command.Split(' '));
+
+        Assert.That(result.ExitCode, Is.EqualTo(2));
+        Assert.That(await ReadAuditAsync(), Is.EqualTo(_audit));
+    }
+
+    // Valid arguments, so that a handler which ignored the flag would make its change.
+    private static string UrlFor(ApiRoute route)
+    {
+        string path = Placeholder().Replace(route.Path, name => name.Value switch { "{country}" => "de", "{servers}" => "2", _ => "n1" });
+        string query = path switch
+        {
+            "/api/v1/users/add" => "name=bert",
+            "/api/v1/users/edit" => "name=anna&note=x",
+            "/api/v1/countries/de" => "most=3",
+            _ when path.Contains("/users/", StringComparison.Ordinal) => "name=anna&days=0",
+            _ => "server=n1&minutes=5&text=x&address=127.0.0.9&url=http://127.0.0.1:9/",
+        };
+        return $"{path}?{query}&dryRun=true";
+    }
+
+    private async Task AssertDryAsync(Func<string, Task<(HttpStatusCode Status, string Body)>> send)
+    {
+        Assert.That((await send(Previewing)).Body, Does.Contain("n1 would leave"));
+        Assert.That((await send(Refusing)).Body, Does.Contain(Refusal));
+        Assert.That(await ReadAuditAsync(), Is.EqualTo(_audit));
+    }
+
+    private async Task<string> ReadAuditAsync() => (await _node.CallAsync("GET", "audit")).ToJsonString();
+
+    [GeneratedRegex(@"\{\w+\}")]
+    private static partial Regex Placeholder();
+}

@@ -1,0 +1,97 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Text.Json;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.Extensions.Logging.Abstractions;
+using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Features;
+using NexaLoak.Orchestrator.Features.Alerts;
+using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Secrets;
+using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Tests.Orchestrator.State;
+using NUnit.Framework;
+using Raft.Core.Membership;
+
+namespace NexaLoak.Tests.Orchestrator.Alerts;
+
+/// <summary>What an operator hears of his fleet, and how often.</summary>
+[Parallelizable]
+[Slow]
+public sealed class AlertControllerTests
+{
+    [Test]
+    public async Task Each_trouble_that_lasts_is_told_once_and_once_when_it_is_over_whoever_leads()
+    {
+        var heard = new ConcurrentQueue<string>();
+        await using WebApplication webhook = await ListenAsync(heard);
+        var time = new ManualTimeProvider();
+        var log = new FakeLog();
+        log.AddHealthyNodes(3);
+        log.Send(FleetBuilder.Agree());
+        log.AgreeAndServe("vpn.example.com", 3);
+        var raft = new FakeRaft(log);
+        raft.Lead(1);
+        raft.Alter(status => status with { IsReady = true, Leader = raft.Id });
+        var secrets = new FakeSecrets();
+        secrets.Texts[SecretNames.Alerts] = $$"""{ "afterSeconds": 60, "webhooks": ["{{webhook.Urls.Single()}}/hook"] }""";
+
+        await using (Start())
+        {
+            log.Send(FleetBuilder.Judge(3, NodeHealth.Crashed, ControlState.Unreachable));
+            await time.AdvanceSlowlyAsync(TimeSpan.FromSeconds(50));
+            Assert.That(heard.Where(IsOfServers), Is.Empty, "it may pass");
+            await time.AdvanceUntilAsync(() => heard.Any(IsOfServers), "the operator is told");
+            Assert.That(heard.Single(IsOfServers), Does.StartWith("vpn.example.com: ").And.Contain("n3 has crashed."));
+            await time.AdvanceUntilAsync(() => log.State.View.Fleet.Alerts.Open.ContainsKey("server/n3"), "the fleet knows that");
+        }
+
+        await using (Start())
+        {
+            await time.AdvanceSlowlyAsync(TimeSpan.FromSeconds(100));
+            Assert.That(heard.Count(IsOfServers), Is.EqualTo(1), "the next leader knows that he was told");
+
+            log.Send(Mute("n2", isOver: false));
+            log.Send(FleetBuilder.Judge(2, NodeHealth.Crashed, ControlState.Unreachable));
+            log.Send(FleetBuilder.Judge(3, NodeHealth.Healthy, ControlState.Reachable));
+            await time.AdvanceUntilAsync(() => heard.Any(text => text.Contains("Over after", StringComparison.Ordinal) && text.Contains("n3 has crashed.", StringComparison.Ordinal)), "that is over");
+            await time.AdvanceSlowlyAsync(TimeSpan.FromSeconds(100));
+            Assert.That(heard.Where(text => text.Contains("n2 has crashed", StringComparison.Ordinal)), Is.Empty, "he does not want to hear of n2");
+
+            log.Send(Mute("n2", isOver: true));
+            await time.AdvanceUntilAsync(() => heard.Any(text => text.Contains("n2 has crashed", StringComparison.Ordinal)), "now he does");
+        }
+
+        RunningWork Start()
+        {
+            var self = new NodeDescription("c1", "n1", "vpn.example.com", "example.com", Path.GetTempPath(), "", new Dictionary<NodeId, string> { [raft.Id] = "n1" });
+            var reader = new StatusReader(
+                self, raft, log.State, new OwnSightings(), new VpnReporter(new VpnSettings(443)), new DataDisk("/", () => long.MaxValue),
+                new DnsAccessReport(), new ControllerRegistry(), new AuxiliaryFiles(NullLogger<AuxiliaryFiles>.Instance), time);
+            var plans = new AlertPlanReader(secrets, log.State, new AlertDocument([]), NullLogger<AlertPlanReader>.Instance);
+            return RunningWork.Start(new AlertController(
+                raft, log.State, new FleetProposer(raft, time), reader, plans, new Messenger(self, NullLogger<Messenger>.Instance), new NoCertificate(), time, NullLogger<AlertController>.Instance));
+        }
+    }
+
+    private static bool IsOfServers(string text) => text.Contains("has crashed", StringComparison.Ordinal);
+
+    private static Command Mute(string server, bool isOver) => new() { MuteAlerts = new MuteAlerts { Server = server, UntilUnixMs = isOver ? 0 : FleetBuilder.Time * 2 } };
+
+    private static async Task<WebApplication> ListenAsync(ConcurrentQueue<string> heard)
+    {
+        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
+        WebApplication webhook = builder.Build();
+        webhook.Run(async context => heard.Enqueue((await JsonDocument.ParseAsync(context.Request.Body)).RootElement.GetProperty("text").GetString()!));
+        await webhook.StartAsync();
+        return webhook;
+    }
+
+    private sealed class NoCertificate : IDomainCertificate
+    {
+        public string Pem => "";
+    }
+}

@@ -1,0 +1,57 @@
+using NexaLoak.Orchestrator.Demo.Emulators.Chats;
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Orchestrator.Alerts;
+
+/// <summary>A real node, and an operator who talks to it.</summary>
+[Platform("Linux")]
+[Parallelizable]
+[Slow]
+public sealed class ChatNodeTests
+{
+    [Test]
+    public async Task What_the_operator_says_is_done_after_a_question_and_strangers_hear_nothing()
+    {
+        await using CloudflareEmulator cloud = await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, CancellationToken.None);
+        await using ChatEmulator chats = await ChatEmulator.StartAsync(CancellationToken.None);
+        using var files = new FleetFiles(plan => Alone.Reaching(cloud, plan));
+        using ProgramRun node = ProgramRun.Start("serve", "--config", files.Config);
+        await Eventually.HoldsAsync(() => Alone.IsServingAsync(files.Api), "the node leads its cluster of one");
+        string document = Path.Combine(files.Root, "alerts.json");
+        File.WriteAllText(document, chats.Document);
+        ProgramResult set = await ProgramRun.RunAsync("alerts", "set", document, "--config", files.Config);
+        Assert.That(set.ExitCode, Is.Zero, string.Join('\n', set.Errors));
+        Assert.That(set.Output[0], Does.StartWith("From now on telegram and discord are told"));
+
+        chats.Write("/drain n1", author: 5);
+        Assert.That(await AskAsync("/drain@the_bot  n1"), Is.EqualTo("n1 would leave the domain, which then names no other server. Whoever is connected may stay. It can come back at any time."));
+        string consent = chats.Replies.Last(reply => reply.Confirm is not null).Confirm!;
+        Assert.That(await PressAsync(consent), Does.StartWith("n1 leaves the domain.").And.Contain("its last address stays"));
+        Assert.That(await PressAsync("drain n1 yes-5f5e100"), Does.StartWith("That question is too old."));
+        Assert.That(await AskAsync("Undrain"), Does.StartWith("undrain SERVER"));
+        Assert.That(await AskAsync("drain zz"), Does.Contain("zz"));
+        Assert.That(await AskAsync("/users"), Does.StartWith("You may not users"));
+        Assert.That(await AskAsync("hello"), Does.StartWith("You can say:").And.Contain("\ndrain: ").And.Not.Contain("\nusers: "));
+        Assert.That(node.Output, Has.Some.Contains("stranger talks to the fleet at telegram"));
+        ProgramResult audit = await ProgramRun.RunAsync("audit", "--config", files.Config);
+        Assert.That(audit.Output.Where(line => line.Contains("operator (telegram)", StringComparison.Ordinal)).ToArray(), Has.Length.EqualTo(1).And.All.EndsWith("servers/n1/drain"));
+
+        ProgramResult test = await ProgramRun.RunAsync("alerts", "test", "--config", files.Config);
+        Assert.That(test.ExitCode, Is.Zero, string.Join('\n', test.Errors));
+        Assert.That(chats.Replies.Where(reply => reply.Text.Contains("This is a test", StringComparison.Ordinal)).Select(reply => reply.Chat), Is.EquivalentTo(new[] { "telegram", "discord" }));
+
+        Task<string> AskAsync(string text) => HearAsync(() => chats.Write(text));
+        Task<string> PressAsync(string data) => HearAsync(() => chats.Press(data));
+        async Task<string> HearAsync(Action say)
+        {
+            int before = chats.Replies.Count;
+            say();
+            await Eventually.Holds(() => Answers(before).Any(), "the node answers");
+            return Answers(before).First().Text;
+        }
+
+        // What the fleet tells by itself begins with its domain.
+        IEnumerable<ChatReply> Answers(int before) => chats.Replies.Skip(before).Where(reply => !reply.Text.StartsWith("vpn.", StringComparison.Ordinal));
+    }
+}

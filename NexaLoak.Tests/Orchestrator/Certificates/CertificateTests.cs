@@ -1,0 +1,135 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator;
+using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
+using NexaLoak.Orchestrator.Features;
+using NexaLoak.Orchestrator.Features.Certificates;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Providers.Certificates.Acme;
+using NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
+using NexaLoak.Tests.Orchestrator.State;
+using NexaLoak.Tests.Storage;
+using NUnit.Framework;
+using Raft.Core.Membership;
+
+namespace NexaLoak.Tests.Orchestrator.Certificates;
+
+/// <summary>Certificates from pebble, the test server of Let's Encrypt's makers, which asks the emulated Cloudflare's name server for the proof.</summary>
+[Parallelizable]
+[Slow]
+public sealed class CertificateTests
+{
+    private const string Program = "/usr/bin/pebble";
+
+    private readonly ManualTimeProvider _time = new();
+    private TempDirectory _folder = null!;
+    private CloudflareEmulator _cloud = null!;
+    private ProgramRun _pebble = null!;
+    private CloudflareClient _client = null!;
+    private HttpClient _http = null!;
+    private Uri _directory = null!;
+
+    [SetUp]
+    public async Task StartAsync()
+    {
+        if (!File.Exists(Program))
+        {
+            Assert.Ignore("pebble is not installed (Debian: pebble)");
+        }
+
+        _folder = new TempDirectory();
+        _cloud = await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, CancellationToken.None);
+        string token = Path.Combine(_folder.Path, "token");
+        await File.WriteAllTextAsync(token, _cloud.Token);
+        _client = new CloudflareClient(new CloudflareOptions { BaseAddress = _cloud.ApiBaseAddress, Token = new CloudflareTokenFile(token) });
+        (_directory, _pebble) = StartPebble();
+        _http = new HttpClient(new HttpClientHandler { ServerCertificateCustomValidationCallback = (_, certificate, _, _) => certificate?.Subject == "CN=localhost" });
+        await Eventually.HoldsAsync(
+            async () =>
+            {
+                try
+                {
+                    return (await _http.GetStringAsync(_directory)).Length > 0;
+                }
+                catch (HttpRequestException)
+                {
+                    return false;
+                }
+            },
+            "pebble answers");
+    }
+
+    [TearDown]
+    public async Task StopAsync()
+    {
+        _http?.Dispose();
+        _client?.Dispose();
+        _pebble?.Dispose();
+        if (_cloud is not null)
+        {
+            await _cloud.DisposeAsync();
+        }
+
+        _folder?.Dispose();
+    }
+
+    [Test]
+    public async Task The_domain_and_all_names_below_it_get_a_certificate_that_is_renewed_in_time()
+    {
+        var secrets = new FakeSecrets();
+        CertificateOffice office = Office(secrets, "vpn.example.com");
+        Assert.That(office.Describe(), Does.Contain("nexaloak certificate get"));
+
+        string answer = await office.BeginAsync(_directory, "admin@example.com", "alice", default);
+
+        Assert.That(answer, Does.StartWith("The certificate for vpn.example.com and *.vpn.example.com is good until "));
+        Assert.That(_cloud.Records, Is.Empty, "nothing is left of the proof");
+        using (var certificate = X509Certificate2.CreateFromPem(secrets.Read("domain-tls")!, secrets.Read("domain-tls")!))
+        {
+            Assert.That(certificate.HasPrivateKey, Is.True, "it fits its key");
+        }
+
+        Assert.That(office.IsDue, Is.False);
+        string first = secrets.Read("domain-tls")!;
+        _time.Advance(TimeSpan.FromDays(365 * 6));
+        Assert.That(office.IsDue, Is.True);
+        await office.RenewAsync(office.Account!, default);
+        Assert.That(secrets.Read("domain-tls"), Is.Not.EqualTo(first));
+    }
+
+    [Test]
+    public void A_refusal_says_why_and_leaves_what_there_is()
+    {
+        var secrets = new FakeSecrets();
+        secrets.Texts["domain-tls"] = "mine";
+
+        Assert.That(
+            () => Office(secrets, "vpn.example.org").BeginAsync(_directory, "", "alice", default),
+            Throws.TypeOf<OperatorException>().With.Message.StartsWith("There is no new certificate for vpn.example.org: Cloudflare shows no zone"));
+        Assert.That(secrets.Texts, Is.EquivalentTo(new Dictionary<string, string> { ["domain-tls"] = "mine" }));
+    }
+
+    private CertificateOffice Office(IFleetSecrets secrets, string domain) => new(
+        new AcmeClient(_http, TimeProvider.System) { Settling = TimeSpan.Zero },
+        new CloudflareTextRecords(_client, new CloudflareSettings(_cloud.ApiBaseAddress, "example.com", null, "vpn.example.com", TimeSpan.FromMinutes(1), null)),
+        secrets, new FleetState(), new NodeDescription("c1", "n1", domain, "example.com", _folder.Path, "", new Dictionary<NodeId, string>()), _time);
+
+    private (Uri Directory, ProgramRun Run) StartPebble()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest("CN=localhost", key, HashAlgorithmName.SHA256);
+        using X509Certificate2 certificate = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
+        string pem = Path.Combine(_folder.Path, "pebble.pem");
+        File.WriteAllText(pem, $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n");
+        int port = Alone.FreePort();
+        var settings = new JsonObject
+        {
+            ["listenAddress"] = $"127.0.0.1:{port}", ["managementListenAddress"] = $"127.0.0.1:{Alone.FreePort()}", ["certificate"] = pem, ["privateKey"] = pem, ["httpPort"] = 1, ["tlsPort"] = 1,
+        };
+        string configuration = Path.Combine(_folder.Path, "pebble.json");
+        File.WriteAllText(configuration, new JsonObject { ["pebble"] = settings }.ToJsonString());
+        return (new Uri($"https://127.0.0.1:{port}/dir"), ProgramRun.StartCommand("env", "PEBBLE_VA_NOSLEEP=1", "PEBBLE_WFE_NONCEREJECT=30", Program, "-config", configuration, "-dnsserver", _cloud.DnsEndPoint.ToString()));
+    }
+}

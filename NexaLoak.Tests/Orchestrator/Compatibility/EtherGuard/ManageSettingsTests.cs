@@ -1,0 +1,77 @@
+using NexaLoak.Orchestrator;
+using NexaLoak.Orchestrator.Compatibility.EtherGuard;
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Orchestrator.Compatibility.EtherGuard;
+
+[Parallelizable(ParallelScope.All)]
+public sealed class ManageSettingsTests
+{
+    private const string SuperNode = """
+        NodeName: EgNetSP
+        PrivKeyV4: 6GyDagZKhbm5WNqMiRHhkf43RlbMJ34IieTlIuvfJ1M=
+        PeerAliveTimeout: 70
+        DampingResistance: 0.9
+        Passwords:
+          ShowState: passwd_showstate
+          AddPeer: passwd_addpeer
+        GraphRecalculateSetting:
+          StaticMode: false
+          ManualLatency: {}
+          JitterTolerance: 30
+        EdgeTemplate: EgNet_edge001.yaml
+        Peers:
+        - NodeID: 1
+          Name: EgNet001
+        """;
+
+    [Test]
+    public void Reads_the_configuration_of_a_super_node_and_keeps_nothing_but_what_it_needs()
+    {
+        var settings = ManageSettings.Parse(SuperNode);
+        Assert.Multiple(() =>
+        {
+            Assert.That(settings.Summary.Split('\n'), Is.EqualTo(new[]
+            {
+                "The manage API answers below /eg_net/eg_api/manage to those who know the password for ShowState and AddPeer. Without a password, and off: DelPeer, UpdatePeer and UpdateSuper.",
+                "EdgeTemplate names a file of EtherGuard's, which has no meaning here. Write lines of a WireGuard configuration in its place, or leave it out.",
+                "What the document says of the mesh itself is set by: nexaloak mesh set PeerAliveTimeout=70 JitterTolerance=30 DampingResistance=0.9 StaticMode=off",
+            }));
+            Assert.That(settings.ToText(), Does.Contain("passwd_addpeer").And.Not.Contain("6GyDag"));
+        });
+    }
+
+    [TestCase("plain")]
+    [TestCase("\"quotes\" 'and' \\ # : {} [] ü 密碼 😀")]
+    [TestCase("1234")]
+    [TestCase("true")]
+    public void Passwords_stay_what_they_are(string password)
+    {
+        ManageSettings settings = ManageSettings.None with { Passwords = ManageSettings.None.Passwords.Add(ManageSettings.AddPeer, password), PasswordInUrl = true, EdgeTemplate = "[Interface]\nDNS = 9.9.9.9\n[Peer]\nPersistentKeepalive = 5" };
+        var again = ManageSettings.Parse(settings.ToText());
+        Assert.That((again.Passwords[ManageSettings.AddPeer], again.PasswordInUrl, again.EdgeTemplate), Is.EqualTo((password, true, settings.EdgeTemplate)));
+    }
+
+    [TestCase("")]
+    [TestCase(" \r\n")]
+    [TestCase("Passwords:\n  ShowState: \"\"")]
+    public void Without_passwords_all_is_off(string text) => Assert.That((ManageSettings.Parse(text).Passwords, ManageSettings.Parse(text).ToText()), Is.EqualTo((ManageSettings.None.Passwords, "")));
+
+    [TestCase("EdgeTemplate: |\n  [Interface]\n  DNS = 9.9.9.9", "[Interface]\nDNS = 9.9.9.9", false)]
+    [TestCase("PasswordInUrl: true", "", true)]
+    public void What_counts_without_a_password_is_kept(string text, string template, bool isInUrl)
+    {
+        var again = ManageSettings.Parse(ManageSettings.Parse(text).ToText());
+        Assert.That((again.Passwords.IsEmpty, again.EdgeTemplate, again.PasswordInUrl), Is.EqualTo((true, template, isInUrl)));
+    }
+
+    [TestCase("""{"passwords":{"showstate":"x"}}""", TestName = "JSON, and another case")]
+    [TestCase("Passwords:\r\n\tShowState: x\t\r\n", TestName = "Tabs, and Windows' line ends")]
+    public void Takes_what_people_save(string text) => Assert.That(ManageSettings.Parse(text).Passwords[ManageSettings.ShowState], Is.EqualTo("x"));
+
+    [TestCase("Passwords:\n  ShowStat: x", "There is no password 'ShowStat'. Take ShowState, AddPeer")]
+    [TestCase("Passwords:\n  ShowState: x\nEdgeTemplate: |\n  hello", "'hello' is no line of a WireGuard configuration")]
+    [TestCase("Passwords: {", "is not the YAML that it should be")]
+    [TestCase("x", "has no keys with values")]
+    public void Says_what_is_wrong(string text, string message) => Assert.That(() => ManageSettings.Parse(text), Throws.InstanceOf<OperatorException>().With.Message.Contains(message));
+}

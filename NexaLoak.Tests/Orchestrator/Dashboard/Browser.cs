@@ -1,0 +1,195 @@
+using System.Diagnostics;
+using System.Net.WebSockets;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Orchestrator.Dashboard;
+
+/// <summary>A headless Chromium with one page, driven over its DevTools protocol.</summary>
+internal sealed class Browser : IAsyncDisposable
+{
+    private static readonly string[] Names = ["chromium", "chromium-browser", "google-chrome"];
+
+    private readonly Process _process;
+    private readonly string _profile;
+    private readonly ClientWebSocket _socket = new();
+    private readonly List<string> _requests = [];
+    private string? _session;
+    private int _calls;
+
+    private Browser(Process process, string profile) => (_process, _profile) = (process, profile);
+
+    /// <summary>Every address that the page has asked for.</summary>
+    public IReadOnlyList<string> Requests => _requests;
+
+    /// <summary>Starts a browser; ignores the test where none is installed.</summary>
+    public static async Task<Browser> StartAsync()
+    {
+        string? program = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').SelectMany(_ => Names, Path.Combine).FirstOrDefault(File.Exists);
+        if (program is null)
+        {
+            Assert.Ignore("No Chromium is installed (package chromium): the dashboard is not looked at.");
+        }
+
+        string profile = Directory.CreateTempSubdirectory("nexaloak-browser-").FullName;
+        string[] root = Environment.IsPrivilegedProcess ? ["--no-sandbox"] : [];
+        var start = new ProcessStartInfo(program, [
+            "--headless", "--hide-scrollbars", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
+            "--disable-component-update", "--disable-sync", "--remote-debugging-port=0", $"--user-data-dir={profile}", .. root, "about:blank"])
+        { RedirectStandardError = true, RedirectStandardOutput = true };
+        var browser = new Browser(Process.Start(start)!, profile);
+        try
+        {
+            await browser.ConnectAsync();
+        }
+        catch
+        {
+            await browser.DisposeAsync();
+            throw;
+        }
+
+        return browser;
+    }
+
+    /// <summary>Opens an address.</summary>
+    public async Task OpenAsync(Uri address)
+    {
+        await PaintAsync(width: 1280, isDark: false);
+        await CallAsync("Page.navigate", new JsonObject { ["url"] = address.ToString() });
+    }
+
+    /// <summary>Lets the page be as wide as given, by day or by night.</summary>
+    public async Task PaintAsync(int width, bool isDark)
+    {
+        const int PhoneWidth = 600;
+        await CallAsync("Emulation.setDeviceMetricsOverride", new JsonObject
+        {
+            ["width"] = width, ["height"] = 600, ["deviceScaleFactor"] = 1, ["mobile"] = width < PhoneWidth,
+        });
+        await CallAsync("Emulation.setEmulatedMedia", new JsonObject
+        {
+            ["features"] = new JsonArray(new JsonObject { ["name"] = "prefers-color-scheme", ["value"] = isDark ? "dark" : "light" }),
+        });
+    }
+
+    /// <summary>Runs JavaScript in the page, and returns what it gives.</summary>
+    public async Task<JsonElement> EvaluateAsync(string script)
+    {
+        JsonElement answer = await CallAsync("Runtime.evaluate", new JsonObject { ["expression"] = script, ["returnByValue"] = true, ["awaitPromise"] = true });
+        Assert.That(answer.TryGetProperty("exceptionDetails", out JsonElement error), Is.False, $"{script}: {error}");
+        return answer.GetProperty("result").TryGetProperty("value", out JsonElement value) ? value : default;
+    }
+
+    /// <summary>The text of the page's body, as people see it.</summary>
+    public async Task<string> TextAsync() => (await EvaluateAsync("document.body?.innerText ?? ''")).GetString()!;
+
+    /// <summary>Waits until the page shows a text.</summary>
+    public Task ShowsAsync(string text) =>
+        Eventually.HoldsAsync(async () => (await TextAsync()).Contains(text, StringComparison.Ordinal), $"the page shows '{text}'");
+
+    /// <summary>Presses a button or link by its text, the foremost one, as soon as it is there.</summary>
+    public Task PressAsync(string text) => Eventually.HoldsAsync(
+        async () => (await EvaluateAsync(
+            $"(() => {{ const found = [...document.querySelectorAll('button, a')].findLast(one => one.innerText.trim() === {JsonSerializer.Serialize(text)} && one.checkVisibility() && !one.disabled); found?.click(); return !!found }})()")).GetBoolean(),
+        $"there is '{text}' to press");
+
+    /// <summary>Takes a picture of the whole page.</summary>
+    public async Task<byte[]> PhotographAsync()
+    {
+        JsonElement answer = await CallAsync("Page.captureScreenshot", new JsonObject { ["captureBeyondViewport"] = true });
+        return answer.GetProperty("data").GetBytesFromBase64();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _socket.Dispose();
+        _process.Kill(entireProcessTree: true);
+        await _process.WaitForExitAsync();
+        _process.Dispose();
+
+        // Helpers of the browser may still write there for a moment.
+        await Eventually.Holds(TryDeleteProfile, "the browser's files are gone");
+    }
+
+    private bool TryDeleteProfile()
+    {
+        try
+        {
+            Directory.Delete(_profile, recursive: true);
+            return true;
+        }
+        catch (IOException)
+        {
+            return false;
+        }
+    }
+
+    private async Task ConnectAsync()
+    {
+        _process.BeginErrorReadLine();
+        _process.BeginOutputReadLine();
+
+        // The browser writes its port and the path of its socket there, one a line.
+        string announcement = Path.Combine(_profile, "DevToolsActivePort");
+        string[] lines = [];
+        await Eventually.Holds(
+            () =>
+            {
+                Assert.That(_process.HasExited, Is.False, "the browser ended at its start");
+                lines = File.Exists(announcement) ? File.ReadAllLines(announcement) : [];
+                return lines.Length == 2;
+            },
+            "the browser listens");
+        await _socket.ConnectAsync(new Uri($"ws://127.0.0.1:{lines[0]}{lines[1]}"), CancellationToken.None);
+        JsonElement target = await CallAsync("Target.createTarget", new JsonObject { ["url"] = "about:blank" });
+        JsonElement session = await CallAsync(
+            "Target.attachToTarget", new JsonObject { ["targetId"] = target.GetProperty("targetId").GetString(), ["flatten"] = true });
+        _session = session.GetProperty("sessionId").GetString();
+        await CallAsync("Network.enable");
+        await CallAsync("Page.enable");
+    }
+
+    // One call at a time; events that come in between are kept when they matter.
+    private async Task<JsonElement> CallAsync(string method, JsonObject? parameters = null)
+    {
+        using var patience = new CancellationTokenSource(Eventually.Limit);
+        int id = ++_calls;
+        var call = new JsonObject { ["id"] = id, ["method"] = method, ["params"] = parameters ?? [] };
+        if (_session is not null)
+        {
+            call["sessionId"] = _session;
+        }
+
+        await _socket.SendAsync(Encoding.UTF8.GetBytes(call.ToJsonString()), WebSocketMessageType.Text, endOfMessage: true, patience.Token);
+        while (true)
+        {
+            JsonElement message = await ReceiveAsync(patience.Token);
+            if (message.TryGetProperty("id", out JsonElement answered) && answered.GetInt32() == id)
+            {
+                Assert.That(message.TryGetProperty("error", out JsonElement error), Is.False, $"{method}: {error}");
+                return message.GetProperty("result");
+            }
+
+            if (message.TryGetProperty("method", out JsonElement happened) && happened.GetString() == "Network.requestWillBeSent")
+            {
+                _requests.Add(message.GetProperty("params").GetProperty("request").GetProperty("url").GetString()!);
+            }
+        }
+    }
+
+    private async Task<JsonElement> ReceiveAsync(CancellationToken cancellationToken)
+    {
+        using var message = new MemoryStream();
+        byte[] buffer = new byte[64 << 10];
+        ValueWebSocketReceiveResult part;
+        do
+        {
+            part = await _socket.ReceiveAsync(buffer.AsMemory(), cancellationToken);
+            message.Write(buffer, 0, part.Count);
+        }
+        while (!part.EndOfMessage);
+        return JsonElement.Parse(message.ToArray());
+    }
+}

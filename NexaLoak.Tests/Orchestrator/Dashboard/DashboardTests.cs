@@ -1,0 +1,94 @@
+using System.Text.Json;
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Orchestrator.Dashboard;
+
+/// <summary>The dashboard of a real fleet in a real browser.</summary>
+[Platform(Include = "Linux", Reason = "The demo needs the whole of 127.0.0.0/8.")]
+[NonParallelizable]
+[Long]
+public sealed class DashboardTests
+{
+    // Where to put pictures of the page, when somebody wants some.
+    private static readonly string? Pictures = Environment.GetEnvironmentVariable("NEXALOAK_PICTURES");
+
+    [Test]
+    public async Task An_operator_logs_in_and_drains_a_server_and_the_page_follows_the_fleet_and_says_the_same_as_the_command()
+    {
+        await using Browser browser = await Browser.StartAsync();
+        using DemoProcess demo = await DemoProcess.StartAsync("--nodes", "3");
+        var page = new Uri(demo.Ready.GetProperty("dashboard").GetString()!);
+        string leader = demo.Ready.GetProperty("leader").GetString()!;
+        string[] followers = [.. demo.Nodes.Where(node => node != leader)];
+
+        await browser.OpenAsync(new Uri(demo.Ready.GetProperty("log_in").GetString()!));
+        await browser.ShowsAsync("All well: 3 of 3 servers serve");
+        await browser.ShowsAsync("Who changed what");
+        await SaveAsync(browser, "well");
+        await DrainAsync(browser, followers[0]);
+
+        await ProgramRun.SignalAsync(demo.PidOf(followers[0]), "KILL");
+        await browser.ShowsAsync($"{followers[0]} is out of the domain: users are sent to the other servers.");
+        await SaveAsync(browser, "crashed");
+        await SaveAsync(browser, "crashed-dark", isDark: true);
+        await SaveAsync(browser, "crashed-phone", 390);
+        await AgreesAsync(browser, demo.Ready.GetProperty("api").GetString()!);
+
+        await ProgramRun.SignalAsync(demo.PidOf(leader), "KILL");
+        await browser.ShowsAsync($"No leader: {followers[1]} does not reach a majority of the 3 servers");
+        await SaveAsync(browser, "no-leader");
+        await AgreesAsync(browser, demo.ApiOf(followers[1]).ToString());
+
+        await ProgramRun.SignalAsync(demo.PidOf(followers[1]), "STOP");
+        await browser.ShowsAsync("This page is cut off");
+        await SaveAsync(browser, "cut-off");
+        await ProgramRun.SignalAsync(demo.PidOf(followers[1]), "CONT");
+        await browser.ShowsAsync($"Live, from {followers[1]}");
+
+        string origin = page.GetLeftPart(UriPartial.Authority);
+        IEnumerable<string> elsewhere = browser.Requests.Where(
+            address => !address.StartsWith(origin, StringComparison.Ordinal) && !address.StartsWith("data:", StringComparison.Ordinal));
+        Assert.That(elsewhere, Is.Empty, "nothing comes from elsewhere");
+        Assert.That(browser.Requests, Has.Some.EndsWith("/dashboard/page.js"));
+    }
+
+    private static async Task DrainAsync(Browser browser, string server)
+    {
+        await browser.PressAsync(server);
+        await browser.PressAsync($"Drain {server}");
+        await browser.ShowsAsync("Leave it");
+        await browser.PressAsync($"Drain {server}");
+        await browser.ShowsAsync($"Put {server} back");
+        await SaveAsync(browser, "drained");
+        await browser.PressAsync($"Put {server} back");
+        await browser.ShowsAsync("Leave it");
+        await browser.PressAsync($"Put {server} back");
+        await browser.ShowsAsync($"Drain {server}");
+        await browser.PressAsync("Close");
+        await browser.ShowsAsync($"servers/{server}/undrain");
+        await browser.ShowsAsync("All well: 3 of 3 servers serve");
+    }
+
+    private static async Task AgreesAsync(Browser browser, string api)
+    {
+        ProgramResult said = await ProgramRun.RunAsync("status", "--api", api, "--json");
+        JsonElement verdict = JsonElement.Parse(string.Join('\n', said.Output)).GetProperty("verdict");
+        string shown = await browser.TextAsync();
+        ProgramResult text = await ProgramRun.RunAsync("status", "--api", api);
+        foreach (string part in (string[])["headline", "doing", "you"])
+        {
+            Assert.That(shown, Does.Contain(verdict.GetProperty(part).GetString()!));
+            Assert.That(string.Join('\n', text.Output), Does.Contain(verdict.GetProperty(part).GetString()!));
+        }
+    }
+
+    private static async Task SaveAsync(Browser browser, string name, int width = 1280, bool isDark = false)
+    {
+        if (Pictures is { Length: > 0 })
+        {
+            await browser.PaintAsync(width, isDark);
+            await File.WriteAllBytesAsync(Path.Combine(Pictures, $"{name}.png"), await browser.PhotographAsync());
+            await browser.PaintAsync(1280, isDark: false);
+        }
+    }
+}

@@ -1,0 +1,66 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
+using NexaLoak.Orchestrator.Features.Dns;
+using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Tests.Orchestrator.Bans;
+using NexaLoak.Tests.Orchestrator.State;
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Orchestrator.Dns;
+
+/// <summary>Servers that have an IPv6 address too.</summary>
+[Parallelizable]
+[Slow]
+public sealed class Ipv6Tests
+{
+    [Test]
+    public void A_banned_server_keeps_its_other_address_and_a_crashed_one_does_not()
+    {
+        var fleet = new BannedFleet();
+        fleet.State.Send(new Command { AnnounceIpv6 = new AnnounceIpv6 { Address = "2001:db8::2" } }, 2);
+        fleet.State.Send(new Command { AnnounceIpv6 = new AnnounceIpv6 { Address = "2001:db8::3" } }, 3);
+        fleet.State.Send(new Command { SettleBan = new SettleBan { Name = "n2", IsBanned = true } });
+        Assert.That(Ipv6Choice.Wanted(fleet.Fleet), Is.EqualTo(new Dictionary<string, string> { ["n2"] = "2001:db8::2" }), "n3 is not in the domain yet");
+
+        fleet.State.Send(FleetBuilder.Judge(2, NodeHealth.Crashed, ControlState.Unreachable));
+        Assert.That(Ipv6Choice.Wanted(fleet.Fleet), Is.Empty);
+    }
+
+    [TestCase("2001:DB8::2")]
+    [TestCase("fe80::1")]
+    [TestCase("::ffff:10.0.0.1")]
+    [TestCase("10.0.0.9")]
+    [TestCase("ff02::1")]
+    public void Only_an_address_of_one_host_in_its_shortest_form_is_taken(string address) =>
+        Assert.That(new BannedFleet().State.Send(new Command { AnnounceIpv6 = new AnnounceIpv6 { Address = address } }, 2).Accepted, Is.False);
+
+    [Test]
+    public async Task The_domain_names_an_IPv6_address_as_long_as_the_VPN_service_answers_there()
+    {
+        if (!Socket.OSSupportsIPv6)
+        {
+            Assert.Ignore("this machine has no IPv6");
+        }
+
+        await using CloudflareEmulator cloud = await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, CancellationToken.None);
+        using var files = new FleetFiles(plan => Alone.Reaching(cloud, plan) with { VpnPort = Alone.FreePort() });
+        files.Edit(root => root["ipv6"] = "::1");
+        int port = (int)JsonNode.Parse(File.ReadAllText(files.Config))!["vpn"]!["port"]!;
+        using var first = new TcpListener(IPAddress.Loopback, port);
+        first.Start();
+        using ProgramRun node = ProgramRun.Start("serve", "--config", files.Config);
+        using (var second = new TcpListener(IPAddress.IPv6Loopback, port))
+        {
+            second.Start();
+            await Eventually.Holds(() => Find("AAAA").Contains("::1"), "the domain names the address");
+        }
+
+        await Eventually.Holds(() => Find("AAAA").Length == 0, "it leaves the domain");
+        Assert.That(Find("A"), Has.Length.EqualTo(1));
+        Assert.That(await node.TerminateAsync(), Is.Zero);
+
+        string[] Find(string type) => [.. cloud.Records.Where(record => record.Type == type).Select(record => record.Content)];
+    }
+}

@@ -1,0 +1,134 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using Microsoft.Extensions.Logging.Abstractions;
+using NexaLoak.Orchestrator.Demo.Processes;
+using NexaLoak.Orchestrator.Features.Edge;
+using NexaLoak.Orchestrator.Processes;
+using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Tests.Orchestrator.State;
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Orchestrator.Edge;
+
+/// <summary>A front door that leads users to the fleet's servers, with a real HAProxy.</summary>
+[Platform("Linux")]
+[Parallelizable]
+[Slow]
+public sealed class EdgeTests
+{
+    private const string Program = "/usr/sbin/haproxy";
+
+    [Test]
+    public async Task Names_lead_to_their_servers_and_follow_the_fleet_without_a_restart()
+    {
+        if (!File.Exists(Program))
+        {
+            Assert.Ignore("haproxy is not installed");
+        }
+
+        var door = new IPEndPoint(IPAddress.Loopback, Alone.FreePort());
+        int port = Alone.FreePort();
+        var reached = new ConcurrentQueue<string>();
+        TcpListener[] servers = [.. Enumerable.Range(1, 3).Select(number => Listen(number, port, reached))];
+        var log = new FakeLog();
+        log.Send(FleetBuilder.Agree());
+        Array.ForEach([1, 2, 3], number => Add(log, number, port, country: number == 2 ? "nl" : "de"));
+        log.Send(new Command { SavePool = new SavePool { Country = "de", Name = "de.vpn.example.com" } });
+
+        await using var scratch = new ScratchFolder();
+        using var launcher = new ChildLauncher();
+        using var keeper = new EdgeSupervisor(new EdgeSettings(door, Program, 10_000), scratch.Path, launcher, log.State, TimeProvider.System, NullLogger<EdgeSupervisor>.Instance);
+        await keeper.StartAsync(CancellationToken.None);
+        string running = "";
+        await Eventually.HoldsAsync(async () => await AsksAsync("vpn.example.com") && (running = await PidAsync()).Length > 0, "somebody gets through");
+
+        Assert.That(await ReachedAsync("de.vpn.example.com"), Is.EquivalentTo(["n1", "n3"]));
+        Assert.That(await ReachedAsync("vpn.example.com"), Is.EquivalentTo(["n1", "n2", "n3"]));
+
+        log.Send(new Command { DrainNode = new DrainNode { Name = "n3" } });
+        log.Send(new Command { SavePool = new SavePool { Country = "nl", Name = "nl.vpn.example.com" } });
+        await Eventually.HoldsAsync(async () => (await ReachedAsync("nl.vpn.example.com")).SequenceEqual(["n2"]), "a country that is new has its name");
+        Assert.That(await ReachedAsync("de.vpn.example.com"), Is.EquivalentTo(["n1"]));
+        Assert.That(EdgeUse.Read(await keeper.Socket.AskAsync("show stat", CancellationToken.None), log.State.View.Fleet).Select(use => use.Server), Is.EqualTo(["n1", "n2"]));
+        Assert.That(await PidAsync(), Is.EqualTo(running));
+        await keeper.StopAsync(CancellationToken.None);
+        Assert.That(Directory.Exists($"/proc/{running.Split(' ')[0]}"), Is.False, "it ends with the node");
+        Array.ForEach(servers, server => server.Dispose());
+
+        async Task<string> PidAsync() => await File.ReadAllTextAsync(Path.Combine(scratch.Path, "haproxy.pid"));
+
+        async Task<string[]> ReachedAsync(string name)
+        {
+            reached.Clear();
+            for (int user = 0; user < 12; user++)
+            {
+                await AsksAsync(name);
+            }
+
+            return [.. reached.Distinct().Order(StringComparer.Ordinal)];
+        }
+
+        async Task<bool> AsksAsync(string name)
+        {
+            int before = reached.Count;
+            try
+            {
+                using var client = new TcpClient();
+                await client.ConnectAsync(door);
+                await using var stream = new SslStream(client.GetStream());
+                await stream.AuthenticateAsClientAsync(name);
+            }
+            catch (Exception error) when (error is IOException or SocketException)
+            {
+                // The servers of this test hear who comes, and hang up.
+            }
+
+            return reached.Count > before;
+        }
+    }
+
+    [Test]
+    public void Whoever_has_a_place_keeps_it_when_others_come_and_go()
+    {
+        var log = new FakeLog();
+        log.AddHealthyNodes(3);
+        log.Send(FleetBuilder.Agree());
+        EdgeTable first = EdgeTable.Empty.Follow(log.State.View.Fleet);
+        log.Send(new Command { DrainNode = new DrainNode { Name = "n1" } });
+        EdgeTable second = first.Follow(log.State.View.Fleet);
+
+        Assert.That(first.CommandsTo(second, "map"), Is.EqualTo(["set server all/place1 state maint"]));
+        log.Send(new Command { DrainNode = new DrainNode { Name = "n1", IsOver = true } });
+        Assert.That(second.CommandsTo(second.Follow(log.State.View.Fleet), "map"), Is.EqualTo(["set server all/place1 addr 10.0.0.1 port 443", "set server all/place1 state ready"]));
+    }
+
+    private static void Add(FakeLog log, int number, int port, string country)
+    {
+        log.Send(new Command { RegisterNode = new RegisterNode { Name = $"n{number}", Address = $"127.0.3.{number}", ServicePort = (uint)port, ApiAddress = "127.0.0.1:1" } }, (ulong)number);
+        log.Send(new Command { DescribeNode = new DescribeNode { Country = country } }, (ulong)number);
+        log.Send(FleetBuilder.Judge(number, NodeHealth.Healthy, ControlState.Reachable));
+    }
+
+    private static TcpListener Listen(int number, int port, ConcurrentQueue<string> reached)
+    {
+        var listener = new TcpListener(IPAddress.Parse($"127.0.3.{number}"), port);
+        listener.Start();
+        _ = Task.Run(async () =>
+        {
+            byte[] hello = new byte[4096];
+            while (true)
+            {
+                using Socket user = await listener.AcceptSocketAsync();
+
+                // Looks at the server's health say nothing.
+                if (await user.ReceiveAsync(hello) > 0)
+                {
+                    reached.Enqueue($"n{number}");
+                }
+            }
+        });
+        return listener;
+    }
+}

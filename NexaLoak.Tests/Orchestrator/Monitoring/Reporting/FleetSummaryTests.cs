@@ -1,0 +1,190 @@
+using System.Collections.Immutable;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Dns;
+using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Fleet.Vpn;
+using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Tests.Orchestrator.State;
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Orchestrator.Monitoring.Reporting;
+
+/// <summary>What people read about a fleet of three.</summary>
+[Parallelizable(ParallelScope.All)]
+internal sealed class FleetSummaryTests
+{
+    private const long Now = FleetBuilder.Time + 600_000;
+
+    private static readonly NodeView View = new()
+    {
+        Name = "n1",
+        Members = ImmutableSortedDictionary.CreateRange([KeyValuePair.Create(1ul, "n1"), KeyValuePair.Create(2ul, "n2"), KeyValuePair.Create(3ul, "n3")]),
+        NowUnixMs = Now,
+        Term = 1,
+        Leader = "n2",
+        IsFresh = true,
+        LeaderHeardUnixMs = Now,
+    };
+
+    private static readonly NodeView Alone = View with
+    {
+        Leader = null,
+        IsFresh = false,
+        LeaderHeardUnixMs = Now - 60_000,
+        Sightings = ImmutableDictionary.CreateRange(
+        [
+            KeyValuePair.Create("n1", new ServiceReport(ServiceState.Up, Now - 90_000)),
+            KeyValuePair.Create("n2", new ServiceReport(ServiceState.Down, Now - 50_000)),
+        ]),
+    };
+
+    private static readonly FoundRecord Found = new("vpn.example.com", "10.0.0.3", "r");
+    private static readonly VpnReport Serving = new(VpnServiceState.Running, "V2Ray 4.34.0", 1, "", "");
+
+    private static IEnumerable<TestCaseData> Cases()
+    {
+        const string NoLeader = "No leader: n1 does not reach a majority of the 3 servers";
+        FleetData well = Build();
+        FleetData crashed = Build(FleetBuilder.Judge(3, NodeHealth.Crashed, ControlState.Unreachable));
+        FleetData hidden = Without(well, 3);
+        SummaryCase[] cases =
+        [
+            new("well", well, View, VerdictLevel.Well, "All well: 3 of 3 servers serve", "n3", ServerState.Healthy, ""),
+            new("crashed and out", Without(crashed, 3), View, VerdictLevel.NeedsYou, "n3 has crashed", "n3", ServerState.Crashed, "crashed"),
+            new("crashed and held back", crashed with { Domain = new DomainStatus(1, "too few serve", "") }, View, VerdictLevel.NeedsYou,
+                "n3 has crashed; Changes of the domain are held back", "n3", ServerState.Crashed, "held back in the domain: too few serve"),
+            new("back after a crash", Without(Build(FleetBuilder.Judge(3, NodeHealth.Crashed, ControlState.Reachable)), 3), View, VerdictLevel.Handled,
+                "n3 is being tested", "n3", ServerState.Crashed, "crashed, and is heard again: it has to serve for a while first"),
+            new("silent", Build(FleetBuilder.Judge(3, NodeHealth.Healthy, ControlState.Unreachable)), View, VerdictLevel.NeedsYou,
+                "The fleet does not hear n3", "n3", ServerState.Silent, ""),
+            new("service down", Without(Build(FleetBuilder.See(3, ServiceState.Down), FleetBuilder.See(3, ServiceState.Down)), 3), View, VerdictLevel.NeedsYou,
+                "The VPN service of n3 is down", "n3", ServerState.Down, "its VPN service is down"),
+            new("service back", hidden with { Services = well.Services.Add("n3", ServiceVerdict.None with { IsDown = true }) }, View,
+                VerdictLevel.Handled, "n3 is being tested", "n3", ServerState.Down, "its VPN service answers again: it has to serve for a while first"),
+            new("not judged", Without(well with { Nodes = well.Nodes.SetItem("n3", well.Nodes["n3"] with { Health = NodeHealth.Unknown }) }, 3), View,
+                VerdictLevel.Handled, "n3 is being tested", "n3", ServerState.New, "not judged yet"),
+            new("about to come", hidden, View, VerdictLevel.Handled, "n3 is not in the domain yet", "n3", ServerState.Healthy, "about to come into the domain"),
+            new("no listing", hidden with { Domain = DomainStatus.Unknown }, View, VerdictLevel.Handled,
+                "n3 is not in the domain yet", "n3", ServerState.Healthy, "the domain has not been listed yet"),
+            new("failed change", Without(Build(FleetBuilder.Assign(3), Fail("quota reached")), 3), View, VerdictLevel.NeedsYou,
+                "The domain can't be changed", "n3", ServerState.Healthy, "could not be added: quota reached. Next try at 17:56:40 UTC"),
+            new("noted", hidden with { Names = Notes("10.0.0.3", "somebody else's record") }, View, VerdictLevel.NeedsYou,
+                "The domain does not show n3 as it should", "n3", ServerState.Healthy, "somebody else's record"),
+            new("found", well with { Names = new FleetNames { Found = [Found] } }, View, VerdictLevel.NeedsYou,
+                "Somebody else's records lead to n3", "n3", ServerState.Healthy, ""),
+            new("found at a crashed one", Without(crashed, 3) with { Names = new FleetNames { Found = [Found with { IsProxied = true }] } }, View,
+                VerdictLevel.NeedsYou, "n3 has crashed; Somebody else's records lead to n3", "n3", ServerState.Crashed,
+                "in the domain by somebody else's record, behind Cloudflare's proxy, which a VPN can't pass"),
+            new("being taken over", hidden with { Names = Notes("10.0.0.3", "by hand") with { Found = [Found with { IsWanted = true }] } }, View,
+                VerdictLevel.Handled, "The fleet takes over the records of n3", "n3", ServerState.Healthy, "its record is being taken over"),
+            new("document refused", well, View with { Vpn = Serving with { DocumentError = "no site.key" } }, VerdictLevel.NeedsYou,
+                "n1 can't use the newest VPN document", "n1", ServerState.Healthy, ""),
+            new("document refused elsewhere", Refused(well), View, VerdictLevel.NeedsYou, "n3 can't use the newest VPN document",
+                "n3", ServerState.Healthy, "runs by version 1 of the VPN document, not by version 2"),
+            new("document refused by two", Refused(well), View with { Vpn = Serving with { DocumentError = "no site.key" } }, VerdictLevel.NeedsYou,
+                "n1 and n3 can't use the newest VPN document", "n2", ServerState.Healthy, ""),
+            new("refused and silent", Refused(Build(FleetBuilder.Judge(3, NodeHealth.Healthy, ControlState.Unreachable))), View, VerdictLevel.NeedsYou,
+                "The fleet does not hear n3", "n3", ServerState.Silent, "runs by version 1 of the VPN document, not by version 2"),
+            new("no document", well, View with { Vpn = Serving with { State = VpnServiceState.Unconfigured } }, VerdictLevel.NeedsYou,
+                "The fleet has no VPN document yet", "n1", ServerState.Healthy, ""),
+            new("serving", well, View with { Vpn = Serving }, VerdictLevel.Well, "All well: 3 of 3 servers serve", "n1", ServerState.Healthy, ""),
+            new("service ended", well, View with { Vpn = Serving with { State = VpnServiceState.Stopped, ProcessError = "exit code 1" } }, VerdictLevel.Handled,
+                "The VPN service of n1 has ended", "n1", ServerState.Healthy, ""),
+            new("never reported", well with { Nodes = well.Nodes.Remove("n3") }, View, VerdictLevel.NeedsYou,
+                "n3 has never reported", "n3", ServerState.Unknown, "has never reported to the fleet"),
+            new("old version", well with { AgreedKinds = [] }, View with { Announcements = Said(1, 2) }, VerdictLevel.NeedsYou,
+                "n3 runs an older version", "n3", ServerState.Healthy, ""),
+            new("own trouble", well, View with { Trouble = "disk full" }, VerdictLevel.NeedsYou, "n1 is in trouble", "n3", ServerState.Healthy, ""),
+            new("alone, itself", well, Alone, VerdictLevel.NeedsYou, NoLeader, "n1", ServerState.Healthy, "by its own probe"),
+            new("alone, probed", well, Alone, VerdictLevel.NeedsYou, NoLeader, "n2", ServerState.Unknown,
+                "port 443 does not answer n1; old verdict: healthy since 17:46:40 UTC"),
+            new("alone, not probed", well, Alone, VerdictLevel.NeedsYou, NoLeader, "n3", ServerState.Unknown, "old verdict: healthy since 17:46:40 UTC"),
+            new("election", well, Alone with { LeaderHeardUnixMs = Now - 2_000 }, VerdictLevel.Handled,
+                "No leader at the moment", "n3", ServerState.Unknown, "old verdict: healthy since 17:46:40 UTC"),
+            new("catching up", well, Alone with { Leader = "n2" }, VerdictLevel.Handled,
+                "n1 is catching up with the fleet", "n3", ServerState.Unknown, "old verdict: healthy since 17:46:40 UTC"),
+        ];
+        return cases.Select(one => new TestCaseData(one).SetArgDisplayNames(one.Name));
+    }
+
+    [TestCaseSource(nameof(Cases))]
+    public void It_says_who_has_to_act_and_how_each_server_is(SummaryCase expected)
+    {
+        var summary = FleetSummary.Of(expected.Fleet, expected.View);
+
+        ServerSummary server = summary.Servers.Single(one => one.Name == expected.Server);
+        Assert.That((summary.Verdict.Level, summary.Verdict.Headline), Is.EqualTo((expected.Level, expected.Headline)));
+        Assert.That((server.State, server.Why), Is.EqualTo((expected.State, expected.Why)));
+        Assert.That(summary.Verdict.You, Is.Not.Empty.And.EndsWith("."));
+        Assert.That(summary.Servers, Has.Length.EqualTo(3));
+    }
+
+    [Test]
+    public void A_service_that_never_had_a_config_needs_one_and_no_restart()
+    {
+        FleetData down = Without(Build(FleetBuilder.See(3, ServiceState.Down), FleetBuilder.See(3, ServiceState.Down)), 3);
+
+        Verdict verdict = FleetSummary.Of(down, View with { Vpn = Serving with { State = VpnServiceState.Unconfigured } }).Verdict;
+
+        Assert.That(verdict.You, Does.Contain("certificate get --agree").And.Contain("vpn example").And.Not.Contain("again"));
+    }
+
+    [Test]
+    public void A_silent_server_is_said_to_serve_only_when_most_of_the_others_say_so()
+    {
+        Command silence = FleetBuilder.Judge(3, NodeHealth.Healthy, ControlState.Unreachable);
+        Assert.That(Doing(Build(silence)), Does.Contain("The VPN service of n3 answers."));
+        Assert.That(Doing(Build(silence, FleetBuilder.See(3, ServiceState.Down))), Does.Not.Contain("answers"), "one of two says so");
+        Assert.That(Doing(Build(silence) with { Reports = FleetData.Empty.Reports }), Does.Not.Contain("answers"), "nobody has said anything yet");
+
+        static string Doing(FleetData fleet) => FleetSummary.Of(fleet, View).Verdict.Doing;
+    }
+
+    [Test]
+    public void A_new_VPN_document_is_a_change() => Assert.That(
+        FleetSummary.LastChangeUnixMs(Build() with { Vpn = new VpnDocument { Version = 1, Text = "{}", SetUnixMs = Now } }), Is.EqualTo(Now));
+
+    // Three healthy nodes in the domain, and then what the commands make of them. Those about a service come from n1 and n2 in turn.
+    private static FleetData Build(params Command[] commands)
+    {
+        var log = new FakeLog();
+        log.AddHealthyNodes(3);
+        var listing = new DomainListing();
+        listing.Published.AddRange(
+            Enumerable.Range(1, 3).Select(node => new PublishedRecord { Address = FleetBuilder.Address(node), Node = $"n{node}", Term = 1 }));
+        log.Send(new Command { ReportDomain = new ReportDomain { Listing = listing } });
+        ulong proposer = 1;
+        foreach (Command command in commands)
+        {
+            if (command.CompleteOperation is { } complete)
+            {
+                complete.OperationId = log.State.View.Fleet.Operations.Values.Last().Id;
+            }
+
+            CommandReply reply = log.Send(command, command.ReportHealth is null ? 1 : proposer++);
+            Assert.That(reply.Accepted, Is.True, reply.Reason);
+        }
+
+        return log.State.View.Fleet with { AgreedKinds = CommandKinds.Known };
+    }
+
+    private static Command Fail(string error) => FleetBuilder.Failed("", error, Now);
+
+    private static FleetData Without(FleetData fleet, int node) => fleet with { Published = fleet.Published.Remove(FleetBuilder.Address(node)) };
+
+    private static FleetData Refused(FleetData fleet) => fleet with
+    {
+        Vpn = new VpnDocument { Version = 2, Text = "{}" },
+        DocumentUses = fleet.DocumentUses.Add("n2", new DocumentUse(2, "")).Add("n3", new DocumentUse(1, "no site.key on n3")),
+    };
+
+    private static FleetNames Notes(string address, string text) => new() { Notes = FleetNames.None.Notes.Add(address, text) };
+
+    private static KindAnnouncements Said(params ulong[] nodes)
+    {
+        var known = new AnnounceKinds { Kinds = { CommandKinds.Known } };
+        return nodes.Aggregate(KindAnnouncements.None, (said, node) => said.With(1, node, known));
+    }
+}

@@ -1,0 +1,70 @@
+using System.Net;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using NexaLoak.Tests.Orchestrator.Vpn;
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Orchestrator.Monitoring;
+
+/// <summary>How fast a user is at a server, with real nodes and a real V2Ray at both ends.</summary>
+[Platform("Linux")]
+[Parallelizable]
+[Slow]
+public sealed class SpeedTests
+{
+    private const int FileBytes = 40 << 20;
+
+    // So that it can be told what is measured: both ways take their time.
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
+
+    [Test]
+    public async Task A_server_is_tried_out_by_a_user_who_is_gone_afterwards()
+    {
+        await using WebApplication website = await ServeAsync();
+        await using VpnFleet fleet = await VpnFleet.StartAsync();
+        await fleet.SetAsync(1, Document(new Uri(website.Urls.Single()).Authority));
+        await fleet.WaitForAllAsync();
+
+        ProgramResult tried = await fleet.RunAsync(1, "speed", "n2", "--json", "--url", "http://website.example.com/file");
+        Assert.That(tried.ExitCode, Is.Zero, string.Join('\n', tried.Errors));
+        JsonElement speed = JsonElement.Parse(tried.Output[0])[0];
+        Assert.That(speed.GetProperty("download_mbps").GetDouble(), Is.InRange(1, FileBytes * 8 / 1e6 / (Pause.TotalSeconds * (FileBytes >> 20))), "no faster than the file comes");
+        Assert.That(speed.GetProperty("upload_mbps").GetDouble(), Is.Positive);
+        Assert.That(speed.GetProperty("latency_ms").GetInt32(), Is.Positive);
+
+        Assert.That((await fleet.RunAsync(3, "speed")).Output, Has.Some.StartsWith("n2  "), "all servers know");
+        Assert.That((await fleet.RunAsync(3, "users", "list")).Output, Has.None.Contains("speed test"));
+        Assert.That((await fleet.RunAsync(1, "speed", "n9")).Errors, Has.Some.Contains("The fleet has no server n9"));
+    }
+
+    private static JsonObject Document(string website) => new()
+    {
+        ["inbounds"] = new JsonArray(new JsonObject
+        {
+            ["tag"] = "users", ["listen"] = "${address}", ["port"] = "${port}", ["protocol"] = "vless",
+            ["settings"] = new JsonObject { ["clients"] = new JsonArray(new JsonObject { ["id"] = "${user}" }), ["decryption"] = "none" },
+        }),
+        ["outbounds"] = new JsonArray(new JsonObject { ["protocol"] = "freedom", ["settings"] = new JsonObject { ["redirect"] = website } }),
+    };
+
+    private static async Task<WebApplication> ServeAsync()
+    {
+        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
+        WebApplication app = builder.Build();
+        app.Run(async context =>
+        {
+            await context.Request.Body.CopyToAsync(Stream.Null, context.RequestAborted);
+            for (int megabyte = 0; HttpMethods.IsGet(context.Request.Method) && megabyte < FileBytes >> 20; megabyte++)
+            {
+                await context.Response.Body.WriteAsync(new byte[1 << 20], context.RequestAborted);
+                await Task.Delay(Pause, context.RequestAborted);
+            }
+        });
+        await app.StartAsync();
+        return app;
+    }
+}

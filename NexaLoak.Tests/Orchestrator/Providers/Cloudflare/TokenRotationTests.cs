@@ -1,0 +1,95 @@
+using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Orchestrator.Providers.Cloudflare;
+
+/// <summary>A node with data starts whatever has become of its token, and its status reports the fault.</summary>
+[Platform("Linux")]
+[Parallelizable]
+[Slow]
+public sealed class TokenRotationTests
+{
+    [Test]
+    public async Task After_a_rotation_the_token_file_no_longer_matters()
+    {
+        await using CloudflareEmulator before = await StartCloudAsync(), after = await StartCloudAsync();
+        using var files = new FleetFiles(plan => Alone.Reaching(before, plan));
+        await WhileServingAsync(files, async _ =>
+        {
+            Assert.That((await SetTokenAsync(files, $"Bearer {after.Token}")).Errors, Has.One.Contains("one API token and nothing else"));
+            Assert.That((await SetTokenAsync(files, $"\"{after.Token}\"\r\n")).Errors, Is.Empty);
+            await Eventually.HoldsAsync(() => DoctorIgnoresFileAsync(files), "doctor knows that the fleet has the token");
+        });
+        files.Edit(root => root["dns"]!["api"] = after.ApiBaseAddress.ToString());
+
+        foreach (Action<string> change in (Action<string>[])[_ => { }, File.Delete])
+        {
+            change(TokenFile(files));
+            int earlier = after.Journal.Entries.Count;
+            await WhileServingAsync(files, async run =>
+            {
+                await Eventually.Holds(() => after.Journal.Entries.Skip(earlier).Any(entry => entry.Status == 200), "the new token works");
+                Assert.That(run.Output, Has.None.Contains(FleetFolder.TokenFile));
+            });
+        }
+
+        Assert.That(await DoctorIgnoresFileAsync(files), Is.True, "while the node is stopped");
+    }
+
+    [Test]
+    public async Task A_node_that_cannot_use_Cloudflare_starts_and_reports_why()
+    {
+        await using CloudflareEmulator cloud = await StartCloudAsync(), other = await StartCloudAsync("example.org");
+        using var files = new FleetFiles(plan => Alone.Reaching(cloud, plan));
+        await WhileServingAsync(files, _ => Task.CompletedTask);
+        files.Edit(root => root["dns"]!["api"] = other.ApiBaseAddress.ToString());
+        (Action<string> Change, string Cause)[] faults =
+        [
+            (_ => { }, "9109"),
+            (file => File.WriteAllText(file, ""), "must hold one API token"),
+            (File.Delete, "can't be read"),
+            (file => File.WriteAllText(file, other.Token), "no zone example.com"),
+        ];
+        foreach ((Action<string> change, string cause) in faults)
+        {
+            change(TokenFile(files));
+            await WhileServingAsync(files, _ => WaitAsync(
+                files.Api, status => Has(status.Domain.Error, cause) && status.Verdict?.Level == "needs-you", $"status says: {cause}"));
+        }
+
+        static bool Has(string? text, string part) => text?.Contains(part, StringComparison.Ordinal) is true;
+    }
+
+    private static Task<CloudflareEmulator> StartCloudAsync(string zone = "example.com") =>
+        CloudflareEmulator.StartAsync(new() { ZoneName = zone }, CancellationToken.None);
+
+    private static string TokenFile(FleetFiles files) => Path.Combine(files.Fleet, "n1", FleetFolder.TokenFile);
+
+    private static async Task WhileServingAsync(FleetFiles files, Func<ProgramRun, Task> test)
+    {
+        using ProgramRun run = ProgramRun.Start("serve", "--config", files.Config);
+        await Eventually.HoldsAsync(async () => run.HasExited || await Alone.IsServingAsync(files.Api), "the node starts or exits");
+        Assert.That(run.HasExited, Is.False, string.Join('\n', run.Errors));
+        await test(run);
+        Assert.That(await run.TerminateAsync(), Is.Zero);
+    }
+
+    private static async Task WaitAsync(Uri api, Func<NodeStatus, bool> holds, string what)
+    {
+        using var client = new StatusClient(TimeSpan.FromSeconds(60));
+        await Eventually.HoldsAsync(async () => holds(await client.GetAsync(api, CancellationToken.None)), what);
+    }
+
+    private static async Task<ProgramResult> SetTokenAsync(FleetFiles files, string text)
+    {
+        string file = Path.Combine(files.Root, "new.token");
+        await File.WriteAllTextAsync(file, text);
+        return await ProgramRun.RunAsync("secrets", "set", "cloudflare", "--file", file, "--config", files.Config);
+    }
+
+    private static async Task<bool> DoctorIgnoresFileAsync(FleetFiles files) =>
+        (await ProgramRun.RunAsync("doctor", "--json", "--config", files.Config)).Output
+            .Any(line => line.Contains("The fleet keeps the token", StringComparison.Ordinal));
+}

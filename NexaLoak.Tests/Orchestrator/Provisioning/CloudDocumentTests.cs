@@ -1,0 +1,49 @@
+using NexaLoak.Orchestrator;
+using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Features.Provisioning;
+using NexaLoak.Orchestrator.Fleet.Provisioning;
+using NexaLoak.Tests.Storage;
+using NUnit.Framework;
+using Raft.Core.Membership;
+
+namespace NexaLoak.Tests.Orchestrator.Provisioning;
+
+/// <summary>The document that says where servers are rented: what is right is taken, and for the rest the message names the place.</summary>
+public sealed class CloudDocumentTests
+{
+    private const string Limits = """ "limits": { "servers": 5, "monthly": 20 } """;
+    private const string Clouds = """ "clouds": [{ "name": "one", "scripted": "token" }] """;
+
+    [Test]
+    public void What_is_left_out_has_a_careful_value()
+    {
+        CloudPlan plan = Read($"{{ {Limits}, {Clouds} }}");
+
+        Assert.That(plan.Limits, Is.EqualTo(new MachineLimits(5, 3, 10, 2_000)));
+        Assert.That(plan.ReplaceAfter, Is.EqualTo(TimeSpan.FromMinutes(10)));
+        Assert.That((plan.User, plan.SshPort, plan.Scale), Is.EqualTo(("root", 22, (ScaleRules?)null)));
+        Assert.That(plan.SetUp.Single(), Does.StartWith("#!/bin/bash\n").And.Contain("NEXALOAK_PACKAGE"));
+    }
+
+    [TestCase("{ CLOUDS }", "$.limits")]
+    [TestCase("{ \"limits\": { \"servers\": 5 }, CLOUDS }", "$.limits.monthly")]
+    [TestCase("{ \"limits\": { \"servers\": -1, \"monthly\": 5 }, CLOUDS }", "$.limits.servers")]
+    [TestCase("{ LIMITS, \"clouds\": [{ \"name\": \"One\", \"scripted\": \"t\" }] }", "'One' is not a name of its own")]
+    [TestCase("{ LIMITS, \"clouds\": [{ \"name\": \"a\", \"scripted\": \"t\" }, { \"name\": \"a\", \"scripted\": \"t\" }] }", "$.clouds[1].name")]
+    [TestCase("{ LIMITS, \"clouds\": [{ \"name\": \"one\" }] }", "Add one of scripted")]
+    [TestCase("{ LIMITS, CLOUDS, \"setUp\": [\"gone.sh\"] }", "gone.sh is missing")]
+    [TestCase("{ LIMITS, CLOUDS, \"scale\": { \"least\": 4, \"most\": 3 } }", "$.scale.most")]
+    [TestCase("{ LIMITS, CLOUDS, \"replaceAfterMinute\": 3 }", "replaceAfterMinute")]
+    [TestCase("{ LIMITS, ", "clouds")]
+    public void What_is_wrong_is_named(string document, string expected) => Assert.That(
+        () => Read(document.Replace("LIMITS", Limits, StringComparison.Ordinal).Replace("CLOUDS", Clouds, StringComparison.Ordinal)),
+        Throws.TypeOf<OperatorException>().With.Message.Contains(expected).And.Message.Not.Contains("token"));
+
+    private static CloudPlan Read(string document)
+    {
+        using var folder = new TempDirectory();
+        var self = new NodeDescription("c1", "n1", "vpn.example.com", "example.com", folder.Path, "", new Dictionary<NodeId, string>());
+        return new CloudDocument(self, [new ScriptedCloud(new ManualTimeProvider())]).Read(new DocumentBundle(document, new Dictionary<string, string>()).ToString());
+    }
+}

@@ -1,0 +1,168 @@
+using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Providers.Clouds;
+
+namespace NexaLoak.Tests.Orchestrator.Provisioning;
+
+/// <summary>A provider in memory that takes every order for a new one, as most do, and fails once as a test says.</summary>
+internal sealed class ScriptedCloud(TimeProvider time) : ICloudReader
+{
+    public const long MonthlyCents = 451;
+    private static readonly TimeSpan Boot = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan Hidden = TimeSpan.FromSeconds(10);
+
+    private readonly Lock _gate = new();
+    private readonly List<(RentedServer Server, ServerOrder Order, long MadeAt, bool IsHidden)> _servers = [];
+    private int _made;
+    private int _addresses;
+
+    public CloudFault Fault { get; set; }
+
+    /// <summary>Called when a request has been carried out, before the answer.</summary>
+    public Action<string> OnDone { get; set; } = _ => { };
+
+    /// <summary>First three parts of the addresses that it gives out, by region.</summary>
+    public Dictionary<string, string> Ranges { get; } = new() { ["a"] = "198.51.100", ["b"] = "203.0.113" };
+
+    /// <summary>The account that the token "other" opens. All other tokens open this one.</summary>
+    public ScriptedCloud? Other { get; init; }
+
+    public bool RefusesDeletions { get; set; }
+
+    public IReadOnlyList<string> Regions { get; } = ["a", "b"];
+
+    public bool HasFurtherAddresses { get; set; } = true;
+
+    public string Key => "scripted";
+
+    /// <summary>How many servers were ever made.</summary>
+    public int Made => Volatile.Read(ref _made);
+
+    /// <summary>The servers that cost something now.</summary>
+    public IReadOnlyList<(RentedServer Server, ServerOrder Order)> Servers
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return [.. _servers.Select(one => (one.Server, one.Order))];
+            }
+        }
+    }
+
+    public ICloud Read(CloudSite site, SettingsSection section)
+    {
+        string token = section.Text(Key);
+        return new Entry(site.Name, CloudMark.Fingerprint(token), token == "other" ? Other! : this);
+    }
+
+    public Task<long> GetMonthlyCentsAsync(string region, CancellationToken cancellationToken)
+    {
+        Fail(CloudFault.LosesPrice);
+        return Task.FromResult(MonthlyCents);
+    }
+
+    public Task<IReadOnlyList<RentedServer>> ListAsync(CancellationToken cancellationToken)
+    {
+        Fail(CloudFault.LosesList);
+        lock (_gate)
+        {
+            return Task.FromResult<IReadOnlyList<RentedServer>>(
+            [
+                .. _servers.Where(one => !one.IsHidden || time.GetElapsedTime(one.MadeAt) > Hidden)
+                    .Select(one => time.GetElapsedTime(one.MadeAt) > Boot ? one.Server : one.Server with { Address = "", IsRunning = false }),
+            ]);
+        }
+    }
+
+    public Task<RentedServer> CreateAsync(ServerOrder order, CancellationToken cancellationToken)
+    {
+        Fail(CloudFault.LosesOrder);
+        if (Fault == CloudFault.IsBusy)
+        {
+            Fault = CloudFault.None;
+            throw new CloudException(CloudFailure.Busy, "too many requests", TimeSpan.FromSeconds(20));
+        }
+
+        if (Fault == CloudFault.IsSoldOut && order.Region == Regions[0])
+        {
+            throw new CloudException(CloudFailure.SoldOut, "nothing left");
+        }
+
+        RentedServer server;
+        lock (_gate)
+        {
+            int number = ++_made;
+            server = new RentedServer($"m{number}", order.Id, $"{Ranges[order.Region]}.{number}", IsRunning: true);
+            _servers.Add((server, order, time.GetTimestamp(), Fault == CloudFault.HidesServer));
+        }
+
+        OnDone("create");
+        Fail(CloudFault.LosesServer);
+        Fail(CloudFault.HidesServer);
+        return Task.FromResult(server with { Address = "", IsRunning = false });
+    }
+
+    public Task DeleteAsync(RentedServer server, CancellationToken cancellationToken)
+    {
+        if (RefusesDeletions)
+        {
+            OnDone("refuse");
+            throw new CloudException(CloudFailure.Invalid, "the server is protected");
+        }
+
+        lock (_gate)
+        {
+            _servers.RemoveAll(one => one.Server.Id == server.Id);
+        }
+
+        OnDone("delete");
+        Fail(CloudFault.LosesDeletion);
+        return Task.CompletedTask;
+    }
+
+    public Task<string> AddAddressAsync(RentedServer server, IReadOnlyCollection<string> known, CancellationToken cancellationToken)
+    {
+        string address = $"192.0.2.{Interlocked.Increment(ref _addresses)}";
+        OnDone("add-address");
+        return Task.FromResult(address);
+    }
+
+    /// <summary>A server with the fleet's mark that nobody has ordered.</summary>
+    public void Plant(string id, string order = "0123456789abcdef", string address = "198.51.100.250")
+    {
+        lock (_gate)
+        {
+            var server = new RentedServer(id, order, address, IsRunning: true);
+            _servers.Add((server, new ServerOrder("", "", "", ""), time.GetTimestamp(), false));
+        }
+    }
+
+    private void Fail(CloudFault fault)
+    {
+        if (Fault == fault)
+        {
+            Fault = CloudFault.None;
+            throw new CloudException(CloudFailure.Transient, "no answer");
+        }
+    }
+
+    private sealed record Entry(string Name, string Account, ScriptedCloud Cloud) : ICloud
+    {
+        public IReadOnlyList<string> Regions => Cloud.Regions;
+
+        public bool HasFurtherAddresses => Cloud.HasFurtherAddresses;
+
+        public Task<long> GetMonthlyCentsAsync(string region, CancellationToken cancellationToken) =>
+            Cloud.GetMonthlyCentsAsync(region, cancellationToken);
+
+        public Task<IReadOnlyList<RentedServer>> ListAsync(CancellationToken cancellationToken) => Cloud.ListAsync(cancellationToken);
+
+        public Task<RentedServer> CreateAsync(ServerOrder order, CancellationToken cancellationToken) =>
+            Cloud.CreateAsync(order, cancellationToken);
+
+        public Task DeleteAsync(RentedServer server, CancellationToken cancellationToken) => Cloud.DeleteAsync(server, cancellationToken);
+
+        public Task<string> AddAddressAsync(RentedServer server, IReadOnlyCollection<string> known, CancellationToken cancellationToken) =>
+            Cloud.AddAddressAsync(server, known, cancellationToken);
+    }
+}

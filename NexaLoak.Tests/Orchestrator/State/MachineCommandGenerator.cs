@@ -1,0 +1,57 @@
+using FsCheck;
+using FsCheck.Fluent;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Tests.Orchestrator.State;
+
+/// <summary>Commands about rented servers, over the small world of <see cref="CommandGenerator"/>.</summary>
+internal static class MachineCommandGenerator
+{
+    private static readonly Gen<string> Id = Gen.Elements(new string('a', 16), new string('b', 16), new string('c', 16), "x");
+
+    /// <summary>Orders, their stages, and what is said about providers.</summary>
+    public static Gen<Command> Rent() =>
+        from kind in Gen.Choose(0, 11)
+        from id in Id
+        from node in Gen.Elements("n1", "n2", "n3", "", "N 5")
+        from number in Gen.Choose(1, 6)
+        from stage in Gen.Choose(0, 11)
+        from text in Gen.Elements("", "slow", "two\nlines")
+        select kind switch
+        {
+            0 or 1 => new Command { SetMachineLimits = new SetMachineLimits { Limits = number == 6 ? null : new MachineLimitsRecord { Machines = (uint)number, PerHour = 9, PerDay = 9, MonthlyCents = 900 } } },
+            2 or 3 => new Command { OrderMachine = new OrderMachine { Id = id, Cloud = "one", Region = "a", MonthlyCents = 100, Replaces = node, Removes = number > 3, Cause = text } },
+            4 => new Command { CloseCloud = new CloseCloud { Place = number > 3 ? "one/a" : "one", UntilUnixMs = 1_900_000_000_000L + number, Reason = text } },
+            5 => new Command { ReportOrphans = new ReportOrphans { Cloud = "one", MachineIds = { text } } },
+            6 => new Command { TakeAddress = new TakeAddress { Address = $"10.0.0.{number}" } },
+            7 => new Command { ReportLoad = new ReportLoad { KilobitsPerSecond = (ulong)number, Connections = 7 } },
+            8 when number == 1 => new Command { ResumeOrders = new ResumeOrders() },
+            _ => new Command
+            {
+                StepMachine = new StepMachine
+                {
+                    Id = id, From = number == 6 ? MachineStage.Ordered : (MachineStage)Math.Max(0, stage - 1), To = number == 6 ? MachineStage.Gone : (MachineStage)stage, MachineId = "m1", Address = $"10.0.0.{number}", Note = text, IsBurned = number == 5,
+                },
+            },
+        };
+
+    /// <summary>Commands that lead to deletions, or prevent them.</summary>
+    public static Gen<Command> Delete() =>
+        from id in Id
+        from number in Gen.Elements(0u, 1u, 2u, 3u, uint.MaxValue)
+        from text in Gen.Elements("m1", "m1", "", "two\nlines")
+        let order = number == 0 ? null : new OrderMachine { Id = id, Cloud = "one", Region = "a", Replaces = $"n{number}" }
+        let server = new UnknownServerRecord { Order = "x", MachineId = text, Cloud = "one", Address = $"10.0.0.{number}" }
+        from command in Gen.Elements(
+            new Command { OrderSuccessor = new() { Order = order, ReplacesId = number } },
+            new Command { LocateMachine = new() { Id = id, Cloud = "two", Account = text } },
+            new Command { SetDeletionLimit = new() { PerHour = number } },
+            new Command { RetireMember = new() { RaftId = number, DueUnixMs = 1 } },
+            new Command { ForgetMember = new() { RaftId = number } },
+            new Command { ReportUnknownServers = new() { Servers = { server, server } } },
+            new Command { SweepServer = new() { Key = $"x/{text}" } },
+            new Command { DecideServer = new() { Key = $"x/{text}", Decision = (ServerDecision)(number % 4) } },
+            new Command { AllowDeletions = new() },
+            new Command { ScaleDown = new() { RaftIds = { 1, number }, Staying = number, DueUnixMs = 1 } })
+        select command;
+}

@@ -1,0 +1,71 @@
+using FsCheck;
+using FsCheck.Fluent;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Tests.Orchestrator.State;
+
+/// <summary>Commands about the users of the VPN services, over the small world of <see cref="CommandGenerator"/>.</summary>
+internal static class UserCommandGenerator
+{
+    private static readonly Gen<string> Name = Gen.Elements("anna", "Анна", " anna", "", "two\nlines", "bob");
+
+    /// <summary>Users that are added, changed and removed, and come and go.</summary>
+    public static Gen<Command> Users() => Gen.OneOf(Save(), Save(), Patch(), Remove(), Report(), Traffic());
+
+    private static Gen<Command> Remove() => Name.Select(name => new Command { RemoveUsers = new RemoveUsers { Names = { name } } });
+
+    private static Gen<Command> Save() =>
+        from name in Name
+        from number in Gen.Choose(1, 4)
+        from devices in Gen.Choose(0, 2)
+        from groups in Gen.Elements("", "", "a,b", "b,a")
+        from hold in Gen.Elements(0L, 0L, 1_000L, -1L)
+        select new Command
+        {
+            SaveUsers = new SaveUsers
+            {
+                AreNew = number == 4,
+                Users =
+                {
+                    new UserRecord
+                    {
+                        Name = name, Id = number == 3 ? "x" : $"00000000-0000-4000-8000-00000000000{number}", ExpiresUnixMs = number == 2 ? 1_900_000_000_000L : 0, Note = name,
+                        Devices = (uint)devices, QuotaBytes = (ulong)number * 10, ResetDays = (uint)devices, Groups = groups, HoldMs = hold,
+                    },
+                },
+            },
+        };
+
+    private static Gen<Command> Patch() =>
+        from name in Name
+        from hold in Gen.Elements(0L, 1_000, -1)
+        from quota in Gen.Elements(0UL, 10UL)
+        from id in Gen.Elements("", "x", "00000000-0000-4000-8000-000000000001", "00000000-0000-4000-8000-000000000009")
+        from days in Gen.Elements(0U, 3U, uint.MaxValue)
+        select new Command
+        {
+            PatchUser = new PatchUser { Name = name, HoldMs = hold, QuotaBytes = quota, NewId = id, GraceDays = days },
+        };
+
+    private static Gen<Command> Traffic() =>
+        from epoch in Gen.Choose(1, 2)
+        from number in Gen.Choose(1, 3)
+        from user in Gen.Choose(1, 3)
+        from hour in Gen.Elements(1_900_000_000_000 / 3_600_000, 0, uint.MaxValue)
+        select new Command
+        {
+            ReportTraffic = new ReportTraffic
+            {
+                Epoch = (ulong)epoch, Number = (ulong)number, Parts = { new TrafficPart { Hour = (uint)hour, Up = 7, Down = 9, Users = { (ulong)user }, UsersUp = { 7 }, UsersDown = { 9 } } },
+            },
+        };
+
+    private static Gen<Command> Report() =>
+        from user in Gen.Choose(1, 3)
+        from device in Gen.Choose(0, 3)
+        from isFirst in Gen.Elements(false, false, true)
+        select new Command
+        {
+            ReportDevices = new ReportDevices { IsFirst = isFirst, Users = { new UserDevices { User = (ulong)user, Devices = { Enumerable.Range(1, device).Select(one => (uint)one) } } } },
+        };
+}

@@ -1,0 +1,90 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Subscriptions;
+using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Tests.Orchestrator.Vpn;
+using NexaLoak.Tests.Storage;
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Orchestrator.Subscriptions.Profiles;
+
+/// <summary>What apps get, in each form: as it was when it was last looked at, and as the programs behind the apps read it.</summary>
+[Parallelizable(ParallelScope.All)]
+public sealed class ProfileTests
+{
+    private const string Id = "3f0c7b4e-7e1c-4b0c-9d6e-0a4b5a0f9f11";
+
+    private static readonly JsonSerializerOptions Readable = new() { WriteIndented = true };
+
+    // What V2Ray 4 knows.
+    private static readonly ClientServer[] Old =
+    [
+        Server("\U0001F1E9\U0001F1EA n1"),
+        Server("""NL "2": {#x} 'y' \ud83c\udde9 <b> & Ж""") with { Network = "ws", Path = "/p?ed=1", RequestHost = "cdn.example.com" },
+        Server("VMess") with { Protocol = "vmess" },
+        Server("Trojan") with { Protocol = "trojan", Host = "2001:db8::1", Port = 8443, IsSingle = true, Fingerprint = "firefox" },
+        Server("Plain") with { Security = "none", ServerName = "", Alpn = [] },
+    ];
+
+    private static readonly ClientServer[] All =
+    [
+        .. Old,
+        Server("gRPC") with { Network = "grpc", ServiceName = "s", Alpn = ["h2"] },
+        Server("REALITY") with { Security = "reality", Flow = "xtls-rprx-vision", PublicKey = "jNXHt1yRo0vDuchQlIP6Z0ZvjT3KtzVI-T4E7RoLJS0", ShortId = "ab12", Alpn = [] },
+        Server("XHTTP") with { Security = "reality", Network = "xhttp", Path = "/x", PublicKey = "jNXHt1yRo0vDuchQlIP6Z0ZvjT3KtzVI-T4E7RoLJS0", ShortId = "ab12", Alpn = [], IsSingle = true },
+    ];
+
+    [Test]
+    public void Links() => GoldenFile.Check("links.txt", string.Join('\n', All.Select(ClientLinks.Of)) + "\n");
+
+    [Test]
+    public void Sing_box()
+    {
+        JsonObject profile = SingBoxProfile.Of(All);
+        GoldenFile.Check("sing-box.json", Write(profile));
+        SingBoxReader.Check(profile);
+    }
+
+    [Test]
+    public void Clash_Meta()
+    {
+        string profile = ClashProfile.Write(All);
+        GoldenFile.Check("clash.yaml", profile);
+        ClashReader.Check(profile);
+    }
+
+    [Test]
+    public void Xray() => GoldenFile.Check("xray.json", Write(XrayProfile.Of(All)[0]!));
+
+    [Test]
+    public async Task V2Ray_itself_accepts_what_is_for_Xray()
+    {
+        V2Ray.Require();
+        using var folder = new TempDirectory();
+        foreach ((int number, JsonNode? configuration) in XrayProfile.Of(Old).Index())
+        {
+            string file = Path.Combine(folder.Path, $"{number}.json");
+            await File.WriteAllTextAsync(file, configuration!.ToJsonString());
+            using ProgramRun test = ProgramRun.StartCommand(V2Ray.Program, "-test", "-config", file);
+            ProgramResult result = await test.WaitAsync(Eventually.Limit);
+            Assert.That(result.ExitCode, Is.Zero, $"{configuration["remarks"]}: {string.Join('\n', result.Output)}");
+        }
+    }
+
+    [Test]
+    public void A_single_entry_that_says_why_nothing_works_can_be_read_too()
+    {
+        ClientServer[] one = [new ClientServer { Title = "This account has expired", Protocol = "vless", Host = "127.0.0.1", Port = 1, Id = Id }];
+
+        SingBoxReader.Check(SingBoxProfile.Of(one));
+        ClashReader.Check(ClashProfile.Write(one));
+        Assert.That(XrayProfile.Of(one), Has.Count.EqualTo(1));
+    }
+
+    private static ClientServer Server(string title) => new()
+    {
+        Title = title, Protocol = "vless", Host = "203.0.113.1", Port = 443, Id = Id, Security = "tls", ServerName = "vpn.example.com", Alpn = ["http/1.1"],
+    };
+
+    private static string Write(JsonNode profile) => profile.ToJsonString(Readable);
+}

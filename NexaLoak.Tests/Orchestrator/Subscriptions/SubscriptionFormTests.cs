@@ -1,0 +1,59 @@
+using System.Text;
+using NexaLoak.Orchestrator.Features;
+using NexaLoak.Orchestrator.Features.Subscriptions;
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Orchestrator.Subscriptions;
+
+/// <summary>Who gets which form of a subscription.</summary>
+[Parallelizable(ParallelScope.All)]
+public sealed class SubscriptionFormTests
+{
+    private const string Id = "3f0c7b4e-7e1c-4b0c-9d6e-0a4b5a0f9f11";
+
+    [TestCase("v2rayNG/1.9.30", "*/*", "", 0)]
+    [TestCase("HiddifyNext/2.5.7 (android) like ClashMeta v2ray sing-box", "*/*", "", 0)]
+    [TestCase("", "", "", 0)]
+    [TestCase("SFA/1.12.0 (Build 1; sing-box 1.12.0)", "*/*", "", 1)]
+    [TestCase("Karing/1.1", "*/*", "", 1)]
+    [TestCase("clash-verge/v2.0", "*/*", "", 2)]
+    [TestCase("ClashMeta/1.0", "*/*", "", 2)]
+    [TestCase("Mozilla/5.0 (X11; Linux x86_64)", "text/html,application/xhtml+xml", "", 4)]
+    [TestCase("Mozilla/5.0 (X11; Linux x86_64)", "text/html,application/xhtml+xml", "xray", 3)]
+    [TestCase("SFA/1.12.0", "", "Clash-Meta", 2)]
+    [TestCase("SFA/1.12.0", "", "usage", null)]
+    public void The_form_is_the_one_that_the_path_names_or_follows_from_the_app(string agent, string accept, string form, int? expected) =>
+        Assert.That(SubscriptionForms.For(new SubscriptionQuery(Id) { Agent = agent, Accept = accept, Form = form }), Is.EqualTo((SubscriptionForm?)expected));
+
+    [TestCase("G", true)]
+    [TestCase("GET /index.html", true)]
+    [TestCase("GET /3f0c7b4e-7e1c-4b0c-9d6e-0a4b5a0f9f11 HTTP/1.1\r\nHost: x\r\n", true)]
+    [TestCase("GET /a/b/c/d HTTP/1.1\r\n\r\n", false)]
+    [TestCase("POST /", false)]
+    [TestCase("PRI * HTTP/2.0", false)]
+    [TestCase("\u0016\u0003\u0001", false)]
+    public void Whatever_can_be_no_request_for_a_subscription_is_passed_on_at_once(string sent, bool mayBecome) =>
+        Assert.That(SubscriptionRequest.Read(Encoding.Latin1.GetBytes(sent)), mayBecome ? Is.SameAs(SubscriptionRequest.Unfinished) : Is.Null);
+
+    [TestCase($"/{Id}?x=1", Id, "")]
+    [TestCase("/3F0C7B4E-7E1C-4B0C-9D6E-0A4B5A0F9F11/", Id, "")]
+    [TestCase($"/{Id}/clash", Id, "clash")]
+    [TestCase($"/{Id}/assign", Id, "assign")]
+    [TestCase($"/{Id}/assign/de", Id, "assign/de")]
+    [TestCase($"/{Id}/assign?cc=de", Id, "assign/de")]
+    [TestCase("/sub/Abc", "Abc", "")]
+    [TestCase("/json/Abc", "Abc", "json")]
+    [TestCase("/sub/Abc/v2ray-json", "Abc", "v2ray-json")]
+    public void A_request_is_read_as_apps_write_it(string path, string token, string form) => Assert.That(
+        SubscriptionRequest.Read(Encoding.Latin1.GetBytes($"HEAD {path} HTTP/1.1\r\nuser-AGENT:  SFA/1.12 \r\nhost: x:443\r\nAccept: */*\r\n\r\n")),
+        Is.EqualTo(new SubscriptionRequest(IsHead: true, new SubscriptionQuery(token) { Form = form, Agent = "SFA/1.12", Host = "x:443", Accept = "*/*" })));
+
+    [Test]
+    public void Nothing_on_the_page_is_taken_for_markup()
+    {
+        string page = UserPage.Of("<script>", "Good until <b>", ["Today <s>"], "https://x/?a=1&b=<i>", ["vless://<u>"]);
+
+        Assert.That(page, Does.Not.Contain("<script>").And.Not.Contain("<b>").And.Not.Contain("<i>").And.Not.Contain("<u>").And.Not.Contain("<s>"));
+        Assert.That(page, Does.Contain("<svg"));
+    }
+}

@@ -1,0 +1,160 @@
+using System.Buffers.Text;
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using NexaLoak.Tests.Orchestrator.Vpn;
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Orchestrator.Subscriptions;
+
+/// <summary>Subscriptions at the port of a real V2Ray, where everybody else sees the operator's website.</summary>
+[Parallelizable]
+[Slow]
+internal sealed class SubscriptionTests : VpnNodeTests
+{
+    [Test]
+    public async Task Who_knows_the_address_gets_the_servers_and_everybody_else_the_website()
+    {
+        await using WebApplication website = await OpenWebsiteAsync();
+        using ProgramRun node = await ServeAsync();
+        await SetAsync(Write(Document(new Uri(website.Urls.Single()).Port)));
+        string[] links = [.. (await RunAsync("users", "add", "anna", "--expires", "30d")).Output];
+        Assert.That(links[0], Does.StartWith($"https://vpn.example.com:{Port}/"));
+        Assert.That(links[1], Does.StartWith("vless://").And.Contain("security=tls&type=tcp&sni=vpn.example.com"));
+        string path = new Uri(links[0]).AbsolutePath;
+
+        using HttpClient http = Client();
+        HttpResponseMessage? answer = null;
+        await Eventually.HoldsAsync(async () => (answer = await TryAsync(http, path)) is { IsSuccessStatusCode: true } && answer.Headers.Contains("profile-title"), "the subscription is there");
+        string servers = Encoding.UTF8.GetString(Convert.FromBase64String(await answer!.Content.ReadAsStringAsync()));
+        Assert.That(servers, Does.StartWith($"vless://{path[1..]}@127.0.0.1:{Port}?").And.EndsWith("#n1"));
+        Assert.That(answer.Headers.GetValues("subscription-userinfo").Single(), Does.Match("expire=\\d{10}$"));
+
+        Assert.That(await http.GetStringAsync(new Uri(http.BaseAddress!, "/")), Is.EqualTo("the website at /"));
+        Assert.That(await http.GetStringAsync(new Uri(http.BaseAddress!, $"/{Guid.NewGuid()}")), Does.StartWith("the website at /"), "a path that looks like it");
+        using HttpResponseMessage posted = await http.PostAsync(new Uri(http.BaseAddress!, path), new ByteArrayContent(new byte[100_000]));
+        Assert.That(await posted.Content.ReadAsStringAsync(), Is.EqualTo($"the website at {path} with 100000 bytes"));
+
+        await RunAsync("users", "edit", "anna", "--off");
+        await Eventually.HoldsAsync(
+            async () => Encoding.UTF8.GetString(Convert.FromBase64String(await http.GetStringAsync(new Uri(http.BaseAddress!, path)))).EndsWith("#This%20account%20is%20switched%20off", StringComparison.Ordinal),
+            "the app says why nothing works");
+        using var browser = new HttpRequestMessage(HttpMethod.Get, new Uri(http.BaseAddress!, path)) { Headers = { { "Accept", "text/html" } } };
+        Assert.That(await (await http.SendAsync(browser)).Content.ReadAsStringAsync(), Does.Contain("This account is switched off").And.Contain("<svg"));
+        await RunAsync("users", "remove", "anna");
+        await Eventually.HoldsAsync(async () => (await http.GetStringAsync(new Uri(http.BaseAddress!, path))).StartsWith("the website", StringComparison.Ordinal), "there is no such address any more");
+    }
+
+    [Test]
+    public async Task The_documented_remedy_for_a_leaked_link_never_reveals_the_new_one()
+    {
+        string row = File.ReadLines(Path.Combine(Repository.Root, "docs", "security.md"))
+            .Single(line => line.StartsWith("| a user's link", StringComparison.Ordinal));
+        string[] remedy = row.Split('`')[1].Replace("NAME", "anna", StringComparison.Ordinal).Split(' ');
+        await using WebApplication website = await OpenWebsiteAsync();
+        using ProgramRun node = await ServeAsync();
+        await SetAsync(Write(Document(new Uri(website.Urls.Single()).Port)));
+        using HttpClient http = Client();
+        ProgramResult added = await RunAsync("users", "add", "anna");
+        ProgramResult rotated = await RunAsync("users", "renew", "anna");
+        Assert.That(rotated.Errors, Has.One.Contains("--days 0"));
+
+        ProgramResult revoked = await RunAsync(remedy[1], remedy[2], remedy[3..]);
+
+        await Eventually.HoldsAsync(
+            async () => (await TryAsync(http, PathIn(revoked)))?.Headers.Contains("profile-title") is true, "the new link answers");
+        foreach (string leaked in (string[])[PathIn(added), PathIn(rotated)])
+        {
+            Assert.That(await http.GetStringAsync(new Uri(http.BaseAddress!, leaked)), Is.EqualTo($"the website at {leaked}"));
+        }
+
+        static string PathIn(ProgramResult result) => new Uri(result.Output[0]).AbsolutePath;
+    }
+
+    [Test]
+    public async Task The_old_address_of_another_panel_leads_there_and_the_website_hears_who_comes()
+    {
+        using var website = new TcpListener(IPAddress.Loopback, 0);
+        website.Start();
+        using ProgramRun node = await ServeAsync();
+        JsonObject document = Document(((IPEndPoint)website.LocalEndpoint).Port);
+        document["inbounds"]![0]!["settings"]!["fallbacks"]![0]!["xver"] = 1;
+        await SetAsync(Write(document));
+        string file = Path.Combine(Files.Root, "users.json");
+        await File.WriteAllTextAsync(file, $$"""{ "users": [{ "username": "anna", "data_limit": 1000, "used_traffic": 7, "proxies": { "vless": { "id": "{{Guid.NewGuid()}}" } } }] }""");
+        await RunAsync("users", "import", file);
+        string key = Path.Combine(Files.Root, "key");
+        await File.WriteAllTextAsync(key, "the panel's key");
+        Assert.That((await RunAsync("secrets", "set", "marzban", "--file", key)).ExitCode, Is.Zero);
+
+        string text = Base64Url.EncodeToString("anna,1700000000"u8);
+        string token = text + Base64Url.EncodeToString(SHA256.HashData(Encoding.UTF8.GetBytes($"{text}the panel's key")))[..10];
+        using HttpClient http = Client();
+        HttpResponseMessage? answer = null;
+        await Eventually.HoldsAsync(async () => (answer = await TryAsync(http, $"/sub/{token}")) is { IsSuccessStatusCode: true } && answer.Headers.Contains("profile-title"), "the subscription is there");
+        Assert.That(answer!.Headers.GetValues("subscription-userinfo").Single(), Is.EqualTo("upload=0; download=7; total=1000; expire=0"));
+
+        _ = TryAsync(http, $"/sub/{token[..^1]}x");
+        string? request = null;
+        while (request is null)
+        {
+            // The fleet looks at the port, too, and asks for nothing.
+            using TcpClient visit = await website.AcceptTcpClientAsync().WaitAsync(Eventually.Limit);
+            using var reader = new StreamReader(visit.GetStream());
+            Assert.That(await reader.ReadLineAsync(), Does.Match($"^PROXY TCP4 127.0.0.1 127.0.0.1 \\d+ {Port}$"));
+            request = await reader.ReadLineAsync();
+        }
+
+        Assert.That(request, Does.StartWith("GET /sub/"));
+    }
+
+    private JsonObject Document(int website)
+    {
+        SiteCertificate.Write(Path.GetDirectoryName(Files.Config)!);
+        JsonObject document = V2Ray.Document();
+        JsonNode inbound = document["inbounds"]![0]!;
+        inbound["settings"]!["clients"] = new JsonArray(new JsonObject { ["id"] = "${user}" });
+        inbound["settings"]!["fallbacks"] = new JsonArray(new JsonObject { ["dest"] = website });
+        inbound["streamSettings"] = SiteCertificate.Settings();
+        return document;
+    }
+
+    private HttpClient Client()
+    {
+        var handler = new SocketsHttpHandler { PooledConnectionLifetime = TimeSpan.Zero };
+        handler.SslOptions.RemoteCertificateValidationCallback = SiteCertificate.IsSame;
+        return new HttpClient(handler) { BaseAddress = new Uri($"https://127.0.0.1:{Port}") };
+    }
+
+    private static async Task<HttpResponseMessage?> TryAsync(HttpClient http, string path)
+    {
+        try
+        {
+            return await http.GetAsync(new Uri(http.BaseAddress!, path));
+        }
+        catch (HttpRequestException)
+        {
+            return null;
+        }
+    }
+
+    private static async Task<WebApplication> OpenWebsiteAsync()
+    {
+        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
+        WebApplication website = builder.Build();
+        website.Run(async context =>
+        {
+            using var body = new MemoryStream();
+            await context.Request.Body.CopyToAsync(body);
+            await context.Response.WriteAsync($"the website at {context.Request.Path}{(body.Length > 0 ? $" with {body.Length} bytes" : "")}");
+        });
+        await website.StartAsync();
+        return website;
+    }
+}

@@ -1,0 +1,51 @@
+using NexaLoak.Orchestrator.Features.Vpn.Running;
+
+namespace NexaLoak.Tests.Orchestrator.Vpn;
+
+/// <summary>A service without a process, which remembers by what it was started.</summary>
+internal sealed class FakeHost(string folder) : IServiceHost
+{
+    private readonly Lock _gate = new();
+    private readonly List<string> _starts = [];
+
+    public string File { get; } = Path.Combine(folder, "config.json");
+
+    /// <summary>The configuration of each start.</summary>
+    public IReadOnlyList<string> Starts
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return [.. _starts];
+            }
+        }
+    }
+
+    /// <summary>What a start by a configuration waits for, or fails by.</summary>
+    public Func<string, Task> OnStart { get; set; } = _ => Task.CompletedTask;
+
+    public Task ConfigureAsync(string configuration, CancellationToken cancellationToken) => System.IO.File.WriteAllTextAsync(File, configuration, cancellationToken);
+
+    public Task<bool> IsRunningAsync(CancellationToken cancellationToken) => Task.FromResult(Starts.Count > 0);
+
+    public async Task StartAsync(CancellationToken cancellationToken)
+    {
+        lock (_gate)
+        {
+            _starts.Add(System.IO.File.ReadAllText(File));
+        }
+
+        await OnStart(Starts[^1]).WaitAsync(cancellationToken);
+    }
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public async Task<string> WaitForEndAsync(CancellationToken cancellationToken)
+    {
+        await Task.Delay(Timeout.Infinite, cancellationToken);
+        return "";
+    }
+
+    public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+}

@@ -1,0 +1,20 @@
+using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Orchestrator.Vpn;
+
+/// <summary>The warning about a VPN config that fails every health check.</summary>
+public sealed class InboundPortsTests
+{
+    [TestCase("443", false)]
+    [TestCase("\"80, 400-500\"", false)]
+    [TestCase("8443", true)]
+    [TestCase("null", true)]
+    public void It_appears_when_no_inbound_has_the_port(string port, bool warns)
+    {
+        JsonObject root = JsonNode.Parse($$"""{ "inbounds": [{ "port": 1 }, { "port": {{port}} }] }""")!.AsObject();
+
+        Assert.That(InboundPorts.WarnUnlessServed(root, 443), warns ? Does.Contain("no inbound listens on port 443") : Is.Empty);
+    }
+}

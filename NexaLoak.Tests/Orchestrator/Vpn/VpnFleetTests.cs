@@ -1,0 +1,28 @@
+using System.Text.Json.Nodes;
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Orchestrator.Vpn;
+
+/// <summary>One document for all servers.</summary>
+[Parallelizable]
+[Slow]
+public sealed class VpnFleetTests
+{
+    [Test]
+    public async Task One_document_serves_all_servers_and_one_that_can_not_use_the_next_keeps_it()
+    {
+        await using VpnFleet fleet = await VpnFleet.StartAsync();
+        JsonObject document = V2Ray.Document();
+
+        // Whichever node is asked, and before all have come together.
+        await fleet.SetAsync(2, document);
+        await fleet.WaitForAllAsync();
+
+        File.WriteAllText(Path.Combine(fleet.Files.Fleet, "n1", "level"), "info");
+        document["log"]!["loglevel"] = "${file:level}";
+        await fleet.SetAsync(1, document);
+        await Eventually.Holds(() => fleet.Nodes[2].Output.Any(line => line.Contains("keeps its configuration, since version 2", StringComparison.Ordinal)), "n3 says why");
+        await Eventually.Holds(() => fleet.Nodes[0].Output.Any(line => line.Contains("has version 2 of the fleet's document", StringComparison.Ordinal)), "n1 goes on");
+        await fleet.WaitForAllAsync();
+    }
+}

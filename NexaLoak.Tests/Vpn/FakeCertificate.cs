@@ -1,9 +1,0 @@
-using NexaLoak.Orchestrator.Features;
-
-namespace NexaLoak.Tests.Vpn;
-
-/// <summary>The fleet's certificate for its domain is what the test says.</summary>
-internal sealed class FakeCertificate : IDomainCertificate
-{
-    public string Pem { get; set; } = "";
-}
