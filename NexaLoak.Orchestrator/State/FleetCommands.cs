@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Protos;
 
@@ -24,18 +25,7 @@ internal static class FleetCommands
             return Transition.Refused(fleet, $"The command was made in term {command.Term} and committed in term {committedTerm}.");
         }
 
-        if (command.Action.Length == 0 || !CommandKinds.IsAgreed(fleet, Command.KindOneofCase.SaveToken))
-        {
-            return CarryOut(fleet, command, committedTerm);
-        }
-
-        if (fleet.Access.HasDone(command.RequestId))
-        {
-            return Transition.Accepted(fleet);
-        }
-
-        Transition done = CarryOut(fleet, command, committedTerm);
-        return done.Reply.Accepted ? done with { Fleet = done.Fleet with { Access = done.Fleet.Access.With(command) } } : done;
+        return RequestCommands.ApplyOnce(fleet, command, () => CarryOut(fleet, command, committedTerm));
     }
 
     private static Transition CarryOut(FleetData fleet, Command command, ulong committedTerm)

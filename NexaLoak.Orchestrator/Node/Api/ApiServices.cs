@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Api.Access;
+using NexaLoak.Orchestrator.Api.Pipeline;
 
 namespace NexaLoak.Orchestrator.Api;
 
@@ -11,6 +12,7 @@ internal static class ApiServices
         .AddSingleton(DataDisk.Of(node.DataDirectory))
         .AddSingleton<FloodGuard>()
         .AddSingleton<Gate>()
+        .AddSingleton<RequestPipeline>()
         .AddSingleton<DnsAccessReport>()
         .AddSingleton<ControllerRegistry>()
         .AddSingleton<AuxiliaryFiles>()

@@ -2,6 +2,7 @@ using System.Net;
 using Microsoft.Extensions.Logging.Console;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Operator;
+using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Bans.Connections;
 using NexaLoak.Orchestrator.Features.Bans.Page;

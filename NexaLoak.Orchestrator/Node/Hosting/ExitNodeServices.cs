@@ -1,5 +1,7 @@
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Access;
+using NexaLoak.Orchestrator.Api.Pipeline;
+using NexaLoak.Orchestrator.Compatibility.ApiV1;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Bans.Page;
 using NexaLoak.Orchestrator.Features.ControlChannel;
@@ -47,12 +49,14 @@ internal static partial class ExitNodeServices
     {
         app.UsePage();
         app.UseOlderPaths();
+        app.UseProblemDetails();
         app.UseRouting();
         app.UseGate();
         app.MapStatus();
         app.MapVpn();
         app.MapRelayWish();
         app.MapMeshMessages();
+        app.MapApiV1();
     }
 
     // It may have lost its vote, and has to serve its own users all the same.

@@ -1,6 +1,9 @@
 using System.Net;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Access;
+using NexaLoak.Orchestrator.Api.OpenApi;
+using NexaLoak.Orchestrator.Api.Pipeline;
+using NexaLoak.Orchestrator.Compatibility.ApiV1;
 using NexaLoak.Orchestrator.Compatibility.ExitController;
 using NexaLoak.Orchestrator.Dashboard;
 using NexaLoak.Orchestrator.Features;
@@ -85,6 +88,7 @@ internal static class NodeServices
     {
         app.UsePage();
         app.UseOlderPaths();
+        app.UseProblemDetails();
         app.UseRouting();
         app.UseGate();
         app.UseFleetPort();
@@ -117,6 +121,7 @@ internal static class NodeServices
         app.MapAlerts();
         app.MapAnnouncements();
         app.MapBackup();
+        app.MapApiV1();
         app.MapApiDocument();
         app.MapDashboard();
     }
@@ -172,7 +177,6 @@ internal static class NodeServices
         .AddAlerts()
         .AddBackup()
         .AddSingleton(new MeetingPlace(configuration.Tls.Authority, configuration.Dns.Zone, configuration.Dns.Resolver))
-        .AddApiDocument()
         .AddSingleton<IPackageSource, PackageFetcher>()
         .AddSingleton<ISubscriptions, SubscriptionDesk>()
         .AddEngineRollout()

@@ -9,11 +9,16 @@ namespace NexaLoak.Orchestrator.Fleet.Access;
 /// <param name="Author">Who.</param>
 /// <param name="Action">What, as the API words it: "servers/n2/drain".</param>
 /// <param name="RequestId">Id of the command.</param>
-internal sealed record AuditEntry(ulong Number, long TimeUnixMs, string Author, string Action, ByteString RequestId)
+/// <param name="IsSecurityEvent">Whether it is kept apart from ordinary changes.</param>
+internal sealed record AuditEntry(ulong Number, long TimeUnixMs, string Author, string Action, ByteString RequestId, bool IsSecurityEvent)
 {
     /// <summary>What a snapshot holds of it.</summary>
-    public AuditRecord ToRecord() => new() { Number = Number, TimeUnixMs = TimeUnixMs, Author = Author, Action = Action, RequestId = RequestId };
+    public AuditRecord ToRecord() => new()
+    {
+        Number = Number, TimeUnixMs = TimeUnixMs, Author = Author, Action = Action, RequestId = RequestId, IsSecurityEvent = IsSecurityEvent,
+    };
 
     /// <summary>The entry that <see cref="ToRecord"/> was called on.</summary>
-    public static AuditEntry From(AuditRecord record) => new(record.Number, record.TimeUnixMs, record.Author, record.Action, record.RequestId);
+    public static AuditEntry From(AuditRecord record) =>
+        new(record.Number, record.TimeUnixMs, record.Author, record.Action, record.RequestId, record.IsSecurityEvent);
 }

@@ -19,23 +19,28 @@ internal sealed record FleetAccess
     /// <summary>Changes ever.</summary>
     public ulong Audited { get; init; }
 
+    /// <summary>The requests that came with an idempotency key.</summary>
+    public IdempotencyRecords Requests { get; init; } = IdempotencyRecords.None;
+
     /// <summary>Whether a change was carried out already: it was sent again, because its answer got lost.</summary>
     public bool HasDone(ByteString requestId) => !requestId.IsEmpty && Audit.Exists(entry => entry.RequestId == requestId);
 
-    /// <summary>Takes note of a change, and forgets the oldest one past the limit.</summary>
-    public FleetAccess With(Command done) => this with
+    /// <summary>Adds a change to the audit log.</summary>
+    public FleetAccess With(Command done, bool isSecurityEvent) => this with
     {
         Audited = Audited + 1,
-        Audit = (Audit.Count >= FleetLimits.AuditEntries ? Audit.RemoveAt(0) : Audit).Add(new AuditEntry(
-            Audited + 1, done.TimeUnixMs, FleetRules.ToText(done.Author), FleetRules.ToText(done.Action), done.RequestId.Length <= FleetLimits.KeyBytes ? done.RequestId : ByteString.Empty)),
+        Audit = AuditRetention.Append(Audit, new AuditEntry(
+            Audited + 1, done.TimeUnixMs, FleetRules.ToText(done.Author), FleetRules.ToText(done.Action),
+            done.RequestId.Length <= FleetLimits.KeyBytes ? done.RequestId : ByteString.Empty, isSecurityEvent)),
     };
 
     /// <summary>What a snapshot holds of it; <c>null</c> for <see cref="None"/>.</summary>
-    public AccessRecord? ToRecord() => Tokens.IsEmpty && Audited == 0 ? null : new AccessRecord
+    public AccessRecord? ToRecord() => Tokens.IsEmpty && Audited == 0 && !Requests.All.Any() ? null : new AccessRecord
     {
         Tokens = { Tokens.Select(token => token.Value.ToRecord(token.Key)) },
         Audit = { Audit.Select(entry => entry.ToRecord()) },
         Audited = Audited,
+        Requests = { Requests.All },
     };
 
     /// <summary>What <see cref="ToRecord"/> was called on.</summary>
@@ -44,5 +49,6 @@ internal sealed record FleetAccess
         Tokens = None.Tokens.AddRange(record.Tokens.Select(token => KeyValuePair.Create(token.Name, ApiToken.From(token)))),
         Audit = [.. record.Audit.Select(AuditEntry.From)],
         Audited = record.Audited,
+        Requests = IdempotencyRecords.From(record.Requests),
     };
 }

@@ -31,7 +31,7 @@ internal static class UserCommands
     {
         if (save.Users.Count is 0 or > MostAtOnce || !save.Users.All(IsSound))
         {
-            return Transition.Refused(fleet, "A user's name, UUID, time or note is malformed, or there are too many.");
+            return Transition.Invalid(fleet, "A user's name, UUID, time or note is malformed, or there are too many.");
         }
 
         ImmutableSortedDictionary<string, FleetUser>.Builder users = fleet.Users.Users.ToBuilder();
@@ -44,7 +44,7 @@ internal static class UserCommands
             // The same command, told twice, finds the user that it has made.
             if (save.AreNew && known is not null && known.Id != record.Id)
             {
-                return Transition.Refused(fleet, $"There is a user {record.Name} already. 'nexaloak users edit' changes it.");
+                return Transition.AlreadyExists(fleet, $"There is a user {record.Name} already. 'nexaloak users edit' changes it.");
             }
 
             // A repeated import must not undo the changes since the first one.
@@ -82,7 +82,7 @@ internal static class UserCommands
     public static Transition Patch(FleetData fleet, PatchUser patch, CommandOrigin origin) =>
         Patches.Expand(fleet, patch, origin.TimeUnixMs) is { } save
             ? Save(fleet, save, origin)
-            : Transition.Refused(fleet, NoUser(patch.Name));
+            : Transition.NotFound(fleet, NoUser(patch.Name));
 
     /// <summary>The error for a name that no user has.</summary>
     public static string NoUser(string name) => $"There is no user {FleetRules.ToText(name)}. 'nexaloak users list' names all.";

@@ -18,7 +18,7 @@ public sealed class AdminScopeTests
             "GET secrets", "POST secrets/{name}", "DELETE secrets/{name}", "GET snapshot", "POST snapshot/schedule", "POST confirm",
             "POST join-token", "POST tokens/{name}", "POST log-in-links", "POST mesh/manage", "POST relays/wish",
         ];
-        var others = new Visitor("test", ScopeWords.All & ~Scopes.Admin);
+        var others = new Principal("test", ScopeWords.All & ~Scopes.Admin);
 
         IEnumerable<string> closed =
             from route in await ApiRoute.ListAsync()

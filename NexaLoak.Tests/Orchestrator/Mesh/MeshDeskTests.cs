@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Mesh;
 using NexaLoak.Orchestrator.Fleet;

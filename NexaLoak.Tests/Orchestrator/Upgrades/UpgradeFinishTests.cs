@@ -1,6 +1,7 @@
 using Google.Protobuf;
 using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator;
+using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Membership.Versions;
 using NexaLoak.Orchestrator.Features.Membership.Voting;

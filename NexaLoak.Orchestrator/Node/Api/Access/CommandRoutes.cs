@@ -11,7 +11,7 @@ internal static class CommandRoutes
     // What versions before asked at the operator's socket.
     private const string OlderPrefix = "/operator/v1";
 
-    /// <summary>A group for such routes. They answer with a text or a <see cref="Told"/>, and refuse by an <see cref="OperatorException"/>.</summary>
+    /// <summary>A group for such routes. They answer with a text or a <see cref="ApiResult"/>, and refuse by an <see cref="OperatorException"/>.</summary>
     /// <param name="routes">Where to add it.</param>
     /// <param name="write">Who may change something there.</param>
     /// <param name="read">Who may ask.</param>
@@ -23,11 +23,11 @@ internal static class CommandRoutes
             try
             {
                 object? answer = context.HttpContext.Response.StatusCode == StatusCodes.Status400BadRequest ? Results.Empty : await next(context);
-                return answer is string text ? new Told(text) : answer;
+                return answer is string text ? new ApiResult(text) : answer;
             }
             catch (OperatorException refusal)
             {
-                return new Told(refusal.Message, status: StatusCodes.Status409Conflict);
+                return new ApiResult(refusal.Message, status: StatusCodes.Status409Conflict);
             }
         });
         return group;

@@ -1,11 +1,11 @@
 using Grpc.AspNetCore.Server;
-using Microsoft.AspNetCore.Http.Metadata;
+using NexaLoak.Orchestrator.Api.Pipeline;
+using NexaLoak.Orchestrator.Contracts;
 
 namespace NexaLoak.Orchestrator.Api.Access;
 
 /// <summary>
-/// Ensures that a dry run changes nothing. A handler that declares <c>bool? dryRun</c> receives the flag and must honour it.
-/// For every other route that can write, the request is refused before the handler runs.
+/// Ensures that a dry run changes nothing. The pipeline simulates an operation. On any other route that can write, the request is refused.
 /// </summary>
 internal static class DryRunGuard
 {
@@ -15,6 +15,9 @@ internal static class DryRunGuard
     /// <summary>The middleware. It runs after routing and authentication.</summary>
     public static Task HandleAsync(HttpContext context, RequestDelegate next) =>
         context.GetEndpoint() is RouteEndpoint route && CanWrite(route) ? CheckAsync(context, route, next) : next(context);
+
+    /// <summary>Whether the middleware has found a request for a dry run.</summary>
+    public static bool IsDryRun(HttpContext context) => context.Features.Get<DryRun>() is not null;
 
     // The route's methods count, not the request's: EtherGuard's routes also write on GET. gRPC streams between nodes have no parameters.
     private static bool CanWrite(Endpoint route) => route.Metadata.GetMetadata<GrpcMethodMetadata>() is null
@@ -27,24 +30,18 @@ internal static class DryRunGuard
         string? refusal = values switch
         {
             [] or [false] => null,
-            [true] => route.Metadata.OfType<IParameterBindingMetadata>().Any(IsFlag) ? null : Unsupported,
+            [true] => route.Metadata.GetMetadata<ApiOperation>() is not null ? null : Unsupported,
             _ => Unclear,
         };
         if (refusal is not null)
         {
-            await new Told(refusal, status: StatusCodes.Status400BadRequest).ExecuteAsync(context);
+            await new ApiProblem(ApiError.InvalidRequest, refusal).ExecuteAsync(context);
             return;
         }
 
-        if (values is [{ } isDryRun])
-        {
-            request.QueryString = QueryString.Create(request.Query.Where(field => !DryRunFlag.IsName(field.Key)))
-                .Add(DryRunFlag.Name, isDryRun ? "true" : "false");
-        }
-
+        context.Features.Set(values is [true] ? new DryRun() : null);
         await next(context);
     }
 
-    private static bool IsFlag(IParameterBindingMetadata parameter) =>
-        parameter.Name.Equals(DryRunFlag.Name, StringComparison.OrdinalIgnoreCase);
+    private sealed class DryRun;
 }

@@ -1,9 +1,9 @@
 using System.Globalization;
 using System.Net;
-using System.Security.Cryptography;
-using System.Text;
 using Google.Protobuf;
 using NexaLoak.Orchestrator.Api.Operator;
+using NexaLoak.Orchestrator.Api.Pipeline;
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
 
@@ -23,12 +23,17 @@ internal sealed class Gate(NodeDescription node, FleetState state, FloodGuard fl
         bool isRead = HttpMethods.IsGet(context.Request.Method) || HttpMethods.IsHead(context.Request.Method);
         if (OperatorSocket.IsOperator(context))
         {
-            return AdmitAsync(context, new Visitor(AuthorOf(context.Request), ScopeWords.All), isRead, next);
+            return AdmitAsync(context, new Principal(AuthorOf(context.Request), ScopeWords.All), next);
         }
 
         if (!KnownHosts.IsKnown(context.Request.Host.Host, node))
         {
-            return RefuseAsync(context, StatusCodes.Status421MisdirectedRequest, KnownHosts.Refusal);
+            return RefuseAsync(context, ApiError.UnknownHost, KnownHosts.Refusal);
+        }
+
+        if (admission.Write == Scopes.None)
+        {
+            return next(context);
         }
 
         if (TokenText.In(context.Request) is not { } shown)
@@ -38,7 +43,7 @@ internal sealed class Gate(NodeDescription node, FleetState state, FloodGuard fl
 
         if (!context.Request.IsHttps && !IsLoopback(context))
         {
-            return RefuseAsync(context, StatusCodes.Status403Forbidden, "A token that comes in clear over a network is known to others now: end it. Set api.certificate and api.key, or come through SSH.");
+            return RefuseAsync(context, ApiError.Forbidden, "A token that comes in clear over a network is known to others now: end it. Set api.certificate and api.key, or come through SSH.");
         }
 
         ByteString hash = TokenText.HashOf(shown);
@@ -55,22 +60,18 @@ internal sealed class Gate(NodeDescription node, FleetState state, FloodGuard fl
             return RefuseFloodAsync(context, flood, "This token is used too often.");
         }
 
-        var visitor = new Visitor(name, token.Scopes);
+        var caller = new Principal(name, token.Scopes);
         Scopes needed = isRead ? admission.Read : admission.Write;
-        return !visitor.May(needed)
-            ? RefuseAsync(context, StatusCodes.Status403Forbidden, $"The token needs the scope {string.Join(" or ", ScopeWords.Of(needed))}.")
-            : context.Request.ContentLength > admission.MaxRequestBodySize ? RefuseAsync(context, StatusCodes.Status413PayloadTooLarge, "The request is too large.")
-            : AdmitAsync(context, visitor, isRead, next);
+        return !caller.May(needed)
+            ? RefuseAsync(context, ApiError.Forbidden, $"The token needs the scope {string.Join(" or ", ScopeWords.Of(needed))}.")
+            : context.Request.ContentLength > admission.MaxRequestBodySize ? RefuseAsync(context, ApiError.TooLarge, "The request is too large.")
+            : AdmitAsync(context, caller, next);
     }
 
-    private static async Task AdmitAsync(HttpContext context, Visitor visitor, bool isRead, RequestDelegate next)
+    private static Task AdmitAsync(HttpContext context, Principal caller, RequestDelegate next)
     {
-        context.Features.Set(visitor);
-        await (isRead ? next(context) : new Errand(visitor.Name, ActionOf(context.Request), IdOf(context.Request)).RunAsync(() => next(context)));
-        if (context.Response is { StatusCode: StatusCodes.Status400BadRequest, HasStarted: false })
-        {
-            await RefuseAsync(context, StatusCodes.Status400BadRequest, "A parameter is missing or malformed. /api/v1/openapi.json describes them all.");
-        }
+        context.Features.Set(caller);
+        return next(context);
     }
 
     private static bool IsLoopback(HttpContext context) => context.Connection.RemoteIpAddress is { } remote && IPAddress.IsLoopback(remote);
@@ -78,7 +79,7 @@ internal sealed class Gate(NodeDescription node, FleetState state, FloodGuard fl
     private static Task RefuseStrangerAsync(HttpContext context)
     {
         context.Response.Headers.WWWAuthenticate = TokenText.Scheme;
-        return RefuseAsync(context, StatusCodes.Status401Unauthorized, "This needs a token.");
+        return RefuseAsync(context, ApiError.Unauthorized, "This needs a token.");
     }
 
     private static Task RefuseFloodAsync(HttpContext context, FloodVerdict flood, string why)
@@ -89,38 +90,21 @@ internal sealed class Gate(NodeDescription node, FleetState state, FloodGuard fl
             context.Response.Headers.Connection = "close";
         }
 
-        return RefuseAsync(context, StatusCodes.Status429TooManyRequests, string.Create(CultureInfo.InvariantCulture, $"{why} Try again in {(flood.Seconds == 1 ? "a second" : $"{flood.Seconds} seconds")}."));
+        return RefuseAsync(context, ApiError.RateLimited, string.Create(CultureInfo.InvariantCulture, $"{why} Try again in {(flood.Seconds == 1 ? "a second" : $"{flood.Seconds} seconds")}."));
     }
 
     // What was sent behind a refused request is not read.
-    private static Task RefuseAsync(HttpContext context, int status, string why)
+    private static Task RefuseAsync(HttpContext context, ApiError error, string why)
     {
         if (context.Request.ContentLength > 0 && context.Request.Protocol == HttpProtocol.Http11)
         {
             context.Response.Headers.Connection = "close";
         }
 
-        return new Told(why, status: status).ExecuteAsync(context);
+        return new ApiProblem(error, why).ExecuteAsync(context);
     }
 
     private static string AuthorOf(HttpRequest request) => Uri.UnescapeDataString(request.Headers[OperatorClient.AuthorHeader].ToString()) is { Length: > 0 } author ? author
         : request.Query["author"].ToString() is { Length: > 0 } older ? older
         : "root";
-
-    // Whoever is not sure that a request has arrived sends it again under the same key: it is carried out once. A key counts for its request alone.
-    private static byte[] IdOf(HttpRequest request)
-    {
-        const int IdBytes = 16;
-        return request.Headers[OperatorClient.KeyHeader].ToString() is { Length: > 0 } key
-            ? SHA256.HashData(Encoding.UTF8.GetBytes($"{request.Method} {request.Path}{request.QueryString} {key}"))
-            : RandomNumberGenerator.GetBytes(IdBytes);
-    }
-
-    // Bodies may hold secrets. Paths and queries name who and what is meant.
-    private static string ActionOf(HttpRequest request)
-    {
-        string path = (request.Path.StartsWithSegments(CommandRoutes.Prefix, out PathString rest) ? rest : request.Path).Value!.Trim('/');
-        string query = string.Join(", ", request.Query.Where(part => part.Key != "author" && part.Value.ToString().Length > 0).Select(part => $"{part.Key}={part.Value}"));
-        return $"{(HttpMethods.IsDelete(request.Method) ? "delete " : "")}{path}{(query.Length > 0 ? $" ({query})" : "")}";
-    }
 }

@@ -31,6 +31,6 @@ internal static class StrictParameters
             : await next(context);
     }
 
-    private static Told Refuse(string cause) =>
+    private static ApiResult Refuse(string cause) =>
         new($"{cause}, so nothing was done. /api/v1/docs lists the parameters.", status: StatusCodes.Status400BadRequest);
 }

@@ -1,9 +1,9 @@
 using System.Globalization;
-using System.Security.Cryptography;
 using Google.Protobuf;
 using Microsoft.AspNetCore.Mvc;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Access;
+using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Mesh;
 using NexaLoak.Orchestrator.Features.Mesh.Guests;
@@ -22,7 +22,6 @@ internal static class ManageEndpoints
     /// <summary>What their paths begin with.</summary>
     public const string Prefix = "/eg_net/eg_api/manage";
 
-    private const int IdBytes = 16;
     private const long LargestForm = 1 << 20;
     private static readonly string[] Methods = ["GET", "POST"];
 
@@ -39,7 +38,7 @@ internal static class ManageEndpoints
         // Whoever shows a guest's private key may take that guest away, without a password.
         Map(group, "/peer/del", null, DeleteAsync);
 
-        routes.MapCommands(Scopes.Admin).MapPost("/mesh/manage", async (Visitor visitor, HttpRequest request, IFleetSecrets secrets, CancellationToken cancellation) =>
+        routes.MapCommands(Scopes.Admin).MapPost("/mesh/manage", async (Principal visitor, HttpRequest request, IFleetSecrets secrets, CancellationToken cancellation) =>
         {
             var settings = ManageSettings.Parse(await ReadAsync(request, cancellation));
             await secrets.SetAsync(SecretNames.ManageApi, settings.ToText(), visitor.Name, cancellation);
@@ -65,8 +64,9 @@ internal static class ManageEndpoints
                 }
 
                 // What the fleet notes down names no parameters: some are secret.
-                await new Errand("manage API", $"{path.Trim('/')}{(request.Has("NodeID") ? $" (NodeID={FleetRules.ToText(request.Find("NodeID"))})" : "")}", RandomNumberGenerator.GetBytes(IdBytes))
-                    .RunAsync(async () => answer = await handle(request, context.RequestServices));
+                string subject = request.Has("NodeID") ? $" (NodeID={FleetRules.ToText(request.Find("NodeID"))})" : "";
+                var audited = new RequestContext(context, path.Trim('/') + subject) { Caller = new Principal("manage API", Scopes.Operate) };
+                answer = await audited.RunAsync(() => handle(request, context.RequestServices));
             }
             catch (ManageRefusalException refusal)
             {

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Api.Access;
+using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
@@ -52,10 +53,10 @@ internal sealed class AccessDesk(FleetState state, FleetRequests requests, TimeP
     }
 
     /// <summary>All tokens that are good for something.</summary>
-    public Told List()
+    public ApiResult List()
     {
         (string Name, ApiToken Token)[] tokens = [.. state.View.Fleet.Access.Tokens.Where(token => !token.Value.IsExpired(NowUnixMs)).Select(token => (token.Key, token.Value))];
-        return new Told(
+        return new ApiResult(
             tokens.Length == 0 ? "There are no tokens. Make one with 'nexaloak tokens add NAME'." : string.Join('\n', tokens.Select(token => Describe(token.Name, token.Token))),
             () => new JsonArray([.. tokens.Select(token => (JsonNode)new JsonObject
             {
@@ -69,10 +70,10 @@ internal sealed class AccessDesk(FleetState state, FleetRequests requests, TimeP
     }
 
     /// <summary>The newest changes, the newest last.</summary>
-    public Told Audit()
+    public ApiResult Audit()
     {
         FleetAccess access = state.View.Fleet.Access;
-        return new Told(
+        return new ApiResult(
             access.Audit.IsEmpty ? "Nobody has changed anything yet." : string.Join('\n', access.Audit.Select(entry => $"{Words.Moment(entry.TimeUnixMs)}  {entry.Author}  {entry.Action}")),
             () => new JsonArray([.. access.Audit.Select(entry => (JsonNode)new JsonObject
             {
@@ -108,7 +109,7 @@ internal sealed class AccessDesk(FleetState state, FleetRequests requests, TimeP
         await requests.SendAsync(new Command { SaveToken = new SaveToken { Token = record } }, cancellationToken);
         if (state.View.Fleet.Access.Tokens.GetValueOrDefault(name)?.Hash != record.Hash)
         {
-            throw Errand.Repeated("token");
+            throw RequestContext.Repeated("token");
         }
     }
 

@@ -18,13 +18,13 @@ internal static class AccessEndpoints
     {
         RouteGroupBuilder group = routes.MapCommands(Scopes.Admin, read: Scopes.Admin);
         group.MapGet("/tokens", (AccessDesk desk) => desk.List()).WithSummary("Lists the tokens for this API.");
-        group.MapPost("/tokens/{name}", (AccessDesk desk, Visitor visitor, string name, string? scopes, int? days, uint? perSecond, CancellationToken cancellation) =>
+        group.MapPost("/tokens/{name}", (AccessDesk desk, Principal visitor, string name, string? scopes, int? days, uint? perSecond, CancellationToken cancellation) =>
             desk.MakeAsync(name, scopes ?? "read", days, perSecond, visitor.Name, cancellation)).WithSummary("Makes a token, or another one in its place, and shows it this once.");
         group.MapDelete("/tokens/{name}", (AccessDesk desk, string name, CancellationToken cancellation) => desk.RemoveAsync(name, cancellation)).WithSummary("Ends a token.");
         group.MapGet("/audit", (AccessDesk desk) => desk.Audit()).WithSummary("Says who changed what.");
-        group.MapPost("/log-in-links", (AccessDesk desk, Visitor visitor, CancellationToken cancellation) => desk.InviteAsync(visitor.Name, cancellation))
+        group.MapPost("/log-in-links", (AccessDesk desk, Principal visitor, CancellationToken cancellation) => desk.InviteAsync(visitor.Name, cancellation))
             .WithSummary("Makes a code by which somebody can log in at this node's dashboard, once and soon.");
-        routes.MapCommands(Scopes.Admin).MapGet("/visitor", (Visitor visitor) => new Told(visitor.Name, () => new JsonObject
+        routes.MapCommands(Scopes.Admin).MapGet("/visitor", (Principal visitor) => new ApiResult(visitor.Name, () => new JsonObject
         {
             ["name"] = visitor.Name, ["scopes"] = new JsonArray([.. ScopeWords.Of(visitor.Scopes).Select(word => (JsonNode)word)]),
         })).WithSummary("Says what the token opens that is used.");
@@ -36,8 +36,8 @@ internal static class AccessEndpoints
             using var body = new StreamReader(request.Body);
             int length = await body.ReadBlockAsync(code, cancellation);
             return desk.Redeem(new string(code, 0, length)) is { } token
-                ? new Told(token, () => new JsonObject { ["token"] = token })
-                : new Told("This link was used already, or is too old. Make another one with 'nexaloak dashboard'.", status: StatusCodes.Status401Unauthorized);
+                ? new ApiResult(token, () => new JsonObject { ["token"] = token })
+                : new ApiResult("This link was used already, or is too old. Make another one with 'nexaloak dashboard'.", status: StatusCodes.Status401Unauthorized);
         }).RequireKnownHost().WithSummary("Gives the token for a code.");
     }
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Api.Access;
+using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Fleet.Alerts;
@@ -31,7 +32,7 @@ internal static class AlertEndpoints
     {
         RouteGroupBuilder group = routes.MapCommands(Scopes.Admin).MapGroup("/alerts");
         group.MapGet("/", (FleetState state, FleetProposer clock) => Describe(state.View.Fleet.Alerts, clock.NowUnixMs)).WithSummary("The troubles that the operator was told of, and what is muted.");
-        group.MapPost("/", async (Visitor visitor, HttpRequest request, AlertDocument document, IFleetSecrets secrets, CancellationToken cancellation) =>
+        group.MapPost("/", async (Principal visitor, HttpRequest request, AlertDocument document, IFleetSecrets secrets, CancellationToken cancellation) =>
         {
             using var body = new StreamReader(request.Body);
             string text = await body.ReadToEndAsync(cancellation);
@@ -39,7 +40,7 @@ internal static class AlertEndpoints
             await secrets.SetAsync(SecretNames.Alerts, text, visitor.Name, cancellation);
             return plan.IsEmpty ? "From now on nobody is told of troubles." : $"From now on {Ways(plan)} told of troubles that last {Words.Duration((long)plan.After.TotalMilliseconds)}. Try it with 'nexaloak alerts test'.";
         }).WithSummary("Sets the document that says whom to tell, and who may talk to the fleet.");
-        group.MapPost("/test", async (Visitor visitor, AlertPlanReader plans, Messenger messenger, CancellationToken cancellation) =>
+        group.MapPost("/test", async (Principal visitor, AlertPlanReader plans, Messenger messenger, CancellationToken cancellation) =>
         {
             AlertPlan plan = plans.Current;
             IReadOnlyList<string> failures = plan.IsEmpty ? throw new OperatorException("The fleet does not know whom to tell. Say so with 'nexaloak alerts set FILE'.")
@@ -68,7 +69,7 @@ internal static class AlertEndpoints
         return $"{Words.List(ways)} {(ways.Length == 1 ? "is" : "are")}";
     }
 
-    private static Told Describe(FleetAlerts alerts, long nowUnixMs)
+    private static ApiResult Describe(FleetAlerts alerts, long nowUnixMs)
     {
         KeyValuePair<string, long>[] mutes = [.. alerts.Mutes.Where(mute => mute.Value > nowUnixMs)];
         string[] lines =
@@ -76,7 +77,7 @@ internal static class AlertEndpoints
             .. alerts.Open.Values.Select(alert => string.Create(CultureInfo.InvariantCulture, $"{Words.Moment(alert.SinceUnixMs)}  {alert.Text}")),
             .. mutes.Select(mute => $"You hear nothing of {(mute.Key.Length == 0 ? "anything" : mute.Key)} until {Words.Moment(mute.Value)}."),
         ];
-        return new Told(lines.Length == 0 ? "Nothing is the matter that you were told of." : string.Join('\n', lines), () => new JsonObject
+        return new ApiResult(lines.Length == 0 ? "Nothing is the matter that you were told of." : string.Join('\n', lines), () => new JsonObject
         {
             ["open"] = new JsonArray([.. alerts.Open.Select(alert => (JsonNode)new JsonObject { ["key"] = alert.Key, ["text"] = alert.Value.Text, ["since"] = DateTimeOffset.FromUnixTimeMilliseconds(alert.Value.SinceUnixMs) })]),
             ["muted"] = new JsonArray([.. mutes.Select(mute => (JsonNode)new JsonObject { ["server"] = mute.Key.Length == 0 ? null : mute.Key, ["until"] = DateTimeOffset.FromUnixTimeMilliseconds(mute.Value) })]),

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Access;
+using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Fleet.Announcements;
@@ -57,10 +58,10 @@ internal static class AnnouncementEndpoints
         }).WithSummary("Tells everybody something: dashboards, programs, chats and subscriptions.");
     }
 
-    private static Told List(IEnumerable<Announcement> announcements)
+    private static ApiResult List(IEnumerable<Announcement> announcements)
     {
         Announcement[] all = [.. announcements];
-        return new Told(
+        return new ApiResult(
             all.Length == 0 ? "Nothing is announced." : string.Join('\n', all.Select(one => string.Create(CultureInfo.InvariantCulture, $"{one.Number}  {Words.Moment(one.UnixMs)}  {one.Text}"))),
             () => new JsonArray([.. all.Select(one => (JsonNode)AnnouncementStream.Describe(one))]));
     }

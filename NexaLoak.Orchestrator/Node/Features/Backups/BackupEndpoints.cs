@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Api.Access;
+using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Secrets;
@@ -23,7 +24,7 @@ internal static class BackupEndpoints
             ? Results.Bytes(maker.Make(plan), "application/octet-stream", maker.NameNow())
             : throw new OperatorException("The fleet does not know for whom to seal a backup. Make a key with 'nexaloak snapshot key', and name it with 'nexaloak snapshot schedule'."))
             .WithSummary("A backup of now, sealed for the holder of the backup key.");
-        group.MapPost("/snapshot/schedule", async (Visitor visitor, HttpRequest request, IFleetSecrets secrets, CancellationToken cancellation) =>
+        group.MapPost("/snapshot/schedule", async (Principal visitor, HttpRequest request, IFleetSecrets secrets, CancellationToken cancellation) =>
         {
             using var body = new StreamReader(request.Body);
             string text = await body.ReadToEndAsync(cancellation);

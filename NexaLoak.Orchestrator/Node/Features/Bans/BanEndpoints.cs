@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using NexaLoak.Orchestrator.Api.Access;
+using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Fleet.Bans;
@@ -45,7 +46,7 @@ internal static class BanEndpoints
             return $"{name} counts as reached. Whoever says otherwise now is not believed until he has reached it himself.";
         }).WithSummary("Lets a server come back that is not banned.");
         group.MapGet("/observers", (FleetState state, ObservationPlanReader plan, TimeProvider time) => Describe(plan.Current, state.View.Fleet, time.GetUtcNow())).WithSummary("Says who looks at the servers from outside.");
-        group.MapPost("/observers", async (Visitor visitor, HttpRequest request, ObservationDocument document, IFleetSecrets secrets, CancellationToken cancellation) =>
+        group.MapPost("/observers", async (Principal visitor, HttpRequest request, ObservationDocument document, IFleetSecrets secrets, CancellationToken cancellation) =>
         {
             using var body = new StreamReader(request.Body);
             string text = await body.ReadToEndAsync(cancellation);

@@ -4,6 +4,7 @@ using System.Security.Cryptography.X509Certificates;
 using Google.Protobuf;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Access;
+using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Protos;
@@ -35,7 +36,7 @@ internal static class ProbeEndpoints
             FleetData fleet = state.View.Fleet;
             if (fleet.Bans.Probes.GetValueOrDefault(name)?.Key != admit.Key)
             {
-                throw Errand.Repeated("probe token");
+                throw RequestContext.Repeated("probe token");
             }
 
             return new ProbeToken(

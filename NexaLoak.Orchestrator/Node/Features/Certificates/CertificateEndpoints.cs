@@ -17,11 +17,11 @@ internal static class CertificateEndpoints
     {
         RouteGroupBuilder group = routes.MapCommands(Scopes.Admin);
         group.MapGet("/certificate", (CertificateOffice office) => office.Describe()).WithSummary("Says how the certificate of the service's domain is.");
-        group.MapPost("/certificate", (CertificateOffice office, string authority, string? email, Visitor visitor, CancellationToken cancellation) =>
+        group.MapPost("/certificate", (CertificateOffice office, string authority, string? email, Principal visitor, CancellationToken cancellation) =>
             Uri.TryCreate(authority, UriKind.Absolute, out Uri? place) && place.Scheme == Uri.UriSchemeHttps
                 ? office.BeginAsync(place, email ?? "", visitor.Name, cancellation)
                 : throw new OperatorException("The authority's directory has to be an https:// address.")).WithSummary("Gets a certificate, and renews it from now on.");
-        group.MapDelete("/certificate", async (IFleetSecrets secrets, Visitor visitor, CancellationToken cancellation) =>
+        group.MapDelete("/certificate", async (IFleetSecrets secrets, Principal visitor, CancellationToken cancellation) =>
         {
             await secrets.SetAsync(SecretNames.Acme, "", visitor.Name, cancellation);
             return "The certificate stays, and is yours to renew: 'nexaloak secrets set domain-tls'.";

@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Countries;
 using NexaLoak.Orchestrator.Fleet.Dns;
@@ -29,7 +30,7 @@ internal sealed class PoolDesk(FleetState state, FleetUpdates updates, NodeDescr
                 $"There is no strategy {FleetRules.ToText(word)}. Take {string.Join(", ", StrategyWords.All)}.");
         }
 
-        await updates.SendAsync(new Command { PatchPool = patch }, wish.DryRun ?? false, cancellationToken).ConfigureAwait(false);
+        await updates.SendAsync(new Command { PatchPool = patch }, cancellationToken).ConfigureAwait(false);
         return Answer(wish.DryRun ?? false, Describe(Patches.Expand(state.View.Fleet, patch)));
     }
 
@@ -39,7 +40,7 @@ internal sealed class PoolDesk(FleetState state, FleetUpdates updates, NodeDescr
     {
         string country = Read(typed);
         string name = state.View.Fleet.Pools.Pools.GetValueOrDefault(country)?.Name ?? "";
-        await updates.SendAsync(new Command { RemovePool = new RemovePool { Country = country } }, isDryRun, cancellationToken);
+        await updates.SendAsync(new Command { RemovePool = new RemovePool { Country = country } }, cancellationToken);
         return Answer(isDryRun, name.Length == 0 ? "Servers are ranked as at first." : $"{name} loses its records. The servers stay.");
     }
 

@@ -11,7 +11,7 @@ internal static class PoolEndpoints
     public static void MapPools(this IEndpointRouteBuilder routes)
     {
         RouteGroupBuilder group = routes.MapCommands(Scopes.Operate).MapGroup("/countries");
-        group.MapGet("/", (FleetState state, FleetProposer clock) => new Told(PoolTable.Of(state.View.Fleet, clock.NowUnixMs), () => PoolTable.ToJson(state.View.Fleet, clock.NowUnixMs)))
+        group.MapGet("/", (FleetState state, FleetProposer clock) => new ApiResult(PoolTable.Of(state.View.Fleet, clock.NowUnixMs), () => PoolTable.ToJson(state.View.Fleet, clock.NowUnixMs)))
             .WithSummary("Lists the countries with their names, servers and users.");
         group.MapPost("/{country}", (string country, [AsParameters] PoolWish wish, PoolDesk desk, CancellationToken cancellation) => desk.SetAsync(country, wish, cancellation))
             .AddEndpointFilter(StrictParameters.CheckAsync)

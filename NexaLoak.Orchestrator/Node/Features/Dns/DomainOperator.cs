@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Dns;
 using NexaLoak.Orchestrator.Protos;

@@ -26,7 +26,7 @@ internal static class EdgeServices
         try
         {
             EdgeUse[] uses = [.. EdgeUse.Read(await keeper.Socket.AskAsync("show stat", cancellation), state.View.Fleet)];
-            return new Told(
+            return new ApiResult(
                 uses.Length == 0 ? "No server stands behind this front door yet." : string.Join('\n', uses.Select(use => string.Create(CultureInfo.InvariantCulture, $"{use.Server}  {use.State}  {use.Open} connections open, {use.Total} in all"))),
                 () => new JsonArray([.. uses.Select(use => (JsonNode)new JsonObject { ["server"] = use.Server, ["state"] = use.State, ["open"] = use.Open, ["total"] = use.Total })]));
         }

@@ -16,7 +16,7 @@ internal static class MeshEndpoints
     public static void MapMesh(this IEndpointRouteBuilder routes)
     {
         RouteGroupBuilder group = routes.MapCommands(Scopes.Operate).MapGroup("/mesh");
-        group.MapGet("/", (FleetState state) => new Told(MeshTable.Of(state.View.Fleet), () => MeshTable.ToJson(state.View.Fleet))).WithSummary("Who reaches whom in how many milliseconds, and which way traffic takes.");
+        group.MapGet("/", (FleetState state) => new ApiResult(MeshTable.Of(state.View.Fleet), () => MeshTable.ToJson(state.View.Fleet))).WithSummary("Who reaches whom in how many milliseconds, and which way traffic takes.");
         group.MapGet("/path", (string from, string to, FleetState state) => MeshTable.PathOf(state.View.Fleet, from, to)).WithSummary("The way that traffic takes from one server to another.");
         group.MapPost("/on", (MeshDesk desk, CancellationToken cancellation) => desk.SwitchAsync(isOn: true, cancellation)).WithSummary("Connects all servers by a private network.");
         group.MapPost("/off", (MeshDesk desk, CancellationToken cancellation) => desk.SwitchAsync(isOn: false, cancellation)).WithSummary("Takes that network away.");
@@ -36,7 +36,7 @@ internal static class MeshEndpoints
         group.MapPost("/", (string text, MeshMessenger messenger, CancellationToken cancellation) => messenger.SendAsync(text, cancellation)).WithSummary("Sends a line to all other servers through the mesh.");
     }
 
-    private static Told List(IReadOnlyList<MeshMessage> messages) => new(
+    private static ApiResult List(IReadOnlyList<MeshMessage> messages) => new(
         messages.Count == 0 ? "Nothing has come through the mesh since this node's start." : string.Join('\n', messages.Select(one => string.Create(CultureInfo.InvariantCulture, $"{one.At:yyyy-MM-dd HH:mm:ss} UTC  {one.From}  {one.Text}"))),
         () => new JsonArray([.. messages.Select(one => (JsonNode)new JsonObject { ["at"] = one.At, ["from"] = one.From, ["text"] = one.Text })]));
 }

@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Api.Access;
+using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Fleet.Provisioning;
@@ -22,7 +23,7 @@ internal static class MachineEndpoints
             CloudTable.Of(plans.Current, state.View.Fleet, raft.Status.Term, time.GetUtcNow().ToUnixTimeMilliseconds()))
             .WithSummary("Says where the fleet rents servers, and what that costs.");
         group.MapPost("/clouds", async (
-            Visitor visitor, HttpRequest request, CloudDocument document, IFleetSecrets secrets, FleetRequests requests,
+            Principal visitor, HttpRequest request, CloudDocument document, IFleetSecrets secrets, FleetRequests requests,
             CancellationToken cancellation) =>
         {
             using var body = new StreamReader(request.Body);
@@ -30,7 +31,7 @@ internal static class MachineEndpoints
             CloudPlan plan = document.Read(text);
             if (plan.HasScripts && !visitor.May(Scopes.Admin))
             {
-                return new Told(
+                return new ApiResult(
                     "Scripts under 'exec' or 'setUp' run on the fleet's servers. Use a token with the scope admin, or remove them.",
                     status: StatusCodes.Status403Forbidden);
             }
@@ -42,7 +43,7 @@ internal static class MachineEndpoints
             }
 
             await secrets.SetAsync(SecretNames.Clouds, text, visitor.Name, cancellation);
-            return new Told(
+            return new ApiResult(
                 $"From now on the fleet rents servers by itself: at most {plan.Limits!.Machines}. 'nexaloak clouds' shows what it does.");
         }).WithSummary("Sets the document that names providers and limits. One with scripts needs the scope admin.");
         MapDeletions(group);

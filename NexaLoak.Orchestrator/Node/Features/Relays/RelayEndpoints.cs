@@ -1,6 +1,7 @@
 using System.Globalization;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Access;
+using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Fleet.Relays;
@@ -15,10 +16,10 @@ internal static class RelayEndpoints
     public static void MapRelays(this IEndpointRouteBuilder routes)
     {
         RouteGroupBuilder group = routes.MapCommands(Scopes.Operate).MapGroup("/relays");
-        group.MapGet("/", (FleetState state) => new Told(RelayTable.Of(state.View.Fleet), () => RelayTable.ToJson(state.View.Fleet))).WithSummary("Says which servers are reached through which others.");
-        group.MapGet("/servers", (FleetState state, OwnSightings sightings) => Told.Json(RelayLists.Servers(state.View.Fleet, sightings.Responses).ToJsonString())).WithSummary("The servers that lead others' users on, as P2PRC lists them.");
-        group.MapGet("/mappings", (FleetState state) => Told.Json(RelayLists.Mappings(state.View.Fleet).ToJsonString())).WithSummary("Which port leads to which server, as P2PRC lists them.");
-        group.MapGet("/addresses", (FleetState state, OwnSightings sightings) => Told.Json(RelayLists.Addresses(state.View.Fleet, sightings.Responses).ToJsonString())).WithSummary("Where users reach each server, as P2PRC lists them.");
+        group.MapGet("/", (FleetState state) => new ApiResult(RelayTable.Of(state.View.Fleet), () => RelayTable.ToJson(state.View.Fleet))).WithSummary("Says which servers are reached through which others.");
+        group.MapGet("/servers", (FleetState state, OwnSightings sightings) => ApiResult.Json(RelayLists.Servers(state.View.Fleet, sightings.Responses).ToJsonString())).WithSummary("The servers that lead others' users on, as P2PRC lists them.");
+        group.MapGet("/mappings", (FleetState state) => ApiResult.Json(RelayLists.Mappings(state.View.Fleet).ToJsonString())).WithSummary("Which port leads to which server, as P2PRC lists them.");
+        group.MapGet("/addresses", (FleetState state, OwnSightings sightings) => ApiResult.Json(RelayLists.Addresses(state.View.Fleet, sightings.Responses).ToJsonString())).WithSummary("Where users reach each server, as P2PRC lists them.");
         group.MapPost("/serve", (string? server, bool? dryRun, NodeDescription self, FleetRequests requests, CancellationToken cancellation) =>
             OfferAsync(server ?? self.Name, isOver: false, dryRun is true, requests, cancellation)).WithSummary("Lets a server lead the users of others on; by default this one.");
         group.MapPost("/stop", (string? server, bool? dryRun, NodeDescription self, FleetRequests requests, CancellationToken cancellation) =>

@@ -15,17 +15,17 @@ internal static class SecretEndpoints
     public static void MapSecrets(this IEndpointRouteBuilder routes)
     {
         RouteGroupBuilder group = routes.MapCommands(Scopes.Admin, read: Scopes.Admin);
-        group.MapGet("/secrets", (FleetState state) => new Told(List(state.View.Fleet), () => new JsonArray([.. state.View.Fleet.Secrets.Secrets.Select(secret => (JsonNode)new JsonObject
+        group.MapGet("/secrets", (FleetState state) => new ApiResult(List(state.View.Fleet), () => new JsonArray([.. state.View.Fleet.Secrets.Secrets.Select(secret => (JsonNode)new JsonObject
         {
             ["name"] = secret.Key, ["set"] = DateTimeOffset.FromUnixTimeMilliseconds(secret.Value.SetUnixMs), ["by"] = secret.Value.Author,
         })]))).WithSummary("Names the secrets.");
-        group.MapPost("/secrets/{name}", async (string name, Visitor visitor, HttpRequest request, IFleetSecrets secrets, CancellationToken cancellation) =>
+        group.MapPost("/secrets/{name}", async (string name, Principal visitor, HttpRequest request, IFleetSecrets secrets, CancellationToken cancellation) =>
         {
             using var body = new StreamReader(request.Body);
             await secrets.SetAsync(name, Normalize(name, await body.ReadToEndAsync(cancellation)), visitor.Name, cancellation);
             return $"The fleet has the secret {name}: sealed, for the servers that vote.";
         }).WithSummary("Sets a secret, which the request holds.");
-        group.MapDelete("/secrets/{name}", async (string name, Visitor visitor, IFleetSecrets secrets, CancellationToken cancellation) =>
+        group.MapDelete("/secrets/{name}", async (string name, Principal visitor, IFleetSecrets secrets, CancellationToken cancellation) =>
         {
             await secrets.SetAsync(name, "", visitor.Name, cancellation);
             return $"The fleet has forgotten the secret {name}.";

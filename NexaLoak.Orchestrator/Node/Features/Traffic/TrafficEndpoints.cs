@@ -9,6 +9,6 @@ internal static class TrafficEndpoints
 {
     /// <summary>Adds the route.</summary>
     public static void MapTraffic(this IEndpointRouteBuilder routes) => routes.MapCommands(Scopes.Admin, read: Scopes.Users).MapGet("/traffic", (FleetState state, FleetProposer clock) =>
-        new Told(TrafficText.Describe(state.View.Fleet, clock.NowUnixMs), () => TrafficText.ToJson(state.View.Fleet, clock.NowUnixMs)))
+        new ApiResult(TrafficText.Describe(state.View.Fleet, clock.NowUnixMs), () => TrafficText.ToJson(state.View.Fleet, clock.NowUnixMs)))
         .WithSummary("What has passed: by server and hour, by user and day.");
 }

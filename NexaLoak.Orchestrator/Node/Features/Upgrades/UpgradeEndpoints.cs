@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Api.Access;
+using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
@@ -14,7 +15,7 @@ internal static class UpgradeEndpoints
     {
         RouteGroupBuilder group = routes.MapCommands(Scopes.Admin);
         group.MapPost("/upgrade", async (
-            string version, string architecture, Visitor visitor, HttpRequest request, PackageShelf shelf, FleetRequests requests, CancellationToken cancellation) =>
+            string version, string architecture, Principal visitor, HttpRequest request, PackageShelf shelf, FleetRequests requests, CancellationToken cancellation) =>
         {
             await requests.WaitForAgreementAsync(Command.KindOneofCase.BeginRollout, cancellation);
             string hash = await shelf.TakeInAsync(request.Body, cancellation);

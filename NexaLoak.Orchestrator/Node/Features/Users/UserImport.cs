@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using System.Globalization;
-using System.Text;
+using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Compatibility.Panels;
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Fleet.Users;
@@ -18,10 +18,11 @@ internal sealed class UserImport(FleetUpdates updates, FleetRequests requests, I
     /// <summary>Takes them over. Doing it twice does no harm.</summary>
     /// <param name="file">The panel's file.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    /// <returns>What became of them, for the operator.</returns>
-    public async Task<string> RunAsync(byte[] file, CancellationToken cancellationToken)
+    public async Task<UserImportResponse> RunAsync(Stream upload, CancellationToken cancellationToken)
     {
-        PanelUsers panel = PanelFile.Read(file, "The file");
+        using var file = new MemoryStream();
+        await upload.CopyToAsync(file, cancellationToken);
+        PanelUsers panel = OperatorException.Validate(() => PanelFile.Read(file.ToArray(), "The file"));
         ImmutableSortedDictionary<string, FleetUser> known = (await updates.ReadAsync(cancellationToken)).Users.Users;
         HashSet<string> ids = [.. known.Values.Select(user => user.Id)];
         var refused = new List<string>(panel.Others);
@@ -52,9 +53,6 @@ internal sealed class UserImport(FleetUpdates updates, FleetRequests requests, I
             await secrets.SetAsync(SecretNames.Marzban, panel.Key, "import", cancellationToken).ConfigureAwait(false);
         }
 
-        var text = new StringBuilder();
-        text.Append(CultureInfo.InvariantCulture, $"{taken.Count} of {panel.Users.Count + panel.Others.Count} users were taken over, with their UUIDs.");
-        text.Append(refused.Count == 0 ? "" : $" Left out, since the name or the UUID is somebody else's or of another form: {string.Join(", ", refused.Select(name => FleetRules.ToText(name)))}.");
-        return text.ToString();
+        return new UserImportResponse(panel.Users.Count + panel.Others.Count, taken.Count, [.. refused.Select(name => FleetRules.ToText(name))]);
     }
 }

@@ -16,11 +16,11 @@ internal static class VpnEndpoints
     public static void MapVpn(this IEndpointRouteBuilder routes)
     {
         RouteGroupBuilder group = routes.MapCommands(Scopes.Admin, read: Scopes.Admin);
-        group.MapPost("/vpn", async (HttpContext context, DocumentSetter setter, Visitor visitor, bool? dryRun) =>
+        group.MapPost("/vpn", async (HttpContext context, DocumentSetter setter, Principal visitor, bool? dryRun) =>
             await setter.SetAsync(await ReadAsync(context.Request), visitor.Name, dryRun is true, context.RequestAborted)).WithSummary("Sets the document by which all VPN services run.");
-        group.MapGet("/vpn", async (ServedConfiguration served, CancellationToken cancellationToken) => Told.Json(await served.ReadAsync(cancellationToken))).WithSummary("The configuration of this node's VPN service.");
+        group.MapGet("/vpn", async (ServedConfiguration served, CancellationToken cancellationToken) => ApiResult.Json(await served.ReadAsync(cancellationToken))).WithSummary("The configuration of this node's VPN service.");
         group.MapGet("/vpn/refusal", (ServedConfiguration served) => served.Refusal).WithSummary("Why this node does not use the newest document; empty when it does.");
-        group.MapGet("/vpn/document", (FleetState state) => Told.Json(Current(state.View.Fleet).Text)).WithSummary("The document.");
+        group.MapGet("/vpn/document", (FleetState state) => ApiResult.Json(Current(state.View.Fleet).Text)).WithSummary("The document.");
     }
 
     private static VpnDocument Current(FleetData fleet) =>

@@ -28,7 +28,7 @@ internal static class VpnServices
             .AddSingleton<ServedConfiguration>()
             .AddSingleton<ServerWays>()
             .AddSingleton<ServerAssignment>()
-            .AddSingleton<UserDesk>()
+            .AddSingleton<UserService>()
             .AddSingleton<UserImport>();
         return settings.Run is VpnRun.Elsewhere ? services : services
             .AddSingleton<IServiceHost>(all => settings.Run is VpnRun.Child

@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Fleet;
 using Raft.Core.Node;
 

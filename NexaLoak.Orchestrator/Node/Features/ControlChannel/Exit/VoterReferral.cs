@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Http.Features;
 using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Api.Operator;
+using NexaLoak.Orchestrator.Api.Pipeline;
 
 namespace NexaLoak.Orchestrator.Features.ControlChannel.Exit;
 
@@ -30,6 +31,6 @@ internal sealed class VoterReferral(ExitSite site, VoterList voters) : IVoterRef
         }
 
         await context.Request.Body.CopyToAsync(Stream.Null, context.RequestAborted);
-        await new Told(Message, status: context.Response.StatusCode).ExecuteAsync(context);
+        await new ApiResult(Message, status: context.Response.StatusCode).ExecuteAsync(context);
     }
 }

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Google.Protobuf;
 using NexaLoak.Orchestrator.Api.Access;
+using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership;
@@ -31,7 +32,7 @@ internal sealed class JoinTokens(LinkSite site, FleetState state, FleetRequests 
             await requests.SendAsync(new Command { OfferJoin = offer }, cancellationToken);
             if (secret is null && !state.View.Fleet.Membership.Offers.ContainsKey(JoinCommands.Digits(hash)))
             {
-                throw Errand.Repeated("join token");
+                throw RequestContext.Repeated("join token");
             }
         }
 

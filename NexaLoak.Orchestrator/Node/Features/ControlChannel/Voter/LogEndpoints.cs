@@ -13,6 +13,6 @@ internal static class LogEndpoints
         async (LogDesk desk, string name, CancellationToken cancellation) =>
         {
             IReadOnlyList<string> lines = await desk.ReadAsync(name, cancellation);
-            return new Told(string.Join('\n', lines), () => new JsonArray([.. lines.Select(line => (JsonNode)line)]));
+            return new ApiResult(string.Join('\n', lines), () => new JsonArray([.. lines.Select(line => (JsonNode)line)]));
         }).WithSummary("The last lines of a server's log.");
 }

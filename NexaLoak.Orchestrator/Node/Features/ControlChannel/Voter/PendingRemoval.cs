@@ -1,3 +1,5 @@
+using NexaLoak.Orchestrator.Api.Pipeline;
+
 namespace NexaLoak.Orchestrator.Features.ControlChannel.Voter;
 
 /// <summary>Lets a server rejoin right after <c>remove --wait 0</c>: the leader needs some seconds to free its name and address.</summary>

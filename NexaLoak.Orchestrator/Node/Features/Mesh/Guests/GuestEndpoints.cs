@@ -33,10 +33,10 @@ internal static class GuestEndpoints
             GuestFile.Of(state.View.Fleet, await desk.MoveAsync(desk.Find(name), server, cancellation), settings.Current.EdgeTemplate)).WithSummary("Has one come through another server. The answer is its new WireGuard configuration.");
     }
 
-    private static Told List(FleetData fleet)
+    private static ApiResult List(FleetData fleet)
     {
         string GateOf(Guest guest) => fleet.NodeByRaftId(guest.Gate)?.Name ?? "";
-        return new Told(
+        return new ApiResult(
             fleet.Guests.IsEmpty ? "All members of the mesh are servers. 'nexaloak mesh guests add NAME' lets another machine in."
                 : string.Join('\n', fleet.Guests.Values.Select(guest => $"{guest.Name}  {PrivateAddress.Of(guest.Id)}  {(GateOf(guest) is { Length: > 0 } gate ? $"through {gate}" : $"through nobody: its server has left the fleet. 'nexaloak mesh guests move {guest.Name} SERVER'")}")),
             () => new JsonArray([.. fleet.Guests.Values.Select(guest => (JsonNode)new JsonObject { ["id"] = guest.Id, ["name"] = guest.Name, ["address"] = PrivateAddress.Of(guest.Id), ["gate"] = GateOf(guest) is { Length: > 0 } gate ? gate : null })]));

@@ -28,10 +28,10 @@ internal static class SpeedEndpoints
         }).WithSummary("Tries out how fast a user is at a server.");
     }
 
-    private static Told Tell(IEnumerable<KeyValuePair<string, SpeedTest>> speeds)
+    private static ApiResult Tell(IEnumerable<KeyValuePair<string, SpeedTest>> speeds)
     {
         KeyValuePair<string, SpeedTest>[] all = [.. speeds];
-        return new Told(
+        return new ApiResult(
             all.Length == 0 ? "No server was tried out yet. Do so with 'nexaloak speed SERVER'." : string.Join('\n', all.Select(one => string.Create(
                 CultureInfo.InvariantCulture,
                 $"{one.Key}  {one.Value.DownKilobits / KilobitsPerMegabit:0.0} Mbit/s to users{(one.Value.UpKilobits > 0 ? $", {one.Value.UpKilobits / KilobitsPerMegabit:0.0} from them" : "")}, an answer within {one.Value.LatencyMs} ms, {Words.Moment(one.Value.UnixMs)}"))),

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Features.Users;

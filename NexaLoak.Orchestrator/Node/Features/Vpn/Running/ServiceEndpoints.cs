@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Api.Access;
+using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Protos;
 

@@ -1,15 +1,17 @@
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
 using Raft.Core.Node;
 
-namespace NexaLoak.Orchestrator.Features;
+namespace NexaLoak.Orchestrator.Api.Pipeline;
 
 /// <summary>Changes records of the replicated state without undoing other changes, also on a voter that lags. Thread-safe.</summary>
 internal sealed class FleetUpdates(IRaft raft, FleetState state, FleetRequests requests, TimeProvider time) : IDisposable
 {
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan CatchUpTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
     private readonly SemaphoreSlim _wholeRecordWriter = new(1);
@@ -27,7 +29,7 @@ internal sealed class FleetUpdates(IRaft raft, FleetState state, FleetRequests r
                 try
                 {
                     await raft.ReadBarrierAsync(ReadConsistency.Linearizable, either.Token).ConfigureAwait(false);
-                    return state.View.Fleet;
+                    return requests.Fleet;
                 }
                 catch (Exception error) when (error is NotLeaderException or ProposalDroppedException)
                 {
@@ -37,7 +39,23 @@ internal sealed class FleetUpdates(IRaft raft, FleetState state, FleetRequests r
         }
         catch (OperationCanceledException error) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new OperatorException(FleetRequests.NoLeader, error);
+            throw new OperatorException(FleetRequests.NoLeader, error) { Error = ApiError.NoLeader };
+        }
+    }
+
+    /// <summary>Waits briefly until this replica has every acknowledged change; false when no leader confirms that.</summary>
+    public async Task<bool> TryCatchUpAsync(CancellationToken cancellationToken)
+    {
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(CatchUpTimeout);
+        try
+        {
+            await ReadAsync(timeout.Token).ConfigureAwait(false);
+            return true;
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return false;
         }
     }
 
@@ -46,14 +64,8 @@ internal sealed class FleetUpdates(IRaft raft, FleetState state, FleetRequests r
     /// <param name="isDryRun">Only check that the state would accept it.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <exception cref="OperatorException">It was refused, or no leader took it in time.</exception>
-    public async Task SendAsync(Command command, bool isDryRun, CancellationToken cancellationToken)
+    public async Task SendAsync(Command command, CancellationToken cancellationToken)
     {
-        if (isDryRun)
-        {
-            requests.Try(ToWholeRecord(command, state.View.Fleet));
-            return;
-        }
-
         if (CommandKinds.IsAgreed(state.View.Fleet, Command.KindOneofCase.PatchUser))
         {
             await requests.SendAsync(command, cancellationToken).ConfigureAwait(false);
@@ -84,7 +96,7 @@ internal sealed class FleetUpdates(IRaft raft, FleetState state, FleetRequests r
         Command.KindOneofCase.PatchUser => new Command
         {
             SaveUsers = Patches.Expand(fleet, command.PatchUser, time.GetUtcNow().ToUnixTimeMilliseconds())
-                ?? throw new OperatorException(UserCommands.NoUser(command.PatchUser.Name)),
+                ?? throw OperatorException.NotFound(UserCommands.NoUser(command.PatchUser.Name)),
         },
         Command.KindOneofCase.PatchPool => new Command { SavePool = Patches.Expand(fleet, command.PatchPool) },
         _ => command,

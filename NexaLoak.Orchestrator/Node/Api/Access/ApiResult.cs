@@ -5,14 +5,17 @@ using NexaLoak.Orchestrator.Api.Operator;
 
 namespace NexaLoak.Orchestrator.Api.Access;
 
-/// <summary>An answer: a text for people, and the same for programs. Who asks says which he wants.</summary>
+/// <summary>A v1 response: text or JSON, as the caller asks.</summary>
 /// <param name="text">The text.</param>
 /// <param name="data">What programs get; by default the text in an object.</param>
 /// <param name="status">The status, for a refusal.</param>
-internal sealed class Told(string text, Func<JsonNode>? data = null, int status = StatusCodes.Status200OK) : IResult
+internal sealed class ApiResult(string text, Func<JsonNode>? data = null, int status = StatusCodes.Status200OK) : IResult
 {
-    /// <summary>An answer that is JSON for people too.</summary>
-    public static Told Json(string json) => new(json, () => JsonNode.Parse(json, documentOptions: _asPeopleWrite)!);
+    /// <summary>The stable code of an error.</summary>
+    public string? Code { get; init; }
+
+    /// <summary>A response that is JSON in both forms.</summary>
+    public static ApiResult Json(string json) => new(json, () => JsonNode.Parse(json, documentOptions: _asPeopleWrite)!);
 
     // Operators' documents may have comments.
     private static readonly JsonDocumentOptions _asPeopleWrite = new() { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true };
@@ -26,7 +29,7 @@ internal sealed class Told(string text, Func<JsonNode>? data = null, int status 
         httpContext.Response.ContentType = !isJson ? "text/plain; charset=utf-8" : isGood ? "application/json" : "application/problem+json";
         string body = !isJson ? text
             : isGood ? (data?.Invoke() ?? new JsonObject { ["message"] = text }).ToJsonString()
-            : new JsonObject { ["title"] = text, ["status"] = status }.ToJsonString();
+            : new JsonObject { ["title"] = text, ["status"] = status, ["code"] = Code }.ToJsonString();
         return httpContext.Response.WriteAsync(body, Encoding.UTF8, httpContext.RequestAborted);
     }
 

@@ -1,4 +1,4 @@
-namespace NexaLoak.Orchestrator.Features;
+namespace NexaLoak.Orchestrator.Api.Pipeline;
 
 /// <summary>Registered on exit nodes only, which may not change the fleet.</summary>
 internal interface IVoterReferral

@@ -1,0 +1,22 @@
+using NexaLoak.Orchestrator.Api.Pipeline;
+
+namespace NexaLoak.Orchestrator.Compatibility.ApiV1;
+
+/// <summary>API v1, which the CLI, the dashboard and the bots use. It is an adapter over the operations, and gets no new routes.</summary>
+internal static class ApiV1Routes
+{
+    private static IEnumerable<V1Route> All =>
+    [
+        .. UsersV1.Routes,
+    ];
+
+    /// <summary>Adds the v1 route of each operation that this node serves. Call it after the features have added theirs.</summary>
+    public static void MapApiV1(this IEndpointRouteBuilder routes)
+    {
+        HashSet<ApiOperation> served = [.. routes.Mapped<ApiOperation>()];
+        foreach (V1Route route in All.Where(route => served.Contains(route.Operation)))
+        {
+            route.Operation.Map(routes, route.Prefix, route.Route, route, route.ServeAsync);
+        }
+    }
+}

@@ -1,0 +1,44 @@
+using System.Text.Json.Nodes;
+using System.Text.Json.Serialization.Metadata;
+using Microsoft.Extensions.Primitives;
+using NexaLoak.Orchestrator.Api.Access;
+using NexaLoak.Orchestrator.Api.Pipeline;
+
+namespace NexaLoak.Orchestrator.Compatibility.ApiV1;
+
+/// <summary>Reads a v1 request. Parameter names are case-insensitive, and an empty number or flag counts as absent.</summary>
+internal static class V1Input
+{
+    /// <summary>The route's parameters as a record.</summary>
+    /// <exception cref="OperatorException">A parameter is missing or malformed, or ignoring it would leave a limit unset.</exception>
+    public static async Task<object> ReadAsync(V1Route route, HttpRequest request)
+    {
+        var input = new JsonObject();
+        foreach (JsonPropertyInfo field in route.Parameters)
+        {
+            StringValues values = request.RouteValues[field.Name] is string inPath ? inPath : request.Query[field.Name];
+            if (field.ItemType() is not null || (field.PropertyType == typeof(string) ? values.Count > 0 : !StringValues.IsNullOrEmpty(values)))
+            {
+                input[field.Name] = RequestBinder.FromUrl(field, values);
+            }
+        }
+
+        if (route.BodyField is { } name)
+        {
+            using var body = new StreamReader(request.Body);
+            input[name] = await body.ReadToEndAsync(request.HttpContext.RequestAborted);
+        }
+
+        await IgnoredInput.CheckAsync(route, request, input);
+        return RequestBinder.Bind(input, route.InputType);
+    }
+
+    /// <summary>The request as the audit log shows it: its path and query. Bodies may hold secrets.</summary>
+    public static string ActionOf(HttpRequest request)
+    {
+        string path = (request.Path.StartsWithSegments(CommandRoutes.Prefix, out PathString rest) ? rest : request.Path).Value!.Trim('/');
+        string query = string.Join(
+            ", ", request.Query.Where(part => part.Key != "author" && part.Value.ToString().Length > 0).Select(part => $"{part.Key}={part.Value}"));
+        return $"{(HttpMethods.IsDelete(request.Method) ? "delete " : "")}{path}{(query.Length > 0 ? $" ({query})" : "")}";
+    }
+}

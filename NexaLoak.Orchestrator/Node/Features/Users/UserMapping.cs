@@ -1,0 +1,93 @@
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Traffic;
+using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Features.Users;
+
+/// <summary>Converts between the API's user records and the replicated state: pure functions.</summary>
+internal static class UserMapping
+{
+    /// <summary>The user without links.</summary>
+    public static UserResponse ToResponse(FleetUser user, FleetData fleet, long nowUnixMs)
+    {
+        (ulong up, ulong down) = Quota.Used(user, fleet.Traffic, nowUnixMs);
+        return new UserResponse(
+            user.Name, user.Id, StateOf(user, nowUnixMs), Enabled: !user.IsOff, Timestamp.Of(user.AddedUnixMs), Timestamp.OrNull(user.ExpiresUnixMs),
+            HoldSeconds: user.HoldMs == 0 ? null : (double)user.HoldMs / TimeSpan.MillisecondsPerSecond,
+            user.Groups.Split(',', StringSplitOptions.RemoveEmptyEntries),
+            MaxDevices: user.Devices == 0 ? null : user.Devices,
+            ConnectedDevices: user.Devices == 0 ? null : CountDevices(user, fleet.Devices),
+            up, down,
+            QuotaBytes: user.QuotaBytes == 0 ? null : user.QuotaBytes,
+            ResetDays: user.ResetDays == 0 ? null : user.ResetDays,
+            ResetsAt: user.ResetDays == 0 ? null : Timestamp.Of(Quota.PeriodAt(user, nowUnixMs) + (user.ResetDays * TimeSpan.MillisecondsPerDay)),
+            LastSeenAt: Timestamp.OrNull(fleet.Traffic.Users.GetValueOrDefault(user.Number)?.SeenUnixMs ?? 0),
+            user.Note);
+    }
+
+    /// <summary>The value of the response's <c>state</c>.</summary>
+    public static string StateOf(FleetUser user, long nowUnixMs) => user switch
+    {
+        { IsOff: true } => "disabled",
+        _ when user.IsExpired(nowUnixMs) => "expired",
+        _ when user.IsUsedUp(nowUnixMs) => "quota_exceeded",
+        { HoldMs: not 0 } => "on_hold",
+        _ => "active",
+    };
+
+    /// <summary>The patch for the fields that the request sets or clears.</summary>
+    /// <param name="request">The request.</param>
+    /// <param name="isOnHold">Whether the user has an on-hold period. Clearing one that does not exist must not clear the expiry.</param>
+    /// <exception cref="OperatorException">A value is out of range.</exception>
+    public static PatchUser ToPatch(UserRequest request, bool isOnHold)
+    {
+        const long MaxHoldSeconds = UserCommands.LongestHoldMs / TimeSpan.MillisecondsPerSecond;
+        Require(request.HoldSeconds is not (< 0 or > MaxHoldSeconds), $"'holdSeconds' must be 0 to {MaxHoldSeconds}.");
+        Require(request.ResetDays is not > UserCommands.MostResetDays, $"'resetDays' must be 0 to {UserCommands.MostResetDays}.");
+        Require(!(request.ExpiresAt <= DateTimeOffset.UnixEpoch), "'expiresAt' must be after 1970. For a user that never expires, send null.");
+        Require(!request.Clears(nameof(request.Enabled)), "'enabled' must be true or false.");
+        Require(request.Note is not { Length: > FleetLimits.TextLength }, $"'note' must have at most {FleetLimits.TextLength} characters.");
+
+        var patch = new PatchUser { Name = request.Name };
+        long? hold = request.HoldSeconds is > 0 and { } seconds ? Math.Max(1, (long)Math.Round(seconds * TimeSpan.MillisecondsPerSecond)) : null;
+        bool endsHold = isOnHold && (request.HoldSeconds == 0 || request.Clears(nameof(request.HoldSeconds)));
+        (request.ExpiresAt?.ToUnixTimeMilliseconds() ?? Cleared(nameof(request.ExpiresAt), 0L)).IfGiven(value => patch.ExpiresUnixMs = value);
+        (hold ?? (endsHold ? 0 : null)).IfGiven(value => patch.HoldMs = value);
+        request.Enabled.IfGiven(value => patch.IsOff = !value);
+        (request.MaxDevices ?? Cleared(nameof(request.MaxDevices), 0u)).IfGiven(value => patch.Devices = value);
+        (request.QuotaBytes ?? Cleared(nameof(request.QuotaBytes), 0ul)).IfGiven(value => patch.QuotaBytes = value);
+        (request.ResetDays ?? Cleared(nameof(request.ResetDays), 0u)).IfGiven(value => patch.ResetDays = value);
+        (request.Clears(nameof(request.Note)) ? "" : request.Note).IfGiven(value => patch.Note = FleetRules.ToText(value));
+        if (request.Groups is not null || request.Clears(nameof(request.Groups)))
+        {
+            patch.Groups = JoinGroups(request.Groups ?? []);
+        }
+
+        return patch;
+
+        T? Cleared<T>(string property, T none)
+            where T : struct => request.Clears(property) ? none : null;
+    }
+
+    private static string JoinGroups(IEnumerable<string> groups)
+    {
+        string[] names = [.. groups.Select(name => name.Trim().ToLowerInvariant()).Distinct().Order(StringComparer.Ordinal)];
+        return names.FirstOrDefault(name => !FleetRules.IsName(name)) is { } wrong
+            ? throw OperatorException.Invalid(
+                $"'{FleetRules.ToText(wrong)}' is not a group's name: 1 to {FleetLimits.NameLength} letters, digits and hyphens, such as premium.")
+            : string.Join(',', names);
+    }
+
+    private static void Require(bool holds, string otherwise)
+    {
+        if (!holds)
+        {
+            throw OperatorException.Invalid(otherwise);
+        }
+    }
+
+    private static int CountDevices(FleetUser user, FleetDevices devices) =>
+        devices.Devices.Keys.Count(device => device.User == user.Number) - devices.Refused.Count(device => device.User == user.Number);
+}

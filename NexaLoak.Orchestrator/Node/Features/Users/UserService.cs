@@ -1,0 +1,102 @@
+using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Api.Pipeline;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Subscriptions;
+using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Features.Users;
+
+/// <summary>Adds, shows, changes and removes users.</summary>
+internal sealed class UserService(
+    FleetRequests requests, FleetUpdates updates, VpnConfigurator configurator, VpnSite site, NodeDescription self, TimeProvider time)
+{
+    /// <summary>How long a replaced UUID may keep working.</summary>
+    public const int MaxGraceDays = 365;
+
+    private long NowUnixMs => time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <summary>The user without the UUID and the links.</summary>
+    public static UserResponse WithoutCredentials(UserResponse user) => user with { Uuid = null, SubscriptionUrl = null, Links = null };
+
+    /// <summary>The user with links.</summary>
+    public UserResponse Get(string name) => WithCredentials(UserMapping.ToResponse(Find(name), requests.Fleet, NowUnixMs));
+
+    /// <summary>Adds the user's current UUID and links, unless the user has been removed.</summary>
+    public UserResponse WithCredentials(UserResponse response)
+    {
+        FleetData fleet = requests.Fleet;
+        if (fleet.Users.Users.GetValueOrDefault(response.Name) is not { } user || Timestamp.Of(user.AddedUnixMs) != response.CreatedAt)
+        {
+            return response;
+        }
+
+        ClientServer[] servers = fleet.Vpn.Version == 0 ? [] :
+        [
+            .. ClientServer
+                .In(configurator.Fill(OperatorDocument.Parse(fleet.Vpn.Text, "the document"), fleet), user, configurator.AddressIn(fleet), self.Domain, self.Domain)
+                .Select(server => server with { Host = self.Domain }),
+        ];
+
+        // Each served name has a subscription URL, so that a censor cannot block all at once.
+        IEnumerable<string> names = site.GateSocket.Length == 0 ? [] : fleet.CommonNames.Where(name => name != self.Domain).Prepend(self.Domain);
+        string[] subscriptions = [.. names.Select(name => SubscriptionDesk.AddressOf(servers, name)).Where(url => url.Length > 0)];
+        return response with
+        {
+            Uuid = user.Id,
+            SubscriptionUrl = subscriptions.FirstOrDefault(),
+            Links = [.. subscriptions, .. servers.Select(ClientLinks.Of).Where(link => link.Length > 0)],
+        };
+    }
+
+    /// <summary>Adds a user.</summary>
+    public async Task<UserResponse> CreateAsync(UserRequest request, CancellationToken cancellationToken)
+    {
+        if (!UserCommands.IsName(request.Name))
+        {
+            throw OperatorException.Invalid($"'{FleetRules.ToText(request.Name)}' is not a user's name: "
+                + $"1 to {UserCommands.NameLength} characters on one line, without spaces at its ends.");
+        }
+
+        var added = new UserRecord { Name = request.Name, Id = Guid.NewGuid().ToString() };
+        Patches.Apply(added, UserMapping.ToPatch(request, isOnHold: false), NowUnixMs);
+        await updates.SendAsync(new Command { SaveUsers = new SaveUsers { Users = { added }, AreNew = true } }, cancellationToken);
+        return Get(request.Name);
+    }
+
+    /// <summary>Changes the given fields.</summary>
+    public Task<UserResponse> UpdateAsync(UserRequest request, CancellationToken cancellationToken)
+    {
+        bool isOnHold = requests.Fleet.Users.Users.GetValueOrDefault(request.Name) is { HoldMs: > 0 };
+        return PatchAsync(UserMapping.ToPatch(request, isOnHold), cancellationToken);
+    }
+
+    /// <summary>Replaces the UUID. During the grace period the old one works, and its subscription returns the new one.</summary>
+    public Task<UserResponse> RenewAsync(RenewUserRequest request, CancellationToken cancellationToken) => request.GraceDays is < 0 or > MaxGraceDays
+        ? throw OperatorException.Invalid($"'graceDays' must be 0 to {MaxGraceDays}.")
+        : PatchAsync(new PatchUser { Name = request.Name, NewId = Guid.NewGuid().ToString(), GraceDays = (uint)request.GraceDays }, cancellationToken);
+
+    /// <summary>Starts a new quota period.</summary>
+    public Task<UserResponse> ResetUsageAsync(string name, CancellationToken cancellationToken) =>
+        PatchAsync(new PatchUser { Name = name, ResetsUsage = true }, cancellationToken);
+
+    /// <summary>Removes a user.</summary>
+    public async Task<RemovedResponse> DeleteAsync(string name, CancellationToken cancellationToken)
+    {
+        await updates.ReadAsync(cancellationToken);
+        await updates.SendAsync(new Command { RemoveUsers = new RemoveUsers { Names = { Find(name).Name } } }, cancellationToken);
+        return new RemovedResponse(name);
+    }
+
+    private async Task<UserResponse> PatchAsync(PatchUser patch, CancellationToken cancellationToken)
+    {
+        await updates.SendAsync(new Command { PatchUser = patch }, cancellationToken);
+        return Get(patch.Name);
+    }
+
+    private FleetUser Find(string name) =>
+        requests.Fleet.Users.Users.GetValueOrDefault(name) ?? throw OperatorException.NotFound(UserCommands.NoUser(name));
+}
