@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Reflection;
+using NexaLoak.Tests.Watchdog;
 using NUnit.Framework;
 using NUnit.Framework.Interfaces;
 using NUnit.Framework.Internal;
