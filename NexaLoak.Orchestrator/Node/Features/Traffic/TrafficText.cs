@@ -47,6 +47,14 @@ internal static class TrafficText
         })]),
     };
 
+    /// <summary>What a user has taken, and of how much; empty for a user who has taken nothing and has no limit.</summary>
+    public static string DescribeUse(FleetUser user, FleetTraffic traffic, long nowUnixMs)
+    {
+        (ulong up, ulong down) = Quota.Used(user, traffic, nowUnixMs);
+        string period = user.ResetDays == 0 ? "" : $" until {Words.Moment(Quota.PeriodAt(user, nowUnixMs) + (user.ResetDays * TimeSpan.MillisecondsPerDay))}";
+        return user.QuotaBytes > 0 ? $"{ByteSize.Describe(up + down)} of {ByteSize.Describe(user.QuotaBytes)} used{period}" : up + down > 0 ? $"{ByteSize.Describe(up + down)} used" : "";
+    }
+
     private static string[] Row(string name, Figures figures) =>
         [name, figures.Online.ToString(CultureInfo.InvariantCulture), ByteSize.Describe(figures.Day), ByteSize.Describe(figures.Week), ByteSize.Describe(figures.Month)];
 
