@@ -61,7 +61,6 @@ internal sealed class FleetUpdates(IRaft raft, FleetState state, FleetRequests r
 
     /// <summary>Replicates a patch, or a command that adds or removes a record which patches change.</summary>
     /// <param name="command">The command.</param>
-    /// <param name="isDryRun">Only check that the state would accept it.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <exception cref="OperatorException">It was refused, or no leader took it in time.</exception>
     public async Task SendAsync(Command command, CancellationToken cancellationToken)

@@ -16,7 +16,7 @@ internal sealed class UserImport(FleetUpdates updates, FleetRequests requests, I
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(1);
 
     /// <summary>Takes them over. Doing it twice does no harm.</summary>
-    /// <param name="file">The panel's file.</param>
+    /// <param name="upload">The panel's file.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     public async Task<UserImportResponse> RunAsync(Stream upload, CancellationToken cancellationToken)
     {
