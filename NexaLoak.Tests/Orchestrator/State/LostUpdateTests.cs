@@ -130,7 +130,7 @@ public sealed class LostUpdateTests
             raft.Lead(1);
             TimeProvider time = TimeProvider.System;
             using var updates = new FleetUpdates(raft, replica, new FleetRequests(replica, new FleetProposer(raft, time), time), time);
-            await updates.SendAsync(command, isDryRun: false, CancellationToken.None);
+            await updates.SendAsync(command, CancellationToken.None);
         }
 
         FleetState CatchUp(FleetState replica)

@@ -1,0 +1,106 @@
+using System.Text;
+using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Api.Pipeline;
+using NexaLoak.Tests.Orchestrator.Api.Tours;
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Orchestrator.Api;
+
+/// <summary>Calls every v2 operation on a real node, each write first as a dry run. An operation that no tour calls fails the test.</summary>
+[Platform("Linux")]
+[Parallelizable]
+[Slow]
+public sealed class OperationTourTests
+{
+    // Controllers may commit a report during a dry run. They cannot do so during every attempt.
+    private const int MaxAttempts = 20;
+
+    [Test]
+    public async Task Every_operation_answers_as_documented_and_no_dry_run_changes_the_state()
+    {
+        Type[] tours = Array.FindAll(typeof(ITour).Assembly.GetTypes(), type => type.IsClass && type.IsAssignableTo(typeof(ITour)));
+        List<string> faults = [];
+        HashSet<string> declared = [], succeeded = [];
+        foreach (Type tour in tours)
+        {
+            await using EmbeddedFleet fleet = await EmbeddedFleet.StartAsync();
+            declared.UnionWith(fleet.Operations.Select(operation => operation.Id));
+            JsonNode document = await fleet.DocumentAsync("v2");
+            foreach (TourStep step in ((ITour)Activator.CreateInstance(tour)!).Steps(fleet))
+            {
+                faults.AddRange((await RunAsync(fleet, document, step)).Select(fault => $"{step.Operation.Id} {step.Fields}: {fault}"));
+                succeeded.UnionWith(step.Error is null ? [step.Operation.Id] : []);
+            }
+        }
+
+        Assert.That(faults, Is.Empty, string.Join('\n', faults));
+        Assert.That(declared.Except(succeeded).Order(), Is.EqualTo(NeedMoreServers), "operations that succeed in no tour");
+    }
+
+    // Their tours show the refusal.
+    private static string[] NeedMoreServers => [];
+
+    private static async Task<List<string>> RunAsync(EmbeddedFleet fleet, JsonNode document, TourStep step)
+    {
+        await Eventually.Holds(step.After ?? (() => true), $"the precondition of {step.Operation.Id}");
+        ApiClient client = fleet.Connect();
+        List<string> faults = [];
+        for (int attempt = 1; step.Operation.IsWrite; attempt++)
+        {
+            (string hash, ulong audited) = (fleet.StateHash, fleet.State.Access.Audited);
+            step.Reply = await SendAsync(client, step, isDryRun: true);
+            if (fleet.State.Access.Audited != audited || (attempt == MaxAttempts && fleet.StateHash != hash))
+            {
+                return ["the dry run changed the state"];
+            }
+
+            if (fleet.StateHash == hash)
+            {
+                faults.AddRange(Check(document, step, step.Reply).Select(fault => $"dry run: {fault}"));
+                break;
+            }
+        }
+
+        if (!step.IsDryRunOnly)
+        {
+            ulong audited = fleet.State.Access.Audited;
+            step.Reply = await SendAsync(client, step, isDryRun: false);
+            faults.AddRange(Check(document, step, step.Reply));
+            bool isAudited = step.Error is null && step.Operation is { Scope: not 0 } and ({ IsWrite: true } or { IsSecurityEvent: true });
+            faults.AddRange(isAudited && fleet.State.Access.Audited == audited ? ["the call is not in the audit log"] : []);
+        }
+
+        faults.AddRange(step.Reply!.Body.Contains(step.Contains, StringComparison.Ordinal) ? [] : [$"{step.Reply} lacks {step.Contains}"]);
+        return faults;
+    }
+
+    private static IEnumerable<string> Check(JsonNode document, TourStep step, ApiReply reply)
+    {
+        ApiOperation operation = step.Operation;
+        JsonNode responses = document["paths"]![ApiV2.Prefix + operation.Route.Path]![operation.Route.Method.ToLowerInvariant()]!["responses"]!;
+        JsonNode? schema = responses[$"{reply.Status}"]?["content"]?[reply.MediaType ?? ""]?["schema"];
+        return reply.Outcome != (step.Error ?? (operation.Creates ? "201" : "200")) ? [$"unexpected {reply}"]
+            : schema is null ? [$"{reply.Status} {reply.MediaType} is not documented"]
+            : reply.Status < 400 && operation.MediaType is not null ? []
+            : new SchemaCheck(document).Errors(schema, reply.Json);
+    }
+
+    private static Task<ApiReply> SendAsync(ApiClient client, TourStep step, bool isDryRun)
+    {
+        ApiOperation operation = step.Operation;
+        JsonObject fields = JsonNode.Parse(step.Fields)!.AsObject();
+        string path = ApiV2.Prefix + operation.Route.Path;
+        foreach (string name in operation.Route.Parameters)
+        {
+            path = path.Replace($"{{{name}}}", Uri.EscapeDataString(fields[name]!.ToString()), StringComparison.Ordinal);
+            fields.Remove(name);
+        }
+
+        IEnumerable<string> query =
+            from field in operation.HasJsonBody ? [] : fields
+            from value in (field.Value as JsonArray)?.ToArray() ?? [field.Value]
+            select $"{field.Key}={Uri.EscapeDataString(value!.ToString())}";
+        byte[]? body = operation.HasJsonBody ? Encoding.UTF8.GetBytes(fields.ToJsonString()) : step.Upload;
+        return client.SendAsync(operation.Route.Method, $"{path}?{string.Join('&', isDryRun ? query.Append("dryRun=true") : query)}", body);
+    }
+}
