@@ -103,6 +103,7 @@ prepare_acceptance() {
 
     require bind9-dnsutils curl debian-archive-keyring debootstrap dnsmasq-base haproxy jq openssh-client openssl pebble socat \
         systemd-container v2ray
+    command -v npm >/dev/null || require npm
     [ -n "${NEXALOAK_PACKAGE:-}" ] || require gcc libc6-dev
     package="${NEXALOAK_PACKAGE:-$results/nexaloak.deb}"
     (

@@ -1,0 +1,95 @@
+using System.Globalization;
+using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
+using NexaLoak.Tests.Orchestrator;
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Acceptance;
+
+/// <summary>The program from the package, as three voters on loopback.</summary>
+[Acceptance]
+public sealed class NativeBinaryTests
+{
+    private const long MaxBinaryBytes = 55_000_000;
+    private const long MaxIdleBytes = 110 << 20;
+    private static readonly TimeSpan IdleTime = TimeSpan.FromMinutes(1);
+
+    private readonly List<HostProcess> _voters = [];
+    private CloudflareEmulator? _cloud;
+    private FleetFiles _files = null!;
+
+    private string Program => Path.Combine(_files.Root, "package/usr/bin/nexaloak");
+
+    [OneTimeSetUp]
+    public async Task StartAsync()
+    {
+        if (Environment.GetEnvironmentVariable("NEXALOAK_PACKAGE") is not { Length: > 0 } package)
+        {
+            Assert.Ignore("There is no package. Run ./test.sh --acceptance, or set NEXALOAK_PACKAGE.");
+            return;
+        }
+
+        _cloud = await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, CancellationToken.None);
+        _files = new FleetFiles(plan => Alone.Reaching(_cloud, plan) with { Nodes = plan.Nodes });
+        (await HostProcess.RunAsync(["dpkg-deb", "--extract", package, Path.Combine(_files.Root, "package")])).Require("unpacking");
+        foreach (string name in (string[])["n1", "n2", "n3"])
+        {
+            string config = Path.Combine(_files.Fleet, name, FleetFolder.ConfigurationFile);
+            string text = await File.ReadAllTextAsync(config);
+            await File.WriteAllTextAsync(config, text.Replace(_files.Api.Authority, $"127.0.0.{name[1]}:{_files.Api.Port}", StringComparison.Ordinal));
+            _voters.Add(new HostProcess(Program, "serve", "--config", config));
+        }
+
+        await Eventually.HoldsAsync(() => Alone.IsServingAsync(_files.Api), "the fleet has a leader");
+    }
+
+    [OneTimeTearDown]
+    public async Task StopAsync()
+    {
+        await Task.WhenAll(_voters.Select(voter => voter.DisposeAsync().AsTask()));
+        if (_cloud is not null)
+        {
+            _files.Dispose();
+            await _cloud.DisposeAsync();
+        }
+    }
+
+    [Test]
+    [Order(1)]
+    public async Task The_binary_and_an_idle_voter_stay_within_their_budgets()
+    {
+        // This is the measurement's duration, not a wait for an event: the heap reaches its steady size within it.
+        await Task.Delay(IdleTime);
+        long[] resident = [.. _voters.Select(voter => voter.ResidentBytes).Order()];
+        string figures = string.Join(", ", resident.Select(bytes => (bytes / 1_048_576.0).ToString("0.0", CultureInfo.InvariantCulture)));
+        await TestContext.Progress.WriteLineAsync($"binary: {new FileInfo(Program).Length} bytes; idle voters: {figures} MiB");
+
+        Assert.That(new FileInfo(Program).Length, Is.AtMost(MaxBinaryBytes));
+        Assert.That(resident, Is.All.InRange(1, MaxIdleBytes));
+    }
+
+    [Test]
+    public async Task A_client_generated_from_the_OpenAPI_document_manages_a_user()
+    {
+        string sample = Directory.CreateDirectory(Path.Combine(_files.Root, "sample")).FullName;
+        foreach (string file in Directory.GetFiles(Path.Combine(Repository.Root, "docs/samples/TypeScript")))
+        {
+            File.Copy(file, Path.Combine(sample, Path.GetFileName(file)));
+        }
+
+        string token = (await HostProcess.RunAsync([Program, "tokens", "add", "shop", "--scope", "users", "--config", _files.Config]))
+            .Require("creating a token").Trim();
+        string[] environment = ["env", "-C", sample, $"NEXALOAK_API=http://{_files.Api.Authority}", $"NEXALOAK_TOKEN={token}"];
+        const string Steps = "(npm ci --ignore-scripts --no-audit && npm run generate && npm run build) >&2 && npm start --silent";
+
+        string output = (await HostProcess.RunAsync([.. environment, "sh", "-c", Steps])).Require("the TypeScript sample");
+
+        Assert.That(output.TrimEnd().Split('\n'), Is.EqualTo(
+        [
+            "created shop/1042, active until 2099-01-31T00:00:00Z; same user on retry: true",
+            "changed to disabled, quota unlimited",
+            "listed shop/1042",
+            "after removal: not_found",
+        ]));
+    }
+}
