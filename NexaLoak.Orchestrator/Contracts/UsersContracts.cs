@@ -48,7 +48,7 @@ internal sealed record UserResponse(
     [Description("Null in lists and dry runs, and while the fleet serves no subscriptions.")]
     public string? SubscriptionUrl { get; init; }
 
-    [Description("Subscription URLs, then connection URIs. Null in lists and dry runs.")]
+    [Description("Subscription URLs, then connection URIs. Null in lists, and empty in a dry run.")]
     public IReadOnlyList<string>? Links { get; init; }
 }
 

@@ -15,7 +15,7 @@ namespace NexaLoak.Tests.Orchestrator.Access;
 public sealed partial class DryRunTests
 {
     private const string Previewing = "servers/n1/drain";
-    private const string Refusing = "tokens/other";
+    private const string Refusing = "/api/nodes/n1/restart";
     private const string Refusal = "has no dry run";
 
     // These previews need a second server, and report that there is none.
@@ -112,13 +112,16 @@ public sealed partial class DryRunTests
         Assert.That((string?)response["strategy"], Is.EqualTo("random"));
     }
 
-    [TestCase(Refusing)]
-    [TestCase($"/operator/v1/{Refusing}")]
+    [TestCase("tokens/other")]
+    [TestCase("/operator/v1/tokens/other")]
     public async Task The_operator_socket_is_guarded_too(string path)
     {
         using var client = new OperatorClient(_node.Files.Data);
+
+        Assert.That(await client.PostAsync($"{path}?dryRun=true", "", CancellationToken.None), Does.Not.Contain("nexaloak_"));
+        Assert.That(await ReadAuditAsync(), Is.EqualTo(_audit));
         await Assert.ThatAsync(
-            () => client.PostAsync($"{path}?dryRun=true", "", CancellationToken.None),
+            () => client.PostAsync($"{Refusing}?dryRun=true", "", CancellationToken.None),
             Throws.TypeOf<OperatorException>().With.Message.Contains(Refusal));
     }
 

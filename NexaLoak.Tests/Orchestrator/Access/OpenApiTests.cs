@@ -3,7 +3,7 @@ using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Access;
 
-/// <summary>The OpenAPI document as the real program serves it. A 500 usually means a parameter type that ParameterJson lacks.</summary>
+/// <summary>The OpenAPI document as the real program serves it.</summary>
 [Platform("Linux")]
 [Parallelizable]
 [Slow]

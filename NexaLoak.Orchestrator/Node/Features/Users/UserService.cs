@@ -20,7 +20,7 @@ internal sealed class UserService(
     private long NowUnixMs => time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <summary>The user without the UUID and the links.</summary>
-    public static UserResponse WithoutCredentials(UserResponse user) => user with { Uuid = null, SubscriptionUrl = null, Links = null };
+    public static UserResponse WithoutCredentials(UserResponse user) => user with { Uuid = null, SubscriptionUrl = null, Links = [] };
 
     /// <summary>The user with links.</summary>
     public UserResponse Get(string name) => WithCredentials(UserMapping.ToResponse(Find(name), requests.Fleet, NowUnixMs));
