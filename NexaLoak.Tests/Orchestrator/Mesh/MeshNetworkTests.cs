@@ -65,7 +65,7 @@ public sealed class MeshNetworkTests
         touch "$2/rules" "$2/package"
         mount --bind "$2/rules" /etc/nftables.conf
         mount --bind "$2/settings" /etc/sysctl.d
-        ip netns exec s1 env PATH="$2/bin:$PATH" NEXALOAK_SERVER=s1 NEXALOAK_PACKAGE="$2/package" NEXALOAK_PORTS="22 443 7401" bash "$1/../Features/Machines/set-up" >&2
+        ip netns exec s1 env PATH="$2/bin:$PATH" NEXALOAK_SERVER=s1 NEXALOAK_PACKAGE="$2/package" NEXALOAK_PORTS="22 443 7401" bash "$1/../Node/Features/Provisioning/set-up" >&2
         grep -o 'install .* wireguard-tools' "$2/calls" | wc -l
         ip netns exec s1 nft list chain inet nexaloak input | grep -o 'policy drop'
         ask 3 10.77.0.1/443

@@ -2,7 +2,6 @@ using System.Text;
 using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Compatibility.Panels;
 using NexaLoak.Orchestrator.Protos;
-using NexaLoak.Tests.Orchestrator.Vpn;
 using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 
