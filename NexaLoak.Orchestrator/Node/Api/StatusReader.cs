@@ -18,7 +18,7 @@ namespace NexaLoak.Orchestrator.Api;
 /// <summary>Puts together what this node knows, for the API. Safe to use from any thread.</summary>
 internal sealed class StatusReader(
     NodeDescription node, IRaft raft, FleetState state, OwnSightings sightings, IVpnReporter vpn, DataDisk disk, DnsAccessReport dns,
-    ControllerRegistry controllers, AuxiliaryFiles auxiliary, TimeProvider time)
+    ControllerRegistry controllers, AuxiliaryFiles auxiliary, IEnumerable<IStatusSource> features, TimeProvider time)
 {
     /// <summary>Version of this program.</summary>
     public static readonly string Version = typeof(StatusReader).Assembly.GetName().Version?.ToString(3) ?? "0.0.0";
@@ -33,7 +33,7 @@ internal sealed class StatusReader(
         FleetView view = state.View;
         NodeView own = Look(status);
         FleetSummary summary = FleetSummary.Of(view.Fleet, own);
-        return new NodeStatus
+        var common = new NodeStatus
         {
             Cluster = node.Cluster,
             Node = node.Name,
@@ -56,20 +56,10 @@ internal sealed class StatusReader(
             Verdict = Verdict(summary.Verdict),
             Picture = new PictureStatus(own.IsFresh, Moment(own.LeaderHeardUnixMs), Moment(FleetSummary.LastChangeUnixMs(view.Fleet))),
             Servers = Servers(view.Fleet, summary, status),
-            Names = new NamesStatus(
-                [.. view.Fleet.Names.Served], [.. view.Fleet.Names.Found.Select(found => new FoundStatus(found.Name, found.Address, found.IsWanted))]),
-            Vpn = Vpn(view.Fleet, own),
-            Rented = Rented(view.Fleet),
-            Deletions = DeletionFindings.Describe(view.Fleet, status.Term, own.NowUnixMs),
-            Mesh = node.IsExit ? null : NullIfEmpty(MeshReview.Describe(view.Fleet)),
             Failure = status.Failure?.Message,
             CorruptFiles = auxiliary.SetAside,
-            Degraded =
-            [
-                .. ControllerFindings.Degraded(view.Fleet, own)
-                    .Select(one => new DegradedStatus(one.Server, one.Controller, DateTimeOffset.FromUnixTimeMilliseconds(one.SinceUnixMs))),
-            ],
         };
+        return features.Aggregate(common, (partial, feature) => feature.AddStatus(partial, view.Fleet, own));
     }
 
     /// <summary>Every registered node, by name.</summary>

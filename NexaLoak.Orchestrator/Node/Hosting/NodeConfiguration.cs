@@ -90,4 +90,7 @@ internal sealed record NodeConfiguration
 
     /// <summary>How the nodes watch each other, and when one counts as crashed.</summary>
     public required HealthOptions Detection { get; init; }
+
+    /// <summary>The directory for files that identify users. An exit node keeps them in memory, never on disk.</summary>
+    public string PrivateDirectory(bool isVoter) => isVoter ? DataDirectory : RuntimeDirectory;
 }

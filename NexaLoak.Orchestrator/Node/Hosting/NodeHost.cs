@@ -34,7 +34,7 @@ internal static partial class NodeHost
         await using (app.ConfigureAwait(false))
         {
             string socket = OperatorSocket.PathIn(configuration.DataDirectory);
-            string page = CommonServices.PageSocketOf(configuration, standing.Votes);
+            string page = NodeServices.PageSocketOf(configuration, standing.Votes);
             OperatorSocket.Clear(socket);
             OperatorSocket.Clear(page);
             if (await TryStartAsync(app))
@@ -59,18 +59,17 @@ internal static partial class NodeHost
         try
         {
             bool votes = standing.Votes;
-            WebApplication app = votes ? NodeServices.Build(configuration, standing, logFormat) : ExitNodeServices.Build(configuration, standing, logFormat);
+            WebApplication app = NodeServices.Build(configuration, standing, logFormat);
             try
             {
                 ILogger logger = app.Services.GetRequiredService<ILoggerFactory>().CreateLogger(typeof(NodeHost).FullName!);
                 DataFolder.Close(configuration.DataDirectory, votes ? NodeServices.Storage(configuration).Directory : configuration.RuntimeDirectory, logger);
+                NodeServices.Map(app);
                 if (!votes)
                 {
-                    ExitNodeServices.Map(app);
                     return app;
                 }
 
-                NodeServices.Map(app);
                 if (HeartbeatMargin.Complaint(configuration) is { } complaint)
                 {
                     LogShortTimeout(logger, configuration.File, complaint);

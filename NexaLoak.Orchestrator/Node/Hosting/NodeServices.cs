@@ -1,75 +1,63 @@
 using System.Net;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Access;
-using NexaLoak.Orchestrator.Compatibility.ExitController;
+using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Dashboard;
 using NexaLoak.Orchestrator.Features;
-using NexaLoak.Orchestrator.Features.Access;
-using NexaLoak.Orchestrator.Features.Alerts;
-using NexaLoak.Orchestrator.Features.Announcements;
-using NexaLoak.Orchestrator.Features.Backups;
-using NexaLoak.Orchestrator.Features.Bans;
 using NexaLoak.Orchestrator.Features.Bans.Page;
-using NexaLoak.Orchestrator.Features.Certificates;
 using NexaLoak.Orchestrator.Features.ControlChannel;
 using NexaLoak.Orchestrator.Features.ControlChannel.Voter;
-using NexaLoak.Orchestrator.Features.Countries;
-using NexaLoak.Orchestrator.Features.Dns;
-using NexaLoak.Orchestrator.Features.Edge;
-using NexaLoak.Orchestrator.Features.Health;
-using NexaLoak.Orchestrator.Features.Membership.Leaving;
-using NexaLoak.Orchestrator.Features.Membership.Registration;
-using NexaLoak.Orchestrator.Features.Membership.Versions;
-using NexaLoak.Orchestrator.Features.Membership.Voting;
-using NexaLoak.Orchestrator.Features.Mesh;
-using NexaLoak.Orchestrator.Features.Monitoring.Metrics;
-using NexaLoak.Orchestrator.Features.Monitoring.Reporting;
-using NexaLoak.Orchestrator.Features.Monitoring.Speed;
-using NexaLoak.Orchestrator.Features.Provisioning;
-using NexaLoak.Orchestrator.Features.Relays;
-using NexaLoak.Orchestrator.Features.Secrets;
-using NexaLoak.Orchestrator.Features.Subscriptions;
-using NexaLoak.Orchestrator.Features.Traffic;
-using NexaLoak.Orchestrator.Features.Upgrades;
-using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
-using NexaLoak.Orchestrator.Features.Vpn.Engines;
-using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet;
-using NexaLoak.Orchestrator.Providers.Chats;
-using NexaLoak.Orchestrator.Providers.Clouds;
-using NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
-using NexaLoak.Orchestrator.Providers.Reach;
 using Raft.Core.Consensus;
-using Raft.Core.Node;
 using Raft.Storage.Faster;
 using Raft.Transport.Grpc.Hosting;
 using Raft.Transport.Grpc.Security;
 
 namespace NexaLoak.Orchestrator.Hosting;
 
-/// <summary>Says what a node is made of that votes.</summary>
-internal static class NodeServices
+/// <summary>Builds a voter or an exit node from the runtime and the <see cref="FeatureModules"/>.</summary>
+internal static partial class NodeServices
 {
     // A node that lags by less than this part of a snapshot's entries gets them one by one, and no snapshot.
     private const ulong TrailingShare = 10;
 
-    /// <summary>Puts a node together that votes. Nothing is opened yet.</summary>
+    private static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(10);
+
+    /// <summary>Builds the node for its current role. Nothing is opened yet.</summary>
     public static WebApplication Build(NodeConfiguration configuration, Standing standing, LogFormat logFormat)
     {
-        WebApplicationBuilder builder = CommonServices.CreateBuilder(configuration, standing, logFormat, services => AddRaft(services, configuration));
-        AddFleet(builder.Services, configuration);
-        builder.WebHost.ConfigureKestrel(kestrel =>
+        // An empty builder: nothing but the configuration file decides how a node behaves, not even an environment variable.
+        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        var node = new NodeBuilder(configuration, standing.Votes);
+        var log = new RecentLog(TimeProvider.System);
+        NodeLogging.Configure(builder.Logging, logFormat, configuration.LogLevel);
+        builder.Logging.AddProvider(log);
+
+        // Raft starts first, because controllers may call it as soon as they start.
+        if (node.IsVoter)
         {
-            var credentials = kestrel.ApplicationServices.GetRequiredService<PeerAuthentication>();
-            kestrel.ListenRaft(configuration.Raft.Listen, credentials);
-            if (configuration.Self.Fleet is { } fleet)
-            {
-                kestrel.ListenFleet(
-                    new IPEndPoint(configuration.Raft.Listen.Address, fleet.Port), credentials, LinkAuthority.Read(configuration.Tls.Authority));
-            }
-        });
-        return builder.Build();
+            AddRaft(builder.Services, configuration);
+            builder.Services.AddApiDocument();
+        }
+
+        AddRuntime(builder.Services.AddSingleton(standing).AddSingleton(log), configuration, node.IsVoter);
+        foreach (IFeatureModule module in FeatureModules.All)
+        {
+            module.AddServices(node);
+            builder.Services.AddSingleton<IStatusSource>(module);
+        }
+
+        node.ApplyTo(builder.Services);
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => Listen(kestrel, configuration, node.IsVoter));
+        WebApplication app = builder.Build();
+        if (!node.IsVoter && configuration.Edge is not null)
+        {
+            LogNoDoor(app.Logger);
+        }
+
+        return app;
     }
 
     /// <summary>Where the node keeps its log, and how it tells it from another node's.</summary>
@@ -79,46 +67,84 @@ internal static class NodeServices
         Identity = $"{configuration.Cluster}/{configuration.Self.Name}",
     };
 
-    /// <summary>Connects the node's parts with what comes in over the network. This opens the parts that it needs.</summary>
+    /// <summary>The path of the socket that serves the observers' page.</summary>
+    public static string PageSocketOf(NodeConfiguration configuration, bool isVoter) =>
+        PageSocket.PathIn(configuration.PrivateDirectory(isVoter));
+
+    /// <summary>Adds the middleware and the routes of the node's role. This opens the services that they need.</summary>
     /// <exception cref="CertificateException">The node's certificate can't be used.</exception>
     public static void Map(WebApplication app)
     {
+        bool isVoter = !app.Services.GetRequiredService<NodeDescription>().IsExit;
         app.UsePage();
         app.UseOlderPaths();
         app.UseRouting();
         app.UseGate();
-        app.UseFleetPort();
-        app.MapRaft();
-        app.MapLink();
         app.MapStatus();
-        app.MapVpn();
-        app.MapEngines();
-        app.MapServices();
-        app.MapSpeed();
-        app.MapUsers();
-        app.MapTraffic();
-        app.MapCertificates();
-        app.MapDomain();
-        app.MapBans();
-        app.MapMachines();
-        app.MapPools();
-        app.MapEdge();
-        app.MapRelays();
-        app.MapRelayRefusal();
-        app.MapMesh();
-        app.MapExitController();
-        app.MapJoining();
-        app.MapLogs();
-        app.MapMetrics();
-        app.MapLeaving();
-        app.MapSecrets();
-        app.MapUpgrades();
-        app.MapAccess();
-        app.MapAlerts();
-        app.MapAnnouncements();
-        app.MapBackup();
-        app.MapApiDocument();
-        app.MapDashboard();
+        if (isVoter)
+        {
+            app.UseFleetPort();
+            app.MapRaft();
+            app.MapApiDocument();
+            app.MapDashboard();
+        }
+
+        foreach (IFeatureModule module in FeatureModules.All)
+        {
+            if (isVoter)
+            {
+                module.MapVoterRoutes(app);
+            }
+            else
+            {
+                module.MapExitNodeRoutes(app);
+            }
+        }
+    }
+
+    private static void AddRuntime(IServiceCollection services, NodeConfiguration configuration, bool isVoter) => services
+        .AddSingleton(configuration)
+        .AddSingleton(TimeProvider.System)
+        .AddRoutingCore()
+        .AddSystemdNews()
+        .Configure<HostOptions>(options => options.ShutdownTimeout = ShutdownTimeout)
+        .AddSingleton<FleetProposer>()
+        .AddSingleton<FleetRequests>()
+        .AddSingleton<FleetUpdates>()
+        .AddSingleton<Contacts>()
+        .AddSingleton(all => ActivatorUtilities.CreateInstance<NetworkChanges>(all, configuration.DataDirectory))
+        .AddApi(Describe(configuration, isVoter));
+
+    private static void Listen(KestrelServerOptions kestrel, NodeConfiguration configuration, bool isVoter)
+    {
+        kestrel.AddServerHeader = false;
+        kestrel.Listen(configuration.Api, listen => configuration.ApiTls?.Use(listen));
+        string socket = OperatorSocket.PathIn(configuration.DataDirectory);
+        if (OperatorSocket.Fits(socket))
+        {
+            kestrel.ListenOperator(socket);
+        }
+
+        string page = PageSocketOf(configuration, isVoter);
+        if (configuration.Vpn.Run is not VpnRun.Elsewhere && OperatorSocket.Fits(page))
+        {
+            kestrel.ListenPage(page);
+        }
+
+        if (!isVoter)
+        {
+            return;
+        }
+
+        var credentials = kestrel.ApplicationServices.GetRequiredService<PeerAuthentication>();
+        kestrel.ListenRaft(configuration.Raft.Listen, credentials);
+        if (configuration.Self.Fleet is { } fleet)
+        {
+            kestrel.ListenFleet(
+                new IPEndPoint(configuration.Raft.Listen.Address, fleet.Port),
+                credentials,
+                LinkAuthority.Read(configuration.Tls.Authority));
+        }
     }
 
     private static void AddRaft(IServiceCollection services, NodeConfiguration configuration)
@@ -151,47 +177,24 @@ internal static class NodeServices
         options.Snapshots = configuration.Raft.Snapshots;
     }
 
-    // One line a provider or feature: each registers itself.
-    private static void AddFleet(IServiceCollection services, NodeConfiguration configuration) => services
-        .AddSecrets(configuration.DataDirectory, configuration.Dns.TokenFile is { } file ? new CloudflareTokenFile(file) : null)
-        .AddCloudflare(configuration.Dns)
-        .AddReachSources()
-        .AddVersions()
-        .AddRegistration(new LocalNode(
-            configuration.Self.Name, configuration.Address.ToString(), configuration.Vpn.Port, configuration.Api.ToString()))
-        .AddDescribing(all => ActivatorUtilities.CreateInstance<ProfileReader>(all, configuration, true).Read)
-        .AddJudging()
-        .AddVoting(configuration.Voting, new VoterFiles(configuration.Tls.Certificate, configuration.RevocationFile))
-        .AddLink(new LinkSite(configuration.Tls.Authority, configuration.Vpn.Port))
-        .AddSingleton(all => new CommonConfiguration(configuration.Shared, all.GetRequiredService<IRaft>()))
-        .AddSingleton(all => new VoterCalls(
-            configuration.Tls.Authority, configuration.Tls.Key, configuration.RevocationFile, () => OtherVoters(all.GetRequiredService<FleetState>(), configuration)))
-        .AddAccess()
-        .AddFleetMetrics()
-        .AddChats()
-        .AddAlerts()
-        .AddBackup()
-        .AddSingleton(new MeetingPlace(configuration.Tls.Authority, configuration.Dns.Zone, configuration.Dns.Resolver))
-        .AddApiDocument()
-        .AddSingleton<IPackageSource, PackageFetcher>()
-        .AddSingleton<ISubscriptions, SubscriptionDesk>()
-        .AddEngineRollout()
-        .AddSingleton<ISpeedTests, SpeedTester>()
-        .AddUpgrades()
-        .AddCertificates()
-        .AddBans()
-        .AddClouds()
-        .AddMachines(configuration.DataDirectory)
-        .AddSingleton<PoolDesk>()
-        .AddEdge(configuration.Edge, Path.Combine(configuration.DataDirectory, "edge"))
-        .AddSingleton<IWayCheck, WayCheck>()
-        .AddRelayMaking(configuration.DataDirectory)
-        .AddLeaving()
-        .AddMeshWays()
-        .AddDomain(configuration.Cluster, configuration.Dns.MostServers)
-        .AddReporting();
+    private static NodeDescription Describe(NodeConfiguration configuration, bool isVoter) => new(
+        configuration.Cluster,
+        configuration.Self.Name,
+        configuration.Dns.Domain,
+        configuration.Dns.Zone,
+        configuration.DataDirectory,
+        configuration.ApiName,
+        configuration.Members.Where(member => isVoter || member != configuration.Self)
+            .ToDictionary(member => member.Id, member => member.Name))
+    {
+        IsExit = !isVoter,
+        IsOpen = configuration.IsApiOpen,
+        MostPublished = configuration.Dns.MostServers,
+        ReplaceAfter = configuration.Voting.ReplaceAfter,
+    };
 
-    private static IEnumerable<IPEndPoint> OtherVoters(FleetState state, NodeConfiguration configuration) => state.View.Fleet.ReachableVoters
-        .Where(node => node.Name != configuration.Self.Name)
-        .Select(node => IPEndPoint.Parse(node.Profile.FleetAddress));
+    // A voter that has lost its vote must still serve its own users, so this does not stop the node.
+    [LoggerMessage(LogLevel.Error, "This server does not vote, so it does not know where to lead users, and is no front door. "
+        + "Take 'edge' out of its configuration, or let it vote with 'nexaloak admit'.")]
+    private static partial void LogNoDoor(ILogger logger);
 }

@@ -69,7 +69,7 @@ public sealed class AlertControllerTests
             var self = new NodeDescription("c1", "n1", "vpn.example.com", "example.com", Path.GetTempPath(), "", new Dictionary<NodeId, string> { [raft.Id] = "n1" });
             var reader = new StatusReader(
                 self, raft, log.State, new OwnSightings(), new VpnReporter(new VpnSettings(443)), new DataDisk("/", () => long.MaxValue),
-                new DnsAccessReport(), new ControllerRegistry(), new AuxiliaryFiles(NullLogger<AuxiliaryFiles>.Instance), time);
+                new DnsAccessReport(), new ControllerRegistry(), new AuxiliaryFiles(NullLogger<AuxiliaryFiles>.Instance), [], time);
             var plans = new AlertPlanReader(secrets, log.State, new AlertDocument([]), NullLogger<AlertPlanReader>.Instance);
             return RunningWork.Start(new AlertController(
                 raft, log.State, new FleetProposer(raft, time), reader, plans, new Messenger(self, NullLogger<Messenger>.Instance), new NoCertificate(), time, NullLogger<AlertController>.Instance));

@@ -64,9 +64,7 @@ internal sealed class ControllerArchitectureTests
         NodeConfiguration configuration = NodeConfigurationReader.Read(files.Config);
         Directory.CreateDirectory(files.Data);
         var standing = new Standing(files.Data, votes, configuration.Tls.Certificate);
-        await using WebApplication app = votes
-            ? NodeServices.Build(configuration, standing, LogFormat.Json)
-            : ExitNodeServices.Build(configuration, standing, LogFormat.Json);
+        await using WebApplication app = NodeServices.Build(configuration, standing, LogFormat.Json);
 
         IHostedService[] services = [.. app.Services.GetServices<IHostedService>()];
         Assert.That(services.Where(one => one is not Controller).Select(one => one.GetType().Name), Is.SubsetOf(Unsupervised.Keys));

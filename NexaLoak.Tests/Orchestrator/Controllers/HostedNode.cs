@@ -19,15 +19,7 @@ internal sealed class HostedNode : IAsyncDisposable
         Directory.CreateDirectory(Configuration.DataDirectory);
         Directory.CreateDirectory(Configuration.RuntimeDirectory);
         var standing = new Standing(Configuration.DataDirectory, !Configuration.Self.IsJoined, Configuration.Tls.Certificate);
-        if (standing.Votes)
-        {
-            NodeServices.Map(_app = NodeServices.Build(Configuration, standing, LogFormat.Text));
-        }
-        else
-        {
-            ExitNodeServices.Map(_app = ExitNodeServices.Build(Configuration, standing, LogFormat.Text));
-        }
-
+        NodeServices.Map(_app = NodeServices.Build(Configuration, standing, LogFormat.Text));
         Controllers = [.. _app.Services.GetServices<IHostedService>().OfType<Controller>()];
     }
 

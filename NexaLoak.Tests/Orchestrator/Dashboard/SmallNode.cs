@@ -6,6 +6,7 @@ using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Dashboard;
 using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Hosting;
 using NexaLoak.Tests.Orchestrator.State;
 using Raft.Core.Membership;
 using Raft.Core.Node;
@@ -37,6 +38,11 @@ internal sealed class SmallNode(WebApplication app) : IAsyncDisposable
             .AddSingleton(TimeProvider.System)
             .AddSingleton<IVpnReporter>(new VpnReporter(new VpnSettings(443) { Run = VpnRun.Child }))
             .AddApi(new NodeDescription("c1", "n1", "vpn.example.com", "example.com", Path.GetTempPath(), Name, new Dictionary<NodeId, string> { [raft.Id] = "n1" }));
+        foreach (IStatusSource module in FeatureModules.All)
+        {
+            builder.Services.AddSingleton(module);
+        }
+
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
         WebApplication app = builder.Build();
         app.UseRouting();

@@ -1,7 +1,4 @@
 using NexaLoak.Orchestrator.Api;
-using NexaLoak.Orchestrator.Features.Subscriptions;
-using NexaLoak.Orchestrator.Features.Traffic;
-using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Processes;
@@ -25,11 +22,7 @@ internal static class VpnServices
             .AddSingleton<IVpnReporter>(all => all.GetRequiredService<VpnReporter>())
             .AddSingleton<DocumentSetter>()
             .AddSingleton<IServedPort, ServedPort>()
-            .AddSingleton<ServedConfiguration>()
-            .AddSingleton<ServerWays>()
-            .AddSingleton<ServerAssignment>()
-            .AddSingleton<UserDesk>()
-            .AddSingleton<UserImport>();
+            .AddSingleton<ServedConfiguration>();
         return settings.Run is VpnRun.Elsewhere ? services : services
             .AddSingleton<IServiceHost>(all => settings.Run is VpnRun.Child
                 ? ActivatorUtilities.CreateInstance<ChildHost>(all)
@@ -37,15 +30,9 @@ internal static class VpnServices
                     settings, all.GetRequiredService<ChildLauncher>(), all.GetRequiredService<TimeProvider>(),
                     all.GetRequiredService<ILogger<UnitHost>>(), requests: UnitHost.PackageRequests))
             .AddSingleton<ConfigurationTrial>()
-            .AddSingleton<OpenSessions>()
             .AddSingleton<EngineLog>()
-            .AddSingleton<RunningUsers>()
             .AddController<EngineSupervisor>()
             .AddController<VpnConfigController>()
-            .AddController<ServiceSteering>()
-            .AddController<SubscriptionGate>()
-            .AddTraffic()
-            .AddController<DeviceWatch>()
-            .AddController<EngineWatch>();
+            .AddController<ServiceSteering>();
     }
 }

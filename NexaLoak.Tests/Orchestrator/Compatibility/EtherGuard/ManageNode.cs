@@ -42,7 +42,7 @@ internal sealed class ManageNode : IAsyncDisposable
 
         WebApplicationBuilder builder = WebApplication.CreateBuilder();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
-        CommonServices.AddLogging(builder.Logging.ClearProviders(), LogFormat.Text);
+        NodeLogging.Configure(builder.Logging.ClearProviders(), LogFormat.Text);
         builder.Logging.AddProvider(_log);
         builder.Services.AddSingleton(Log.State).AddSingleton<IRaft>(raft).AddSingleton<IFleetSecrets>(_secrets).AddSingleton(TimeProvider.System)
             .AddSingleton(new NodeDescription("c1", "n1", "vpn.example.com", "example.com", Path.GetTempPath(), "", new Dictionary<NodeId, string>()))

@@ -30,7 +30,7 @@ public sealed class FollowerTokenTests
         var disk = new DataDisk(files.Data, () => long.MaxValue);
         var reader = new StatusReader(
             self, raft, log.State, new OwnSightings(), new VpnReporter(new VpnSettings(443)), disk, report,
-            new ControllerRegistry(), new AuxiliaryFiles(NullLogger<AuxiliaryFiles>.Instance), TimeProvider.System);
+            new ControllerRegistry(), new AuxiliaryFiles(NullLogger<AuxiliaryFiles>.Instance), [], TimeProvider.System);
         using var access = new DomainAccess(
             new CloudflareServiceDomains(client, dns), token, raft, report, TimeProvider.System, NullLogger<DomainAccess>.Instance);
 

@@ -1,0 +1,11 @@
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+
+namespace NexaLoak.Orchestrator.Api;
+
+/// <summary>Supplies a feature's fields of the node status. Thread-safe.</summary>
+internal interface IStatusSource
+{
+    /// <summary>Returns the status with the feature's fields set. The default sets none.</summary>
+    NodeStatus AddStatus(NodeStatus status, FleetData fleet, NodeView own) => status;
+}

@@ -1,0 +1,24 @@
+using NexaLoak.Orchestrator.Features.Bans.Connections;
+using NexaLoak.Orchestrator.Features.Bans.Page;
+using NexaLoak.Orchestrator.Hosting;
+using NexaLoak.Orchestrator.Providers.Reach;
+
+namespace NexaLoak.Orchestrator.Features.Bans;
+
+/// <summary>Detection of servers that a censor blocks.</summary>
+internal sealed class BansModule : IFeatureModule
+{
+    /// <inheritdoc/>
+    public void AddServices(NodeBuilder node)
+    {
+        NodeConfiguration configuration = node.Configuration;
+        node.OnEveryNode(
+            services => services.AddSingleton<ObserversPage>().AddConnections(configuration.Vpn.Port, configuration.Connections),
+            StartOrder.ConnectionReports
+        );
+        node.OnVoters(services => services.AddReachSources().AddSingleton<IWayCheck, WayCheck>().AddBans(), StartOrder.BanDetection);
+    }
+
+    /// <inheritdoc/>
+    public void MapVoterRoutes(IEndpointRouteBuilder routes) => routes.MapBans();
+}

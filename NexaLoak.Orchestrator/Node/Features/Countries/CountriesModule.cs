@@ -1,0 +1,13 @@
+using NexaLoak.Orchestrator.Hosting;
+
+namespace NexaLoak.Orchestrator.Features.Countries;
+
+/// <summary>Server pools by country.</summary>
+internal sealed class CountriesModule : IFeatureModule
+{
+    /// <inheritdoc/>
+    public void AddServices(NodeBuilder node) => node.OnVoters(services => services.AddSingleton<PoolDesk>());
+
+    /// <inheritdoc/>
+    public void MapVoterRoutes(IEndpointRouteBuilder routes) => routes.MapPools();
+}

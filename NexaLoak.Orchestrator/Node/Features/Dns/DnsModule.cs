@@ -1,0 +1,34 @@
+using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Hosting;
+using NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
+
+namespace NexaLoak.Orchestrator.Features.Dns;
+
+/// <summary>The DNS records of the fleet's domain.</summary>
+internal sealed class DnsModule : IFeatureModule
+{
+    /// <inheritdoc/>
+    public void AddServices(NodeBuilder node)
+    {
+        NodeConfiguration configuration = node.Configuration;
+        node.OnVoters(
+            services => services.AddCloudflare(configuration.Dns).AddDomain(configuration.Cluster, configuration.Dns.MostServers),
+            StartOrder.Dns
+        );
+    }
+
+    /// <inheritdoc/>
+    public void MapVoterRoutes(IEndpointRouteBuilder routes) => routes.MapDomain();
+
+    /// <inheritdoc/>
+    public NodeStatus AddStatus(NodeStatus status, FleetData fleet, NodeView own) =>
+        status with
+        {
+            Names = new NamesStatus(
+                [.. fleet.Names.Served],
+                [.. fleet.Names.Found.Select(found => new FoundStatus(found.Name, found.Address, found.IsWanted))]
+            ),
+        };
+}

@@ -1,0 +1,24 @@
+using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Hosting;
+
+namespace NexaLoak.Orchestrator.Features.Users;
+
+/// <summary>VPN users and their device limits.</summary>
+internal sealed class UsersModule : IFeatureModule
+{
+    /// <inheritdoc/>
+    public void AddServices(NodeBuilder node)
+    {
+        node.OnEveryNode(services => services.AddSingleton<UserDesk>().AddSingleton<UserImport>());
+        if (node.Configuration.Vpn.Run is not VpnRun.Elsewhere)
+        {
+            node.OnEveryNode(
+                services => services.AddSingleton<OpenSessions>().AddSingleton<RunningUsers>().AddController<DeviceWatch>(),
+                StartOrder.DeviceLimits
+            );
+        }
+    }
+
+    /// <inheritdoc/>
+    public void MapVoterRoutes(IEndpointRouteBuilder routes) => routes.MapUsers();
+}

@@ -1,0 +1,64 @@
+using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Api.Operator;
+using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Features.Vpn.Running;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Hosting;
+
+namespace NexaLoak.Orchestrator.Features.Vpn;
+
+/// <summary>The VPN engine of each server, and its configuration.</summary>
+internal sealed class VpnModule : IFeatureModule
+{
+    /// <inheritdoc/>
+    public void AddServices(NodeBuilder node)
+    {
+        NodeConfiguration configuration = node.Configuration;
+        node.OnEveryNode(services => services.AddVpn(configuration.Vpn, Describe(configuration, node.IsVoter)), StartOrder.VpnEngine);
+        node.OnVoters(services => services.AddEngineRollout(), StartOrder.EngineRollout);
+        if (configuration.Vpn.Run is not VpnRun.Elsewhere)
+        {
+            node.OnEveryNode(services => services.AddController<EngineWatch>(), StartOrder.EngineUpdates);
+        }
+    }
+
+    /// <inheritdoc/>
+    public void MapVoterRoutes(IEndpointRouteBuilder routes)
+    {
+        routes.MapVpn();
+        routes.MapEngines();
+        routes.MapServices();
+    }
+
+    /// <inheritdoc/>
+    public void MapExitNodeRoutes(IEndpointRouteBuilder routes) => routes.MapVpn();
+
+    /// <inheritdoc/>
+    public NodeStatus AddStatus(NodeStatus status, FleetData fleet, NodeView own) => status with { Vpn = StatusReader.Vpn(fleet, own) };
+
+    private static VpnSite Describe(NodeConfiguration configuration, bool isVoter) =>
+        new(
+            configuration.Self.Name,
+            configuration.Address,
+            Path.GetDirectoryName(configuration.File)!,
+            configuration.PrivateDirectory(isVoter),
+            [.. configuration.Members.Where(member => member != configuration.Self).Select(member => member.Raft.Address)]
+        )
+        {
+            RuntimeDirectory = configuration.RuntimeDirectory,
+            Page = NodeServices.PageSocketOf(configuration, isVoter),
+            IsExit = !isVoter,
+            UsersSocket = EngineSocket(configuration, isVoter, "users.sock"),
+            GateSocket = EngineSocket(configuration, isVoter, "gate.sock"),
+            TrafficFile = Path.Combine(configuration.DataDirectory, "traffic"),
+            EngineFolder = configuration.Vpn.Run is VpnRun.Child ? Path.Combine(configuration.DataDirectory, "engines") : "",
+        };
+
+    // A socket between the node and an engine that runs as its child process; empty if there is none.
+    private static string EngineSocket(NodeConfiguration configuration, bool isVoter, string name)
+    {
+        string socket = Path.Combine(configuration.PrivateDirectory(isVoter), name);
+        return configuration.Vpn.Run is VpnRun.Child && OperatorSocket.Fits(socket) ? socket : "";
+    }
+}
