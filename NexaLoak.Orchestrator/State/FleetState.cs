@@ -82,27 +82,6 @@ internal sealed class FleetState : ISnapshotStateMachine
         }
     }
 
-    /// <summary>Waits until the state is as it should be; false when it is not in time.</summary>
-    public async Task<bool> WaitAsync(Func<FleetData, bool> holds, TimeSpan limit, CancellationToken cancellationToken)
-    {
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        either.CancelAfter(limit);
-        FleetView view = View;
-        try
-        {
-            while (!holds(view.Fleet))
-            {
-                view = await WaitForChangeAsync(view.AppliedIndex, either.Token).ConfigureAwait(false);
-            }
-
-            return true;
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            return false;
-        }
-    }
-
     private static Command? Parse(in Entry entry)
     {
         try
