@@ -7,13 +7,11 @@ using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Fleet.Countries;
 using NexaLoak.Orchestrator.Fleet.Dns;
 using NexaLoak.Orchestrator.Fleet.Dns.Operations;
-using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Mesh;
 using NexaLoak.Orchestrator.Fleet.Mesh.Guests;
-using NexaLoak.Orchestrator.Fleet.Monitoring.Vitals;
 using NexaLoak.Orchestrator.Fleet.Provisioning;
 using NexaLoak.Orchestrator.Fleet.Relays;
 using NexaLoak.Orchestrator.Fleet.Secrets;
@@ -26,7 +24,7 @@ using NexaLoak.Orchestrator.Protos;
 namespace NexaLoak.Orchestrator.Fleet;
 
 /// <summary>The replicated state. Immutable, and every collection is ordered, so that equal states have equal bytes.</summary>
-internal sealed record FleetData
+internal sealed partial record FleetData
 {
     /// <summary>Before the first command.</summary>
     public static FleetData Empty { get; } = new();
@@ -34,9 +32,6 @@ internal sealed record FleetData
     /// <summary>Registered nodes by name.</summary>
     public ImmutableSortedDictionary<string, FleetNode> Nodes { get; init; } =
         ImmutableSortedDictionary.Create<string, FleetNode>(StringComparer.Ordinal);
-
-    /// <summary>What nodes see of each other's service ports; without the reports of nodes that the leader does not hear, which may be outdated.</summary>
-    public ImmutableSortedDictionary<ReportKey, ServiceReport> Reports { get; init; } = ImmutableSortedDictionary<ReportKey, ServiceReport>.Empty;
 
     /// <summary>The records of this cluster that the domain is believed to hold, by address.</summary>
     public ImmutableSortedDictionary<string, PublishedAddress> Published { get; init; } =
@@ -59,10 +54,6 @@ internal sealed record FleetData
 
     /// <summary>Kinds of commands beyond the first six that are carried out: every node knows them.</summary>
     public ImmutableSortedSet<uint> AgreedKinds { get; init; } = [];
-
-    /// <summary>Verdicts on the VPN services of nodes that are alive, by name of the node.</summary>
-    public ImmutableSortedDictionary<string, ServiceVerdict> Services { get; init; } =
-        ImmutableSortedDictionary.Create<string, ServiceVerdict>(StringComparer.Ordinal);
 
     /// <summary>The operator's part of the configuration of the VPN services.</summary>
     public VpnDocument Vpn { get; init; } = VpnDocument.None;
@@ -106,12 +97,6 @@ internal sealed record FleetData
 
     /// <summary>What the operator was told of.</summary>
     public FleetAlerts Alerts { get; init; } = FleetAlerts.None;
-
-    /// <summary>How the servers' machines fare, by name.</summary>
-    public ImmutableSortedDictionary<string, ServerVitals> Vitals { get; init; } = ImmutableSortedDictionary.Create<string, ServerVitals>(StringComparer.Ordinal);
-
-    /// <summary>How fast users were at the servers when that was tried last, by name.</summary>
-    public ImmutableSortedDictionary<string, SpeedTest> Speeds { get; init; } = ImmutableSortedDictionary.Create<string, SpeedTest>(StringComparer.Ordinal);
 
     /// <summary>What everybody was told.</summary>
     public FleetAnnouncements Announcements { get; init; } = FleetAnnouncements.None;

@@ -1,5 +1,4 @@
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
-using NexaLoak.Orchestrator.Fleet.Provisioning;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Membership;
@@ -68,24 +67,10 @@ internal static class LeaveCommands
             return Transition.Refused(fleet, $"{node.Name} is not to leave, or votes still.");
         }
 
-        return Transition.Accepted((fleet with
+        FleetData cleared = StateParts.All.Aggregate(fleet, (data, part) => part.RemoveServer(data, node, origin));
+        return Transition.Accepted((cleared with
         {
             Nodes = fleet.Nodes.Remove(node.Name),
-            Reports = fleet.Reports.RemoveRange(fleet.Reports.Keys.Where(key => key.Observer == node.Name || key.Target == node.Name)),
-            Services = fleet.Services.Remove(node.Name),
-            DocumentUses = fleet.DocumentUses.Remove(node.Name),
-            Bans = fleet.Bans.Without(node.Name),
-            Ipv6 = fleet.Ipv6.Remove(node.Name),
-            Vitals = fleet.Vitals.Remove(node.Name),
-            Engine = fleet.Engine with { Offers = fleet.Engine.Offers.Remove(node.Name) },
-            Traffic = fleet.Traffic.Without(node.Name),
-            Pools = fleet.Pools.Without(node.Name),
-            Speeds = fleet.Speeds.Remove(node.Name),
-            Relays = fleet.Relays.Without(node.Name),
-            Mesh = fleet.Mesh.Without(node.RaftId),
-            Devices = fleet.Devices.Without(node.Name).Judge(fleet.Users),
-            Machines = MachineCommands.Release(fleet.Machines, node.Name, origin.TimeUnixMs),
-            Names = fleet.Names with { Configured = fleet.Names.Configured.Remove(node.Name) },
             Membership = Revoke(fleet.Membership, node) with
             {
                 HighestId = Math.Max(fleet.Membership.HighestId, node.RaftId),

@@ -1,0 +1,69 @@
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Fleet.Membership;
+
+/// <summary>This feature's part of the replicated state.</summary>
+internal sealed class MembershipStatePart : IStatePart
+{
+    /// <inheritdoc/>
+    public void Encode(FleetData fleet, FleetSnapshot snapshot)
+    {
+        snapshot.Nodes.AddRange(fleet.Nodes.Values.Select(Record));
+        snapshot.AgreedKinds.AddRange(fleet.AgreedKinds);
+        snapshot.Membership = fleet.Membership.ToRecord();
+    }
+
+    /// <inheritdoc/>
+    public FleetData Decode(FleetData fleet, FleetSnapshot snapshot) =>
+        fleet with
+        {
+            Nodes = FleetData.Empty.Nodes.AddRange(snapshot.Nodes.Select(node => KeyValuePair.Create(node.Name, Node(node)))),
+            AgreedKinds = [.. snapshot.AgreedKinds],
+            Membership = FleetMembership.From(snapshot.Membership),
+        };
+
+    private static NodeRecord Record(FleetNode node) =>
+        new()
+        {
+            Name = node.Name,
+            RaftId = node.RaftId,
+            Address = node.Address,
+            ServicePort = (uint)node.ServicePort,
+            ApiAddress = node.ApiAddress,
+            RegisteredUnixMs = node.RegisteredUnixMs,
+            Health = node.Health,
+            HealthSinceUnixMs = node.HealthSinceUnixMs,
+            Control = node.Control,
+            ControlSinceUnixMs = node.ControlSinceUnixMs,
+            ControlTerm = node.ControlTerm,
+            Description = node.Profile.ToRecord(),
+            RaftAddress = node.RaftAddress,
+            DrainedUnixMs = node.DrainedUnixMs,
+            RemovalDueUnixMs = node.RemovalDueUnixMs,
+            SummonedUnixMs = node.SummonedUnixMs,
+            IsBehindNat = node.IsBehindNat,
+        };
+
+    private static FleetNode Node(NodeRecord record) =>
+        new()
+        {
+            Name = record.Name,
+            RaftId = record.RaftId,
+            Address = record.Address,
+            ServicePort = (int)record.ServicePort,
+            ApiAddress = record.ApiAddress,
+            RegisteredUnixMs = record.RegisteredUnixMs,
+            Health = record.Health,
+            HealthSinceUnixMs = record.HealthSinceUnixMs,
+            Control = record.Control,
+            ControlSinceUnixMs = record.ControlSinceUnixMs,
+            ControlTerm = record.ControlTerm,
+            Profile = ServerProfile.From(record.Description),
+            RaftAddress = record.RaftAddress,
+            DrainedUnixMs = record.DrainedUnixMs,
+            RemovalDueUnixMs = record.RemovalDueUnixMs,
+            SummonedUnixMs = record.SummonedUnixMs,
+            IsBehindNat = record.IsBehindNat,
+        };
+}

@@ -1,0 +1,30 @@
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Fleet.Users;
+
+/// <summary>This feature's part of the replicated state.</summary>
+internal sealed class UsersStatePart : IStatePart
+{
+    /// <inheritdoc/>
+    public void Encode(FleetData fleet, FleetSnapshot snapshot)
+    {
+        snapshot.Users = fleet.Users.ToRecord();
+        snapshot.Devices = fleet.Devices.ToRecord();
+    }
+
+    /// <inheritdoc/>
+    public FleetData Decode(FleetData fleet, FleetSnapshot snapshot) =>
+        fleet with
+        {
+            Users = FleetUsers.From(snapshot.Users),
+            Devices = FleetDevices.From(snapshot.Devices),
+        };
+
+    /// <inheritdoc/>
+    public FleetData RemoveServer(FleetData fleet, FleetNode node, CommandOrigin origin) =>
+        fleet with
+        {
+            Devices = fleet.Devices.Without(node.Name).Judge(fleet.Users),
+        };
+}

@@ -1,0 +1,35 @@
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Fleet.Vpn;
+
+/// <summary>This feature's part of the replicated state.</summary>
+internal sealed class VpnStatePart : IStatePart
+{
+    /// <inheritdoc/>
+    public void Encode(FleetData fleet, FleetSnapshot snapshot)
+    {
+        snapshot.Vpn = fleet.Vpn.ToRecord();
+        snapshot.DocumentUses.AddRange(fleet.DocumentUses.Select(use => use.Value.ToRecord(use.Key)));
+        snapshot.Engine = fleet.Engine.ToRecord();
+    }
+
+    /// <inheritdoc/>
+    public FleetData Decode(FleetData fleet, FleetSnapshot snapshot) =>
+        fleet with
+        {
+            Vpn = VpnDocument.From(snapshot.Vpn),
+            DocumentUses = FleetData.Empty.DocumentUses.AddRange(
+                snapshot.DocumentUses.Select(use => KeyValuePair.Create(use.Node, DocumentUse.From(use)))
+            ),
+            Engine = FleetEngine.From(snapshot.Engine),
+        };
+
+    /// <inheritdoc/>
+    public FleetData RemoveServer(FleetData fleet, FleetNode node, CommandOrigin origin) =>
+        fleet with
+        {
+            DocumentUses = fleet.DocumentUses.Remove(node.Name),
+            Engine = fleet.Engine with { Offers = fleet.Engine.Offers.Remove(node.Name) },
+        };
+}
