@@ -57,7 +57,7 @@ internal static class CommandGenerator
             GuestCommandGenerator.Guests(), Register(), Report(), Judge(), Domain(), Names(), Names(), Vpn(), Gen.Constant(new Command()), Agree(), ReportServices(), JudgeService(),
             MembershipCommandGenerator.Join(), MembershipCommandGenerator.Leave(), MembershipCommandGenerator.Vote(), MembershipCommandGenerator.Secrets(),
             MembershipCommandGenerator.Upgrade(), Bans(), Bans(), MachineCommandGenerator.Rent(), MachineCommandGenerator.Rent(),
-            MachineCommandGenerator.Delete(),
+            MachineCommandGenerator.Delete(), ExitReportGenerator.Reports(),
             UserCommandGenerator.Users(), AccessCommandGenerator.Access(), PoolCommandGenerator.Pools(), RelayCommandGenerator.Relays(), MeshCommandGenerator.Mesh())
         select Envelope(kind.Clone(), proposer, (ulong)term, time);
 
