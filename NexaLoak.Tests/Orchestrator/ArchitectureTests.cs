@@ -1,57 +1,127 @@
 using System.Text.RegularExpressions;
+using System.Xml.Linq;
+using NexaLoak.Orchestrator.Fleet;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator;
 
-/// <summary>Which folder of <c>NexaLoak.Orchestrator</c> may know which: <c>docs/orchestrator.md</c> says why.</summary>
+/// <summary>Which project and folder of <c>NexaLoak.Orchestrator</c> may use which: <c>docs/orchestrator.md</c> says why.</summary>
 public sealed partial class ArchitectureTests
 {
-    private const string Root = "NexaLoak.Orchestrator";
+    private static readonly string Root = Path.Combine(Repository.Root, "NexaLoak.Orchestrator");
+
+    private static readonly Dictionary<string, string[]> ProjectReferences = new()
+    {
+        ["NexaLoak.Contracts"] = [],
+        ["NexaLoak.State"] = ["NexaLoak.Contracts", "Raft.Core"],
+        ["NexaLoak.Node"] = ["NexaLoak.Contracts", "NexaLoak.State", "Raft.Core", "Raft.Storage.Faster", "Raft.Transport.Grpc"],
+        ["NexaLoak.Demo"] = ["NexaLoak.Node"],
+        ["NexaLoak.Orchestrator"] = ["NexaLoak.Contracts", "NexaLoak.State", "NexaLoak.Node", "NexaLoak.Demo"],
+    };
 
     // Whoever is not named knows nobody. A folder always knows what is in it, and the few files beside the folders.
     private static readonly Dictionary<string, string[]> MayKnow = new()
     {
-        ["Commands"] = ["Api", "Configuration", "Demo", "Doctor", "Emulators", "Features", "Fleet", "Hosting", "Probe", "Processes", "Providers", "Sealing"],
-        ["Hosting"] = ["Api", "Configuration", "Dashboard", "Features", "Fleet", "Providers", "Sealing"],
-        ["Emulators"] = ["Providers"],
-        ["Demo"] = ["Api", "Configuration", "Emulators", "Features", "Processes", "Providers"],
+        ["Commands"] = ["Api", "Compatibility", "Configuration", "Demo", "Doctor", "Features", "Fleet", "Hosting", "Probe", "Processes", "Providers", "Sealing"],
+        ["Hosting"] = ["Api", "Compatibility", "Configuration", "Dashboard", "Features", "Fleet", "Providers", "Sealing"],
+        ["Demo.Emulators"] = ["Providers"],
+        ["Demo"] = ["Api", "Configuration", "Features", "Processes", "Providers"],
         ["Doctor"] = ["Api", "Configuration", "Features", "Hosting", "Processes", "Providers"],
-        ["Probe"] = ["Configuration", "Features.Page", "Fleet"],
+        ["Probe"] = ["Configuration", "Features.Bans.Page", "Fleet"],
         ["Dashboard"] = ["Api"],
-        ["Features"] = ["Api", "Configuration", "Fleet", "Processes", "Providers.Certificates", "Providers.Chats", "Providers.Clouds", "Providers.Dns", "Providers.Reach", "Providers.Shell", "Sealing"],
+        ["Compatibility"] = ["Api", "Configuration", "Features", "Fleet"],
+        ["Features"] = ["Api", "Compatibility", "Configuration", "Fleet", "Processes", "Providers.Certificates", "Providers.Chats", "Providers.Clouds", "Providers.Dns", "Providers.Reach", "Providers.Shell", "Sealing"],
         ["Api"] = ["Fleet"],
         ["Providers"] = ["Configuration", "Fleet"],
         ["Sealing"] = ["Configuration"],
         ["Configuration"] = ["Fleet"],
     };
 
-    private static IEnumerable<(string File, string Folder, string Known)> Arrows =>
-        from file in Directory.EnumerateFiles(Path.Combine(Repository.Root, Root), "*.cs", SearchOption.AllDirectories)
-        let path = Path.GetRelativePath(Path.Combine(Repository.Root, Root), file)
-        where !path.StartsWith("obj/", StringComparison.Ordinal) && !path.StartsWith("bin/", StringComparison.Ordinal) && path.Contains('/', StringComparison.Ordinal)
-        from Match known in Using().Matches(File.ReadAllText(file))
-        where known.Groups[1].Value is not "Protos"
-        select (path, path[..path.IndexOf('/', StringComparison.Ordinal)], known.Groups[1].Value);
+    // A module connects its feature to the node, so it also reads the node's configuration and chooses providers.
+    private static readonly string[] ModuleMayKnow = ["Hosting", "Providers"];
+
+    // These share one VPN engine, or a file format of another product. All other features interact through the state or an interface.
+    private static readonly Dictionary<string, string[]> FeatureMayKnow = new()
+    {
+        ["Features.Mesh"] = ["Compatibility.EtherGuard"],
+        ["Features.Monitoring.Speed"] = ["Features.Subscriptions", "Features.Users", "Features.Vpn"],
+        ["Features.Subscriptions"] = ["Compatibility.Panels", "Features.Traffic", "Features.Users", "Features.Vpn"],
+        ["Features.Traffic"] = ["Features.Vpn"],
+        ["Features.Users"] = ["Compatibility.Panels", "Features.Subscriptions", "Features.Traffic", "Features.Vpn"],
+        ["Features.Vpn"] = ["Features.Subscriptions", "Features.Traffic", "Features.Users"],
+    };
+
+    private static IEnumerable<(string File, string Namespace, string Known)> Arrows =>
+        from file in Sources("*.cs")
+        let text = File.ReadAllText(file)
+        let own = Namespace().Match(text)
+        where own.Success
+        from Match known in Using().Matches(text)
+        where known.Groups[1].Value is not "Protos" && !IsWithin(known.Groups[1].Value, "Contracts")
+        select (Path.GetRelativePath(Root, file), own.Groups[1].Value, known.Groups[1].Value);
+
+    [Test]
+    public void Projects_reference_only_what_they_may()
+    {
+        var projects = Sources("*.csproj").ToDictionary(file => Path.GetFileNameWithoutExtension(file), XDocument.Load);
+        Assert.That(projects.Keys, Is.EquivalentTo(ProjectReferences.Keys));
+        foreach ((string name, XDocument project) in projects)
+        {
+            Assert.That(
+                project.Descendants("ProjectReference").Select(one => Path.GetFileNameWithoutExtension(one.Attribute("Include")!.Value)),
+                Is.EquivalentTo(ProjectReferences[name]),
+                name);
+        }
+    }
+
+    [TestCase("Contracts")]
+    [TestCase("State")]
+    public void A_pure_project_has_no_web_framework(string folder)
+    {
+        XElement project = XElement.Load(Path.Combine(Root, folder, $"NexaLoak.{folder}.csproj"));
+        Assert.That(project.Attribute("Sdk")!.Value, Is.EqualTo("Microsoft.NET.Sdk"));
+        Assert.That(project.Descendants("FrameworkReference"), Is.Empty);
+    }
+
+    [Test]
+    public void The_state_uses_no_assembly_for_networks_processes_or_logs() => Assert.That(
+        typeof(FleetData).Assembly.GetReferencedAssemblies().Select(assembly => assembly.Name),
+        Has.None.Match(@"^(Microsoft\.|Grpc\.|System\.(Console|Diagnostics\.Process|Net\.(?!Primitives)))"));
 
     [Test]
     public void Folders_know_only_whom_they_may()
     {
         Assert.That(Arrows, Is.Not.Empty);
         Assert.That(
-            Arrows.Where(arrow => !IsWithin(arrow.Known, arrow.Folder)
-                && !MayKnow.GetValueOrDefault(arrow.Folder, []).Any(permitted => permitted.StartsWith("Providers.", StringComparison.Ordinal) ? arrow.Known == permitted : IsWithin(arrow.Known, permitted)))
-                .Select(arrow => $"{arrow.File} knows {arrow.Known}"),
+            Arrows.Where(arrow => !MayUse(arrow.File, arrow.Namespace, arrow.Known)).Select(arrow => $"{arrow.File} knows {arrow.Known}"),
             Is.Empty);
     }
 
     [Test]
-    public void Features_meet_in_the_fleet_and_not_each_other() => Assert.That(
-        Arrows.Where(arrow => arrow.Folder == "Features" && arrow.Known.StartsWith("Features.", StringComparison.Ordinal)
-                && arrow.File.Split('/')[1] != arrow.Known.Split('.')[1])
-            .Select(arrow => $"{arrow.File} knows {arrow.Known}"),
+    public void Features_use_each_other_only_as_declared() => Assert.That(
+        from arrow in Arrows
+        where IsWithin(arrow.Namespace, "Features") && arrow.Known.Split('.') is ["Features" or "Compatibility", _, ..]
+        where !IsWithin(arrow.Known, string.Join('.', arrow.Namespace.Split('.').Take(2))) || arrow.Namespace == "Features"
+        where !FeatureMayKnow.Any(rule => IsWithin(arrow.Namespace, rule.Key) && rule.Value.Any(other => IsWithin(arrow.Known, other)))
+        select $"{arrow.File} knows {arrow.Known}",
         Is.Empty);
 
+    private static bool MayUse(string file, string user, string known)
+    {
+        string folder = IsWithin(user, "Demo.Emulators") ? "Demo.Emulators" : user.Split('.')[0];
+        return IsWithin(known, folder)
+            || (file.EndsWith("Module.cs", StringComparison.Ordinal) && ModuleMayKnow.Any(permitted => IsWithin(known, permitted)))
+            || MayKnow.GetValueOrDefault(folder, []).Any(
+                permitted => permitted.StartsWith("Providers.", StringComparison.Ordinal) ? known == permitted : IsWithin(known, permitted));
+    }
+
+    private static IEnumerable<string> Sources(string pattern) => Directory.EnumerateFiles(Root, pattern, SearchOption.AllDirectories)
+        .Where(file => !Path.GetRelativePath(Root, file).Split('/').Any(part => part is "bin" or "obj"));
+
     private static bool IsWithin(string name, string folder) => name == folder || name.StartsWith($"{folder}.", StringComparison.Ordinal);
+
+    [GeneratedRegex(@"^namespace NexaLoak\.Orchestrator\.([\w.]+);", RegexOptions.Multiline)]
+    private static partial Regex Namespace();
 
     [GeneratedRegex(@"^using NexaLoak\.Orchestrator\.([\w.]+);", RegexOptions.Multiline)]
     private static partial Regex Using();

@@ -3,7 +3,7 @@ using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
 using NUnit.Framework;
 
-namespace NexaLoak.Tests.Orchestrator.Providers.Cloudflare;
+namespace NexaLoak.Tests.Orchestrator.Secrets;
 
 /// <summary>A node with data starts whatever has become of its token, and its status reports the fault.</summary>
 [Platform("Linux")]

@@ -1,0 +1,72 @@
+using System.Text.RegularExpressions;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Hosting;
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Orchestrator;
+
+/// <summary>Every feature has a module, and the same name in the state, the node, the tests and the docs.</summary>
+public sealed partial class FeatureLayoutTests
+{
+    private const string Root = "NexaLoak.Orchestrator";
+
+    // Tests of the runtime and of the other projects.
+    private static readonly string[] OtherTestFolders =
+    [
+        "Api",
+        "Commands",
+        "Compatibility",
+        "Contracts",
+        "Controllers",
+        "Dashboard",
+        "Demo",
+        "Doctor",
+        "Providers",
+        "Sealing",
+        "State",
+    ];
+
+    private static IEnumerable<string> Features => Folders($"{Root}/Node/Features");
+
+    [Test]
+    public void Every_feature_has_a_module_in_the_list()
+    {
+        string[] expected =
+        [
+            .. Features.Select(name => $"{Root}.Features.{name}.{name}Module"),
+            $"{Root}.Compatibility.CompatibilityModule",
+        ];
+        Assert.That(FeatureModules.All.Select(module => module.GetType().FullName), Is.EquivalentTo(expected));
+        Assert.That(ImplementationsOf<IFeatureModule>(), Is.EquivalentTo(expected));
+    }
+
+    [Test]
+    public void Every_state_folder_is_a_feature_and_has_a_part_in_the_list()
+    {
+        Assert.That(Folders($"{Root}/State"), Is.SubsetOf(Features));
+        string[] expected = [.. Folders($"{Root}/State").Select(name => $"{Root}.Fleet.{name}.{name}StatePart")];
+        Assert.That(StateParts.All.Select(part => part.GetType().FullName), Is.EquivalentTo(expected));
+        Assert.That(ImplementationsOf<IStatePart>(), Is.EquivalentTo(expected));
+    }
+
+    [Test]
+    public void Every_feature_has_a_test_folder() =>
+        Assert.That(Folders("NexaLoak.Tests/Orchestrator").Except(OtherTestFolders), Is.EquivalentTo(Features));
+
+    [Test]
+    public void The_developer_page_lists_every_feature_with_its_guide()
+    {
+        string page = File.ReadAllText(Path.Combine(Repository.Root, "docs", "orchestrator.md"));
+        string section = page.Split("\n## ").Single(text => text.StartsWith("Features\n", StringComparison.Ordinal));
+        Assert.That(FeatureRow().Matches(section).Select(row => row.Groups[1].Value), Is.EquivalentTo(Features));
+    }
+
+    private static IEnumerable<string?> ImplementationsOf<T>() =>
+        typeof(T).Assembly.GetTypes().Where(type => type.IsClass && type.IsAssignableTo(typeof(T))).Select(type => type.FullName);
+
+    private static IEnumerable<string> Folders(string path) =>
+        new DirectoryInfo(Path.Combine(Repository.Root, path)).GetDirectories().Select(folder => folder.Name).Except(["bin", "obj"]);
+
+    [GeneratedRegex(@"^\| `(\w+)` \|.*\]\(.+\) \|$", RegexOptions.Multiline)]
+    private static partial Regex FeatureRow();
+}
