@@ -11,12 +11,12 @@ internal static class AnnouncementCommands
     {
         if (string.IsNullOrWhiteSpace(announce.Text) || !FleetRules.IsText(announce.Text))
         {
-            return Transition.Refused(fleet, $"An announcement is one line of at most {FleetLimits.TextLength} characters.");
+            return Transition.Invalid(fleet, $"An announcement is one line of at most {FleetLimits.TextLength} characters.");
         }
 
         if (!FleetRules.IsTime(announce.UntilUnixMs) || announce.UntilUnixMs <= origin.TimeUnixMs)
         {
-            return Transition.Refused(fleet, "An announcement has to last for a while.");
+            return Transition.Invalid(fleet, "An announcement has to last for a while.");
         }
 
         ulong number = fleet.Announcements.Count + 1;

@@ -119,7 +119,7 @@ internal static class BanCommands
     {
         if (!fleet.Nodes.TryGetValue(settle.Name, out FleetNode? node))
         {
-            return Transition.Refused(fleet, $"The fleet has no server {FleetRules.ToText(settle.Name)}. 'nexaloak status' lists all.");
+            return Transition.NotFound(fleet, $"The fleet has no server {FleetRules.ToText(settle.Name)}. 'nexaloak status' lists all.");
         }
 
         FleetData told = fleet with

@@ -22,15 +22,24 @@ internal static class ProbeCommands
         {
             return fleet.Bans.Probes.ContainsKey(admit.Name)
                 ? Transition.Accepted(fleet with { Bans = fleet.Bans with { Probes = fleet.Bans.Probes.Remove(admit.Name), Observers = fleet.Bans.Observers.Remove(ObserverOf(admit.Name)) } })
-                : Transition.Refused(fleet, $"The fleet has no probe {FleetRules.ToText(admit.Name)}. 'nexaloak ban list' lists all.");
+                : Transition.NotFound(fleet, $"The fleet has no probe {FleetRules.ToText(admit.Name)}. 'nexaloak ban list' lists all.");
         }
 
         string? refusal = !FleetRules.IsName(admit.Name) ? $"A probe's name is 1 to {FleetLimits.NameLength} lower-case letters, digits and hyphens."
             : admit.Key.Length is 0 or > FleetLimits.KeyBytes || admit.Network.Length is 0 or > FleetLimits.ObserverLength || admit.Country.Length > FleetLimits.ObserverLength
                 || !FleetRules.IsText(admit.Network) || !FleetRules.IsText(admit.Country) ? "The probe's key, network or country is malformed."
-            : fleet.Bans.Probes.Count >= FleetLimits.Observers ? $"There are {FleetLimits.Observers} probes, which is the limit."
             : null;
-        return refusal is not null ? Transition.Refused(fleet, refusal) : Transition.Accepted(fleet with
+        if (refusal is not null)
+        {
+            return Transition.Invalid(fleet, refusal);
+        }
+
+        if (fleet.Bans.Probes.Count >= FleetLimits.Observers)
+        {
+            return Transition.Refused(fleet, $"There are {FleetLimits.Observers} probes, which is the limit.");
+        }
+
+        return Transition.Accepted(fleet with
         {
             Bans = fleet.Bans with { Probes = fleet.Bans.Probes.SetItem(admit.Name, new Probe(admit.Key, admit.Network, admit.Country)) },
         });

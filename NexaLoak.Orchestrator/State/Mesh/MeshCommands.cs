@@ -12,7 +12,7 @@ internal static class MeshCommands
 
     /// <summary>An operator switches it on or off, or changes some of its settings.</summary>
     public static Transition Change(FleetData fleet, ChangeMesh change) => !SettingsChange.IsSound(change.Settings)
-        ? Transition.Refused(fleet, "The mesh has no such setting.")
+        ? Transition.Invalid(fleet, "The mesh has no such setting.")
         : Set(fleet, change.HasIsOn ? change.IsOn : fleet.Mesh.IsOn, SettingsChange.Apply(change.Settings, fleet.Mesh.Settings), change.Secret);
 
     /// <summary>The same with all settings, as earlier versions have it.</summary>
@@ -75,7 +75,7 @@ internal static class MeshCommands
         }
 
         (ulong From, ulong To) link = (IdOf(fleet, latency.From), IdOf(fleet, latency.To));
-        return link.From == link.To && link.From != 0 ? Transition.Refused(fleet, "A server has no link to itself.")
+        return link.From == link.To && link.From != 0 ? Transition.Invalid(fleet, "A server has no link to itself.")
             : latency.HasLatencyUs && !MeshSettings.IsLatency(latency.LatencyUs) ? TooLong(fleet)
             : Transition.Accepted(fleet with
             {
@@ -87,7 +87,7 @@ internal static class MeshCommands
     {
         if (settings.Objection is { } objection)
         {
-            return Transition.Refused(fleet, objection);
+            return Transition.Invalid(fleet, objection);
         }
 
         if (isOn && !fleet.Mesh.IsOn && secret.Length != MeshKeys.Bytes)
@@ -113,7 +113,7 @@ internal static class MeshCommands
 
     private static ulong IdOf(FleetData fleet, string name) => name.Length == 0 ? 0 : fleet.Nodes[name].RaftId;
 
-    private static Transition TooLong(FleetData fleet) => Transition.Refused(fleet, "Costs and latencies are at most 100000 ms.");
+    private static Transition TooLong(FleetData fleet) => Transition.Invalid(fleet, "Costs and latencies are at most 100000 ms.");
 
-    private static Transition Unknown(FleetData fleet, string name) => Transition.Refused(fleet, $"The fleet has no server {FleetRules.ToText(name)}. 'nexaloak status' lists all.");
+    private static Transition Unknown(FleetData fleet, string name) => Transition.NotFound(fleet, $"The fleet has no server {FleetRules.ToText(name)}. 'nexaloak status' lists all.");
 }

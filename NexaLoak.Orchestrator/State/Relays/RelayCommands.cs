@@ -11,7 +11,7 @@ internal static class RelayCommands
 
     /// <summary>An operator has a server lead others' users on, or no longer.</summary>
     public static Transition Offer(FleetData fleet, OfferRelaying offer) =>
-        !fleet.Nodes.TryGetValue(offer.Name, out FleetNode? node) ? Transition.Refused(fleet, $"The fleet has no server {FleetRules.ToText(offer.Name)}. 'nexaloak status' lists all.")
+        !fleet.Nodes.TryGetValue(offer.Name, out FleetNode? node) ? Transition.NotFound(fleet, $"The fleet has no server {FleetRules.ToText(offer.Name)}. 'nexaloak status' lists all.")
         : node.IsBehindNat && !offer.IsOver ? Transition.Refused(fleet, $"{node.Name} can't be reached from outside itself, so it can't lead others' users on.")
         : Transition.Accepted(With(fleet, relays => relays with { Entries = offer.IsOver ? relays.Entries.Remove(node.Name) : relays.Entries.Add(node.Name) }));
 
@@ -48,7 +48,9 @@ internal static class RelayCommands
             : null;
         if (refusal is not null)
         {
-            return Transition.Refused(fleet, refusal);
+            return node is null ? Transition.NotFound(fleet, refusal)
+                : FleetRules.IsAddress(direct.Address) ? Transition.Refused(fleet, refusal)
+                : Transition.Invalid(fleet, refusal);
         }
 
         FleetNode moved = node! with { IsBehindNat = false, Address = direct.Address, RaftAddress = node.RaftAddress.Replace(node.Address, direct.Address, StringComparison.Ordinal) };

@@ -1,4 +1,6 @@
 using NexaLoak.Orchestrator;
+using NexaLoak.Orchestrator.Compatibility.ApiV1;
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Mesh;
 using NUnit.Framework;
 
@@ -9,7 +11,8 @@ namespace NexaLoak.Tests.Orchestrator.Mesh;
 public sealed class MeshMessengerTests
 {
     [Test]
-    public void A_message_that_all_have_got_is_a_success() => Assert.That(MeshMessenger.Outcome(["n2", "n3"], []), Is.EqualTo("n2 and n3 got it."));
+    public void A_message_that_all_have_got_is_a_success() =>
+        Assert.That(MeshText.Describe(new MeshDeliveryResponse(MeshMessenger.Outcome(["n2", "n3"], []))), Is.EqualTo("n2 and n3 got it."));
 
     [TestCase(new[] { "n2" }, new[] { "n3" }, "n2 got it. n3 did not answer.")]
     [TestCase(new string[0], new[] { "n2", "n3" }, "n2 and n3 did not answer.")]

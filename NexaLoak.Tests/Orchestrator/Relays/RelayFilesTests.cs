@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Compatibility.P2prc;
 using NexaLoak.Orchestrator.Features.Relays;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Storage;

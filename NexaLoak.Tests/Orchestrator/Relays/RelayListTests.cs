@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using Google.Protobuf;
 using NexaLoak.Orchestrator.Compatibility.P2prc;
-using NexaLoak.Orchestrator.Features.Relays;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Orchestrator.State;

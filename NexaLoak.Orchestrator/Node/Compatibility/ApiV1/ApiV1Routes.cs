@@ -8,6 +8,12 @@ internal static class ApiV1Routes
     private static IEnumerable<V1Route> All =>
     [
         .. UsersV1.Routes,
+        .. MeshV1.Routes,
+        .. GuestsV1.Routes,
+        .. RelaysV1.Routes,
+        .. BansV1.Routes,
+        .. AlertsV1.Routes,
+        .. AnnouncementsV1.Routes,
     ];
 
     /// <summary>Adds the v1 route of each operation that this node serves. Call it after the features have added theirs.</summary>

@@ -4,14 +4,13 @@ using Microsoft.AspNetCore.Mvc;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Api.Pipeline;
-using NexaLoak.Orchestrator.Features;
+using NexaLoak.Orchestrator.Compatibility.ApiV1;
 using NexaLoak.Orchestrator.Features.Mesh;
 using NexaLoak.Orchestrator.Features.Mesh.Guests;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Fleet.Mesh;
 using NexaLoak.Orchestrator.Fleet.Mesh.Guests;
-using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Compatibility.EtherGuard;
@@ -38,17 +37,7 @@ internal static class ManageEndpoints
         // Whoever shows a guest's private key may take that guest away, without a password.
         Map(group, "/peer/del", null, DeleteAsync);
 
-        routes.MapCommands(Scopes.Admin).MapPost("/mesh/manage", async (Principal visitor, HttpRequest request, IFleetSecrets secrets, CancellationToken cancellation) =>
-        {
-            var settings = ManageSettings.Parse(await ReadAsync(request, cancellation));
-            await secrets.SetAsync(SecretNames.ManageApi, settings.ToText(), visitor.Name, cancellation);
-            return settings.Summary;
-        }).WithSummary("Sets the passwords of EtherGuard's manage API, and what guests get in their files.");
-        routes.MapCommands(Scopes.Operate).MapPost("/mesh/table", async (HttpRequest request, FleetState state, FleetRequests requests, CancellationToken cancellation) =>
-        {
-            await requests.SendAsync(new Command { SetNextHops = NextHopTable.Parse(await ReadAsync(request, cancellation), state.View.Fleet) }, cancellation);
-            return "Packets go by this table from now on.";
-        }).WithSummary("Says which ways packets take through the mesh, while it is in static mode.");
+        routes.MapOperations(EtherGuardOperations.SetConfig, EtherGuardOperations.SetRoutes);
     }
 
     private static void Map(RouteGroupBuilder group, string path, string? part, Func<ManageRequest, IServiceProvider, Task<string>> handle, string form = "text/plain") =>
@@ -89,10 +78,14 @@ internal static class ManageEndpoints
         if (fleet.Mesh.Settings.IsStatic)
         {
             // Looked at before the guest is let in, so that all happens or nothing.
-            requests.Try(new Command { SetNextHops = table = NextHopTable.Parse(request.Get("NextHopTable"), fleet, add.Id) });
+            table = NextHopTable.Parse(request.Get("NextHopTable"), fleet, add.Id);
+            if (FleetCommands.Apply(fleet, new Command { SetNextHops = table }, committedTerm: 0).Reply is { Accepted: false } refusal)
+            {
+                throw new OperatorException(refusal.Reason);
+            }
         }
 
-        Guest guest = await services.GetRequiredService<GuestDesk>().AddAsync(add, CancellationToken.None);
+        Guest guest = await services.GetRequiredService<GuestService>().AddAsync(add, CancellationToken.None);
         if (table is not null)
         {
             await requests.SendAsync(new Command { SetNextHops = table }, CancellationToken.None);
@@ -121,7 +114,7 @@ internal static class ManageEndpoints
             guest = fleet.Guests.Values.FirstOrDefault(known => known.Key == own);
         }
 
-        await services.GetRequiredService<GuestDesk>().RemoveAsync(guest ?? throw Unknown(), CancellationToken.None);
+        await services.GetRequiredService<GuestService>().RemoveAsync(guest ?? throw Unknown(), CancellationToken.None);
         return guest.Id.ToString(CultureInfo.InvariantCulture);
     }
 
@@ -131,7 +124,8 @@ internal static class ManageEndpoints
         ulong id = ReadId(request);
         return fleet.NodeByRaftId(id) is not { } server
                 ? fleet.Guests.ContainsKey(id) ? $"{id} is a guest: no packets of others go through it, so there is nothing to change." : throw Unknown()
-            : request.Has("AdditionalCost") ? await services.GetRequiredService<MeshDesk>().SetCostAsync(server.Name, request.Find("AdditionalCost"), CancellationToken.None)
+            : request.Has("AdditionalCost") ? MeshText.Describe(await services.GetRequiredService<MeshService>()
+                .SetCostAsync(MeshText.ParseCost(server.Name, request.Find("AdditionalCost")), CancellationToken.None))
             : "Nothing was changed: the request has no AdditionalCost.";
     }
 
@@ -151,7 +145,8 @@ internal static class ManageEndpoints
             throw new ManageRefusalException(StatusCodes.Status400BadRequest, error.Message);
         }
 
-        return changes.Length == 0 ? "Nothing was changed: the request has no setting of the mesh." : await services.GetRequiredService<MeshDesk>().ChangeAsync(changes, CancellationToken.None);
+        return changes.Length == 0 ? "Nothing was changed: the request has no setting of the mesh." : MeshText.Describe(
+            await services.GetRequiredService<MeshService>().UpdateSettingsAsync(MeshText.ParseSettings(changes), CancellationToken.None));
     }
 
     private static ulong ReadId(ManageRequest request) => NodeIds.ParseOne(request.Get("NodeID"))
@@ -162,10 +157,4 @@ internal static class ManageEndpoints
     private static ManageRefusalException NoKey(string name) => new(StatusCodes.Status400BadRequest, $"{name} is no key of WireGuard: 32 bytes in Base64, with every + written as %2B.");
 
     private static ManageRefusalException Unknown() => new(StatusCodes.Status404NotFound, "The mesh has no such node.");
-
-    private static async Task<string> ReadAsync(HttpRequest request, CancellationToken cancellationToken)
-    {
-        using var body = new StreamReader(request.Body);
-        return await body.ReadToEndAsync(cancellationToken);
-    }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Mesh;
 using NexaLoak.Orchestrator.Features.Mesh.Guests;
 using NexaLoak.Orchestrator.Fleet.Mesh;
@@ -35,20 +36,9 @@ internal sealed record ManageSettings
     /// <summary>What the document says of the mesh itself, as <c>nexaloak mesh set</c> takes it.</summary>
     public ImmutableArray<string> OfMesh { get; init; } = [];
 
-    /// <summary>What somebody who has set it is told.</summary>
-    public string Summary
-    {
-        get
-        {
-            string[] on = [.. Parts.Where(Passwords.ContainsKey)], off = [.. Parts.Except(on)];
-            return string.Join('\n',
-            [
-                on.Length == 0 ? "The manage API is off: no part has a password." : $"The manage API answers below {ManageEndpoints.Prefix} to those who know the password for {Words.List(on)}.{(off.Length > 0 ? $" Without a password, and off: {Words.List(off)}." : "")}",
-                .. NamesFile ? ["EdgeTemplate names a file of EtherGuard's, which has no meaning here. Write lines of a WireGuard configuration in its place, or leave it out."] : Array.Empty<string>(),
-                .. OfMesh.IsEmpty ? Array.Empty<string>() : [$"What the document says of the mesh itself is set by: nexaloak mesh set {string.Join(' ', OfMesh)}"],
-            ]);
-        }
-    }
+    /// <summary>The settings without the passwords and the template.</summary>
+    public EtherGuardConfigResponse ToResponse() =>
+        new([.. Parts.Where(Passwords.ContainsKey)], [.. Parts.Except(Passwords.Keys)], NamesFile, [.. OfMesh]);
 
     /// <summary>Reads the document, YAML or JSON: EtherGuard's own file does.</summary>
     /// <exception cref="OperatorException">It can't be used.</exception>

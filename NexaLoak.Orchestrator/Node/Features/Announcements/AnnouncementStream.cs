@@ -35,6 +35,5 @@ internal sealed class AnnouncementStream(FleetState state, FleetProposer clock)
         }
     }
 
-    /// <summary>What everybody may know of it.</summary>
-    public static JsonObject Describe(Announcement one) => new() { ["number"] = one.Number, ["at"] = DateTimeOffset.FromUnixTimeMilliseconds(one.UnixMs), ["text"] = one.Text };
+    private static JsonObject Describe(Announcement one) => new() { ["number"] = one.Number, ["at"] = DateTimeOffset.FromUnixTimeMilliseconds(one.UnixMs), ["text"] = one.Text };
 }

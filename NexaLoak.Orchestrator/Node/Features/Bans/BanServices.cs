@@ -3,7 +3,7 @@ namespace NexaLoak.Orchestrator.Features.Bans;
 /// <summary>How the fleet finds servers that a censor keeps from their users.</summary>
 internal static class BanServices
 {
-    /// <summary>Registers the feature. The routes are added by <see cref="BanEndpoints.MapBans"/>.</summary>
+    /// <summary>Registers the feature. The routes are added by <see cref="BanOperations.MapBans"/>.</summary>
     public static IServiceCollection AddBans(this IServiceCollection services) => services
         .AddSingleton<ObservationDocument>()
         .AddSingleton<ObservationPlanReader>()

@@ -4,6 +4,7 @@ using System.Collections.Immutable;
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
+using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Mesh;
@@ -42,19 +43,24 @@ internal sealed partial class MeshMessenger(
     protected override Trigger Trigger => Trigger.Continuous.When(state, fleet => fleet.Mesh.IsOn);
 
     /// <summary>Sends a line to all others, and waits until they have it.</summary>
-    /// <returns>Who got it.</returns>
+    /// <returns>The recipients. A dry run sends nothing.</returns>
     /// <exception cref="OperatorException">It can't be sent, or somebody did not answer.</exception>
-    public async Task<string> SendAsync(string text, CancellationToken cancellationToken)
+    public async Task<string[]> SendAsync(string text, CancellationToken cancellationToken)
     {
         if (string.IsNullOrWhiteSpace(text) || !FleetRules.IsText(text))
         {
-            throw new OperatorException($"A message is one line of at most {FleetLimits.TextLength} characters.");
+            throw OperatorException.Invalid($"A message is one line of at most {FleetLimits.TextLength} characters.");
         }
 
         MeshPeer[] peers = [.. FleetMesh.PeersOf(state.View.Fleet, raft.Id.Value)];
         if (Volatile.Read(ref _port) is not { } port || peers.Length == 0)
         {
             throw new OperatorException("This server has no part in a mesh. 'nexaloak mesh' says why.");
+        }
+
+        if (FleetRequests.IsDryRun)
+        {
+            return [.. peers.Select(peer => peer.Name)];
         }
 
         ulong number = BinaryPrimitives.ReadUInt64BigEndian(RandomNumberGenerator.GetBytes(sizeof(ulong)));
@@ -78,12 +84,12 @@ internal sealed partial class MeshMessenger(
         bool IsAwaited(MeshPeer peer) => _awaited.ContainsKey((number, peer.RaftId));
     }
 
-    /// <summary>What became of a message.</summary>
+    /// <summary>The recipients of a message that every server has acknowledged.</summary>
     /// <exception cref="OperatorException">Not everybody got it.</exception>
-    public static string Outcome(string[] reached, string[] silent)
+    public static string[] Outcome(string[] reached, string[] silent)
     {
         string got = reached.Length == 0 ? "" : $"{Words.List(reached)} got it.";
-        return silent.Length == 0 ? got : throw new OperatorException($"{got} {Words.List(silent)} did not answer.".TrimStart());
+        return silent.Length == 0 ? reached : throw OperatorException.Unavailable($"{got} {Words.List(silent)} did not answer.".TrimStart());
     }
 
     /// <inheritdoc/>

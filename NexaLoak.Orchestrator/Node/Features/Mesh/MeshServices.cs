@@ -20,8 +20,8 @@ internal static class MeshServices
 
     /// <summary>Registers what only voters do.</summary>
     public static IServiceCollection AddMeshWays(this IServiceCollection services) => services
-        .AddSingleton<MeshDesk>()
-        .AddSingleton<GuestDesk>()
+        .AddSingleton<MeshService>()
+        .AddSingleton<GuestService>()
         .AddSingleton<ManageSettingsReader>()
         .AddController<MeshRouteController>();
 }

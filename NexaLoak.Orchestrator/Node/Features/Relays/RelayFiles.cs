@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Compatibility.P2prc;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Fleet;
 

@@ -16,7 +16,7 @@ internal static class StaticWays
         Transition next = MeshCommands.SetWays(fleet, new SetWays { Detours = { hops.Detours } });
         MeshWays ways = next.Fleet.Mesh.Ways;
         return next.Reply.Accepted && ways.Detours.FirstOrDefault(detour => !ways.Path(detour.From, detour.To).Contains(detour.To)) is { } circle
-            ? Transition.Refused(fleet, $"By this table packets from {NameOf(fleet, circle.From)} to {NameOf(fleet, circle.To)} would go in circles. Correct the table.")
+            ? Transition.Invalid(fleet, $"By this table packets from {NameOf(fleet, circle.From)} to {NameOf(fleet, circle.To)} would go in circles. Correct the table.")
             : next;
     }
 

@@ -7,6 +7,7 @@ using Microsoft.Extensions.Logging;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Api.Pipeline;
+using NexaLoak.Orchestrator.Compatibility.ApiV1;
 using NexaLoak.Orchestrator.Compatibility.EtherGuard;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Mesh;
@@ -48,9 +49,11 @@ internal sealed class ManageNode : IAsyncDisposable
         builder.Services.AddSingleton(Log.State).AddSingleton<IRaft>(raft).AddSingleton<IFleetSecrets>(_secrets).AddSingleton(TimeProvider.System)
             .AddSingleton(new NodeDescription("c1", "n1", "vpn.example.com", "example.com", Path.GetTempPath(), "", new Dictionary<NodeId, string>()))
             .AddSingleton<FleetProposer>().AddSingleton<FleetRequests>().AddSingleton(new FloodGuard(new ManualTimeProvider())).AddSingleton<Gate>()
-            .AddSingleton<MeshDesk>().AddSingleton<GuestDesk>().AddSingleton<ManageSettingsReader>().AddSingleton<MeshMessenger>();
+            .AddSingleton<FleetUpdates>().AddSingleton<RequestPipeline>()
+            .AddSingleton<MeshService>().AddSingleton<GuestService>().AddSingleton<ManageSettingsReader>().AddSingleton<MeshMessenger>();
         _app = builder.Build();
         _app.MapMesh();
+        _app.MapApiV1();
     }
 
     /// <summary>What the fleet was told.</summary>

@@ -26,11 +26,12 @@ internal static class GuestFile
     /// <exception cref="OperatorException">The server through which the guest comes is gone, or has no part in the mesh yet.</exception>
     public static string Of(FleetData fleet, Guest guest, string template)
     {
-        if (fleet.NodeByRaftId(guest.Gate) is not { } gate || fleet.Mesh.Members.GetValueOrDefault(gate.RaftId) is not { Key.IsEmpty: false } member)
+        if (!HasGateway(fleet, guest))
         {
-            throw new OperatorException($"The server through which {guest.Name} came has no part in the mesh any more. Choose another one: 'nexaloak mesh guests move {guest.Name} SERVER'.");
+            throw NoGateway(guest.Name);
         }
 
+        FleetNode gate = fleet.NodeByRaftId(guest.Gate)!;
         ILookup<string, string> own = Sections(template);
         return string.Join('\n',
         [
@@ -42,13 +43,21 @@ internal static class GuestFile
             "",
             $"# {gate.Name}",
             Peer,
-            $"PublicKey = {member.Key.ToBase64()}",
+            $"PublicKey = {fleet.Mesh.Members[guest.Gate].Key.ToBase64()}",
             $"PresharedKey = {guest.SharedKey.ToBase64()}",
             $"Endpoint = {gate.Address}:{MeshAddresses.LinkPort}",
             .. Lines(own[Peer], $"AllowedIPs = {PrivateAddress.Network}", $"PersistentKeepalive = {KeepAliveSeconds}"),
             "",
         ]);
     }
+
+    /// <summary>Whether the guest's gateway is a server with a key in the mesh.</summary>
+    public static bool HasGateway(FleetData fleet, Guest guest) =>
+        fleet.NodeByRaftId(guest.Gate) is not null && fleet.Mesh.Members.GetValueOrDefault(guest.Gate) is { Key.IsEmpty: false };
+
+    /// <summary>The error for a guest without such a gateway.</summary>
+    public static OperatorException NoGateway(string name) => new(
+        $"The server through which {name} came has no part in the mesh any more. Choose another one: 'nexaloak mesh guests move {name} SERVER'.");
 
     /// <summary>Why a text is no template; <c>null</c> when it is one.</summary>
     public static string? Objection(string template) => Sections(template).SelectMany(section => section.Select(line => (section.Key, Line: line))).FirstOrDefault(one => one.Key is not (Interface or Peer) || NameOf(one.Line).Length == 0) switch

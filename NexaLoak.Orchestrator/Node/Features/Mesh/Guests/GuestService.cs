@@ -1,6 +1,7 @@
 using System.Globalization;
 using Google.Protobuf;
 using NexaLoak.Orchestrator.Api.Pipeline;
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Mesh;
@@ -10,7 +11,7 @@ using NexaLoak.Orchestrator.Protos;
 namespace NexaLoak.Orchestrator.Features.Mesh.Guests;
 
 /// <summary>Lets machines into the mesh that are no servers of the fleet, and sends them away, when an operator says so.</summary>
-internal sealed class GuestDesk(FleetState state, FleetRequests requests)
+internal sealed class GuestService(FleetRequests requests)
 {
     // Far from the servers' ids, which are counted from 1.
     private const ulong FirstId = 1_000;
@@ -21,10 +22,10 @@ internal sealed class GuestDesk(FleetState state, FleetRequests requests)
     /// <exception cref="OperatorException">It can't be done.</exception>
     public async Task<Guest> AddAsync(AddGuest guest, CancellationToken cancellationToken)
     {
-        FleetData fleet = state.View.Fleet;
+        FleetData fleet = requests.Fleet;
         if (fleet.Guests.TryGetValue(guest.Id, out Guest? known))
         {
-            throw new OperatorException($"{known.Name} has the id {guest.Id} already. Take another one.");
+            throw new OperatorException($"{known.Name} has the id {guest.Id} already. Take another one.") { Error = ApiError.AlreadyExists };
         }
 
         guest.Id = guest.Id == 0 ? FleetGuests.FreeId(fleet.Guests, FirstId) : guest.Id;
@@ -45,13 +46,13 @@ internal sealed class GuestDesk(FleetState state, FleetRequests requests)
     {
         var move = new Command { MoveGuest = new MoveGuest { Id = guest.Id, Gate = gate }, ExpectedRevision = Revisions.Of(guest) };
         await requests.SendAsync(move, cancellationToken).ConfigureAwait(false);
-        return await FindAsync(known => known.Id == guest.Id && state.View.Fleet.NodeByRaftId(known.Gate)?.Name == gate, guest.Name, cancellationToken).ConfigureAwait(false);
+        return await FindAsync(known => known.Id == guest.Id && requests.Fleet.NodeByRaftId(known.Gate)?.Name == gate, guest.Name, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Finds one by name or id.</summary>
     /// <exception cref="OperatorException">There is none.</exception>
-    public Guest Find(string name) => state.View.Fleet.Guests.Values.FirstOrDefault(guest => guest.Name == name || guest.Id.ToString(CultureInfo.InvariantCulture) == name)
-        ?? throw new OperatorException($"The mesh has no guest {FleetRules.ToText(name)}. 'nexaloak mesh guests' lists all.");
+    public Guest Find(string name) => requests.Fleet.Guests.Values.FirstOrDefault(guest => guest.Name == name || guest.Id.ToString(CultureInfo.InvariantCulture) == name)
+        ?? throw OperatorException.NotFound($"The mesh has no guest {FleetRules.ToText(name)}. 'nexaloak mesh guests' lists all.");
 
     private static FleetNode Gate(FleetData fleet) => !fleet.Mesh.IsOn
         ? throw new OperatorException("The fleet has no mesh yet. Switch it on with 'nexaloak mesh on'.")
@@ -63,6 +64,6 @@ internal sealed class GuestDesk(FleetState state, FleetRequests requests)
     private async Task<Guest> FindAsync(Func<Guest, bool> isMeant, string name, CancellationToken cancellationToken)
     {
         await requests.WaitAsync(fleet => fleet.Guests.Values.Any(isMeant), TimeSpan.FromSeconds(10), cancellationToken).ConfigureAwait(false);
-        return state.View.Fleet.Guests.Values.FirstOrDefault(isMeant) ?? throw new OperatorException($"This server does not know yet what became of {name}. Look at 'nexaloak mesh guests' in a moment.");
+        return requests.Fleet.Guests.Values.FirstOrDefault(isMeant) ?? throw new OperatorException($"This server does not know yet what became of {name}. Look at 'nexaloak mesh guests' in a moment.") { Error = ApiError.OutcomeUnknown };
     }
 }

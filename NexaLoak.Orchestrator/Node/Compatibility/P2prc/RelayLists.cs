@@ -4,7 +4,7 @@ using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Relays;
 
-namespace NexaLoak.Orchestrator.Features.Relays;
+namespace NexaLoak.Orchestrator.Compatibility.P2prc;
 
 /// <summary>
 /// The relays in the form that P2PRC has for its reverse proxies, with its keys and their spelling: pure functions. Programs made for that read them, so nothing here follows the style of the rest.

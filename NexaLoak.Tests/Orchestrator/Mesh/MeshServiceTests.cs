@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Api.Pipeline;
+using NexaLoak.Orchestrator.Compatibility.ApiV1;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Mesh;
 using NexaLoak.Orchestrator.Fleet;
@@ -12,7 +13,7 @@ namespace NexaLoak.Tests.Orchestrator.Mesh;
 
 /// <summary>What the fleet makes of an operator's words about its mesh.</summary>
 [Parallelizable(ParallelScope.All)]
-public sealed class MeshDeskTests
+public sealed class MeshServiceTests
 {
     [Test]
     public async Task A_server_that_lags_changes_only_what_was_typed()
@@ -20,12 +21,13 @@ public sealed class MeshDeskTests
         var log = new FakeLog();
         log.AddHealthyNodes(2);
         log.Send(FleetBuilder.Agree());
-        (MeshDesk desk, FleetState copy) = Lagging(log);
+        (MeshService service, FleetState copy) = Lagging(log);
         log.Switch(isOn: true);
         Set(log, new MeshSettings { PeerAliveTimeoutMs = 100_000, JitterToleranceUs = 0, DampingResistance = 500, IsStatic = true });
         Assert.That(copy.View.Fleet.Mesh.IsOn, Is.False, "it knows nothing of that yet");
 
-        string said = await desk.ChangeAsync(["PeerAliveTimeout=70", "staticmode=off", "DampingResistance=0"], CancellationToken.None);
+        string said = MeshText.Describe(await service.UpdateSettingsAsync(
+            MeshText.ParseSettings(["PeerAliveTimeout=70", "staticmode=off", "DampingResistance=0"]), CancellationToken.None));
         FleetMesh mesh = log.State.View.Fleet.Mesh;
         Assert.That((mesh.IsOn, mesh.Settings), Is.EqualTo((true, new MeshSettings { JitterToleranceUs = 0 })));
         Assert.That(said, Does.Contain("PeerAliveTimeout=70\n").And.Contain("JitterTolerance=0\n"));
@@ -37,52 +39,55 @@ public sealed class MeshDeskTests
         var log = new FakeLog();
         log.AddHealthyNodes(2);
         log.Send(FleetBuilder.Agree());
-        (MeshDesk desk, _) = Lagging(log);
+        (MeshService service, _) = Lagging(log);
         log.Switch(isOn: true);
         Set(log, new MeshSettings { AdditionalCostUs = 1 });
         FleetMesh before = log.State.View.Fleet.Mesh;
-        await desk.SwitchAsync(isOn: true, CancellationToken.None);
+        await service.SwitchAsync(isOn: true, CancellationToken.None);
         Assert.That((log.State.View.Fleet.Mesh.Settings, log.State.View.Fleet.Mesh.Keys.Secret), Is.EqualTo((before.Settings, before.Keys.Secret)));
     }
 
     [TestCase("n1", "n3")]
-    [TestCase("n1", MeshDesk.Any)]
+    [TestCase("n1", MeshService.Any)]
     public async Task A_latency_that_was_given_counts_until_it_is_taken_back_in_either_direction(string one, string other)
     {
         FakeLog log = MeshFleet.Of(3);
         log.Connect((1, 2, 1), (2, 3, 1), (1, 3, 1));
-        (MeshDesk desk, _) = Lagging(log);
-        await desk.SetLatencyAsync(one, other, "500", CancellationToken.None);
+        (MeshService service, _) = Lagging(log);
+        await SetLatencyAsync(service, one, other, "500");
         Assert.That(Latency(), Is.EqualTo(500_000));
-        Assert.That(await desk.SetLatencyAsync(other, one, "40", CancellationToken.None), Does.EndWith($"By hand: {one} and {other} 40 ms."));
+        Assert.That(await SetLatencyAsync(service, other, one, "40"), Does.EndWith($"By hand: {one} and {other} 40 ms."));
         Assert.That(Latency(), Is.EqualTo(40_000), "the larger one of before is gone");
-        await desk.SetLatencyAsync(other, one, "auto", CancellationToken.None);
+        await SetLatencyAsync(service, other, one, "auto");
         Assert.That(Latency(), Is.EqualTo(1_000));
 
         // As earlier versions stored it.
         foreach ((string from, string to) in new[] { (one, other), (other, one) })
         {
-            log.Send(new Command { SetMeshLatency = new SetMeshLatency { From = from.Replace(MeshDesk.Any, "", StringComparison.Ordinal), To = to.Replace(MeshDesk.Any, "", StringComparison.Ordinal), LatencyUs = 500_000 } });
+            log.Send(new Command { SetMeshLatency = new SetMeshLatency { From = from.Replace(MeshService.Any, "", StringComparison.Ordinal), To = to.Replace(MeshService.Any, "", StringComparison.Ordinal), LatencyUs = 500_000 } });
         }
 
-        (desk, _) = Lagging(log);
-        Assert.That(await desk.SetLatencyAsync(one, other, "auto", CancellationToken.None), Is.EqualTo("What is measured counts again."));
+        (service, _) = Lagging(log);
+        Assert.That(await SetLatencyAsync(service, one, other, "auto"), Is.EqualTo("What is measured counts again."));
         Assert.That(Latency(), Is.EqualTo(1_000));
 
         long? Latency() => LinkTable.Of(log.State.View.Fleet).LatencyOf(1, 3);
     }
 
+    private static async Task<string> SetLatencyAsync(MeshService service, string from, string to, string typed) =>
+        MeshText.Describe(await service.SetLatencyAsync(MeshText.ParseLatency(from, to, typed), CancellationToken.None));
+
     private static void Set(FakeLog log, MeshSettings settings) =>
         Assert.That(log.Send(new Command { SetMesh = new SetMesh { IsOn = true, Settings = settings.ToRecord(), Secret = MeshFleet.Key(9) } }).Accepted, Is.True);
 
     // A server that has what is in the log now, and gets the rest when the next command is committed.
-    private static (MeshDesk Desk, FleetState Copy) Lagging(FakeLog log)
+    private static (MeshService Service, FleetState Copy) Lagging(FakeLog log)
     {
         var copy = new FleetState();
         var raft = new FakeRaft(log) { OnCommitted = _ => CatchUp() };
         raft.Lead(1);
         CatchUp();
-        return (new MeshDesk(copy, new FleetRequests(copy, new FleetProposer(raft, TimeProvider.System), TimeProvider.System)), copy);
+        return (new MeshService(new FleetRequests(copy, new FleetProposer(raft, TimeProvider.System), TimeProvider.System)), copy);
 
         void CatchUp()
         {

@@ -1,0 +1,29 @@
+using System.ComponentModel;
+using System.Text.Json.Serialization;
+
+namespace NexaLoak.Orchestrator.Contracts;
+
+internal sealed record AlertResponse(string Key, string Text, DateTimeOffset NotifiedAt);
+
+internal sealed record AlertConfigResponse(
+    [property: Description("The host of each webhook, then the kind of each chat.")] IReadOnlyList<string> Channels,
+    [property: Description("How long a problem must last before it is reported.")] double DelaySeconds);
+
+internal sealed record AlertMuteRequest(
+    [property: Description("Up to 43200 (30 days). 0 ends the mute.")] int Minutes,
+    [property: Description("The default is all alerts.")] string? Server = null);
+
+internal sealed record AlertMuteResponse(
+    [property: Description("Null for all alerts.")] string? Server,
+    [property: Description("Null if the mute has been ended.")] DateTimeOffset? ExpiresAt,
+    int RemainingMinutes);
+
+[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
+[JsonSerializable(typeof(EmptyRequest))]
+[JsonSerializable(typeof(PageRequest))]
+[JsonSerializable(typeof(ContentRequest))]
+[JsonSerializable(typeof(Page<AlertResponse>))]
+[JsonSerializable(typeof(AlertConfigResponse))]
+[JsonSerializable(typeof(AlertMuteRequest))]
+[JsonSerializable(typeof(Page<AlertMuteResponse>))]
+internal sealed partial class AlertsJson : JsonSerializerContext;

@@ -1,0 +1,98 @@
+using NexaLoak.Orchestrator.Api.Pipeline;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Fleet.Access;
+using NexaLoak.Orchestrator.Fleet.Secrets;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Features.Alerts;
+
+/// <summary>The API for alerts, their channels and their mutes.</summary>
+internal static class AlertOperations
+{
+    /// <summary>The longest mute.</summary>
+    public const int MaxMuteMinutes = 60 * 24 * 30;
+
+    private static readonly AlertsJson Json = new(ContractJson.CreateOptions());
+
+    public static readonly ApiOperation<PageRequest, Page<AlertResponse>> List = new(
+        Json, "listAlerts", "GET /alerts", Scopes.Read, "List the open alerts.",
+        (request, context) => context.Page(
+            request, context.Fleet.Alerts.Open, alert => alert.Key,
+            alert => new AlertResponse(alert.Key, alert.Value.Text, Timestamp.Of(alert.Value.SinceUnixMs))));
+
+    public static readonly ApiOperation<ContentRequest, AlertConfigResponse> SetConfig = new(
+        Json, "setAlertConfig", "PUT /alert-config", Scopes.Admin, "Replace the configuration of alert channels and chat bots.", SetConfigAsync);
+
+    public static readonly ApiOperation<EmptyRequest, AlertConfigResponse> Test = new(
+        Json, "testAlertConfig", "POST /alert-config/test", Scopes.Admin, "Send a test message to every channel.",
+        (_, context) => TestAsync(context));
+
+    public static readonly ApiOperation<PageRequest, Page<AlertMuteResponse>> ListMutes = new(
+        Json, "listAlertMutes", "GET /alert-mutes", Scopes.Read, "List the active mutes.",
+        (request, context) => context.Page(request, ActiveMutes(context), mute => mute.Server ?? "", mute => mute));
+
+    public static readonly ApiOperation<AlertMuteRequest, AlertMuteResponse> Mute = new(
+        Json, "muteAlerts", "POST /alert-mutes", Scopes.Operate, "Mute or unmute the alerts of one server, or all alerts.", MuteAsync);
+
+    /// <summary>Registers the feature.</summary>
+    public static IServiceCollection AddAlerts(this IServiceCollection services) => services
+        .AddSingleton<AlertDocument>()
+        .AddSingleton<AlertPlanReader>()
+        .AddSingleton<Messenger>()
+        .AddSingleton<ChatDesk>()
+        .AddController<NoLeaderWatch>()
+        .AddController<AlertController>()
+        .AddController<ChatController>()
+        .AddController<Announcer>();
+
+    /// <summary>Adds the routes.</summary>
+    public static void MapAlerts(this IEndpointRouteBuilder routes) => routes.MapOperations(List, SetConfig, Test, ListMutes, Mute);
+
+    /// <summary>The mutes that have not expired.</summary>
+    public static AlertMuteResponse[] ActiveMutes(RequestContext context)
+    {
+        long now = context.NowUnixMs;
+        return [.. context.Fleet.Alerts.Mutes.Where(mute => mute.Value > now).Select(mute => ToMute(mute.Key, mute.Value, now))];
+    }
+
+    private static async Task<AlertConfigResponse> SetConfigAsync(ContentRequest request, RequestContext context)
+    {
+        AlertPlan plan = OperatorException.Validate(() => context.Get<AlertDocument>().Read(request.Content));
+        await context.Get<IFleetSecrets>().SetAsync(SecretNames.Alerts, request.Content, context.Caller.Name, context.Cancellation);
+        return ToResponse(plan);
+    }
+
+    private static async Task<AlertConfigResponse> TestAsync(RequestContext context)
+    {
+        AlertPlan plan = context.Get<AlertPlanReader>().Current;
+        if (plan.IsEmpty)
+        {
+            throw new OperatorException("The fleet does not know whom to tell. Say so with 'nexaloak alerts set FILE'.");
+        }
+
+        IReadOnlyList<string> failures = context.IsDryRun ? []
+            : await context.Get<Messenger>().TellAsync(plan, $"This is a test, sent by {context.Caller.Name}.", context.Cancellation);
+        return failures.Count == 0 ? ToResponse(plan) : throw OperatorException.Unavailable($"Not all could be told. {string.Join(' ', failures)}");
+    }
+
+    private static async Task<AlertMuteResponse> MuteAsync(AlertMuteRequest request, RequestContext context)
+    {
+        if (request.Minutes is < 0 or > MaxMuteMinutes)
+        {
+            throw OperatorException.Invalid($"'minutes' must be 0 to {MaxMuteMinutes}.");
+        }
+
+        long now = context.NowUnixMs;
+        long until = request.Minutes == 0 ? 0 : now + (request.Minutes * TimeSpan.MillisecondsPerMinute);
+        await context.SendAsync(new Command { MuteAlerts = new MuteAlerts { Server = request.Server ?? "", UntilUnixMs = until } });
+        return ToMute(request.Server ?? "", until, now);
+    }
+
+    // A webhook's URL may contain a secret, so only its host is shown.
+    private static AlertConfigResponse ToResponse(AlertPlan plan) =>
+        new([.. plan.Webhooks.Select(webhook => webhook.Host), .. plan.Chats.Select(chat => chat.Kind)], plan.After.TotalSeconds);
+
+    private static AlertMuteResponse ToMute(string server, long untilUnixMs, long nowUnixMs) => new(
+        server.Length == 0 ? null : server, Timestamp.OrNull(untilUnixMs),
+        (int)Math.Ceiling(Math.Max(0, untilUnixMs - nowUnixMs) / (double)TimeSpan.MillisecondsPerMinute));
+}
