@@ -106,7 +106,7 @@ internal sealed class NetworkTour : ITour
         new(AlertOperations.SetConfig, """{ "content": "{ \"webhooks\": [\"nowhere\"] }" }""", Invalid),
 
         // The DNS emulator stands in for a webhook.
-        new(AlertOperations.SetConfig, $$"""{ "content": "{ \"webhooks\": [\"{{fleet.Cloudflare.Address}}\"] }" }"""),
+        new(AlertOperations.SetConfig, $$"""{ "content": "{ \"webhooks\": [\"{{fleet.Cloudflare.ApiBaseAddress}}\"] }" }"""),
         new(AlertOperations.Test) { IsDryRunOnly = true, Contains = "127.0.0.1" },
     ];
 }

@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator;
+using NexaLoak.Orchestrator.Compatibility.ApiV1;
 using NexaLoak.Orchestrator.Compatibility.EtherGuard;
 using NUnit.Framework;
 
@@ -31,7 +32,7 @@ public sealed class ManageSettingsTests
         var settings = ManageSettings.Parse(SuperNode);
         Assert.Multiple(() =>
         {
-            Assert.That(settings.Summary.Split('\n'), Is.EqualTo(new[]
+            Assert.That(MeshText.Describe(settings.ToResponse()).Split('\n'), Is.EqualTo(new[]
             {
                 "The manage API answers below /eg_net/eg_api/manage to those who know the password for ShowState and AddPeer. Without a password, and off: DelPeer, UpdatePeer and UpdateSuper.",
                 "EdgeTemplate names a file of EtherGuard's, which has no meaning here. Write lines of a WireGuard configuration in its place, or leave it out.",
