@@ -7,16 +7,19 @@ internal sealed record AlertResponse(string Key, string Text, DateTimeOffset Not
 
 internal sealed record AlertConfigResponse(
     [property: Description("The host of each webhook, then the kind of each chat.")] IReadOnlyList<string> Channels,
-    [property: Description("How long a problem must last before it is reported.")] double DelaySeconds);
+    [property: Description("How long a problem must last before it is reported.")] double DelaySeconds
+);
 
 internal sealed record AlertMuteRequest(
     [property: Description("Up to 43200 (30 days). 0 ends the mute.")] int Minutes,
-    [property: Description("The default is all alerts.")] string? Server = null);
+    [property: Description("The default is all alerts.")] string? Server = null
+);
 
 internal sealed record AlertMuteResponse(
     [property: Description("Null for all alerts.")] string? Server,
     [property: Description("Null if the mute has been ended.")] DateTimeOffset? ExpiresAt,
-    int RemainingMinutes);
+    int RemainingMinutes
+);
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(EmptyRequest))]

@@ -12,7 +12,8 @@ internal sealed record BanResponse(
     [property: Description("Why a suspected server stays in DNS.")] string? HoldReason,
     [property: Description("Whether an operator has confirmed the ban.")] bool Confirmed,
     DateTimeOffset? StartedAt,
-    IReadOnlyList<BanObservation> Observations);
+    IReadOnlyList<BanObservation> Observations
+);
 
 internal sealed record BanObservation(
     string Observer,
@@ -20,30 +21,35 @@ internal sealed record BanObservation(
     string? Country,
     [property: OneOf("unknown", "reachable", "stalled", "connection_limited", "sni_blocked", "port_blocked", "ip_blocked")] string Result,
     DateTimeOffset? ChangedAt,
-    string? Evidence);
+    string? Evidence
+);
 
 internal sealed record ObserverResponse(
     string Name,
-    [property: Description("The networks from which it has reported.")] IReadOnlyList<ObserverNetwork> Networks);
+    [property: Description("The networks from which it has reported.")] IReadOnlyList<ObserverNetwork> Networks
+);
 
 internal sealed record ObserverNetwork(
     string Network,
     string? Country,
     DateTimeOffset LastSeenAt,
-    [property: Description("Whether it reaches no server at all. Its reports are then ignored.")] bool Isolated);
+    [property: Description("Whether it reaches no server at all. Its reports are then ignored.")] bool Isolated
+);
 
 internal sealed record ObserverConfigResponse(IReadOnlyList<string> Observers, double IntervalSeconds);
 
 internal sealed record CreateProbeRequest(
     string Name,
     [property: Description("The network that the probe runs in. The default is its name.")] string? Network = null,
-    string? Country = null);
+    string? Country = null
+);
 
 internal sealed record ProbeTokenResponse(
     string Name,
     string Network,
     string? Country,
-    [property: Description("The argument of 'nexaloak probe'. It is shown only once, and is null in a dry run.")] string? Token);
+    [property: Description("The argument of 'nexaloak probe'. It is shown only once, and is null in a dry run.")] string? Token
+);
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(NameRequest))]

@@ -9,7 +9,8 @@ internal sealed record MeshResponse(
     [property: Description("Increases whenever the routing table changes.")] ulong RoutesVersion,
     string RoutesHash,
     IReadOnlyList<MeshLatencyOverride> LatencyOverrides,
-    IReadOnlyList<MeshServer> Servers);
+    IReadOnlyList<MeshServer> Servers
+);
 
 internal sealed record MeshServer(
     string Name,
@@ -18,17 +19,20 @@ internal sealed record MeshServer(
     [property: Description("The version of the routing table that the server uses.")] ulong RoutesVersion,
     bool UpToDate,
     string? Error,
-    IReadOnlyList<MeshServerLink> Links);
+    IReadOnlyList<MeshServerLink> Links
+);
 
 internal sealed record MeshServerLink(
     string To,
     [property: Description("Latency of the direct link. Null if it is down.")] double? LatencyMs,
-    [property: Description("The servers that packets pass, ending with the destination.")] IReadOnlyList<string> Hops);
+    [property: Description("The servers that packets pass, ending with the destination.")] IReadOnlyList<string> Hops
+);
 
 internal sealed record MeshLatencyOverride(
     [property: Description("A server, or 'any'.")] string From,
     [property: Description("A server, or 'any'.")] string To,
-    double LatencyMs);
+    double LatencyMs
+);
 
 internal sealed record MeshSettingsRequest(
     double? SendPingIntervalSeconds = null,
@@ -39,7 +43,8 @@ internal sealed record MeshSettingsRequest(
     double? JitterToleranceMultiplier = null,
     double? DampingResistance = null,
     double? AdditionalCostMs = null,
-    bool? StaticMode = null);
+    bool? StaticMode = null
+);
 
 internal sealed record MeshSettingsResponse(
     double SendPingIntervalSeconds,
@@ -50,31 +55,36 @@ internal sealed record MeshSettingsResponse(
     double JitterToleranceMultiplier,
     [property: Description("Weight of the previous latency in a new measurement, from 0 to below 1.")] double DampingResistance,
     [property: Description("The default cost of passing through a server.")] double AdditionalCostMs,
-    [property: Description("Whether routes are set manually.")] bool StaticMode);
+    [property: Description("Whether routes are set manually.")] bool StaticMode
+);
 
 internal sealed record MeshPathRequest(string From, string To);
 
 internal sealed record MeshPathResponse(
     [property: Description("The servers that packets pass, including both ends.")] IReadOnlyList<string> Servers,
     [property: Description("Null if a link on the path is down.")] double? LatencyMs,
-    [property: Description("Latency of the direct link. Null if it is down.")] double? DirectLatencyMs);
+    [property: Description("Latency of the direct link. Null if it is down.")] double? DirectLatencyMs
+);
 
 internal sealed record MeshCostRequest(
     string Name,
-    [property: Description("Latency that a route must save to pass through the server. Null removes the override.")] double? CostMs = null);
+    [property: Description("Latency that a route must save to pass through the server. Null removes the override.")] double? CostMs = null
+);
 
 internal sealed record MeshCostResponse(string Name, [property: Description("Null without an override.")] double? CostMs);
 
 internal sealed record MeshLatencyRequest(
     [property: Description("A server, or 'any'.")] string From,
     [property: Description("A server, or 'any'.")] string To,
-    [property: Description("Replaces the measured latency. Null removes the override.")] double? LatencyMs = null);
+    [property: Description("Replaces the measured latency. Null removes the override.")] double? LatencyMs = null
+);
 
 internal sealed record MeshLatencyResponse(
     string From,
     string To,
     [property: Description("Null without an override.")] double? LatencyMs,
-    [property: Description("All overrides of the mesh.")] IReadOnlyList<MeshLatencyOverride> LatencyOverrides);
+    [property: Description("All overrides of the mesh.")] IReadOnlyList<MeshLatencyOverride> LatencyOverrides
+);
 
 internal sealed record MeshMessageRequest([property: Description("One line.")] string Text);
 
@@ -86,7 +96,8 @@ internal sealed record CreateExternalPeerRequest(
     string Name,
     [property: Description("The peer's WireGuard public key, in Base64.")] string PublicKey,
     [property: Description("Determines the peer's address. The default is a free ID.")] ulong? Id = null,
-    [property: Description("The server that the peer connects to. The default is the one with the fewest peers.")] string? Gateway = null);
+    [property: Description("The server that the peer connects to. The default is the one with the fewest peers.")] string? Gateway = null
+);
 
 internal sealed record MoveExternalPeerRequest(string Name, string Gateway);
 
@@ -96,9 +107,12 @@ internal sealed record ExternalPeerResponse(
     [property: Description("The peer's address inside the mesh.")] string Address,
     [property: Description("Null if the server has left the fleet.")] string? Gateway,
     string PublicKey,
-    DateTimeOffset CreatedAt)
+    DateTimeOffset CreatedAt
+)
 {
-    [Description("The WireGuard configuration, without the private key. Null in lists and dry runs, and if the gateway is not in the mesh.")]
+    [Description(
+        "The WireGuard configuration, without the private key. Null in lists and dry runs, and if the gateway is not in the mesh."
+    )]
     public string? Configuration { get; init; }
 }
 
@@ -106,7 +120,8 @@ internal sealed record EtherGuardConfigResponse(
     [property: Description("The parts of the manage API that have a password.")] IReadOnlyList<string> EnabledParts,
     IReadOnlyList<string> DisabledParts,
     [property: Description("Whether EdgeTemplate names a file, which is not supported.")] bool TemplateIgnored,
-    [property: Description("Mesh settings in the file, as NAME=VALUE. They are not applied.")] IReadOnlyList<string> IgnoredSettings);
+    [property: Description("Mesh settings in the file, as NAME=VALUE. They are not applied.")] IReadOnlyList<string> IgnoredSettings
+);
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(EmptyRequest))]

@@ -11,7 +11,8 @@ internal sealed record RelayResponse(
     [property: OneOf("pending", "up", "down")] string State,
     IReadOnlyList<RelayPortMapping> Ports,
     [property: Description("Whether the server connects to the relay server, because it is behind NAT.")] bool Reverse,
-    string? Error);
+    string? Error
+);
 
 internal sealed record RelayPortMapping(int PublicPort, int TargetPort);
 
@@ -20,7 +21,8 @@ internal sealed record RelayServerRequest([property: Description("In API v1 the 
 internal sealed record RelayServerResponse(
     string Name,
     string Address,
-    [property: Description("Whether it may forward traffic to other servers.")] bool Enabled);
+    [property: Description("Whether it may forward traffic to other servers.")] bool Enabled
+);
 
 internal sealed record PublicAddressRequest(string Name, [property: Description("An IPv4 address.")] string Address);
 
@@ -29,12 +31,14 @@ internal sealed record PublicAddressResponse(string Name, string Address);
 internal sealed record NatRequest(
     [property: Description("The IPv4 address of the relay server to prefer.")] string? PreferredRelay = null,
     [property: Description("Ports to forward besides the VPN service's.")] IReadOnlyList<int>? AddPorts = null,
-    IReadOnlyList<int>? RemovePorts = null);
+    IReadOnlyList<int>? RemovePorts = null
+);
 
 internal sealed record NatResponse(
     string? PreferredRelay,
     [property: Description("Whether that server relays traffic. Null without a preference.")] bool? PreferredRelayAvailable,
-    [property: Description("Ports that are forwarded besides the VPN service's.")] IReadOnlyList<int> Ports);
+    [property: Description("Ports that are forwarded besides the VPN service's.")] IReadOnlyList<int> Ports
+);
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(PageRequest))]

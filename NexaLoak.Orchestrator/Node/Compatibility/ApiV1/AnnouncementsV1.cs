@@ -14,14 +14,15 @@ namespace NexaLoak.Orchestrator.Compatibility.ApiV1;
 internal static class AnnouncementsV1
 {
     public static V1Route[] Routes =>
-    [
-        new ListRoute(),
-        new V1Route<CreateAnnouncementRequest, AnnouncementResponse>(AnnouncementOperations.Create, "POST /announcements", (one, _) =>
-            one.Number is null ? "Everybody was told already." : $"Everybody is told. This is announcement {one.Number}.")
-        {
-            DryRunText = (one, _) => $"Everybody would be told: {one.Text}",
-        },
-    ];
+        [
+            new ListRoute(),
+            new V1Route<CreateAnnouncementRequest, AnnouncementResponse>(AnnouncementOperations.Create, "POST /announcements", (one, _) =>
+                one.Number is null ? "Everybody was told already." : $"Everybody is told. This is announcement {one.Number}."
+            )
+            {
+                DryRunText = (one, _) => $"Everybody would be told: {one.Text}",
+            },
+        ];
 
     // Returns the list, or server-sent events if the caller accepts them.
     private sealed class ListRoute() : V1Route(AnnouncementOperations.List, "GET /announcements")
@@ -36,10 +37,17 @@ internal static class AnnouncementsV1
             }
 
             IReadOnlyList<AnnouncementResponse> all = ((Page<AnnouncementResponse>)response).Items;
-            IEnumerable<string> lines = all.Select(one => $"{one.Number}  {Words.Moment(one.CreatedAt.ToUnixTimeMilliseconds())}  {one.Text}");
-            return new ApiResult(
-                all.Count == 0 ? "Nothing is announced." : string.Join('\n', lines),
-                () => new JsonArray([.. all.Select(one => new JsonObject { ["number"] = one.Number, ["at"] = one.CreatedAt, ["text"] = one.Text })]));
+            IEnumerable<string> lines = all.Select(one =>
+                $"{one.Number}  {Words.Moment(one.CreatedAt.ToUnixTimeMilliseconds())}  {one.Text}"
+            );
+            return new ApiResult(all.Count == 0 ? "Nothing is announced." : string.Join('\n', lines), () => new JsonArray([
+                    .. all.Select(one => new JsonObject
+                    {
+                        ["number"] = one.Number,
+                        ["at"] = one.CreatedAt,
+                        ["text"] = one.Text,
+                    }),
+                ]));
         }
     }
 

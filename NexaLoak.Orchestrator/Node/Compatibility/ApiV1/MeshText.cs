@@ -27,7 +27,8 @@ internal static class MeshText
             Given("JitterToleranceMultiplier", all.JitterToleranceMultiplier),
             Given("DampingResistance", all.DampingResistance),
             Given("AdditionalCost", all.AdditionalCostMs),
-            Has("StaticMode") ? all.StaticMode : null);
+            Has("StaticMode") ? all.StaticMode : null
+        );
 
         bool Has(string name) => words.Any(word => word.Split('=')[0].Trim().Equals(name, StringComparison.OrdinalIgnoreCase));
 
@@ -43,20 +44,32 @@ internal static class MeshText
         new(from, to, typed == Measured ? null : ParseMilliseconds(typed, $"'{Measured}' for what is measured"));
 
     /// <summary>The settings as <c>NAME=VALUE</c>.</summary>
-    public static IEnumerable<string> Lines(MeshSettingsResponse settings) => SettingWords.Of(MeshMapping.Apply(
-        new MeshSettingsRequest(
-            settings.SendPingIntervalSeconds, settings.PeerAliveTimeoutSeconds, settings.TimeoutCheckIntervalSeconds,
-            settings.RecalculateCoolDownSeconds, settings.JitterToleranceMs, settings.JitterToleranceMultiplier,
-            settings.DampingResistance, settings.AdditionalCostMs, settings.StaticMode),
-        new MeshSettings()));
+    public static IEnumerable<string> Lines(MeshSettingsResponse settings) =>
+        SettingWords.Of(
+            MeshMapping.Apply(
+                new MeshSettingsRequest(
+                    settings.SendPingIntervalSeconds,
+                    settings.PeerAliveTimeoutSeconds,
+                    settings.TimeoutCheckIntervalSeconds,
+                    settings.RecalculateCoolDownSeconds,
+                    settings.JitterToleranceMs,
+                    settings.JitterToleranceMultiplier,
+                    settings.DampingResistance,
+                    settings.AdditionalCostMs,
+                    settings.StaticMode
+                ),
+                new MeshSettings()
+            )
+        );
 
     /// <summary>The settings, one per line.</summary>
     public static string Describe(MeshSettingsResponse settings) => string.Join('\n', Lines(settings));
 
     /// <summary>The result of setting a cost.</summary>
-    public static string Describe(MeshCostResponse cost) => cost.CostMs is { } ms
-        ? $"A way through {cost.Name} has to save {Exact(ms)}."
-        : $"It costs what {cost.Name} says itself to go through it, or else what all cost.";
+    public static string Describe(MeshCostResponse cost) =>
+        cost.CostMs is { } ms
+            ? $"A way through {cost.Name} has to save {Exact(ms)}."
+            : $"It costs what {cost.Name} says itself to go through it, or else what all cost.";
 
     /// <summary>The result of setting a latency.</summary>
     public static string Describe(MeshLatencyResponse link)
@@ -72,7 +85,8 @@ internal static class MeshText
     public static string Describe(MeshPathResponse path)
     {
         string route = string.Join(" → ", path.Servers);
-        string direct = path.Servers.Count == 2 ? ""
+        string direct =
+            path.Servers.Count == 2 ? ""
             : path.DirectLatencyMs is { } link ? $" The link between the two takes {Rounded(link)}."
             : " The two don't reach each other straight.";
         return path.LatencyMs is { } latency
@@ -87,14 +101,20 @@ internal static class MeshText
     public static string Describe(EtherGuardConfigResponse config)
     {
         string disabled = config.DisabledParts.Count > 0 ? $" Without a password, and off: {Words.List(config.DisabledParts)}." : "";
-        string parts = config.EnabledParts.Count == 0 ? "The manage API is off: no part has a password."
-            : $"The manage API answers below {ManageEndpoints.Prefix} to those who know the password for {Words.List(config.EnabledParts)}."
-                + disabled;
-        string template = !config.TemplateIgnored ? ""
+        string parts =
+            config.EnabledParts.Count == 0
+                ? "The manage API is off: no part has a password."
+                : $"The manage API answers below {ManageEndpoints.Prefix} "
+                    + $"to those who know the password for {Words.List(config.EnabledParts)}."
+                    + disabled;
+        string template = !config.TemplateIgnored
+            ? ""
             : "\nEdgeTemplate names a file of EtherGuard's, which has no meaning here. "
                 + "Write lines of a WireGuard configuration in its place, or leave it out.";
-        string settings = config.IgnoredSettings.Count == 0 ? ""
-            : $"\nWhat the document says of the mesh itself is set by: nexaloak mesh set {string.Join(' ', config.IgnoredSettings)}";
+        string settings =
+            config.IgnoredSettings.Count == 0
+                ? ""
+                : $"\nWhat the document says of the mesh itself is set by: nexaloak mesh set {string.Join(' ', config.IgnoredSettings)}";
         return parts + template + settings;
     }
 
@@ -102,6 +122,9 @@ internal static class MeshText
 
     private static string Rounded(double ms) => string.Create(CultureInfo.InvariantCulture, $"{ms:0.#} ms");
 
-    private static double? ParseMilliseconds(string typed, string otherwise) => MeshMapping.FromThousandths(SettingWords.ReadThousandths(typed))
-        ?? throw OperatorException.Invalid($"{FleetRules.ToText(typed)} is no number of milliseconds. Take one such as 10, or {otherwise}.");
+    private static double? ParseMilliseconds(string typed, string otherwise) =>
+        MeshMapping.FromThousandths(SettingWords.ReadThousandths(typed))
+        ?? throw OperatorException.Invalid(
+            $"{FleetRules.ToText(typed)} is no number of milliseconds. Take one such as 10, or {otherwise}."
+        );
 }

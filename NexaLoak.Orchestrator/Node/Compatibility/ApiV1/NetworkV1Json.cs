@@ -9,7 +9,10 @@ internal sealed record V1MeshSettingsQuery([property: Description("NAME=VALUE, o
 internal sealed record V1MeshCostQuery(string Server, [property: Description("Milliseconds, or -1 to remove the override.")] string Ms);
 
 internal sealed record V1MeshLatencyQuery(
-    string From, string To, [property: Description("Milliseconds, or 'auto' to remove the override.")] string Ms);
+    string From,
+    string To,
+    [property: Description("Milliseconds, or 'auto' to remove the override.")] string Ms
+);
 
 internal sealed record V1GuestQuery(string Name, string Key, ulong? Id = null, string? Gate = null);
 

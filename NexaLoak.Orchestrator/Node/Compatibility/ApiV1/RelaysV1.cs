@@ -13,53 +13,74 @@ namespace NexaLoak.Orchestrator.Compatibility.ApiV1;
 internal static class RelaysV1
 {
     public static V1Route[] Routes =>
-    [
-        new V1Route<PageRequest, Page<RelayResponse>>(RelayOperations.List, "GET /relays/", (_, context) => RelayTable.Of(context.Fleet))
-        {
-            Json = (_, context) => RelayTable.ToJson(context.Fleet),
-        },
-        P2prcList(
-            RelayOperations.ListServers, "GET /relays/servers",
-            context => RelayLists.Servers(context.Fleet, context.Get<OwnSightings>().Responses)),
-        P2prcList(RelayOperations.List, "GET /relays/mappings", context => RelayLists.Mappings(context.Fleet)),
-        P2prcList(
-            RelayOperations.List, "GET /relays/addresses",
-            context => RelayLists.Addresses(context.Fleet, context.Get<OwnSightings>().Responses)),
-        new V1Route<RelayServerRequest, RelayServerResponse>(RelayOperations.EnableServer, "POST /relays/serve", (server, _) =>
-            $"{server.Name} leads the users of others on where they need it. "
-            + $"Let its firewall and its provider's pass the ports {PortTable.First} to {PortTable.Last}, by TCP and UDP.")
-        {
-            DryRunText = (server, _) => $"{server.Name} would lead the users of others on.",
-        },
-        new V1Route<RelayServerRequest, RelayServerResponse>(RelayOperations.DisableServer, "POST /relays/stop", (server, _) =>
-            $"{server.Name} leads nobody on any more. Others take its place, as far as there are any.")
-        {
-            DryRunText = (server, _) => $"{server.Name} would lead nobody on any more.",
-        },
-        new V1Route<PublicAddressRequest, PublicAddressResponse>(RelayOperations.SetPublicAddress, "POST /relays/disconnect", (server, _) =>
-            $"Users reach {server.Name} at {server.Address} from now on. It comes into the domain once the others have found it well.")
-        {
-            Query = V1Query.Of(NetworkV1Json.Instance.V1RelayDisconnectQuery, query => new PublicAddressRequest(query.Server, query.Address)),
-            DryRunText = (server, _) => $"Users would reach {server.Name} at {server.Address}, and through others no longer.",
-        },
-        new V1Route<NatRequest, NatResponse>(NatOperations.RequestRelays, "POST /relays/wish", (nat, _) => Describe(nat))
-        {
-            Query = V1Query.Of(NetworkV1Json.Instance.V1RelayWishQuery, query => new NatRequest(query.Through, query.Port, query.Without)),
-            DryRunText = (_, _) => "Users would reach this server through relays. Nothing was changed.",
-        },
-    ];
+        [
+            new V1Route<PageRequest, Page<RelayResponse>>(RelayOperations.List, "GET /relays/", (_, context) =>
+                RelayTable.Of(context.Fleet)
+            )
+            {
+                Json = (_, context) => RelayTable.ToJson(context.Fleet),
+            },
+            P2prcList(RelayOperations.ListServers, "GET /relays/servers", context =>
+                RelayLists.Servers(context.Fleet, context.Get<OwnSightings>().Responses)
+            ),
+            P2prcList(RelayOperations.List, "GET /relays/mappings", context => RelayLists.Mappings(context.Fleet)),
+            P2prcList(RelayOperations.List, "GET /relays/addresses", context =>
+                RelayLists.Addresses(context.Fleet, context.Get<OwnSightings>().Responses)
+            ),
+            new V1Route<RelayServerRequest, RelayServerResponse>(RelayOperations.EnableServer, "POST /relays/serve", (server, _) =>
+                $"{server.Name} leads the users of others on where they need it. "
+                + $"Let its firewall and its provider's pass the ports {PortTable.First} to {PortTable.Last}, by TCP and UDP."
+            )
+            {
+                DryRunText = (server, _) => $"{server.Name} would lead the users of others on.",
+            },
+            new V1Route<RelayServerRequest, RelayServerResponse>(RelayOperations.DisableServer, "POST /relays/stop", (server, _) =>
+                $"{server.Name} leads nobody on any more. Others take its place, as far as there are any."
+            )
+            {
+                DryRunText = (server, _) => $"{server.Name} would lead nobody on any more.",
+            },
+            new V1Route<PublicAddressRequest, PublicAddressResponse>(
+                RelayOperations.SetPublicAddress,
+                "POST /relays/disconnect",
+                (server, _) =>
+                    $"Users reach {server.Name} at {server.Address} from now on. "
+                    + "It comes into the domain once the others have found it well."
+            )
+            {
+                Query = V1Query.Of(NetworkV1Json.Instance.V1RelayDisconnectQuery, query => new PublicAddressRequest(
+                    query.Server,
+                    query.Address
+                )),
+                DryRunText = (server, _) => $"Users would reach {server.Name} at {server.Address}, and through others no longer.",
+            },
+            new V1Route<NatRequest, NatResponse>(NatOperations.RequestRelays, "POST /relays/wish", (nat, _) => Describe(nat))
+            {
+                Query = V1Query.Of(NetworkV1Json.Instance.V1RelayWishQuery, query => new NatRequest(
+                    query.Through,
+                    query.Port,
+                    query.Without
+                )),
+                DryRunText = (_, _) => "Users would reach this server through relays. Nothing was changed.",
+            },
+        ];
 
     // Its text form is JSON too.
     private static V1Route<PageRequest, TResponse> P2prcList<TResponse>(
-        ApiOperation<PageRequest, TResponse> operation, string route, Func<RequestContext, JsonNode> list)
+        ApiOperation<PageRequest, TResponse> operation,
+        string route,
+        Func<RequestContext, JsonNode> list
+    )
         where TResponse : class =>
         new(operation, route, (_, context) => list(context).ToJsonString()) { Json = (_, context) => list(context) };
 
     private static string Describe(NatResponse nat)
     {
-        string ports = nat.Ports.Count == 0 ? ""
-            : $", and besides its VPN service {(nat.Ports.Count == 1 ? "port" : "the ports")} "
-                + Words.List([.. nat.Ports.Select(port => $"{port}")]);
+        string ports =
+            nat.Ports.Count == 0
+                ? ""
+                : $", and besides its VPN service {(nat.Ports.Count == 1 ? "port" : "the ports")} "
+                    + Words.List([.. nat.Ports.Select(port => $"{port}")]);
         string preferred = nat.PreferredRelayAvailable switch
         {
             null => "",

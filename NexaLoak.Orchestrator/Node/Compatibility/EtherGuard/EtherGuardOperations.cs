@@ -12,12 +12,22 @@ namespace NexaLoak.Orchestrator.Compatibility.EtherGuard;
 internal static class EtherGuardOperations
 {
     public static readonly ApiOperation<ContentRequest, EtherGuardConfigResponse> SetConfig = new(
-        MeshOperations.Json, "setEtherGuardConfig", "PUT /mesh/etherguard-config", Scopes.Admin,
-        "Set the passwords of EtherGuard's manage API, and the template for external peers.", SetConfigAsync);
+        MeshOperations.Json,
+        "setEtherGuardConfig",
+        "PUT /mesh/etherguard-config",
+        Scopes.Admin,
+        "Set the passwords of EtherGuard's manage API, and the template for external peers.",
+        SetConfigAsync
+    );
 
     public static readonly ApiOperation<ContentRequest, MeshResponse> SetRoutes = new(
-        MeshOperations.Json, "setMeshRoutes", "PUT /mesh/routes", Scopes.Operate,
-        "Set the routes of a mesh in static mode from EtherGuard's NextHopTable.", SetRoutesAsync)
+        MeshOperations.Json,
+        "setMeshRoutes",
+        "PUT /mesh/routes",
+        Scopes.Operate,
+        "Set the routes of a mesh in static mode from EtherGuard's NextHopTable.",
+        SetRoutesAsync
+    )
     {
         Recover = (_, context) => MeshMapping.ToResponse(context.Fleet),
     };
@@ -31,7 +41,9 @@ internal static class EtherGuardOperations
 
     private static async Task<MeshResponse> SetRoutesAsync(ContentRequest request, RequestContext context)
     {
-        await context.SendAsync(new Command { SetNextHops = OperatorException.Validate(() => NextHopTable.Parse(request.Content, context.Fleet)) });
+        await context.SendAsync(
+            new Command { SetNextHops = OperatorException.Validate(() => NextHopTable.Parse(request.Content, context.Fleet)) }
+        );
         return MeshMapping.ToResponse(context.Fleet);
     }
 }

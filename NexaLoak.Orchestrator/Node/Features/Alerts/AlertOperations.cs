@@ -15,35 +15,67 @@ internal static class AlertOperations
     private static readonly AlertsJson Json = new(ContractJson.CreateOptions());
 
     public static readonly ApiOperation<PageRequest, Page<AlertResponse>> List = new(
-        Json, "listAlerts", "GET /alerts", Scopes.Read, "List the open alerts.",
-        (request, context) => context.Page(
-            request, context.Fleet.Alerts.Open, alert => alert.Key,
-            alert => new AlertResponse(alert.Key, alert.Value.Text, Timestamp.Of(alert.Value.SinceUnixMs))));
+        Json,
+        "listAlerts",
+        "GET /alerts",
+        Scopes.Read,
+        "List the open alerts.",
+        (request, context) =>
+            context.Page(
+                request,
+                context.Fleet.Alerts.Open,
+                alert => alert.Key,
+                alert => new AlertResponse(alert.Key, alert.Value.Text, Timestamp.Of(alert.Value.SinceUnixMs))
+            )
+    );
 
     public static readonly ApiOperation<ContentRequest, AlertConfigResponse> SetConfig = new(
-        Json, "setAlertConfig", "PUT /alert-config", Scopes.Admin, "Replace the configuration of alert channels and chat bots.", SetConfigAsync);
+        Json,
+        "setAlertConfig",
+        "PUT /alert-config",
+        Scopes.Admin,
+        "Replace the configuration of alert channels and chat bots.",
+        SetConfigAsync
+    );
 
     public static readonly ApiOperation<EmptyRequest, AlertConfigResponse> Test = new(
-        Json, "testAlertConfig", "POST /alert-config/test", Scopes.Admin, "Send a test message to every channel.",
-        (_, context) => TestAsync(context));
+        Json,
+        "testAlertConfig",
+        "POST /alert-config/test",
+        Scopes.Admin,
+        "Send a test message to every channel.",
+        (_, context) => TestAsync(context)
+    );
 
     public static readonly ApiOperation<PageRequest, Page<AlertMuteResponse>> ListMutes = new(
-        Json, "listAlertMutes", "GET /alert-mutes", Scopes.Read, "List the active mutes.",
-        (request, context) => context.Page(request, ActiveMutes(context), mute => mute.Server ?? "", mute => mute));
+        Json,
+        "listAlertMutes",
+        "GET /alert-mutes",
+        Scopes.Read,
+        "List the active mutes.",
+        (request, context) => context.Page(request, ActiveMutes(context), mute => mute.Server ?? "", mute => mute)
+    );
 
     public static readonly ApiOperation<AlertMuteRequest, AlertMuteResponse> Mute = new(
-        Json, "muteAlerts", "POST /alert-mutes", Scopes.Operate, "Mute or unmute the alerts of one server, or all alerts.", MuteAsync);
+        Json,
+        "muteAlerts",
+        "POST /alert-mutes",
+        Scopes.Operate,
+        "Mute or unmute the alerts of one server, or all alerts.",
+        MuteAsync
+    );
 
     /// <summary>Registers the feature.</summary>
-    public static IServiceCollection AddAlerts(this IServiceCollection services) => services
-        .AddSingleton<AlertDocument>()
-        .AddSingleton<AlertPlanReader>()
-        .AddSingleton<Messenger>()
-        .AddSingleton<ChatDesk>()
-        .AddController<NoLeaderWatch>()
-        .AddController<AlertController>()
-        .AddController<ChatController>()
-        .AddController<Announcer>();
+    public static IServiceCollection AddAlerts(this IServiceCollection services) =>
+        services
+            .AddSingleton<AlertDocument>()
+            .AddSingleton<AlertPlanReader>()
+            .AddSingleton<Messenger>()
+            .AddSingleton<ChatDesk>()
+            .AddController<NoLeaderWatch>()
+            .AddController<AlertController>()
+            .AddController<ChatController>()
+            .AddController<Announcer>();
 
     /// <summary>Adds the routes.</summary>
     public static void MapAlerts(this IEndpointRouteBuilder routes) => routes.MapOperations(List, SetConfig, Test, ListMutes, Mute);
@@ -70,9 +102,12 @@ internal static class AlertOperations
             throw new OperatorException("The fleet does not know whom to tell. Say so with 'nexaloak alerts set FILE'.");
         }
 
-        IReadOnlyList<string> failures = context.IsDryRun ? []
+        IReadOnlyList<string> failures = context.IsDryRun
+            ? []
             : await context.Get<Messenger>().TellAsync(plan, $"This is a test, sent by {context.Caller.Name}.", context.Cancellation);
-        return failures.Count == 0 ? ToResponse(plan) : throw OperatorException.Unavailable($"Not all could be told. {string.Join(' ', failures)}");
+        return failures.Count == 0
+            ? ToResponse(plan)
+            : throw OperatorException.Unavailable($"Not all could be told. {string.Join(' ', failures)}");
     }
 
     private static async Task<AlertMuteResponse> MuteAsync(AlertMuteRequest request, RequestContext context)
@@ -84,7 +119,12 @@ internal static class AlertOperations
 
         long now = context.NowUnixMs;
         long until = request.Minutes == 0 ? 0 : now + (request.Minutes * TimeSpan.MillisecondsPerMinute);
-        await context.SendAsync(new Command { MuteAlerts = new MuteAlerts { Server = request.Server ?? "", UntilUnixMs = until } });
+        await context.SendAsync(
+            new Command
+            {
+                MuteAlerts = new MuteAlerts { Server = request.Server ?? "", UntilUnixMs = until },
+            }
+        );
         return ToMute(request.Server ?? "", until, now);
     }
 
@@ -92,7 +132,10 @@ internal static class AlertOperations
     private static AlertConfigResponse ToResponse(AlertPlan plan) =>
         new([.. plan.Webhooks.Select(webhook => webhook.Host), .. plan.Chats.Select(chat => chat.Kind)], plan.After.TotalSeconds);
 
-    private static AlertMuteResponse ToMute(string server, long untilUnixMs, long nowUnixMs) => new(
-        server.Length == 0 ? null : server, Timestamp.OrNull(untilUnixMs),
-        (int)Math.Ceiling(Math.Max(0, untilUnixMs - nowUnixMs) / (double)TimeSpan.MillisecondsPerMinute));
+    private static AlertMuteResponse ToMute(string server, long untilUnixMs, long nowUnixMs) =>
+        new(
+            server.Length == 0 ? null : server,
+            Timestamp.OrNull(untilUnixMs),
+            (int)Math.Ceiling(Math.Max(0, untilUnixMs - nowUnixMs) / (double)TimeSpan.MillisecondsPerMinute)
+        );
 }

@@ -14,16 +14,31 @@ internal static class AnnouncementOperations
     private static readonly AnnouncementsJson Json = new(ContractJson.CreateOptions());
 
     public static readonly ApiOperation<ListAnnouncementsRequest, Page<AnnouncementResponse>> List = new(
-        Json, "listAnnouncements", "GET /announcements", Scopes.Read, "List the announcements that have not expired.",
-        (request, context) => context.Page(
-            request, context.Fleet.Announcements.After(request.After ?? 0, context.NowUnixMs), one => Paging.KeyOf(one.Number), ToResponse))
+        Json,
+        "listAnnouncements",
+        "GET /announcements",
+        Scopes.Read,
+        "List the announcements that have not expired.",
+        (request, context) =>
+            context.Page(
+                request,
+                context.Fleet.Announcements.After(request.After ?? 0, context.NowUnixMs),
+                one => Paging.KeyOf(one.Number),
+                ToResponse
+            )
+    )
     {
         IsOpen = true,
     };
 
     public static readonly ApiOperation<CreateAnnouncementRequest, AnnouncementResponse> Create = new(
-        Json, "createAnnouncement", "POST /announcements", Scopes.Operate,
-        "Publish an announcement to dashboards, programs, chats and subscriptions.", CreateAsync)
+        Json,
+        "createAnnouncement",
+        "POST /announcements",
+        Scopes.Operate,
+        "Publish an announcement to dashboards, programs, chats and subscriptions.",
+        CreateAsync
+    )
     {
         Creates = true,
     };
@@ -39,7 +54,10 @@ internal static class AnnouncementOperations
             throw OperatorException.Invalid($"An announcement lasts for 1 to {MaxHours} hours.");
         }
 
-        string[] lines = request.Text.Split((char[])['\r', '\n', '\t'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        string[] lines = request.Text.Split(
+            (char[])['\r', '\n', '\t'],
+            StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries
+        );
         long now = context.NowUnixMs;
         var announce = new Announce { Text = string.Join(' ', lines), UntilUnixMs = now + (hours * TimeSpan.MillisecondsPerHour) };
         ulong number = (await context.SendAsync(new Command { Announce = announce })).Number;

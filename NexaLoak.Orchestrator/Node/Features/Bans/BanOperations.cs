@@ -13,32 +13,62 @@ internal static class BanOperations
     public static readonly BansJson Json = new(ContractJson.CreateOptions());
 
     public static readonly ApiOperation<PageRequest, Page<BanResponse>> List = new(
-        Json, "listBans", "GET /bans", Scopes.Read, "List each server's ban state, and which networks reach it.",
+        Json,
+        "listBans",
+        "GET /bans",
+        Scopes.Read,
+        "List each server's ban state, and which networks reach it.",
         (request, context) =>
-            context.Page(request, context.Fleet.Nodes.Values, node => node.Name, node => BanMapping.ToResponse(node, context.Fleet.Bans)));
+            context.Page(request, context.Fleet.Nodes.Values, node => node.Name, node => BanMapping.ToResponse(node, context.Fleet.Bans))
+    );
 
     public static readonly ApiOperation<NameRequest, BanResponse> Confirm = new(
-        Json, "confirmBan", "POST /bans/{name}/confirm", Scopes.Operate, "Mark a server as banned, which removes it from DNS.",
-        (request, context) => SettleAsync(request, isBanned: true, context))
+        Json,
+        "confirmBan",
+        "POST /bans/{name}/confirm",
+        Scopes.Operate,
+        "Mark a server as banned, which removes it from DNS.",
+        (request, context) => SettleAsync(request, isBanned: true, context)
+    )
     {
         Recover = Read,
     };
 
     public static readonly ApiOperation<NameRequest, BanResponse> Clear = new(
-        Json, "clearBan", "POST /bans/{name}/clear", Scopes.Operate, "Mark a server as not banned, and dismiss the current reports.",
-        (request, context) => SettleAsync(request, isBanned: false, context))
+        Json,
+        "clearBan",
+        "POST /bans/{name}/clear",
+        Scopes.Operate,
+        "Mark a server as not banned, and dismiss the current reports.",
+        (request, context) => SettleAsync(request, isBanned: false, context)
+    )
     {
         Recover = Read,
     };
 
     public static readonly ApiOperation<PageRequest, Page<ObserverResponse>> ListObservers = new(
-        Json, "listObservers", "GET /observers", Scopes.Read, "List the configured observers, without their addresses.",
-        (request, context) => context.Page(
-            request, context.Get<ObservationPlanReader>().Current.Sources, source => source.Name,
-            source => BanMapping.ToObserver(source.Name, context.Fleet.Bans)));
+        Json,
+        "listObservers",
+        "GET /observers",
+        Scopes.Read,
+        "List the configured observers, without their addresses.",
+        (request, context) =>
+            context.Page(
+                request,
+                context.Get<ObservationPlanReader>().Current.Sources,
+                source => source.Name,
+                source => BanMapping.ToObserver(source.Name, context.Fleet.Bans)
+            )
+    );
 
     public static readonly ApiOperation<ContentRequest, ObserverConfigResponse> SetObserverConfig = new(
-        Json, "setObserverConfig", "PUT /observer-config", Scopes.Operate, "Replace the observer configuration.", SetObserverConfigAsync);
+        Json,
+        "setObserverConfig",
+        "PUT /observer-config",
+        Scopes.Operate,
+        "Replace the observer configuration.",
+        SetObserverConfigAsync
+    );
 
     /// <summary>Adds the routes.</summary>
     public static void MapBans(this IEndpointRouteBuilder routes) =>
@@ -46,13 +76,20 @@ internal static class BanOperations
 
     private static async Task<BanResponse> SettleAsync(NameRequest request, bool isBanned, RequestContext context)
     {
-        await context.SendAsync(new Command { SettleBan = new SettleBan { Name = request.Name, IsBanned = isBanned } });
+        await context.SendAsync(
+            new Command
+            {
+                SettleBan = new SettleBan { Name = request.Name, IsBanned = isBanned },
+            }
+        );
         return Read(request, context);
     }
 
-    private static BanResponse Read(NameRequest request, RequestContext context) => BanMapping.ToResponse(
-        context.Fleet.Nodes.GetValueOrDefault(request.Name) ?? throw OperatorException.NotFound($"{request.Name} has left the fleet."),
-        context.Fleet.Bans);
+    private static BanResponse Read(NameRequest request, RequestContext context) =>
+        BanMapping.ToResponse(
+            context.Fleet.Nodes.GetValueOrDefault(request.Name) ?? throw OperatorException.NotFound($"{request.Name} has left the fleet."),
+            context.Fleet.Bans
+        );
 
     private static async Task<ObserverConfigResponse> SetObserverConfigAsync(ContentRequest request, RequestContext context)
     {

@@ -20,8 +20,13 @@ internal static class ProbeOperations
     private static readonly TimeSpan EndpointTimeout = TimeSpan.FromSeconds(10);
 
     public static readonly ApiOperation<CreateProbeRequest, ProbeTokenResponse> Create = new(
-        BanOperations.Json, "createProbe", "POST /probes", Scopes.Operate,
-        "Create a token for a probe. It replaces an earlier token of the same name.", CreateAsync)
+        BanOperations.Json,
+        "createProbe",
+        "POST /probes",
+        Scopes.Operate,
+        "Create a token for a probe. It replaces an earlier token of the same name.",
+        CreateAsync
+    )
     {
         Creates = true,
         IsSecurityEvent = true,
@@ -30,7 +35,13 @@ internal static class ProbeOperations
     };
 
     public static readonly ApiOperation<NameRequest, RemovedResponse> Delete = new(
-        BanOperations.Json, "deleteProbe", "DELETE /probes/{name}", Scopes.Operate, "Revoke a probe's token.", DeleteAsync)
+        BanOperations.Json,
+        "deleteProbe",
+        "DELETE /probes/{name}",
+        Scopes.Operate,
+        "Revoke a probe's token.",
+        DeleteAsync
+    )
     {
         IsSecurityEvent = true,
         Recover = (request, _) => new RemovedResponse(request.Name),
@@ -39,12 +50,14 @@ internal static class ProbeOperations
     private static async Task<ProbeTokenResponse> CreateAsync(CreateProbeRequest request, RequestContext context)
     {
         NodeDescription node = context.Get<NodeDescription>();
-        bool isReady = await context.Get<FleetRequests>()
+        bool isReady = await context
+            .Get<FleetRequests>()
             .WaitAsync(state => state.Bans.Page.Length > 0 && state.Nodes.ContainsKey(node.Name), EndpointTimeout, context.Cancellation);
         if (!isReady)
         {
             throw OperatorException.Unavailable(
-                "The servers have no page for observers yet. They get one once all of them run this version and have a leader.");
+                "The servers have no page for observers yet. They get one once all of them run this version and have a leader."
+            );
         }
 
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -63,22 +76,36 @@ internal static class ProbeOperations
         }
 
         var token = new ProbeToken(
-            admit.Name, key.ExportPkcs8PrivateKey(), node.Domain, fleet.Nodes[node.Name].ServicePort, fleet.Bans.Page,
-            context.Get<IServedPort>().IsTls, PublishedEndpoints(fleet), Pin(context.Get<IDomainCertificate>().Pem));
+            admit.Name,
+            key.ExportPkcs8PrivateKey(),
+            node.Domain,
+            fleet.Nodes[node.Name].ServicePort,
+            fleet.Bans.Page,
+            context.Get<IServedPort>().IsTls,
+            PublishedEndpoints(fleet),
+            Pin(context.Get<IDomainCertificate>().Pem)
+        );
         return new ProbeTokenResponse(admit.Name, admit.Network, admit.Country.Length == 0 ? null : admit.Country, token.ToString());
     }
 
     private static async Task<RemovedResponse> DeleteAsync(NameRequest request, RequestContext context)
     {
-        await context.SendAsync(new Command { AdmitProbe = new AdmitProbe { Name = request.Name, IsOver = true } });
+        await context.SendAsync(
+            new Command
+            {
+                AdmitProbe = new AdmitProbe { Name = request.Name, IsOver = true },
+            }
+        );
         return new RemovedResponse(request.Name);
     }
 
     private static string[] PublishedEndpoints(FleetData fleet) =>
-    [
-        .. fleet.Nodes.Values.Where(node => fleet.Published.ContainsKey(node.Address))
-            .Select(node => string.Create(CultureInfo.InvariantCulture, $"{node.Address}:{node.ServicePort}")).Take(MaxServers),
-    ];
+        [
+            .. fleet
+                .Nodes.Values.Where(node => fleet.Published.ContainsKey(node.Address))
+                .Select(node => string.Create(CultureInfo.InvariantCulture, $"{node.Address}:{node.ServicePort}"))
+                .Take(MaxServers),
+        ];
 
     private static byte[] Pin(string pem)
     {

@@ -32,7 +32,10 @@ internal sealed class MeshService(FleetRequests requests)
         var change = new ChangeMesh { Settings = { SettingsChange.Of(settings => MeshMapping.Apply(request, settings)) } };
         await requests.SendAsync(new Command { ChangeMesh = change }, cancellationToken);
         await requests.WaitAsync(
-            fleet => SettingsChange.Apply(change.Settings, fleet.Mesh.Settings) == fleet.Mesh.Settings, ApplyTimeout, cancellationToken);
+            fleet => SettingsChange.Apply(change.Settings, fleet.Mesh.Settings) == fleet.Mesh.Settings,
+            ApplyTimeout,
+            cancellationToken
+        );
         return MeshMapping.ToResponse(requests.Fleet.Mesh.Settings);
     }
 
@@ -65,7 +68,10 @@ internal sealed class MeshService(FleetRequests requests)
         }
 
         await requests.WaitAsync(
-            fleet => Find(fleet, one, other) == latency && (one == other || Find(fleet, other, one) is null), ApplyTimeout, cancellationToken);
+            fleet => Find(fleet, one, other) == latency && (one == other || Find(fleet, other, one) is null),
+            ApplyTimeout,
+            cancellationToken
+        );
         return new MeshLatencyResponse(from, to, MeshMapping.FromThousandths(latency), MeshMapping.OverridesOf(requests.Fleet));
 
         Task SendAsync(string first, string second, uint? microseconds)

@@ -20,8 +20,13 @@ internal static class NatOperations
     private static readonly TimeSpan RelayTimeout = TimeSpan.FromSeconds(5);
 
     public static readonly ApiOperation<NatRequest, NatResponse> RequestRelays = new(
-        RelayOperations.Json, "requestRelays", "POST /relay-requests", Scopes.Admin,
-        "Declare that this exit node is behind NAT, so that other servers relay its traffic. Voters refuse it.", RequestAsync);
+        RelayOperations.Json,
+        "requestRelays",
+        "POST /relay-requests",
+        Scopes.Admin,
+        "Declare that this exit node is behind NAT, so that other servers relay its traffic. Voters refuse it.",
+        RequestAsync
+    );
 
     /// <summary>Adds the route on an exit node.</summary>
     public static void MapRelayWish(this IEndpointRouteBuilder routes) => routes.MapOperations(RequestRelays);
@@ -34,7 +39,9 @@ internal static class NatOperations
         if (context.Get<NodeDescription>() is { IsExit: false } voter)
         {
             throw new OperatorException(
-                $"{voter.Name} votes, so the others have to reach it. Only a server without a vote can be behind NAT: give the command there.");
+                $"{voter.Name} votes, so the others have to reach it. "
+                    + "Only a server without a vote can be behind NAT: give the command there."
+            );
         }
 
         if (request.PreferredRelay is { Length: > 0 } address && !FleetRules.IsAddress(address))
@@ -66,20 +73,28 @@ internal static class NatOperations
         }
 
         throw OperatorException.Unavailable(
-            $"The fleet did not take it within {SendTimeout.TotalSeconds:0} s. It needs a leader, and the same version on all servers.");
+            $"The fleet did not take it within {SendTimeout.TotalSeconds:0} s. It needs a leader, and the same version on all servers."
+        );
 
         FleetNode? Self(FleetData fleet) => fleet.NodeByRaftId(raft.Id.Value);
 
-        bool IsApplied(FleetData fleet) => wish is not null && Self(fleet) is { IsBehindNat: true } self
-            && fleet.Relays.Wishes.GetValueOrDefault(self.Name) is { } held && held.IsSameAs(wish);
+        bool IsApplied(FleetData fleet) =>
+            wish is not null
+            && Self(fleet) is { IsBehindNat: true } self
+            && fleet.Relays.Wishes.GetValueOrDefault(self.Name) is { } held
+            && held.IsSameAs(wish);
     }
 
     private static RelayWish Merge(NatRequest request, FleetData fleet, FleetNode self)
     {
-        RelayWish wish = fleet.Relays.Wishes.GetValueOrDefault(self.Name, RelayWish.None)
+        RelayWish wish = fleet
+            .Relays.Wishes.GetValueOrDefault(self.Name, RelayWish.None)
             .Change(request.PreferredRelay ?? "", request.AddPorts ?? [], request.RemovePorts ?? []);
-        return wish.IsValid ? wish
-            : throw OperatorException.Invalid($"A server has at most {FleetLimits.RelayedPorts} further ports that are led to, from 1 to 65535.");
+        return wish.IsValid
+            ? wish
+            : throw OperatorException.Invalid(
+                $"A server has at most {FleetLimits.RelayedPorts} further ports that are led to, from 1 to 65535."
+            );
     }
 
     private static bool? IsRelayed(RelayWish wish, FleetData fleet) =>

@@ -13,16 +13,32 @@ namespace NexaLoak.Orchestrator.Features.Mesh.Guests;
 internal static class GuestOperations
 {
     public static readonly ApiOperation<PageRequest, Page<ExternalPeerResponse>> List = new(
-        MeshOperations.Json, "listExternalPeers", "GET /mesh/external-peers", Scopes.Operate, "List the external WireGuard peers by ID.",
+        MeshOperations.Json,
+        "listExternalPeers",
+        "GET /mesh/external-peers",
+        Scopes.Operate,
+        "List the external WireGuard peers by ID.",
         (request, context) =>
-            context.Page(request, context.Fleet.Guests.Values, guest => Paging.KeyOf(guest.Id), guest => ToResponse(guest, context.Fleet)));
+            context.Page(request, context.Fleet.Guests.Values, guest => Paging.KeyOf(guest.Id), guest => ToResponse(guest, context.Fleet))
+    );
 
     public static readonly ApiOperation<NameRequest, ExternalPeerResponse> Get = new(
-        MeshOperations.Json, "getExternalPeer", "GET /mesh/external-peers/{name}", Scopes.Operate,
-        "Show a peer, by name or ID, with its WireGuard configuration.", (request, context) => Read(request.Name, context));
+        MeshOperations.Json,
+        "getExternalPeer",
+        "GET /mesh/external-peers/{name}",
+        Scopes.Operate,
+        "Show a peer, by name or ID, with its WireGuard configuration.",
+        (request, context) => Read(request.Name, context)
+    );
 
     public static readonly ApiOperation<CreateExternalPeerRequest, ExternalPeerResponse> Create = new(
-        MeshOperations.Json, "createExternalPeer", "POST /mesh/external-peers", Scopes.Operate, "Add a peer by its public key.", CreateAsync)
+        MeshOperations.Json,
+        "createExternalPeer",
+        "POST /mesh/external-peers",
+        Scopes.Operate,
+        "Add a peer by its public key.",
+        CreateAsync
+    )
     {
         Creates = true,
         IsSecurityEvent = true,
@@ -32,8 +48,13 @@ internal static class GuestOperations
     };
 
     public static readonly ApiOperation<MoveExternalPeerRequest, ExternalPeerResponse> Move = new(
-        MeshOperations.Json, "moveExternalPeer", "PUT /mesh/external-peers/{name}/gateway", Scopes.Operate,
-        "Change a peer's gateway. The peer needs the new configuration.", MoveAsync)
+        MeshOperations.Json,
+        "moveExternalPeer",
+        "PUT /mesh/external-peers/{name}/gateway",
+        Scopes.Operate,
+        "Change a peer's gateway. The peer needs the new configuration.",
+        MoveAsync
+    )
     {
         WithoutSecrets = peer => peer with { Configuration = null },
         WithSecrets = WithConfiguration,
@@ -41,7 +62,13 @@ internal static class GuestOperations
     };
 
     public static readonly ApiOperation<NameRequest, RemovedResponse> Delete = new(
-        MeshOperations.Json, "deleteExternalPeer", "DELETE /mesh/external-peers/{name}", Scopes.Operate, "Remove a peer.", DeleteAsync)
+        MeshOperations.Json,
+        "deleteExternalPeer",
+        "DELETE /mesh/external-peers/{name}",
+        Scopes.Operate,
+        "Remove a peer.",
+        DeleteAsync
+    )
     {
         IsSecurityEvent = true,
         Recover = (request, _) => new RemovedResponse(request.Name),
@@ -57,8 +84,10 @@ internal static class GuestOperations
             Name = request.Name,
             Id = request.Id ?? 0,
             Gate = request.Gateway ?? "",
-            Key = WireGuardKey.Parse(request.PublicKey) ?? throw OperatorException.Invalid(
-                "That is no public key of WireGuard. 'wg pubkey' prints the one that belongs to a private key."),
+            Key = WireGuardKey.Parse(request.PublicKey)
+                ?? throw OperatorException.Invalid(
+                    "That is no public key of WireGuard. 'wg pubkey' prints the one that belongs to a private key."
+                ),
         };
         return Describe(await context.Get<GuestService>().AddAsync(add, context.Cancellation), context);
     }
@@ -77,21 +106,34 @@ internal static class GuestOperations
         return new RemovedResponse(guest.Name);
     }
 
-    private static ExternalPeerResponse Read(string name, RequestContext context) => Describe(context.Get<GuestService>().Find(name), context);
+    private static ExternalPeerResponse Read(string name, RequestContext context) =>
+        Describe(context.Get<GuestService>().Find(name), context);
 
     private static ExternalPeerResponse Describe(Guest guest, RequestContext context) =>
         WithConfiguration(ToResponse(guest, context.Fleet), context);
 
-    private static ExternalPeerResponse ToResponse(Guest guest, FleetData fleet) => new(
-        guest.Id, guest.Name, PrivateAddress.Of(guest.Id), fleet.NodeByRaftId(guest.Gate)?.Name, guest.Key.ToBase64(),
-        Timestamp.Of(guest.AddedUnixMs));
+    private static ExternalPeerResponse ToResponse(Guest guest, FleetData fleet) =>
+        new(
+            guest.Id,
+            guest.Name,
+            PrivateAddress.Of(guest.Id),
+            fleet.NodeByRaftId(guest.Gate)?.Name,
+            guest.Key.ToBase64(),
+            Timestamp.Of(guest.AddedUnixMs)
+        );
 
     // By the time of a repeated request, the ID may belong to another peer.
     private static ExternalPeerResponse WithConfiguration(ExternalPeerResponse peer, RequestContext context)
     {
         FleetData fleet = context.Fleet;
-        return fleet.Guests.GetValueOrDefault(peer.Id) is { } guest && guest.Key.ToBase64() == peer.PublicKey && GuestFile.HasGateway(fleet, guest)
-            ? peer with { Configuration = GuestFile.Of(fleet, guest, context.Get<ManageSettingsReader>().Current.EdgeTemplate) }
+        return
+            fleet.Guests.GetValueOrDefault(peer.Id) is { } guest
+            && guest.Key.ToBase64() == peer.PublicKey
+            && GuestFile.HasGateway(fleet, guest)
+            ? peer with
+            {
+                Configuration = GuestFile.Of(fleet, guest, context.Get<ManageSettingsReader>().Current.EdgeTemplate),
+            }
             : peer;
     }
 }
