@@ -8,6 +8,9 @@ namespace NexaLoak.Orchestrator.Api.Pipeline;
 /// <summary>The declaration of an API operation. Its v2 route, its OpenAPI entry and its treatment in the pipeline follow from it.</summary>
 internal abstract class ApiOperation
 {
+    // Any client can call an operation without a scope, so its body must stay small.
+    private const long MaxAnonymousBytes = 64 << 10;
+
     private readonly JsonSerializerContext _json;
 
     protected ApiOperation(JsonSerializerContext json, string id, string route, Scopes scope, string summary)
@@ -66,7 +69,8 @@ internal abstract class ApiOperation
     {
         IEndpointConventionBuilder endpoint = routes.MapMethods(prefix + route.Pattern, [route.Method], serve);
         var admission = new Admission(Scope, Scope) { IsOpen = IsOpen };
-        endpoint.WithMetadata(this, description, MaxUploadBytes is null ? admission : admission with { MaxRequestBodySize = MaxUploadBytes });
+        long? maxBytes = MaxUploadBytes ?? (Scope == Scopes.None ? MaxAnonymousBytes : admission.MaxRequestBodySize);
+        endpoint.WithMetadata(this, description, admission with { MaxRequestBodySize = maxBytes });
     }
 
     /// <summary>Runs the operation through the pipeline.</summary>

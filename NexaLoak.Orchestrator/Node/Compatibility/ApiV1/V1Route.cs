@@ -59,7 +59,7 @@ internal abstract class V1Route(ApiOperation operation, string route) : IRouteDe
     }
 
     /// <summary>Handles a request.</summary>
-    public async Task ServeAsync(HttpContext http)
+    public virtual async Task ServeAsync(HttpContext http)
     {
         object? input = null;
         IResult result;
