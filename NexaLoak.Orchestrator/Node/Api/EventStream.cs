@@ -5,7 +5,7 @@ using NexaLoak.Orchestrator.Fleet;
 namespace NexaLoak.Orchestrator.Api;
 
 /// <summary>Sends the parts of a <see cref="LiveStatus"/> to one browser as they change, as server-sent events.</summary>
-internal sealed class EventStream(LiveReader reader, FleetState state, TimeProvider time)
+internal sealed class EventStream(LiveReader reader, FleetState state, TimeProvider time) : IResult
 {
     /// <summary>Longest silence: by it a page tells that it is cut off.</summary>
     private static readonly TimeSpan Beat = TimeSpan.FromSeconds(4);
@@ -15,7 +15,7 @@ internal sealed class EventStream(LiveReader reader, FleetState state, TimeProvi
     private static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(100);
 
     /// <summary>Writes until the browser leaves or the node stops.</summary>
-    public Task WriteAsync(HttpContext context) => ServerSentEvents.SendAsync(context, SendAsync);
+    public Task ExecuteAsync(HttpContext httpContext) => ServerSentEvents.SendAsync(httpContext, SendAsync);
 
     private async Task SendAsync(HttpResponse response, CancellationToken end)
     {

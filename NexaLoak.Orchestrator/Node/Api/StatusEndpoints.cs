@@ -1,5 +1,4 @@
-using NexaLoak.Orchestrator.Api.Access;
-using NexaLoak.Orchestrator.Fleet.Access;
+using NexaLoak.Orchestrator.Api.Pipeline;
 using Raft.Core.Node;
 
 namespace NexaLoak.Orchestrator.Api;
@@ -7,14 +6,12 @@ namespace NexaLoak.Orchestrator.Api;
 /// <summary>The read-only HTTP API of a node.</summary>
 internal static class StatusEndpoints
 {
-    /// <summary>Adds the API. It changes nothing, so whoever can connect may ask unless the configuration says otherwise, but for other people's pages in a browser that can.</summary>
+    /// <summary>Adds the status operations and the health checks.</summary>
     public static void MapStatus(this IEndpointRouteBuilder routes)
     {
-        RouteGroupBuilder api = routes.MapGroup(CommandRoutes.Prefix).WithMetadata(new Admission(Scopes.Read, Scopes.Admin) { IsOpen = true });
-        api.MapGet("/status", (StatusCache cache) => cache.Status()).WithSummary("What this node knows of the fleet.");
-        api.MapGet("/nodes", (StatusCache cache) => cache.Nodes()).WithSummary("Every registered server, by name.");
-        api.MapGet("/incidents", (StatusReader reader) => Results.Json(reader.ReadIncidents(), ApiJson.Default.IReadOnlyListIncidentStatus)).WithSummary("What befell the servers, the newest last.");
-        api.MapGet("/events", (EventStream stream, HttpContext context) => stream.WriteAsync(context)).WithSummary("The same as the dashboard shows, as server-sent events.");
+        routes.MapOperations(
+            StatusOperations.GetStatus, StatusOperations.ListServers, StatusOperations.GetServer, StatusOperations.ListIncidents,
+            StatusOperations.StreamEvents);
 
         // These say next to nothing, and load balancers ask for them by names of their own.
         routes.MapGet("/healthz", (IRaft raft, DataDisk disk) => Healthz(raft.Status, disk.Danger));

@@ -19,16 +19,22 @@ internal static class JoinCommands
     {
         ImmutableSortedDictionary<string, JoinOffer> offers = fleet.Membership.Offers;
         offers = offers.RemoveRange(offers.Where(known => known.Value.ExpiresUnixMs < origin.TimeUnixMs).Select(known => known.Key));
-        string? refusal =
-            offer.SecretHash.Length != SHA256.HashSizeInBytes ? "A token's hash has 32 bytes."
-            : offer.ExpiresUnixMs - origin.TimeUnixMs is <= 0 or > LongestOfferMs ? "A token can be used for at most an hour."
-            : offer.Name.Length > 0 && !FleetRules.IsName(offer.Name) ? $"A server's name is 1 to {FleetLimits.NameLength} lower-case letters, digits and hyphens."
-            : fleet.Nodes.ContainsKey(offer.Name) ? $"The fleet has a server {offer.Name} already. Choose another name, or remove that server first."
-            : offer.Address.Length > 0 && !FleetRules.IsAddress(offer.Address) ? "A server's address is an IPv4 address of a single host in dotted form."
-            : fleet.NodeByAddress(offer.Address) is { } neighbour ? $"{offer.Address} is the address of {neighbour.Name}. Remove that server first."
-            : offers.Values.Count(known => known.Key.IsEmpty) >= FleetLimits.JoinOffers ? $"{FleetLimits.JoinOffers} tokens can be used at the moment, which is the limit. Wait until some expire."
+        Transition? refusal =
+            offer.SecretHash.Length != SHA256.HashSizeInBytes ? Transition.Invalid(fleet, "A token's hash has 32 bytes.")
+            : offer.ExpiresUnixMs - origin.TimeUnixMs is <= 0 or > LongestOfferMs
+                ? Transition.Invalid(fleet, "A token can be used for at most an hour.")
+            : offer.Name.Length > 0 && !FleetRules.IsName(offer.Name)
+                ? Transition.Invalid(fleet, $"A server's name is 1 to {FleetLimits.NameLength} lower-case letters, digits and hyphens.")
+            : fleet.Nodes.ContainsKey(offer.Name) ? Transition.AlreadyExists(
+                fleet, $"The fleet has a server {offer.Name} already. Choose another name, or remove that server first.")
+            : offer.Address.Length > 0 && !FleetRules.IsAddress(offer.Address)
+                ? Transition.Invalid(fleet, "A server's address is an IPv4 address of a single host in dotted form.")
+            : fleet.NodeByAddress(offer.Address) is { } neighbour
+                ? Transition.AlreadyExists(fleet, $"{offer.Address} is the address of {neighbour.Name}. Remove that server first.")
+            : offers.Values.Count(known => known.Key.IsEmpty) >= FleetLimits.JoinOffers ? Transition.Refused(
+                fleet, $"{FleetLimits.JoinOffers} tokens can be used at the moment, which is the limit. Wait until some expire.")
             : null;
-        return refusal is not null ? Transition.Refused(fleet, refusal) : Transition.Accepted(fleet with
+        return refusal ?? Transition.Accepted(fleet with
         {
             Membership = fleet.Membership with { Offers = offers.SetItem(Digits(offer.SecretHash), new JoinOffer(offer.Name, offer.Address, offer.ExpiresUnixMs)) },
         });

@@ -41,7 +41,7 @@ internal static class LeaveCommands
 
         if (!FleetRules.IsTime(remove.DueUnixMs))
         {
-            return Transition.Refused(fleet, "The time of the removal is out of range.");
+            return Transition.Invalid(fleet, "The time of the removal is out of range.");
         }
 
         // Whoever says it again can only make it sooner and graver.
@@ -110,5 +110,5 @@ internal static class LeaveCommands
     }
 
     private static Transition Unknown(FleetData fleet, string name) =>
-        Transition.Refused(fleet, $"The fleet has no server {FleetRules.ToText(name)}. 'nexaloak status' lists all.");
+        Transition.NotFound(fleet, $"The fleet has no server {FleetRules.ToText(name)}. 'nexaloak status' lists all.");
 }

@@ -104,7 +104,7 @@ internal static class MembershipCommands
     /// <summary>An operator says that servers which a backup has brought back are still his.</summary>
     public static Transition Confirm(FleetData fleet, ConfirmNodes confirm) =>
         confirm.Names.FirstOrDefault(name => !fleet.Membership.Unconfirmed.Contains(name)) is { } other
-            ? Transition.Refused(fleet, $"{FleetRules.ToText(other)} is no server that waits for your word.")
+            ? Transition.NotFound(fleet, $"{FleetRules.ToText(other)} is no server that waits for your word.")
             : Transition.Accepted(fleet with
             {
                 Membership = fleet.Membership with { Unconfirmed = confirm.Names.Count == 0 ? FleetMembership.None.Unconfirmed : fleet.Membership.Unconfirmed.Except(confirm.Names) },

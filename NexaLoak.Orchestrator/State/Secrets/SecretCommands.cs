@@ -12,7 +12,7 @@ internal static class SecretCommands
         FleetSecrets secrets = fleet.Secrets;
         if (!FleetRules.IsName(set.Name) || !FleetRules.IsText(set.Author) || set.Sealed.Length > FleetLimits.SecretBytes)
         {
-            return Transition.Refused(fleet, $"A secret has a name of lower-case letters, digits and hyphens, and at most {FleetLimits.SecretBytes >> 10} KiB.");
+            return Transition.Invalid(fleet, $"A secret has a name of lower-case letters, digits and hyphens, and at most {FleetLimits.SecretBytes >> 10} KiB.");
         }
 
         if (set.KeyNumber != secrets.KeyNumber)
@@ -24,7 +24,7 @@ internal static class SecretCommands
         {
             return secrets.Secrets.ContainsKey(set.Name)
                 ? Changed(fleet, secrets.Secrets.Remove(set.Name))
-                : Transition.Refused(fleet, $"The fleet has no secret {set.Name}.");
+                : Transition.NotFound(fleet, $"The fleet has no secret {set.Name}.");
         }
 
         return secrets.Secrets.Count >= FleetLimits.Secrets && !secrets.Secrets.ContainsKey(set.Name)

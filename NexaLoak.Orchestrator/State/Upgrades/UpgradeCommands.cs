@@ -11,7 +11,7 @@ internal static class UpgradeCommands
     public static Transition Begin(FleetData fleet, BeginRollout begin, CommandOrigin origin) =>
         begin.Hash.Length != HashDigits || !begin.Hash.All(char.IsAsciiHexDigitLower) || begin.Version.Length == 0
             || !FleetRules.IsText(begin.Version) || !FleetRules.IsText(begin.Architecture) || !FleetRules.IsText(begin.Author)
-            ? Transition.Refused(fleet, "The package's hash, version, architecture or author is malformed.")
+            ? Transition.Invalid(fleet, "The package's hash, version, architecture or author is malformed.")
             : Transition.Accepted(fleet with
             {
                 Rollout = new Rollout

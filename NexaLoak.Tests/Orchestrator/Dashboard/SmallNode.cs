@@ -4,6 +4,7 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Access;
+using NexaLoak.Orchestrator.Compatibility.ApiV1;
 using NexaLoak.Orchestrator.Dashboard;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Tests.Orchestrator.State;
@@ -43,6 +44,7 @@ internal sealed class SmallNode(WebApplication app) : IAsyncDisposable
         app.UseGate();
         app.MapStatus();
         app.MapDashboard();
+        app.MapApiV1();
         await app.StartAsync();
         return new SmallNode(app);
     }

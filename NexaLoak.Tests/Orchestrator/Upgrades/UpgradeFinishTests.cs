@@ -2,6 +2,8 @@ using Google.Protobuf;
 using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Api.Pipeline;
+using NexaLoak.Orchestrator.Compatibility.ApiV1;
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Membership.Versions;
 using NexaLoak.Orchestrator.Features.Membership.Voting;
@@ -165,8 +167,8 @@ internal sealed class UpgradeFinishTests
     {
         var requests = new FleetRequests(_log.State, new FleetProposer(_raft, _time), _time);
         using var updates = new FleetUpdates(_raft, _log.State, requests, _time);
-        Task<string> finish = new UpgradeFinisher(_raft, _log.State, requests, updates, _time).FinishAsync(CancellationToken.None);
+        Task<UpgradeFinishResponse> finish = new UpgradeFinisher(_raft, requests, updates, _time).FinishAsync(CancellationToken.None);
         await _time.AdvanceUntilAsync(() => finish.IsCompleted, "the finish returns");
-        return await finish;
+        return UpgradesV1.Describe(await finish);
     }
 }

@@ -7,6 +7,13 @@ internal static class ApiV1Routes
 {
     private static IEnumerable<V1Route> All =>
     [
+        .. AccessV1.Routes,
+        .. BackupsV1.Routes,
+        .. ControlChannelV1.Routes,
+        .. LeavingV1.Routes,
+        .. SecretsV1.Routes,
+        .. StatusV1.Routes,
+        .. UpgradesV1.Routes,
         .. UsersV1.Routes,
     ];
 

@@ -1,7 +1,10 @@
+using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Api.Access;
+using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Api.Pipeline;
+using NexaLoak.Orchestrator.Compatibility.ApiV1;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
@@ -24,7 +27,7 @@ internal static class ExitControllerEndpoints
         {
             try
             {
-                return await next(context);
+                return await ContextOf(context.HttpContext).RunAsync(() => next(context).AsTask());
             }
             catch (OperatorException refusal)
             {
@@ -54,6 +57,15 @@ internal static class ExitControllerEndpoints
             await requests.SendAsync(new Command { SavePool = save }, cancellation);
             return Answer(new JsonObject { ["strategy"] = StrategyWords.Of(save.Strategy) });
         });
+    }
+
+    // Commands carry the caller for the audit log. A repeated key yields the same command IDs, which the fleet applies once.
+    private static RequestContext ContextOf(HttpContext http)
+    {
+        string action = V1Input.ActionOf(http.Request), key = http.Request.Headers[OperatorClient.KeyHeader].ToString();
+        var context = new RequestContext(http, action);
+        context.CommandIdSeed = key.Length == 0 ? null : Encoding.UTF8.GetBytes($"{context.Caller.Name}\n{action}\n{key}");
+        return context;
     }
 
     private static async Task<string> ReadStrategyAsync(HttpRequest request, CancellationToken cancellationToken)

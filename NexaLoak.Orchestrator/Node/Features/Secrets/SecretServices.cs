@@ -6,7 +6,7 @@ namespace NexaLoak.Orchestrator.Features.Secrets;
 /// <summary>The fleet's secrets, on a server that votes.</summary>
 internal static class SecretServices
 {
-    /// <summary>Registers the feature. The routes are added by <see cref="SecretEndpoints.MapSecrets"/>.</summary>
+    /// <summary>Registers the feature. The routes are added by <see cref="SecretOperations.MapSecrets"/>.</summary>
     public static IServiceCollection AddSecrets(this IServiceCollection services, string dataDirectory, IProviderToken? tokenFile) => services
         .AddSingleton(new TokenFile(tokenFile))
         .AddSingleton<IProviderToken, ProviderToken>()

@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Api.Pipeline;
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
@@ -8,7 +9,7 @@ using Raft.Core.Node;
 namespace NexaLoak.Orchestrator.Features.Upgrades;
 
 /// <summary>Carries out <c>nexaloak upgrade finish</c> on any voter: activates the new command kinds and ends the rollout.</summary>
-internal sealed class UpgradeFinisher(IRaft raft, FleetState state, FleetRequests requests, FleetUpdates updates, TimeProvider time)
+internal sealed class UpgradeFinisher(IRaft raft, FleetRequests requests, FleetUpdates updates, TimeProvider time)
 {
     private const string Repeat = "run 'nexaloak upgrade finish' again.";
 
@@ -16,43 +17,43 @@ internal sealed class UpgradeFinisher(IRaft raft, FleetState state, FleetRequest
     private static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>Returns the message for the operator once the change is applied on this node.</summary>
+    /// <summary>Returns once the change is applied on this node.</summary>
     /// <exception cref="OperatorException">There is no upgrade to finish, or the fleet is not ready for it.</exception>
-    public async Task<string> FinishAsync(CancellationToken cancellationToken)
+    public async Task<UpgradeFinishResponse> FinishAsync(CancellationToken cancellationToken)
     {
         // A stale state could still show the new version for a server that was rolled back.
         if (CommandKinds.AwaitsFinish(await updates.ReadAsync(cancellationToken)))
         {
             if (await WaitForServersAsync(cancellationToken) is { } obstacle)
             {
-                if (state.View.Fleet.Rollout is not { State: RolloutState.Stopped })
+                if (requests.Fleet.Rollout is not { State: RolloutState.Stopped })
                 {
                     throw new OperatorException($"The upgrade cannot be finished: {obstacle}, then {Repeat}");
                 }
 
                 await SendAsync(new Command { EndRollout = new EndRollout() }, cancellationToken);
-                return $"The failed rollout is abandoned. New features stay off: {obstacle}, then {Repeat}";
+                return new UpgradeFinishResponse(Activated: false, obstacle);
             }
 
             await SendAsync(new Command { AgreeOnKinds = new AgreeOnKinds { Kinds = { CommandKinds.Known } } }, cancellationToken);
         }
-        else if (state.View.Fleet.Rollout is null)
+        else if (requests.Fleet.Rollout is null)
         {
             throw new OperatorException("No upgrade is under way.");
         }
 
-        if (state.View.Fleet.Rollout is not null)
+        if (requests.Fleet.Rollout is not null)
         {
             await SendAsync(new Command { EndRollout = new EndRollout() }, cancellationToken);
         }
 
-        return "The upgrade is over. New features are active: do not start the previous version on any server again.";
+        return new UpgradeFinishResponse(Activated: true, Reason: null);
     }
 
     private async Task<string?> WaitForServersAsync(CancellationToken cancellationToken)
     {
         long begun = time.GetTimestamp();
-        while (FindObstacle(state.View.Fleet) is { } obstacle)
+        while (FindObstacle(requests.Fleet) is { } obstacle)
         {
             if (time.GetElapsedTime(begun) >= SettleTimeout)
             {
@@ -98,7 +99,7 @@ internal sealed class UpgradeFinisher(IRaft raft, FleetState state, FleetRequest
         }
         catch (OperatorException error)
         {
-            throw new OperatorException($"{error.Message} If 'nexaloak status' still shows the upgrade, {Repeat}", error);
+            throw new OperatorException($"{error.Message} If 'nexaloak status' still shows the upgrade, {Repeat}", error) { Error = error.Error };
         }
     }
 }

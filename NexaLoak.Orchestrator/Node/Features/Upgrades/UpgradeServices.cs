@@ -9,7 +9,7 @@ internal static class UpgradeServices
         .AddSingleton(new InstallFolder(dataDirectory))
         .AddController<PackageInstaller>();
 
-    /// <summary>Registers what voters do. The routes are added by <see cref="UpgradeEndpoints.MapUpgrades"/>.</summary>
+    /// <summary>Registers what voters do. The routes are added by <see cref="UpgradeOperations.MapUpgrades"/>.</summary>
     public static IServiceCollection AddUpgrades(this IServiceCollection services) => services
         .AddSingleton<UpgradeFinisher>()
         .AddController<RolloutController>();

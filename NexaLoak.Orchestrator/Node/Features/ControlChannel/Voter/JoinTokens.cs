@@ -12,7 +12,7 @@ using NexaLoak.Orchestrator.Protos;
 namespace NexaLoak.Orchestrator.Features.ControlChannel.Voter;
 
 /// <summary>Makes join tokens on a server that votes.</summary>
-internal sealed class JoinTokens(LinkSite site, FleetState state, FleetRequests requests, TimeProvider time) : IJoinTokens
+internal sealed class JoinTokens(LinkSite site, FleetRequests requests, TimeProvider time) : IJoinTokens
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
@@ -24,13 +24,13 @@ internal sealed class JoinTokens(LinkSite site, FleetState state, FleetRequests 
 
         // When a fleet has just started, who votes and where the ports are is told a moment later.
         await requests.WaitAsync(fleet => fleet.ReachableVoters.Any(), Patience, cancellationToken);
-        var token = new JoinToken(Authority(), secret ?? RandomNumberGenerator.GetBytes(JoinToken.SecretBytes), RequireVoters(state.View.Fleet));
+        var token = new JoinToken(Authority(), secret ?? RandomNumberGenerator.GetBytes(JoinToken.SecretBytes), RequireVoters(requests.Fleet));
         var hash = ByteString.CopyFrom(token.SecretHash);
-        if (state.View.Fleet.Membership.Offers.GetValueOrDefault(JoinCommands.Digits(hash)) is not { Key.IsEmpty: false })
+        if (requests.Fleet.Membership.Offers.GetValueOrDefault(JoinCommands.Digits(hash)) is not { Key.IsEmpty: false })
         {
             var offer = new OfferJoin { SecretHash = hash, Name = name, Address = address, ExpiresUnixMs = (time.GetUtcNow() + validity).ToUnixTimeMilliseconds() };
             await requests.SendAsync(new Command { OfferJoin = offer }, cancellationToken);
-            if (secret is null && !state.View.Fleet.Membership.Offers.ContainsKey(JoinCommands.Digits(hash)))
+            if (secret is null && !requests.Fleet.Membership.Offers.ContainsKey(JoinCommands.Digits(hash)))
             {
                 throw RequestContext.Repeated("join token");
             }

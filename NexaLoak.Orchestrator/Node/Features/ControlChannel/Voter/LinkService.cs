@@ -5,7 +5,7 @@ using NexaLoak.Orchestrator.Protos;
 namespace NexaLoak.Orchestrator.Features.ControlChannel.Voter;
 
 /// <summary>What a voter answers on its fleet port.</summary>
-internal sealed class LinkService(JoinDesk joining, SessionHost sessions, AdmissionDesk admissions, PackageDesk packages, SubscriptionRelay subscriptions, LogDesk logs, IHostApplicationLifetime lifetime) : FleetLink.FleetLinkBase
+internal sealed class LinkService(JoinDesk joining, SessionHost sessions, AdmissionDesk admissions, PackageDesk packages, SubscriptionRelay subscriptions, LogService logs, IHostApplicationLifetime lifetime) : FleetLink.FleetLinkBase
 {
     /// <inheritdoc/>
     public override Task<HelloReply> Hello(HelloRequest request, ServerCallContext context) => Task.FromResult(joining.Introduce());

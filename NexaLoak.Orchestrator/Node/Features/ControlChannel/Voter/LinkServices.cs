@@ -3,7 +3,7 @@ namespace NexaLoak.Orchestrator.Features.ControlChannel.Voter;
 /// <summary>What a voter does for servers that don't vote.</summary>
 internal static class LinkServices
 {
-    /// <summary>Registers the feature. The routes are added by <see cref="FleetPort.MapLink"/> and <see cref="JoinEndpoints.MapJoining"/>.</summary>
+    /// <summary>Registers the feature. The routes are added by <see cref="FleetPort.MapLink"/> and <see cref="JoinOperations.MapJoining"/>.</summary>
     public static IServiceCollection AddLink(this IServiceCollection services, LinkSite site)
     {
         services.AddGrpc();
@@ -15,7 +15,7 @@ internal static class LinkServices
             .AddSingleton<SessionHost>()
             .AddSingleton<AdmissionDesk>()
             .AddSingleton<LogWishes>()
-            .AddSingleton<LogDesk>()
+            .AddSingleton<LogService>()
             .AddSingleton<PackageDesk>()
             .AddSingleton<SubscriptionRelay>()
             .AddSingleton<LinkService>()

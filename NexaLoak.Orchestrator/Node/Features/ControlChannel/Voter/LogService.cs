@@ -8,7 +8,7 @@ using NexaLoak.Orchestrator.Protos;
 namespace NexaLoak.Orchestrator.Features.ControlChannel.Voter;
 
 /// <summary>Gets the last lines of any server's log.</summary>
-internal sealed class LogDesk(RecentLog own, NodeDescription self, FleetState state, VoterCalls voters, LogWishes wishes)
+internal sealed class LogService(RecentLog own, NodeDescription self, FleetState state, VoterCalls voters, LogWishes wishes)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
 
@@ -22,7 +22,8 @@ internal sealed class LogDesk(RecentLog own, NodeDescription self, FleetState st
             return own.Lines;
         }
 
-        FleetNode node = fleet.Nodes.GetValueOrDefault(server) ?? throw new OperatorException($"The fleet has no server {FleetRules.ToText(server)}. 'nexaloak status' lists all.");
+        FleetNode node = fleet.Nodes.GetValueOrDefault(server)
+            ?? throw OperatorException.NotFound($"The fleet has no server {FleetRules.ToText(server)}. 'nexaloak status' lists all.");
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(Patience);
         try
@@ -33,7 +34,7 @@ internal sealed class LogDesk(RecentLog own, NodeDescription self, FleetState st
         }
         catch (OperationCanceledException error) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new OperatorException($"{server} did not answer within {Patience.TotalSeconds:0} s.", error);
+            throw OperatorException.Unavailable($"{server} did not answer within {Patience.TotalSeconds:0} s.", error);
         }
     }
 

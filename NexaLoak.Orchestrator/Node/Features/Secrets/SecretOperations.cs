@@ -1,0 +1,62 @@
+using NexaLoak.Orchestrator.Api.Pipeline;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Fleet.Access;
+using NexaLoak.Orchestrator.Fleet.Secrets;
+using NexaLoak.Orchestrator.Providers.Dns;
+
+namespace NexaLoak.Orchestrator.Features.Secrets;
+
+/// <summary>The API for the fleet's secrets. No response contains a secret's value.</summary>
+internal static class SecretOperations
+{
+    private static readonly SecretsJson Json = new(ContractJson.CreateOptions());
+
+    public static readonly ApiOperation<PageRequest, Page<SecretResponse>> List = new(
+        Json, "listSecrets", "GET /secrets", Scopes.Admin, "List secrets by name.",
+        (request, context) => context.Page(request, context.Fleet.Secrets.Secrets, one => one.Key, one => ToResponse(one.Key, one.Value)));
+
+    public static readonly ApiOperation<SecretRequest, SecretResponse> Set = new(
+        Json, "setSecret", "PUT /secrets/{name}", Scopes.Admin, "Set a secret.", SetAsync)
+    {
+        Recover = (request, context) => Describe(request.Name, context),
+    };
+
+    public static readonly ApiOperation<NameRequest, RemovedResponse> Delete = new(
+        Json, "deleteSecret", "DELETE /secrets/{name}", Scopes.Admin, "Delete a secret.", DeleteAsync)
+    {
+        Recover = (request, _) => new RemovedResponse(request.Name),
+    };
+
+    /// <summary>Adds the routes.</summary>
+    public static void MapSecrets(this IEndpointRouteBuilder routes) => routes.MapOperations(List, Set, Delete);
+
+    private static async Task<SecretResponse> SetAsync(SecretRequest request, RequestContext context)
+    {
+        // In v1 an empty value deletes the secret.
+        if (request.Value.Length == 0 && !context.IsCompatibility)
+        {
+            throw OperatorException.Invalid("'value' is empty, so the secret was not changed. To remove a secret, use DELETE.");
+        }
+
+        string value = Normalize(request.Name, request.Value);
+        await context.Get<IFleetSecrets>().SetAsync(request.Name, value, context.Caller.Name, context.Cancellation);
+        return Describe(request.Name, context);
+    }
+
+    private static async Task<RemovedResponse> DeleteAsync(NameRequest request, RequestContext context)
+    {
+        await context.Get<IFleetSecrets>().SetAsync(request.Name, "", context.Caller.Name, context.Cancellation);
+        return new RemovedResponse(request.Name);
+    }
+
+    private static SecretResponse Describe(string name, RequestContext context) =>
+        context.Fleet.Secrets.Secrets.GetValueOrDefault(name) is { } secret
+            ? ToResponse(name, secret)
+            : new SecretResponse(name, Timestamp.Of(context.NowUnixMs), context.Caller.Name);
+
+    private static SecretResponse ToResponse(string name, SealedSecret secret) => new(name, Timestamp.Of(secret.SetUnixMs), secret.Author);
+
+    private static string Normalize(string name, string text) => name != SecretNames.Cloudflare || text.Length == 0 ? text
+        : ProviderTokenText.Parse(text) ?? throw OperatorException.Invalid(
+            $"The secret {name} must be one API token and nothing else, so it was not changed. Copy only the token from Cloudflare.");
+}
