@@ -25,7 +25,8 @@ public sealed class ApiAccessTests
         // No token, or none that is known.
         foreach (string? token in (string?[])[null, "", "nexaloak_AAAA", $"{reader}x"])
         {
-            Assert.That(await AskAsync(files, HttpMethod.Get, "users/", token), Is.EqualTo((HttpStatusCode.Unauthorized, """{"title":"This needs a token.","status":401}""")));
+            Assert.That(await AskAsync(files, HttpMethod.Get, "users/", token), Is.EqualTo(
+                (HttpStatusCode.Unauthorized, """{"title":"This needs a token.","status":401,"code":"unauthorized"}""")));
             Assert.That((await AskAsync(files, HttpMethod.Post, "servers/n1/drain", token)).Status, Is.EqualTo(HttpStatusCode.Unauthorized));
         }
 
