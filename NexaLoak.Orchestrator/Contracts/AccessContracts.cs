@@ -7,7 +7,8 @@ internal sealed record TokenRequest(
     string Name,
     [property: OneOf("read", "operate", "users", "admin"), Description("The default is read.")] IReadOnlyList<string>? Scopes = null,
     [property: Description("Lifetime, 1 to 3650. Null for a token that never expires.")] int? ValidDays = null,
-    [property: Description("The default is 50.")] uint? RequestsPerSecond = null);
+    [property: Description("The default is 50.")] uint? RequestsPerSecond = null
+);
 
 internal sealed record TokenResponse(
     string Name,
@@ -16,12 +17,14 @@ internal sealed record TokenResponse(
     string CreatedBy,
     DateTimeOffset? ExpiresAt,
     uint RequestsPerSecond,
-    [property: Description("Shown once, on creation. Null in lists and dry runs.")] string? Token = null);
+    [property: Description("Shown once, on creation. Null in lists and dry runs.")] string? Token = null
+);
 
 internal sealed record ListAuditEntriesRequest(
     [property: Description("True for security events only, false for all other entries.")] bool? SecurityEvent = null,
     int? Limit = null,
-    string? Cursor = null) : PageRequest(Limit, Cursor);
+    string? Cursor = null
+) : PageRequest(Limit, Cursor);
 
 internal sealed record AuditEntryResponse(ulong Number, DateTimeOffset OccurredAt, string Caller, string Action, bool SecurityEvent);
 
@@ -29,7 +32,8 @@ internal sealed record CallerResponse(string Name, [property: OneOf("read", "ope
 
 internal sealed record LoginLinkResponse(
     [property: Description("Works once, and only on this node. Null in a dry run.")] string? Code,
-    DateTimeOffset ExpiresAt);
+    DateTimeOffset ExpiresAt
+);
 
 internal sealed record LoginRequest([property: Sensitive, Description("The code of a login link.")] string Code);
 

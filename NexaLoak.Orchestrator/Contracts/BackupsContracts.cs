@@ -6,13 +6,15 @@ namespace NexaLoak.Orchestrator.Contracts;
 internal sealed record BackupScheduleResponse(
     int EveryHours,
     [property: Description("Number of backups that each voter keeps.")] int Keep,
-    [property: Description("The host to which the leader uploads each backup.")] string? UploadHost);
+    [property: Description("The host to which the leader uploads each backup.")] string? UploadHost
+);
 
 internal sealed record ServerConfirmationRequest([property: Description("Null for all restored servers.")] string? Name = null);
 
 internal sealed record ServerConfirmationResponse(
     [property: Description("Whether the request was for all restored servers.")] bool All,
-    IReadOnlyList<string> Confirmed);
+    IReadOnlyList<string> Confirmed
+);
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(EmptyRequest))]

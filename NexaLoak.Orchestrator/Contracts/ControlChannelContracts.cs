@@ -7,13 +7,15 @@ internal sealed record JoinTokenRequest(
     [property: Description("The only name that the server may have.")] string? Name = null,
     [property: Description("The only IPv4 address that the server may have.")] string? Address = null,
     [property: Limit("expir", "until", "valid", "duration", "ttl", "seconds"), Description("Lifetime, 1 to 60. The default is 60.")]
-    int? Minutes = null);
+        int? Minutes = null
+);
 
 internal sealed record JoinTokenResponse(
     [property: Description("Shown once. Null in a dry run.")] string? Token,
     string? Name,
     string? Address,
-    DateTimeOffset ExpiresAt);
+    DateTimeOffset ExpiresAt
+);
 
 internal sealed record ServerLogResponse(string Name, [property: Description("Oldest first.")] IReadOnlyList<string> Lines);
 

@@ -12,7 +12,8 @@ internal sealed record FleetStatusResponse(
     int Servers,
     int HealthyServers,
     [property: Description("The node that answers.")] LocalNodeState Node,
-    IReadOnlyList<DegradedControllerState> DegradedControllers);
+    IReadOnlyList<DegradedControllerState> DegradedControllers
+);
 
 internal sealed record LocalNodeState(
     string Name,
@@ -22,7 +23,8 @@ internal sealed record LocalNodeState(
     double UptimeSeconds,
     ulong Term,
     ulong AppliedIndex,
-    string? Error);
+    string? Error
+);
 
 /// <summary>A controller that has failed and is being retried.</summary>
 internal sealed record DegradedControllerState(string Server, string Controller, DateTimeOffset FirstFailedAt);
@@ -44,7 +46,8 @@ internal sealed record ServerResponse(
     uint? LatencyMs,
     double? MegabitsPerSecond,
     [property: Description("Servers that reach its VPN port.")] IReadOnlyList<string> ReachableFrom,
-    IReadOnlyList<string> UnreachableFrom);
+    IReadOnlyList<string> UnreachableFrom
+);
 
 internal sealed record IncidentResponse(
     ulong Number,
@@ -52,7 +55,8 @@ internal sealed record IncidentResponse(
     [property: Description("Such as crashed or drained. Later versions may add kinds.")] string Kind,
     string Server,
     string Address,
-    string? Note);
+    string? Note
+);
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(EmptyRequest))]

@@ -5,7 +5,8 @@ namespace NexaLoak.Orchestrator.Contracts;
 
 internal sealed record UpgradeRequest(
     [property: Description("The package's version.")] string Version,
-    [property: Description("The package's Debian architecture, such as amd64.")] string Architecture);
+    [property: Description("The package's Debian architecture, such as amd64.")] string Architecture
+);
 
 internal sealed record UpgradeResponse(
     [property: OneOf("none", "running", "failed", "awaiting_finish")] string State,
@@ -14,11 +15,13 @@ internal sealed record UpgradeResponse(
     [property: Description("The server that installs the package, or has failed to.")] string? CurrentServer,
     string? Error,
     [property: Description("Servers that still have to install the package.")] IReadOnlyList<string> PendingServers,
-    [property: Description("Servers whose version is too old for the fleet's features.")] IReadOnlyList<string> OutdatedServers);
+    [property: Description("Servers whose version is too old for the fleet's features.")] IReadOnlyList<string> OutdatedServers
+);
 
 internal sealed record UpgradeFinishResponse(
     [property: Description("False if a failed rollout was abandoned instead.")] bool Activated,
-    [property: Description("Why the new features stay off.")] string? Reason);
+    [property: Description("Why the new features stay off.")] string? Reason
+);
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(EmptyRequest))]

@@ -5,43 +5,74 @@ using NexaLoak.Orchestrator.Fleet.Access;
 
 namespace NexaLoak.Orchestrator.Api;
 
-/// <summary>The API for the fleet's status. Exit nodes serve it too, and it needs no token unless the configuration closes the API.</summary>
+/// <summary>The API for the fleet's status. Exit nodes serve it too. It needs no token unless the API is closed.</summary>
 internal static class StatusOperations
 {
     private static readonly FleetStatusJson Json = new(ContractJson.CreateOptions());
 
     public static readonly ApiOperation<EmptyRequest, FleetStatusResponse> GetStatus = new(
-        Json, "getStatus", "GET /status", Scopes.Read, "Show the health of the fleet and of this node.",
-        (_, context) => ToResponse(context.Get<StatusReader>().Read()))
+        Json,
+        "getStatus",
+        "GET /status",
+        Scopes.Read,
+        "Show the health of the fleet and of this node.",
+        (_, context) => ToResponse(context.Get<StatusReader>().Read())
+    )
     {
         IsOpen = true,
     };
 
     public static readonly ApiOperation<PageRequest, Page<ServerResponse>> ListServers = new(
-        Json, "listServers", "GET /servers", Scopes.Read, "List servers by name.",
-        (request, context) => context.Page(request, ServersOf(context), server => server.Id, ToResponse))
+        Json,
+        "listServers",
+        "GET /servers",
+        Scopes.Read,
+        "List servers by name.",
+        (request, context) => context.Page(request, ServersOf(context), server => server.Id, ToResponse)
+    )
     {
         IsOpen = true,
     };
 
     public static readonly ApiOperation<NameRequest, ServerResponse> GetServer = new(
-        Json, "getServer", "GET /servers/{name}", Scopes.Read, "Show a server.",
-        (request, context) => ToResponse(ServersOf(context).FirstOrDefault(server => server.Id == request.Name)
-            ?? throw OperatorException.NotFound($"The fleet has no server {RequestBinder.Quote(request.Name)}. 'nexaloak status' lists all.")))
+        Json,
+        "getServer",
+        "GET /servers/{name}",
+        Scopes.Read,
+        "Show a server.",
+        (request, context) =>
+            ToResponse(
+                ServersOf(context).FirstOrDefault(server => server.Id == request.Name)
+                    ?? throw OperatorException.NotFound(
+                        $"The fleet has no server {RequestBinder.Quote(request.Name)}. 'nexaloak status' lists all."
+                    )
+            )
+    )
     {
         IsOpen = true,
     };
 
     public static readonly ApiOperation<PageRequest, Page<IncidentResponse>> ListIncidents = new(
-        Json, "listIncidents", "GET /incidents", Scopes.Read, "List recent incidents, oldest first.",
-        (request, context) => context.Page(request, context.Get<StatusReader>().ReadIncidents(), one => Paging.KeyOf(one.Number), ToResponse))
+        Json,
+        "listIncidents",
+        "GET /incidents",
+        Scopes.Read,
+        "List recent incidents, oldest first.",
+        (request, context) =>
+            context.Page(request, context.Get<StatusReader>().ReadIncidents(), one => Paging.KeyOf(one.Number), ToResponse)
+    )
     {
         IsOpen = true,
     };
 
     public static readonly ApiOperation<EmptyRequest, IResult> StreamEvents = new(
-        Json, "streamEvents", "GET /events", Scopes.Read, "Stream the dashboard's data as server-sent events.",
-        (_, context) => context.Get<EventStream>())
+        Json,
+        "streamEvents",
+        "GET /events",
+        Scopes.Read,
+        "Stream the dashboard's data as server-sent events.",
+        (_, context) => context.Get<EventStream>()
+    )
     {
         IsOpen = true,
         MediaType = "text/event-stream",
@@ -49,27 +80,63 @@ internal static class StatusOperations
 
     private static IReadOnlyList<ServerStatus> ServersOf(RequestContext context) => context.Get<StatusReader>().Read().Servers!;
 
-    private static FleetStatusResponse ToResponse(NodeStatus status) => new(
-        status.Cluster,
-        status.Verdict!.Level switch { "well" => "healthy", "handled" => "recovering", _ => "needs_attention" },
-        status.Verdict.Headline,
-        status.Verdict.Since,
-        status.Leader,
-        status.Servers!.Count,
-        status.Servers.Count(server => server.State == "healthy"),
-        new LocalNodeState(
-            status.Node, status.Version, status.Role is "leader" or "exit" ? status.Role : "voter", status.Ready, status.UptimeSeconds,
-            status.Term, status.AppliedIndex, status.Failure ?? status.Trouble),
-        [.. status.Degraded!.Select(one => new DegradedControllerState(one.Server, one.Controller, one.Since))]);
+    private static FleetStatusResponse ToResponse(NodeStatus status) =>
+        new(
+            status.Cluster,
+            status.Verdict!.Level switch
+            {
+                "well" => "healthy",
+                "handled" => "recovering",
+                _ => "needs_attention",
+            },
+            status.Verdict.Headline,
+            status.Verdict.Since,
+            status.Leader,
+            status.Servers!.Count,
+            status.Servers.Count(server => server.State == "healthy"),
+            new LocalNodeState(
+                status.Node,
+                status.Version,
+                status.Role is "leader" or "exit" ? status.Role : "voter",
+                status.Ready,
+                status.UptimeSeconds,
+                status.Term,
+                status.AppliedIndex,
+                status.Failure ?? status.Trouble
+            ),
+            [.. status.Degraded!.Select(one => new DegradedControllerState(one.Server, one.Controller, one.Since))]
+        );
 
-    private static ServerResponse ToResponse(ServerStatus server) => new(
-        server.Id, NullIfEmpty(server.Address), server.Ipv6, server.Role, server.State, server.Since, server.Published,
-        NullIfEmpty(server.Why), server.Country, server.Provider, server.Users, server.Processor, server.Memory, server.ResponseMs,
-        server.MegabitsPerSecond, server.ReachedBy, server.NotReachedBy);
+    private static ServerResponse ToResponse(ServerStatus server) =>
+        new(
+            server.Id,
+            NullIfEmpty(server.Address),
+            server.Ipv6,
+            server.Role,
+            server.State,
+            server.Since,
+            server.Published,
+            NullIfEmpty(server.Why),
+            server.Country,
+            server.Provider,
+            server.Users,
+            server.Processor,
+            server.Memory,
+            server.ResponseMs,
+            server.MegabitsPerSecond,
+            server.ReachedBy,
+            server.NotReachedBy
+        );
 
-    private static IncidentResponse ToResponse(IncidentStatus incident) => new(
-        incident.Number, incident.Time, JsonNamingPolicy.SnakeCaseLower.ConvertName(incident.Kind), incident.Node, incident.Address,
-        incident.Note);
+    private static IncidentResponse ToResponse(IncidentStatus incident) =>
+        new(
+            incident.Number,
+            incident.Time,
+            JsonNamingPolicy.SnakeCaseLower.ConvertName(incident.Kind),
+            incident.Node,
+            incident.Address,
+            incident.Note
+        );
 
     private static string? NullIfEmpty(string text) => text.Length == 0 ? null : text;
 }

@@ -13,65 +13,85 @@ internal static class AccessV1
     private static readonly AccessV1Json Json = new(ContractJson.CreateOptions());
 
     public static V1Route[] Routes =>
-    [
-        new V1Route<PageRequest, Page<TokenResponse>>(AccessOperations.ListTokens, "GET /tokens", (page, _) =>
-            page.Total == 0 ? "There are no tokens. Make one with 'nexaloak tokens add NAME'." : string.Join('\n', page.Items.Select(Describe)))
-        {
-            Json = (page, _) => new JsonArray([.. page.Items.Select(ToJson)]),
-        },
-        new V1Route<TokenRequest, TokenResponse>(AccessOperations.CreateToken, "POST /tokens/{name}", (token, _) => token.Token!)
-        {
-            Query = V1Query.Of(Json.V1TokenQuery, query => new TokenRequest(query.Name, query.Scopes?.Split(','), query.Days, query.PerSecond)),
-            DryRunText = (token, _) => $"The token {token.Name} would be created. {Unchanged}",
-        },
-        new V1Route<NameRequest, RemovedResponse>(AccessOperations.DeleteToken, "DELETE /tokens/{name}", (token, _) =>
-            $"The token {token.Name} opens nothing any more.")
-        {
-            DryRunText = (token, _) => $"The token {token.Name} would be revoked. {Unchanged}",
-        },
-        new V1Route<ListAuditEntriesRequest, Page<AuditEntryResponse>>(AccessOperations.ListAuditEntries, "GET /audit", (page, _) =>
-            page.Total == 0 ? "Nobody has changed anything yet."
-                : string.Join('\n', page.Items.Select(entry => $"{Moment(entry.OccurredAt)}  {entry.Caller}  {entry.Action}")))
-        {
-            Json = (page, _) => new JsonArray([.. page.Items.Select(ToJson)]),
-        },
-        new V1Route<EmptyRequest, CallerResponse>(AccessOperations.GetCaller, "GET /visitor", (caller, _) => caller.Name)
-        {
-            Json = (caller, _) => new JsonObject { ["name"] = caller.Name, ["scopes"] = ToJson(caller.Scopes) },
-            JsonType = AccessOperations.GetCaller.ResponseType,
-        },
-        new V1Route<EmptyRequest, LoginLinkResponse>(AccessOperations.CreateLoginLink, "POST /log-in-links", (link, _) => link.Code!)
-        {
-            DryRunText = (_, _) => $"A login link would be created. {Unchanged}",
-        },
-        new V1Route<LoginRequest, LoginResponse>(AccessOperations.LogIn, "POST /log-in", (login, _) => login.Token!)
-        {
-            BodyField = "code",
-            DryRunText = (_, _) => $"The code is valid. {Unchanged}",
-            Json = (login, _) => new JsonObject { ["token"] = login.Token },
-            JsonType = AccessOperations.LogIn.ResponseType,
-        },
-    ];
+        [
+            new V1Route<PageRequest, Page<TokenResponse>>(AccessOperations.ListTokens, "GET /tokens", (page, _) =>
+                page.Total == 0
+                    ? "There are no tokens. Make one with 'nexaloak tokens add NAME'."
+                    : string.Join('\n', page.Items.Select(Describe))
+            )
+            {
+                Json = (page, _) => new JsonArray([.. page.Items.Select(ToJson)]),
+            },
+            new V1Route<TokenRequest, TokenResponse>(AccessOperations.CreateToken, "POST /tokens/{name}", (token, _) => token.Token!)
+            {
+                Query = V1Query.Of(Json.V1TokenQuery, query => new TokenRequest(
+                    query.Name,
+                    query.Scopes?.Split(','),
+                    query.Days,
+                    query.PerSecond
+                )),
+                DryRunText = (token, _) => $"The token {token.Name} would be created. {Unchanged}",
+            },
+            new V1Route<NameRequest, RemovedResponse>(AccessOperations.DeleteToken, "DELETE /tokens/{name}", (token, _) =>
+                $"The token {token.Name} opens nothing any more."
+            )
+            {
+                DryRunText = (token, _) => $"The token {token.Name} would be revoked. {Unchanged}",
+            },
+            new V1Route<ListAuditEntriesRequest, Page<AuditEntryResponse>>(AccessOperations.ListAuditEntries, "GET /audit", (page, _) =>
+                page.Total == 0
+                    ? "Nobody has changed anything yet."
+                    : string.Join('\n', page.Items.Select(entry => $"{Moment(entry.OccurredAt)}  {entry.Caller}  {entry.Action}"))
+            )
+            {
+                Json = (page, _) => new JsonArray([.. page.Items.Select(ToJson)]),
+            },
+            new V1Route<EmptyRequest, CallerResponse>(AccessOperations.GetCaller, "GET /visitor", (caller, _) => caller.Name)
+            {
+                Json = (caller, _) => new JsonObject { ["name"] = caller.Name, ["scopes"] = ToJson(caller.Scopes) },
+                JsonType = AccessOperations.GetCaller.ResponseType,
+            },
+            new V1Route<EmptyRequest, LoginLinkResponse>(AccessOperations.CreateLoginLink, "POST /log-in-links", (link, _) => link.Code!)
+            {
+                DryRunText = (_, _) => $"A login link would be created. {Unchanged}",
+            },
+            new V1Route<LoginRequest, LoginResponse>(AccessOperations.LogIn, "POST /log-in", (login, _) => login.Token!)
+            {
+                BodyField = "code",
+                DryRunText = (_, _) => $"The code is valid. {Unchanged}",
+                Json = (login, _) => new JsonObject { ["token"] = login.Token },
+                JsonType = AccessOperations.LogIn.ResponseType,
+            },
+        ];
 
-    private static string Describe(TokenResponse token) => string.Create(
-        CultureInfo.InvariantCulture,
-        $"{token.Name}: {string.Join(", ", token.Scopes)}; made {Moment(token.CreatedAt)} by {token.CreatedBy}; "
-        + $"{(token.ExpiresAt is { } end ? $"until {Moment(end)}" : "good for ever")}; {token.RequestsPerSecond} requests a second");
+    private static string Describe(TokenResponse token) =>
+        string.Create(
+            CultureInfo.InvariantCulture,
+            $"{token.Name}: {string.Join(", ", token.Scopes)}; made {Moment(token.CreatedAt)} by {token.CreatedBy}; "
+                + $"{(token.ExpiresAt is { } end ? $"until {Moment(end)}" : "good for ever")}; {token.RequestsPerSecond} requests a second"
+        );
 
     private static string Moment(DateTimeOffset time) => Words.Moment(time.ToUnixTimeMilliseconds());
 
-    private static JsonObject ToJson(TokenResponse token) => new()
-    {
-        ["name"] = token.Name,
-        ["scopes"] = ToJson(token.Scopes),
-        ["made"] = token.CreatedAt,
-        ["by"] = token.CreatedBy,
-        ["expires"] = token.ExpiresAt,
-        ["requestsPerSecond"] = token.RequestsPerSecond,
-    };
+    private static JsonObject ToJson(TokenResponse token) =>
+        new()
+        {
+            ["name"] = token.Name,
+            ["scopes"] = ToJson(token.Scopes),
+            ["made"] = token.CreatedAt,
+            ["by"] = token.CreatedBy,
+            ["expires"] = token.ExpiresAt,
+            ["requestsPerSecond"] = token.RequestsPerSecond,
+        };
 
     private static JsonObject ToJson(AuditEntryResponse entry) =>
-        new() { ["number"] = entry.Number, ["time"] = entry.OccurredAt, ["author"] = entry.Caller, ["action"] = entry.Action };
+        new()
+        {
+            ["number"] = entry.Number,
+            ["time"] = entry.OccurredAt,
+            ["author"] = entry.Caller,
+            ["action"] = entry.Action,
+        };
 
     private static JsonArray ToJson(IEnumerable<string> scopes) => new([.. scopes.Select(scope => (JsonNode)scope)]);
 }

@@ -9,7 +9,8 @@ internal sealed record V1TokenQuery(
     string Name,
     [property: Description("Separated by commas. The default is read.")] string? Scopes = null,
     [property: Limit("expir", "until", "valid", "duration", "ttl", "hours", "minutes")] int? Days = null,
-    [property: Limit("rate", "limit", "rps")] uint? PerSecond = null);
+    [property: Limit("rate", "limit", "rps")] uint? PerSecond = null
+);
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(V1TokenQuery))]

@@ -8,19 +8,27 @@ namespace NexaLoak.Orchestrator.Compatibility.ApiV1;
 internal static class BackupsV1
 {
     public static V1Route[] Routes =>
-    [
-        // The response is a file, so no text is rendered.
-        new V1Route<EmptyRequest, IResult>(BackupOperations.Download, "GET /snapshot", (_, _) => ""),
-        new V1Route<ContentRequest, BackupScheduleResponse>(BackupOperations.SetSchedule, "POST /snapshot/schedule", (plan, _) =>
-            $"Each server that votes makes a backup every {Words.Duration(plan.EveryHours * TimeSpan.MillisecondsPerHour)} from now on, "
-            + $"and keeps {plan.Keep}.{(plan.UploadHost is { } host ? $" The leader puts each to {host}, too." : "")}")
-        {
-            BodyField = "content",
-        },
-        new V1Route<ServerConfirmationRequest, ServerConfirmationResponse>(BackupOperations.ConfirmServers, "POST /confirm", (done, _) =>
-            $"{(done.All ? "All servers that the backup has brought back hear" : $"{done.Confirmed[0]} hears")} of the fleet again.")
-        {
-            Query = V1Query.Of(BackupOperations.ConfirmServers.RequestType, query => query.Name is "" ? query with { Name = null } : query),
-        },
-    ];
+        [
+            // The response is a file, so no text is rendered.
+            new V1Route<EmptyRequest, IResult>(BackupOperations.Download, "GET /snapshot", (_, _) => ""),
+            new V1Route<ContentRequest, BackupScheduleResponse>(BackupOperations.SetSchedule, "POST /snapshot/schedule", (plan, _) =>
+                $"Each server that votes makes a backup "
+                + $"every {Words.Duration(plan.EveryHours * TimeSpan.MillisecondsPerHour)} from now on, "
+                + $"and keeps {plan.Keep}.{(plan.UploadHost is { } host ? $" The leader puts each to {host}, too." : "")}"
+            )
+            {
+                BodyField = "content",
+            },
+            new V1Route<ServerConfirmationRequest, ServerConfirmationResponse>(
+                BackupOperations.ConfirmServers,
+                "POST /confirm",
+                (done, _) =>
+                    $"{(done.All ? "All servers that the backup has brought back hear" : $"{done.Confirmed[0]} hears")} of the fleet again."
+            )
+            {
+                Query = V1Query.Of(BackupOperations.ConfirmServers.RequestType, query =>
+                    query.Name is "" ? query with { Name = null } : query
+                ),
+            },
+        ];
 }

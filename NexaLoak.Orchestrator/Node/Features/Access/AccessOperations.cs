@@ -10,41 +10,83 @@ internal static class AccessOperations
     private static readonly AccessJson Json = new(ContractJson.CreateOptions());
 
     public static readonly ApiOperation<PageRequest, Page<TokenResponse>> ListTokens = new(
-        Json, "listTokens", "GET /tokens", Scopes.Admin, "List the API tokens that have not expired.",
-        (request, context) => context.Page(
-            request, context.Fleet.Access.Tokens.Where(token => !token.Value.IsExpired(context.NowUnixMs)), token => token.Key,
-            token => AccessService.ToResponse(token.Key, token.Value)));
+        Json,
+        "listTokens",
+        "GET /tokens",
+        Scopes.Admin,
+        "List the API tokens that have not expired.",
+        (request, context) =>
+            context.Page(
+                request,
+                context.Fleet.Access.Tokens.Where(token => !token.Value.IsExpired(context.NowUnixMs)),
+                token => token.Key,
+                token => AccessService.ToResponse(token.Key, token.Value)
+            )
+    );
 
     public static readonly ApiOperation<TokenRequest, TokenResponse> CreateToken = new(
-        Json, "createToken", "PUT /tokens/{name}", Scopes.Admin, "Create or replace an API token, and show it once.",
-        (request, context) => context.Get<AccessService>().CreateTokenAsync(request, context.Caller.Name, context.Cancellation))
+        Json,
+        "createToken",
+        "PUT /tokens/{name}",
+        Scopes.Admin,
+        "Create or replace an API token, and show it once.",
+        (request, context) => context.Get<AccessService>().CreateTokenAsync(request, context.Caller.Name, context.Cancellation)
+    )
     {
         Credential = "token",
         WithoutSecrets = token => token with { Token = null },
     };
 
     public static readonly ApiOperation<NameRequest, RemovedResponse> DeleteToken = new(
-        Json, "deleteToken", "DELETE /tokens/{name}", Scopes.Admin, "Revoke an API token.",
-        (request, context) => context.Get<AccessService>().DeleteTokenAsync(request.Name, context.Cancellation))
+        Json,
+        "deleteToken",
+        "DELETE /tokens/{name}",
+        Scopes.Admin,
+        "Revoke an API token.",
+        (request, context) => context.Get<AccessService>().DeleteTokenAsync(request.Name, context.Cancellation)
+    )
     {
         Recover = (request, _) => new RemovedResponse(request.Name),
     };
 
     public static readonly ApiOperation<ListAuditEntriesRequest, Page<AuditEntryResponse>> ListAuditEntries = new(
-        Json, "listAuditEntries", "GET /audit-entries", Scopes.Admin, "List the audit log, oldest first.",
-        (request, context) => context.Page(
-            request,
-            context.Fleet.Access.Audit.Where(entry => request.SecurityEvent is null || entry.IsSecurityEvent == request.SecurityEvent),
-            entry => Paging.KeyOf(entry.Number),
-            entry => new AuditEntryResponse(entry.Number, Timestamp.Of(entry.TimeUnixMs), entry.Author, entry.Action, entry.IsSecurityEvent)));
+        Json,
+        "listAuditEntries",
+        "GET /audit-entries",
+        Scopes.Admin,
+        "List the audit log, oldest first.",
+        (request, context) =>
+            context.Page(
+                request,
+                context.Fleet.Access.Audit.Where(entry => request.SecurityEvent is null || entry.IsSecurityEvent == request.SecurityEvent),
+                entry => Paging.KeyOf(entry.Number),
+                entry => new AuditEntryResponse(
+                    entry.Number,
+                    Timestamp.Of(entry.TimeUnixMs),
+                    entry.Author,
+                    entry.Action,
+                    entry.IsSecurityEvent
+                )
+            )
+    );
 
     public static readonly ApiOperation<EmptyRequest, CallerResponse> GetCaller = new(
-        Json, "getCaller", "GET /caller", Scopes.Read, "Show the caller's name and scopes.",
-        (_, context) => new CallerResponse(context.Caller.Name, ScopeWords.Of(context.Caller.Scopes)));
+        Json,
+        "getCaller",
+        "GET /caller",
+        Scopes.Read,
+        "Show the caller's name and scopes.",
+        (_, context) => new CallerResponse(context.Caller.Name, ScopeWords.Of(context.Caller.Scopes))
+    );
 
     public static readonly ApiOperation<EmptyRequest, LoginLinkResponse> CreateLoginLink = new(
-        Json, "createLoginLink", "POST /login-links", Scopes.Admin, "Create a single-use login code for this node's dashboard.",
-        (_, context) => context.Get<AccessService>().CreateLinkAsync(context.Caller.Name, context.Cancellation))
+        Json,
+        "createLoginLink",
+        "POST /login-links",
+        Scopes.Admin,
+        "Create a single-use login code for this node's dashboard.",
+        (_, context) => context.Get<AccessService>().CreateLinkAsync(context.Caller.Name, context.Cancellation)
+    )
     {
         Creates = true,
         Credential = "login link",
@@ -52,8 +94,13 @@ internal static class AccessOperations
     };
 
     public static readonly ApiOperation<LoginRequest, LoginResponse> LogIn = new(
-        Json, "logIn", "POST /login", Scopes.None, "Exchange a login code for a token.",
-        (request, context) => context.Get<AccessService>().LogIn(request.Code))
+        Json,
+        "logIn",
+        "POST /login",
+        Scopes.None,
+        "Exchange a login code for a token.",
+        (request, context) => context.Get<AccessService>().LogIn(request.Code)
+    )
     {
         WithoutSecrets = _ => new LoginResponse(Token: null),
     };

@@ -22,9 +22,15 @@ internal sealed class AccessService(FleetRequests requests, TimeProvider time)
     private readonly ConcurrentDictionary<string, (string Token, DateTimeOffset ExpiresAt)> _links = new(StringComparer.Ordinal);
 
     /// <summary>A token without its secret.</summary>
-    public static TokenResponse ToResponse(string name, ApiToken token) => new(
-        name, ScopeWords.Of(token.Scopes), Timestamp.Of(token.MadeUnixMs), token.Author, Timestamp.OrNull(token.ExpiresUnixMs),
-        token.RequestsPerSecond);
+    public static TokenResponse ToResponse(string name, ApiToken token) =>
+        new(
+            name,
+            ScopeWords.Of(token.Scopes),
+            Timestamp.Of(token.MadeUnixMs),
+            token.Author,
+            Timestamp.OrNull(token.ExpiresUnixMs),
+            token.RequestsPerSecond
+        );
 
     /// <summary>Creates a token, or replaces the one of that name.</summary>
     public Task<TokenResponse> CreateTokenAsync(TokenRequest request, string caller, CancellationToken cancellationToken)
@@ -34,7 +40,9 @@ internal sealed class AccessService(FleetRequests requests, TimeProvider time)
             throw OperatorException.Invalid($"A token is good for 1 to {MaxDays} days, or for ever.");
         }
 
-        Scopes scopes = request.Scopes is { } words ? OperatorException.Validate(() => ScopeWords.Read(string.Join(',', words))) : Scopes.Read;
+        Scopes scopes = request.Scopes is { } words
+            ? OperatorException.Validate(() => ScopeWords.Read(string.Join(',', words)))
+            : Scopes.Read;
         TimeSpan? lifetime = request.ValidDays is { } days ? TimeSpan.FromDays(days) : null;
         return SaveAsync(request.Name, scopes, lifetime, request.RequestsPerSecond ?? DefaultRequestsPerSecond, caller, cancellationToken);
     }
@@ -50,8 +58,14 @@ internal sealed class AccessService(FleetRequests requests, TimeProvider time)
     public async Task<LoginLinkResponse> CreateLinkAsync(string caller, CancellationToken cancellationToken)
     {
         string code = RandomNumberGenerator.GetHexString(CodeDigits, lowercase: true);
-        TokenResponse session =
-            await SaveAsync($"page-{code[..8]}", ScopeWords.All, SessionLifetime, DefaultRequestsPerSecond, caller, cancellationToken);
+        TokenResponse session = await SaveAsync(
+            $"page-{code[..8]}",
+            ScopeWords.All,
+            SessionLifetime,
+            DefaultRequestsPerSecond,
+            caller,
+            cancellationToken
+        );
         DateTimeOffset now = time.GetUtcNow();
         if (!FleetRequests.IsDryRun)
         {
@@ -80,17 +94,30 @@ internal sealed class AccessService(FleetRequests requests, TimeProvider time)
     }
 
     private async Task<TokenResponse> SaveAsync(
-        string name, Scopes scopes, TimeSpan? lifetime, uint perSecond, string caller, CancellationToken cancellationToken)
+        string name,
+        Scopes scopes,
+        TimeSpan? lifetime,
+        uint perSecond,
+        string caller,
+        CancellationToken cancellationToken
+    )
     {
         string secret = TokenText.Create();
         var record = new TokenRecord
         {
-            Name = name, Hash = TokenText.HashOf(secret), Scopes = (uint)scopes, RequestsPerSecond = perSecond,
-            Author = FleetRules.ToText(caller), ExpiresUnixMs = (time.GetUtcNow() + lifetime)?.ToUnixTimeMilliseconds() ?? 0,
+            Name = name,
+            Hash = TokenText.HashOf(secret),
+            Scopes = (uint)scopes,
+            RequestsPerSecond = perSecond,
+            Author = FleetRules.ToText(caller),
+            ExpiresUnixMs = (time.GetUtcNow() + lifetime)?.ToUnixTimeMilliseconds() ?? 0,
         };
         await requests.SendAsync(new Command { SaveToken = new SaveToken { Token = record } }, cancellationToken);
         return requests.Fleet.Access.Tokens.GetValueOrDefault(name) is { } saved && saved.Hash == record.Hash
-            ? ToResponse(name, saved) with { Token = secret }
+            ? ToResponse(name, saved) with
+            {
+                Token = secret,
+            }
             : throw RequestContext.Repeated("token");
     }
 }

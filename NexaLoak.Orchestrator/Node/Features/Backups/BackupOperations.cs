@@ -13,37 +13,53 @@ internal static class BackupOperations
     private static readonly BackupsJson Json = new(ContractJson.CreateOptions());
 
     public static readonly ApiOperation<EmptyRequest, IResult> Download = new(
-        Json, "downloadBackup", "GET /backup", Scopes.Admin, "Download a backup of the current state, encrypted for the backup key.",
-        (_, context) => CreateBackup(context.Get<BackupPlanReader>().Current, context.Get<BackupMaker>()))
+        Json,
+        "downloadBackup",
+        "GET /backup",
+        Scopes.Admin,
+        "Download a backup of the current state, encrypted for the backup key.",
+        (_, context) => CreateBackup(context.Get<BackupPlanReader>().Current, context.Get<BackupMaker>())
+    )
     {
         MediaType = MediaType,
         IsSecurityEvent = true,
     };
 
     public static readonly ApiOperation<ContentRequest, BackupScheduleResponse> SetSchedule = new(
-        Json, "setBackupSchedule", "PUT /backup/schedule", Scopes.Admin, "Set the backup key, interval and upload URL.", SetScheduleAsync)
+        Json,
+        "setBackupSchedule",
+        "PUT /backup/schedule",
+        Scopes.Admin,
+        "Set the backup key, interval and upload URL.",
+        SetScheduleAsync
+    )
     {
         Recover = (request, _) => ToResponse(BackupPlanReader.Parse(request.Content)),
     };
 
     public static readonly ApiOperation<ServerConfirmationRequest, ServerConfirmationResponse> ConfirmServers = new(
-        Json, "confirmServers", "POST /server-confirmations", Scopes.Admin, "Confirm that servers restored from a backup are still yours.",
-        ConfirmAsync);
+        Json,
+        "confirmServers",
+        "POST /server-confirmations",
+        Scopes.Admin,
+        "Confirm that servers restored from a backup are still yours.",
+        ConfirmAsync
+    );
 
     /// <summary>Registers the feature.</summary>
-    public static IServiceCollection AddBackup(this IServiceCollection services) => services
-        .AddSingleton<BackupPlanReader>()
-        .AddSingleton<BackupMaker>()
-        .AddController<BackupController>();
+    public static IServiceCollection AddBackup(this IServiceCollection services) =>
+        services.AddSingleton<BackupPlanReader>().AddSingleton<BackupMaker>().AddController<BackupController>();
 
     /// <summary>Adds the routes.</summary>
     public static void MapBackup(this IEndpointRouteBuilder routes) => routes.MapOperations(Download, SetSchedule, ConfirmServers);
 
-    private static IResult CreateBackup(BackupPlan plan, BackupMaker maker) => plan.Key.Length > 0
-        ? Results.Bytes(maker.Make(plan), MediaType, maker.NameNow())
-        : throw new OperatorException(
-            "The fleet does not know for whom to seal a backup. "
-            + "Make a key with 'nexaloak snapshot key', and name it with 'nexaloak snapshot schedule'.");
+    private static IResult CreateBackup(BackupPlan plan, BackupMaker maker) =>
+        plan.Key.Length > 0
+            ? Results.Bytes(maker.Make(plan), MediaType, maker.NameNow())
+            : throw new OperatorException(
+                "The fleet does not know for whom to seal a backup. "
+                    + "Make a key with 'nexaloak snapshot key', and name it with 'nexaloak snapshot schedule'."
+            );
 
     private static async Task<BackupScheduleResponse> SetScheduleAsync(ContentRequest request, RequestContext context)
     {

@@ -12,17 +12,34 @@ internal static class SecretOperations
     private static readonly SecretsJson Json = new(ContractJson.CreateOptions());
 
     public static readonly ApiOperation<PageRequest, Page<SecretResponse>> List = new(
-        Json, "listSecrets", "GET /secrets", Scopes.Admin, "List secrets by name.",
-        (request, context) => context.Page(request, context.Fleet.Secrets.Secrets, one => one.Key, one => ToResponse(one.Key, one.Value)));
+        Json,
+        "listSecrets",
+        "GET /secrets",
+        Scopes.Admin,
+        "List secrets by name.",
+        (request, context) => context.Page(request, context.Fleet.Secrets.Secrets, one => one.Key, one => ToResponse(one.Key, one.Value))
+    );
 
     public static readonly ApiOperation<SecretRequest, SecretResponse> Set = new(
-        Json, "setSecret", "PUT /secrets/{name}", Scopes.Admin, "Set a secret.", SetAsync)
+        Json,
+        "setSecret",
+        "PUT /secrets/{name}",
+        Scopes.Admin,
+        "Set a secret.",
+        SetAsync
+    )
     {
         Recover = (request, context) => Describe(request.Name, context),
     };
 
     public static readonly ApiOperation<NameRequest, RemovedResponse> Delete = new(
-        Json, "deleteSecret", "DELETE /secrets/{name}", Scopes.Admin, "Delete a secret.", DeleteAsync)
+        Json,
+        "deleteSecret",
+        "DELETE /secrets/{name}",
+        Scopes.Admin,
+        "Delete a secret.",
+        DeleteAsync
+    )
     {
         Recover = (request, _) => new RemovedResponse(request.Name),
     };
@@ -56,7 +73,11 @@ internal static class SecretOperations
 
     private static SecretResponse ToResponse(string name, SealedSecret secret) => new(name, Timestamp.Of(secret.SetUnixMs), secret.Author);
 
-    private static string Normalize(string name, string text) => name != SecretNames.Cloudflare || text.Length == 0 ? text
-        : ProviderTokenText.Parse(text) ?? throw OperatorException.Invalid(
-            $"The secret {name} must be one API token and nothing else, so it was not changed. Copy only the token from Cloudflare.");
+    private static string Normalize(string name, string text) =>
+        name != SecretNames.Cloudflare || text.Length == 0
+            ? text
+            : ProviderTokenText.Parse(text)
+                ?? throw OperatorException.Invalid(
+                    $"The secret {name} must be one API token and nothing else, so it was not changed. Copy only the token from Cloudflare."
+                );
 }

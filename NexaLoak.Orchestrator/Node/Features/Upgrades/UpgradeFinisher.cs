@@ -99,7 +99,10 @@ internal sealed class UpgradeFinisher(IRaft raft, FleetRequests requests, FleetU
         }
         catch (OperatorException error)
         {
-            throw new OperatorException($"{error.Message} If 'nexaloak status' still shows the upgrade, {Repeat}", error) { Error = error.Error };
+            throw new OperatorException($"{error.Message} If 'nexaloak status' still shows the upgrade, {Repeat}", error)
+            {
+                Error = error.Error,
+            };
         }
     }
 }

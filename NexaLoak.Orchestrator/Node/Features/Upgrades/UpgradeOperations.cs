@@ -15,18 +15,35 @@ internal static class UpgradeOperations
     private static readonly UpgradesJson Json = new(ContractJson.CreateOptions());
 
     public static readonly ApiOperation<EmptyRequest, UpgradeResponse> Get = new(
-        Json, "getUpgrade", "GET /upgrade", Scopes.Read, "Show the progress of the upgrade.", (_, context) => ToResponse(context.Fleet));
+        Json,
+        "getUpgrade",
+        "GET /upgrade",
+        Scopes.Read,
+        "Show the progress of the upgrade.",
+        (_, context) => ToResponse(context.Fleet)
+    );
 
     public static readonly ApiOperation<UpgradeRequest, UpgradeResponse> Start = new(
-        Json, "startUpgrade", "POST /upgrade", Scopes.Admin, "Upload a Debian package, and install it on one server at a time.", StartAsync)
+        Json,
+        "startUpgrade",
+        "POST /upgrade",
+        Scopes.Admin,
+        "Upload a Debian package, and install it on one server at a time.",
+        StartAsync
+    )
     {
         MaxUploadBytes = PackageShelf.MostBytes,
         Recover = (_, context) => ToResponse(context.Fleet),
     };
 
     public static readonly ApiOperation<EmptyRequest, UpgradeFinishResponse> Finish = new(
-        Json, "finishUpgrade", "POST /upgrade/finish", Scopes.Admin, "Activate the new version's features. No rollback is possible afterwards.",
-        (_, context) => context.Get<UpgradeFinisher>().FinishAsync(context.Cancellation))
+        Json,
+        "finishUpgrade",
+        "POST /upgrade/finish",
+        Scopes.Admin,
+        "Activate the new version's features. No rollback is possible afterwards.",
+        (_, context) => context.Get<UpgradeFinisher>().FinishAsync(context.Cancellation)
+    )
     {
         IsResumable = true,
     };
@@ -43,7 +60,10 @@ internal static class UpgradeOperations
             : await context.Get<PackageShelf>().TakeInAsync(package, context.Cancellation);
         var begin = new BeginRollout
         {
-            Hash = hash, Version = request.Version, Architecture = request.Architecture, Author = FleetRules.ToText(context.Caller.Name),
+            Hash = hash,
+            Version = request.Version,
+            Architecture = request.Architecture,
+            Author = FleetRules.ToText(context.Caller.Name),
         };
         await context.SendAsync(new Command { BeginRollout = begin });
         return ToResponse(context.Fleet) with { Version = request.Version };
@@ -66,6 +86,7 @@ internal static class UpgradeOperations
             rollout is { Current.Length: > 0 } ? rollout.Current : null,
             rollout is { Failure.Length: > 0 } ? rollout.Failure : null,
             [.. fleet.Nodes.Values.Where(node => rollout?.IsSettled(node) is false).Select(node => node.Name)],
-            awaitsFinish ? ServerVersion.TooOldFor(fleet, CommandKinds.Known) : ServerVersion.TooOldFor(fleet, fleet.AgreedKinds));
+            awaitsFinish ? ServerVersion.TooOldFor(fleet, CommandKinds.Known) : ServerVersion.TooOldFor(fleet, fleet.AgreedKinds)
+        );
     }
 }

@@ -26,44 +26,47 @@ internal sealed class FleetTour : ITour
         Servers(fleet).Concat(Tokens()).Concat(Logins()).Concat(Secrets()).Concat(Backups(fleet)).Concat(Upgrades(fleet));
 
     private static TourStep[] Servers(EmbeddedFleet fleet) =>
-    [
-        new(StatusOperations.GetStatus) { Contains = "\"leader\":\"n1\"" },
-        new(StatusOperations.ListServers) { Contains = "\"total\":1" },
-        new(StatusOperations.ListServers, """{ "limit": 0 }""", Invalid),
-        new(StatusOperations.GetServer, Unknown, NotFound),
-        new(StatusOperations.StreamEvents),
-        new(LeavingOperations.Drain, N1) { Contains = "\"drained\":true" },
-        new(LeavingOperations.Drain, Unknown, NotFound),
-        new(StatusOperations.GetServer, N1) { Contains = "\"state\":\"drained\"" },
-        new(LeavingOperations.Undrain, N1) { Contains = "\"drained\":false" },
-        new(LeavingOperations.Undrain, Unknown, NotFound),
-        new(StatusOperations.ListIncidents) { Contains = "\"kind\":\"undrained\"" },
-        new(LeavingOperations.Remove, N1, Conflict) { After = () => fleet.State.Membership.Voters.Count == 1 },
-        new(LeavingOperations.Remove, Unknown, NotFound),
-        new(LeavingOperations.Remove, """{ "name": "n1", "waitSeconds": -1 }""", Invalid),
-        new(LogOperations.Get, N1),
-        new(LogOperations.Get, Unknown, NotFound),
-        new(JoinOperations.CreateToken, """{ "name": "n2", "minutes": 5 }""") { Contains = "\"token\":\"" },
-        new(JoinOperations.CreateToken) { IsDryRunOnly = true, Contains = "\"token\":null" },
-        new(JoinOperations.CreateToken, N1, "409 already_exists"),
-        new(JoinOperations.CreateToken, """{ "minutes": -2147483648 }""", Invalid),
-        new(JoinOperations.CreateToken, """{ "address": "nowhere" }""", Invalid),
-    ];
+        [
+            new(StatusOperations.GetStatus) { Contains = "\"leader\":\"n1\"" },
+            new(StatusOperations.ListServers) { Contains = "\"total\":1" },
+            new(StatusOperations.ListServers, """{ "limit": 0 }""", Invalid),
+            new(StatusOperations.GetServer, Unknown, NotFound),
+            new(StatusOperations.StreamEvents),
+            new(LeavingOperations.Drain, N1) { Contains = "\"drained\":true" },
+            new(LeavingOperations.Drain, Unknown, NotFound),
+            new(StatusOperations.GetServer, N1) { Contains = "\"state\":\"drained\"" },
+            new(LeavingOperations.Undrain, N1) { Contains = "\"drained\":false" },
+            new(LeavingOperations.Undrain, Unknown, NotFound),
+            new(StatusOperations.ListIncidents) { Contains = "\"kind\":\"undrained\"" },
+            new(LeavingOperations.Remove, N1, Conflict) { After = () => fleet.State.Membership.Voters.Count == 1 },
+            new(LeavingOperations.Remove, Unknown, NotFound),
+            new(LeavingOperations.Remove, """{ "name": "n1", "waitSeconds": -1 }""", Invalid),
+            new(LogOperations.Get, N1),
+            new(LogOperations.Get, Unknown, NotFound),
+            new(JoinOperations.CreateToken, """{ "name": "n2", "minutes": 5 }""") { Contains = "\"token\":\"" },
+            new(JoinOperations.CreateToken) { IsDryRunOnly = true, Contains = "\"token\":null" },
+            new(JoinOperations.CreateToken, N1, "409 already_exists"),
+            new(JoinOperations.CreateToken, """{ "minutes": -2147483648 }""", Invalid),
+            new(JoinOperations.CreateToken, """{ "address": "nowhere" }""", Invalid),
+        ];
 
     private static TourStep[] Tokens() =>
-    [
-        new(AccessOperations.CreateToken, """{ "name": "shop", "scopes": ["users"], "validDays": 1 }""") { Contains = "\"token\":\"nexaloak_" },
-        new(AccessOperations.CreateToken, Shop) { IsDryRunOnly = true, Contains = "\"token\":null" },
-        new(AccessOperations.CreateToken, """{ "name": "shop", "scopes": [] }""", Invalid),
-        new(AccessOperations.CreateToken, """{ "name": "shop", "validDays": 0 }""", Invalid),
-        new(AccessOperations.CreateToken, """{ "name": "Not A Name" }""", Invalid),
-        new(AccessOperations.ListTokens) { Contains = "\"scopes\":[\"read\",\"users\"]" },
-        new(AccessOperations.DeleteToken, Shop),
-        new(AccessOperations.DeleteToken, Shop, NotFound),
-        new(AccessOperations.GetCaller) { Contains = "\"name\":\"test\"" },
-        new(AccessOperations.ListAuditEntries, """{ "securityEvent": true }""") { Contains = "deleteToken (name=shop)" },
-        new(AccessOperations.ListAuditEntries, """{ "securityEvent": false }""") { Contains = "\"total\":2," },
-    ];
+        [
+            new(AccessOperations.CreateToken, """{ "name": "shop", "scopes": ["users"], "validDays": 1 }""")
+            {
+                Contains = "\"token\":\"nexaloak_",
+            },
+            new(AccessOperations.CreateToken, Shop) { IsDryRunOnly = true, Contains = "\"token\":null" },
+            new(AccessOperations.CreateToken, """{ "name": "shop", "scopes": [] }""", Invalid),
+            new(AccessOperations.CreateToken, """{ "name": "shop", "validDays": 0 }""", Invalid),
+            new(AccessOperations.CreateToken, """{ "name": "Not A Name" }""", Invalid),
+            new(AccessOperations.ListTokens) { Contains = "\"scopes\":[\"read\",\"users\"]" },
+            new(AccessOperations.DeleteToken, Shop),
+            new(AccessOperations.DeleteToken, Shop, NotFound),
+            new(AccessOperations.GetCaller) { Contains = "\"name\":\"test\"" },
+            new(AccessOperations.ListAuditEntries, """{ "securityEvent": true }""") { Contains = "deleteToken (name=shop)" },
+            new(AccessOperations.ListAuditEntries, """{ "securityEvent": false }""") { Contains = "\"total\":2," },
+        ];
 
     private static IEnumerable<TourStep> Logins()
     {
@@ -77,15 +80,15 @@ internal sealed class FleetTour : ITour
     }
 
     private static TourStep[] Secrets() =>
-    [
-        new(SecretOperations.Set, """{ "name": "shop", "value": "hidden" }""") { Contains = "\"updatedBy\":\"test\"" },
-        new(SecretOperations.Set, """{ "name": "shop", "value": "" }""", Invalid),
-        new(SecretOperations.Set, """{ "name": "Not A Name", "value": "hidden" }""", Invalid),
-        new(SecretOperations.List) { Contains = "\"name\":\"shop\"" },
-        new(AccessOperations.ListAuditEntries) { Contains = "setSecret (name=shop)" },
-        new(SecretOperations.Delete, Shop),
-        new(SecretOperations.Delete, Shop, NotFound),
-    ];
+        [
+            new(SecretOperations.Set, """{ "name": "shop", "value": "hidden" }""") { Contains = "\"updatedBy\":\"test\"" },
+            new(SecretOperations.Set, """{ "name": "shop", "value": "" }""", Invalid),
+            new(SecretOperations.Set, """{ "name": "Not A Name", "value": "hidden" }""", Invalid),
+            new(SecretOperations.List) { Contains = "\"name\":\"shop\"" },
+            new(AccessOperations.ListAuditEntries) { Contains = "setSecret (name=shop)" },
+            new(SecretOperations.Delete, Shop),
+            new(SecretOperations.Delete, Shop, NotFound),
+        ];
 
     private static TourStep[] Backups(EmbeddedFleet fleet)
     {
@@ -94,7 +97,10 @@ internal sealed class FleetTour : ITour
         [
             new(BackupOperations.Download, Error: Conflict),
             new(BackupOperations.SetSchedule, """{ "content": "{}" }""", Invalid),
-            new(BackupOperations.SetSchedule, new JsonObject { ["content"] = plan.ToJsonString() }.ToJsonString()) { Contains = "\"keep\":3" },
+            new(BackupOperations.SetSchedule, new JsonObject { ["content"] = plan.ToJsonString() }.ToJsonString())
+            {
+                Contains = "\"keep\":3",
+            },
             new(BackupOperations.Download),
             new(AccessOperations.ListAuditEntries, """{ "securityEvent": true }""") { Contains = "downloadBackup" },
             new(BackupOperations.ConfirmServers) { Contains = "\"all\":true" },

@@ -11,7 +11,13 @@ internal static class JoinOperations
     private static readonly ControlChannelJson Json = new(ContractJson.CreateOptions());
 
     public static readonly ApiOperation<JoinTokenRequest, JoinTokenResponse> CreateToken = new(
-        Json, "createJoinToken", "POST /join-tokens", Scopes.Admin, "Create a token with which one server can join.", CreateAsync)
+        Json,
+        "createJoinToken",
+        "POST /join-tokens",
+        Scopes.Admin,
+        "Create a token with which one server can join.",
+        CreateAsync
+    )
     {
         Creates = true,
         Credential = "join token",
@@ -32,6 +38,10 @@ internal static class JoinOperations
         (string name, string address) = (request.Name ?? "", request.Address ?? "");
         string token = await context.Get<IJoinTokens>().MakeAsync(name, address, lifetime, secret: null, context.Cancellation);
         return new JoinTokenResponse(
-            token, name.Length > 0 ? name : null, address.Length > 0 ? address : null, Timestamp.Of(context.NowUnixMs) + lifetime);
+            token,
+            name.Length > 0 ? name : null,
+            address.Length > 0 ? address : null,
+            Timestamp.Of(context.NowUnixMs) + lifetime
+        );
     }
 }

@@ -10,7 +10,13 @@ internal static class LogOperations
     private static readonly ControlChannelJson Json = new(ContractJson.CreateOptions());
 
     public static readonly ApiOperation<NameRequest, ServerLogResponse> Get = new(
-        Json, "getServerLog", "GET /servers/{name}/log", Scopes.Operate, "Show the last lines of a server's log.", ReadAsync);
+        Json,
+        "getServerLog",
+        "GET /servers/{name}/log",
+        Scopes.Operate,
+        "Show the last lines of a server's log.",
+        ReadAsync
+    );
 
     /// <summary>Adds the route.</summary>
     public static void MapLogs(this IEndpointRouteBuilder routes) => routes.MapOperations(Get);

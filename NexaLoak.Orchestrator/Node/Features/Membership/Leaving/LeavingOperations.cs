@@ -9,19 +9,33 @@ namespace NexaLoak.Orchestrator.Features.Membership.Leaving;
 /// <summary>The API for draining and removing servers.</summary>
 internal static class LeavingOperations
 {
-    /// <summary>How long users need to leave a drained server. Resolvers and apps keep an address beyond its TTL, and sessions last.</summary>
+    /// <summary>How long users need to leave a drained server: clients keep an address beyond its TTL.</summary>
     public const int DefaultWaitSeconds = 600;
 
     private static readonly LeavingJson Json = new(ContractJson.CreateOptions());
 
     public static readonly ApiOperation<NameRequest, DrainResponse> Drain = SetDrained(
-        "drainServer", "POST /servers/{name}/drain", "Remove a server from DNS. Connected users may stay.", isDrained: true);
+        "drainServer",
+        "POST /servers/{name}/drain",
+        "Remove a server from DNS. Connected users may stay.",
+        isDrained: true
+    );
 
     public static readonly ApiOperation<NameRequest, DrainResponse> Undrain = SetDrained(
-        "undrainServer", "POST /servers/{name}/undrain", "Publish a drained server again once it is healthy.", isDrained: false);
+        "undrainServer",
+        "POST /servers/{name}/undrain",
+        "Publish a drained server again once it is healthy.",
+        isDrained: false
+    );
 
     public static readonly ApiOperation<ServerRemovalRequest, ServerRemovalResponse> Remove = new(
-        Json, "removeServer", "DELETE /servers/{name}", Scopes.Operate, "Drain a server, then remove it from the fleet.", RemoveAsync)
+        Json,
+        "removeServer",
+        "DELETE /servers/{name}",
+        Scopes.Operate,
+        "Drain a server, then remove it from the fleet.",
+        RemoveAsync
+    )
     {
         IsSecurityEvent = true,
     };
@@ -35,7 +49,12 @@ internal static class LeavingOperations
 
         async Task<DrainResponse> SendAsync(NameRequest request, RequestContext context)
         {
-            await context.SendAsync(new Command { DrainNode = new DrainNode { Name = request.Name, IsOver = !isDrained } });
+            await context.SendAsync(
+                new Command
+                {
+                    DrainNode = new DrainNode { Name = request.Name, IsOver = !isDrained },
+                }
+            );
             return Describe(request, context);
         }
 
@@ -55,10 +74,21 @@ internal static class LeavingOperations
         bool isCrashed = context.Fleet.Nodes.GetValueOrDefault(request.Name) is { Health: NodeHealth.Crashed };
         int waitSeconds = isSeized || isCrashed ? 0 : request.WaitSeconds ?? DefaultWaitSeconds;
         long due = context.NowUnixMs + (waitSeconds * TimeSpan.MillisecondsPerSecond);
-        await context.SendAsync(new Command { RemoveNode = new RemoveNode { Name = request.Name, IsSeized = isSeized, DueUnixMs = due } });
+        await context.SendAsync(
+            new Command
+            {
+                RemoveNode = new RemoveNode
+                {
+                    Name = request.Name,
+                    IsSeized = isSeized,
+                    DueUnixMs = due,
+                },
+            }
+        );
 
         FleetData fleet = context.Fleet;
-        DateTimeOffset removalAt = Timestamp.OrNull(fleet.Nodes.GetValueOrDefault(request.Name)?.RemovalDueUnixMs ?? 0) ?? Timestamp.Of(due);
+        DateTimeOffset removalAt = Timestamp.OrNull(fleet.Nodes.GetValueOrDefault(request.Name)?.RemovalDueUnixMs ?? 0)
+            ?? Timestamp.Of(due);
         return new ServerRemovalResponse(request.Name, isSeized, waitSeconds, removalAt, CountOtherPublished(fleet, request.Name));
     }
 
