@@ -1,7 +1,8 @@
 using System.CommandLine;
 using System.Globalization;
+using System.Text.Json;
 using NexaLoak.Orchestrator.Api.Operator;
-using NexaLoak.Orchestrator.Features.Provisioning;
+using NexaLoak.Orchestrator.Contracts;
 
 namespace NexaLoak.Orchestrator.Commands;
 
@@ -10,6 +11,7 @@ internal static class RentCommands
 {
     private const int MostServers = 1_000;
     private const int GivenUp = 1;
+    private const string Ordered = "The server is ordered. 'nexaloak status' shows how far it is.";
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
     private static readonly Argument<string> Name = new("NAME") { Description = "The server, as 'nexaloak status' names it." };
@@ -67,7 +69,7 @@ internal static class RentCommands
 
         if (arguments.GetValue(NoWait))
         {
-            await output.WriteLineAsync("The server is ordered. 'nexaloak status' shows how far it is.");
+            await output.WriteLineAsync(Ordered);
             return 0;
         }
 
@@ -78,25 +80,34 @@ internal static class RentCommands
     private static async Task<int> FollowAsync(OperatorClient node, string order, TextWriter output, CancellationToken cancellationToken)
     {
         int shown = 0;
-        string told = "";
+        string lastNote = "";
         while (true)
         {
-            string[] lines = (await node.GetAsync($"machines/{Uri.EscapeDataString(order)}", cancellationToken)).Split('\n');
-            foreach (string line in lines.Skip(2 + shown))
+            JsonElement progress = JsonElement.Parse(await node.GetAsync($"machines/{Uri.EscapeDataString(order)}?json=true", cancellationToken));
+            if (!progress.TryGetProperty("events", out JsonElement events))
             {
-                await output.WriteLineAsync(line);
+                // Success would tell a script that the server is ready.
+                throw new OperatorException($"{Ordered} Upgrade the node to follow an order with this command.");
+            }
+
+            foreach (JsonElement step in events.EnumerateArray().Skip(shown))
+            {
+                double seconds = step.GetProperty("elapsedSeconds").GetDouble();
+                await output.WriteLineAsync(string.Create(
+                    CultureInfo.InvariantCulture, $"{seconds,6:0.0} s  {step.GetProperty("server")}: {step.GetProperty("description")}"));
                 shown++;
             }
 
-            if (lines[1].Length > 0 && lines[1] != told)
+            if (progress.GetProperty("note").GetString() is { } note && note != lastNote)
             {
-                told = lines[1];
-                await output.WriteLineAsync($"          {told}");
+                lastNote = note;
+                await output.WriteLineAsync($"          {note}");
             }
 
-            if (lines[0] != MachineStory.GoesOn)
+            string? state = progress.GetProperty("state").GetString();
+            if (state != OrderResponse.InProgress)
             {
-                return lines[0] == MachineStory.Done ? 0 : GivenUp;
+                return state == OrderResponse.Done ? 0 : GivenUp;
             }
 
             await Task.Delay(Interval, cancellationToken);

@@ -15,6 +15,11 @@ internal static class PoolCommands
     {
         FleetPools pools = fleet.Pools;
         Pool? before = pools.Pools.GetValueOrDefault(save.Country);
+        if (WhyInvalid(save) is { } error)
+        {
+            return Transition.Invalid(fleet, error);
+        }
+
         if (WhyNot(fleet, save, before) is { } refusal)
         {
             return Transition.Refused(fleet, refusal);
@@ -31,7 +36,7 @@ internal static class PoolCommands
 
     /// <summary>An operator gives a country up: its name is retired, and its servers stay.</summary>
     public static Transition Remove(FleetData fleet, RemovePool remove) => !fleet.Pools.Pools.TryGetValue(remove.Country, out Pool? pool)
-        ? Transition.Refused(fleet, $"The fleet has no name for {FleetRules.ToText(remove.Country)}. 'nexaloak countries' lists all.")
+        ? Transition.NotFound(fleet, $"The fleet has no name for {FleetRules.ToText(remove.Country)}. 'nexaloak countries' lists all.")
         : Transition.Accepted(fleet with { Pools = fleet.Pools with { Pools = fleet.Pools.Pools.Remove(pool.Country) }, Names = Retire(fleet.Names, pool.Name) });
 
     /// <summary>Chooses a server for a user, and counts him there.</summary>
@@ -55,14 +60,17 @@ internal static class PoolCommands
         && (obstacle == ReachClass.Ok || (!fleet.Bans.IsStanding(node) && obstacle == ReachClass.Unknown)
             || (CommandKinds.IsAgreed(fleet, Command.KindOneofCase.ReachDirectly) && fleet.Relays.OpenTo(node).Any()));
 
-    private static string? WhyNot(FleetData fleet, SavePool save, Pool? before) =>
+    private static string? WhyInvalid(SavePool save) =>
         save.Country.Length > 0 && !CountryCodes.IsCode(save.Country) ? "A country is two letters, such as de."
         : save.Country.Length == 0 && (save.Name.Length > 0 || save.Least > 0 || save.Most > 0 || save.ForUsers) ? "The fleet as a whole has its name and its limits elsewhere."
         : save.Country.Length > 0 && !DomainName.IsValid(save.Name) ? "A country's name is a domain name in lower case."
         : save.ForUsers && save.Least > 0 ? "A name for users shows servers wherever they stand, so there is no least number of them."
         : !Enum.IsDefined(save.Strategy) ? "This version does not know the strategy."
         : save.Least > FleetLimits.Nodes || save.Most > FleetLimits.Nodes || (save.Most > 0 && save.Least > save.Most) ? "The least number of servers must not be above the most."
-        : before is null && fleet.Pools.Pools.Count >= FleetLimits.Pools ? $"The fleet has names for {FleetLimits.Pools} countries, which is the limit."
+        : null;
+
+    private static string? WhyNot(FleetData fleet, SavePool save, Pool? before) =>
+        before is null && fleet.Pools.Pools.Count >= FleetLimits.Pools ? $"The fleet has names for {FleetLimits.Pools} countries, which is the limit."
         : save.Name.Length > 0 && fleet.Pools.Named(save.Name) is { } other && other.Country != save.Country ? $"{save.Name} is the name of {other.Country}."
         : save.Name.Length > 0 && fleet.Names.Served.Contains(save.Name) && before?.Name != save.Name ? $"{save.Name} shows the whole fleet. Give the country another name."
         : null;

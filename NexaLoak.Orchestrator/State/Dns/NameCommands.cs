@@ -43,7 +43,7 @@ internal static class NameCommands
         if (!fleet.Names.IsKnown(name))
         {
             string served = string.Join(", ", fleet.Names.Served);
-            return Transition.Refused(fleet, $"The fleet does not serve {FleetRules.ToText(name)}. It serves {(served.Length == 0 ? "no name yet" : served)}.");
+            return Transition.NotFound(fleet, $"The fleet does not serve {FleetRules.ToText(name)}. It serves {(served.Length == 0 ? "no name yet" : served)}.");
         }
 
         if (fleet.Pools.Named(name) is { } pool)
@@ -77,8 +77,12 @@ internal static class NameCommands
     /// <summary>An operator has a new name lead to the servers through the DNS provider's own network.</summary>
     public static Transition Proxy(FleetData fleet, ProxyName proxy)
     {
-        string? refusal = !DomainName.IsValid(proxy.Name) ? "A served name is a domain name in lower case."
-            : fleet.Names.Proxied == proxy.Name ? null
+        if (!DomainName.IsValid(proxy.Name))
+        {
+            return Transition.Invalid(fleet, "A served name is a domain name in lower case.");
+        }
+
+        string? refusal = fleet.Names.Proxied == proxy.Name ? null
             : fleet.Names.Proxied.Length > 0 ? $"{fleet.Names.Proxied} does that already. Give it up first, with 'nexaloak dns retire {fleet.Names.Proxied}'."
             : fleet.Names.IsKnown(proxy.Name) ? $"{proxy.Name} leads straight to the servers. Take a name that leads nowhere yet."
             : null;

@@ -27,7 +27,7 @@ internal static class EngineCommands
     {
         if (pin.Name.Length == 0 || !FleetRules.IsText(pin.Name) || !FleetRules.IsText(pin.Tried) || (pin.Tried.Length > 0) != fleet.Nodes.ContainsKey(pin.Server))
         {
-            return Transition.Refused(fleet, "The version is none, or no registered server is to try it.");
+            return Transition.Invalid(fleet, "The version is none, or no registered server is to try it.");
         }
 
         // Where servers have different ones installed, the fleet would else go from one to the other for ever.

@@ -11,7 +11,7 @@ internal static class VpnCommands
     {
         if (set.Document.Length == 0 || Encoding.UTF8.GetByteCount(set.Document) > VpnDocument.MaxBytes)
         {
-            return Transition.Refused(fleet, $"A document has 1 to {VpnDocument.MaxBytes} bytes.");
+            return Transition.Invalid(fleet, $"A document has 1 to {VpnDocument.MaxBytes} bytes.");
         }
 
         if (!FleetRules.IsText(set.Author))

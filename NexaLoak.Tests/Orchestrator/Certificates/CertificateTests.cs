@@ -1,8 +1,10 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
+using NUnit.Framework;
 using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Compatibility.ApiV1;
 using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Certificates;
@@ -11,7 +13,6 @@ using NexaLoak.Orchestrator.Providers.Certificates.Acme;
 using NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
 using NexaLoak.Tests.Orchestrator.State;
 using NexaLoak.Tests.Storage;
-using NUnit.Framework;
 using Raft.Core.Membership;
 
 namespace NexaLoak.Tests.Orchestrator.Certificates;
@@ -79,10 +80,10 @@ public sealed class CertificateTests
     public async Task The_domain_and_all_names_below_it_get_a_certificate_that_is_renewed_in_time()
     {
         var secrets = new FakeSecrets();
-        CertificateOffice office = Office(secrets, "vpn.example.com");
-        Assert.That(office.Describe(), Does.Contain("nexaloak certificate get"));
+        CertificateService service = CreateService(secrets, "vpn.example.com");
+        Assert.That(CertificatesV1.Describe(service.Describe()), Does.Contain("nexaloak certificate get"));
 
-        string answer = await office.BeginAsync(_directory, "admin@example.com", "alice", default);
+        string answer = CertificatesV1.Describe(await service.BeginAsync(_directory, "admin@example.com", "alice", default));
 
         Assert.That(answer, Does.StartWith("The certificate for vpn.example.com and *.vpn.example.com is good until "));
         Assert.That(_cloud.Records, Is.Empty, "nothing is left of the proof");
@@ -91,11 +92,11 @@ public sealed class CertificateTests
             Assert.That(certificate.HasPrivateKey, Is.True, "it fits its key");
         }
 
-        Assert.That(office.IsDue, Is.False);
+        Assert.That(service.IsDue, Is.False);
         string first = secrets.Read("domain-tls")!;
         _time.Advance(TimeSpan.FromDays(365 * 6));
-        Assert.That(office.IsDue, Is.True);
-        await office.RenewAsync(office.Account!, default);
+        Assert.That(service.IsDue, Is.True);
+        await service.RenewAsync(service.Account!, default);
         Assert.That(secrets.Read("domain-tls"), Is.Not.EqualTo(first));
     }
 
@@ -106,12 +107,12 @@ public sealed class CertificateTests
         secrets.Texts["domain-tls"] = "mine";
 
         Assert.That(
-            () => Office(secrets, "vpn.example.org").BeginAsync(_directory, "", "alice", default),
+            () => CreateService(secrets, "vpn.example.org").BeginAsync(_directory, "", "alice", default),
             Throws.TypeOf<OperatorException>().With.Message.StartsWith("There is no new certificate for vpn.example.org: Cloudflare shows no zone"));
         Assert.That(secrets.Texts, Is.EquivalentTo(new Dictionary<string, string> { ["domain-tls"] = "mine" }));
     }
 
-    private CertificateOffice Office(IFleetSecrets secrets, string domain) => new(
+    private CertificateService CreateService(IFleetSecrets secrets, string domain) => new(
         new AcmeClient(_http, TimeProvider.System) { Settling = TimeSpan.Zero },
         new CloudflareTextRecords(_client, new CloudflareSettings(_cloud.ApiBaseAddress, "example.com", null, "vpn.example.com", TimeSpan.FromMinutes(1), null)),
         secrets, new FleetState(), new NodeDescription("c1", "n1", domain, "example.com", _folder.Path, "", new Dictionary<NodeId, string>()), _time);

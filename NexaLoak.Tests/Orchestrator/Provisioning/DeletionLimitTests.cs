@@ -92,12 +92,12 @@ public sealed class DeletionLimitTests(bool isUpgradeFinished)
         await fleet.ProvisionAsync();
         FleetData seenByBoth = fleet.Fleet;
 
-        await fleet.Desk.ScaleAsync(seenByBoth, 6, TimeSpan.Zero, isDryRun: false, default);
-        await fleet.Desk.ScaleAsync(seenByBoth, 6, TimeSpan.Zero, isDryRun: false, default);
+        await fleet.Orders.ScaleAsync(seenByBoth, 6, TimeSpan.Zero, default);
+        await fleet.Orders.ScaleAsync(seenByBoth, 6, TimeSpan.Zero, default);
         Assert.That(fleet.Machines, Has.Count.EqualTo(3));
         await fleet.UntilSettledAsync(serving: 3);
 
-        await fleet.Desk.ScaleAsync(fleet.Fleet, 5, TimeSpan.Zero, isDryRun: false, default);
+        await fleet.Orders.ScaleAsync(fleet.Fleet, 5, TimeSpan.Zero, default);
         ulong other = fleet.Fleet.Nodes.Values.Last(node => node.RemovalDueUnixMs == 0).RaftId;
         Assert.That(fleet.Send(new Command { ScaleDown = new() { RaftIds = { other }, Staying = 6 } }).Accepted, Is.False);
         await fleet.UntilSettledAsync(serving: 2);

@@ -3,9 +3,11 @@ using System.Security.Cryptography;
 using System.Text;
 using Google.Protobuf;
 using Microsoft.Extensions.Logging.Abstractions;
+using NUnit.Framework;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Membership.Leaving;
 using NexaLoak.Orchestrator.Features.Provisioning;
@@ -18,7 +20,6 @@ using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Orchestrator.State;
 using NexaLoak.Tests.Storage;
-using NUnit.Framework;
 using Raft.Core.Consensus;
 using Raft.Core.Membership;
 using Raft.Core.Node.Recovery;
@@ -65,7 +66,7 @@ internal sealed class RentingFleet : IAsyncDisposable
 
     public DeletionService Deletions { get; private set; } = null!;
 
-    public MachineDesk Desk { get; private set; } = null!;
+    public OrderService Orders { get; private set; } = null!;
 
     public ulong Term => _term;
 
@@ -124,7 +125,7 @@ internal sealed class RentingFleet : IAsyncDisposable
     public async Task<Machine> ProvisionAsync(string replaces = "")
     {
         await UntilAsync(() => Fleet.Machines.Limits is not null, "the limits are known");
-        string id = await Desk.OrderAsync(replaces, cloud: null, region: null, isDryRun: false, CancellationToken.None);
+        string id = (await Orders.CreateAsync(new CreateOrderRequest(replaces), CancellationToken.None)).Id;
         await UntilAsync(() => Fleet.Machines.Machines[id].Stage == MachineStage.Serving, "the server serves");
         return Fleet.Machines.Machines[id];
     }
@@ -252,8 +253,8 @@ internal sealed class RentingFleet : IAsyncDisposable
 
         raft.Show(Role.Follower, _term);
         var requests = new FleetRequests(Log.State, proposer, Time);
-        Deletions = new DeletionService(raft, Log.State, requests, plans);
-        Desk = new MachineDesk(raft, Log.State, requests, plans, orders, Time);
+        Deletions = new DeletionService(raft, requests, plans);
+        Orders = new OrderService(raft, requests, plans, orders, Time);
         return raft;
     }
 

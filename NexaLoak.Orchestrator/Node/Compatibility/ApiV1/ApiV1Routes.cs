@@ -7,7 +7,15 @@ internal static class ApiV1Routes
 {
     private static IEnumerable<V1Route> All =>
     [
+        .. CertificatesV1.Routes,
+        .. CountriesV1.Routes,
+        .. DnsV1.Routes,
+        .. EdgeV1.Routes,
+        .. ProvisioningV1.Routes,
+        .. SpeedV1.Routes,
+        .. TrafficV1.Routes,
         .. UsersV1.Routes,
+        .. VpnV1.Routes,
     ];
 
     /// <summary>Adds the v1 route of each operation that this node serves. Call it after the features have added theirs.</summary>

@@ -9,7 +9,7 @@ internal sealed partial class CertificateController(
     IRaft raft,
     FleetState state,
     IFleetSecrets secrets,
-    CertificateOffice office,
+    CertificateService certificates,
     TimeProvider time,
     ILogger<CertificateController> logger
 ) : LeaderController(raft, time, logger)
@@ -26,14 +26,14 @@ internal sealed partial class CertificateController(
     /// <inheritdoc/>
     protected override async Task ReconcileAsync(ulong term, CancellationToken lost)
     {
-        if (Health.DegradedSince is not null && office.IsDue)
+        if (Health.DegradedSince is not null && certificates.IsDue)
         {
             // The usual backoff is too short for a certificate authority's rate limits.
             await Task.Delay(DelayWhileDegraded, Time, lost).ConfigureAwait(false);
         }
 
         FleetData fleet = state.View.Fleet;
-        if (office.IsDue && office.Account is { } account)
+        if (certificates.IsDue && certificates.Account is { } account)
         {
             try
             {
@@ -43,8 +43,8 @@ internal sealed partial class CertificateController(
                     await secrets.ReplaceAsync(fleet, SecretNames.Acme, account.ToString(), "the fleet", lost).ConfigureAwait(false);
                 }
 
-                await office.RenewAsync(account, lost).ConfigureAwait(false);
-                LogRenewed(office.Describe());
+                await certificates.RenewAsync(account, lost).ConfigureAwait(false);
+                LogRenewed(certificates.Describe().ExpiresAt);
             }
             catch (OperatorException error)
             {
@@ -54,8 +54,8 @@ internal sealed partial class CertificateController(
         }
     }
 
-    [LoggerMessage(LogLevel.Information, "{What}")]
-    private partial void LogRenewed(string what);
+    [LoggerMessage(LogLevel.Information, "The certificate was renewed, and expires at {ExpiresAt:u}.")]
+    private partial void LogRenewed(DateTimeOffset? expiresAt);
 
     [LoggerMessage(LogLevel.Error, "{Reason} The next try is in three hours.")]
     private partial void LogFailed(string reason);

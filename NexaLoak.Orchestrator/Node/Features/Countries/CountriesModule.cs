@@ -6,7 +6,7 @@ namespace NexaLoak.Orchestrator.Features.Countries;
 internal sealed class CountriesModule : IFeatureModule
 {
     /// <inheritdoc/>
-    public void AddServices(NodeBuilder node) => node.OnVoters(services => services.AddSingleton<PoolDesk>());
+    public void AddServices(NodeBuilder node) => node.OnVoters(services => services.AddSingleton<CountryService>());
 
     /// <inheritdoc/>
     public void MapVoterRoutes(IEndpointRouteBuilder routes) => routes.MapPools();

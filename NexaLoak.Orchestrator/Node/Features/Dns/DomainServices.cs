@@ -7,7 +7,7 @@ internal static class DomainServices
     public static IServiceCollection AddDomain(this IServiceCollection services, string cluster, int mostPublished) => services
         .AddSingleton(new ReconcilerOptions { Cluster = cluster, MostPublished = mostPublished })
         .AddController<DomainAccess>()
-        .AddSingleton<DomainOperator>()
+        .AddSingleton<DnsNameService>()
         .AddController<NameAnnouncer>()
         .AddController<Reconciler>()
         .AddController<Ipv6Reconciler>();

@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Api.Pipeline;
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Provisioning;
@@ -8,54 +9,53 @@ using Raft.Core.Node.Recovery;
 
 namespace NexaLoak.Orchestrator.Features.Provisioning;
 
-/// <summary>Carries out an operator's decisions about deletions. Each method returns the text for the operator.</summary>
-internal sealed class DeletionService(IRaft raft, FleetState state, FleetRequests requests, CloudPlanReader plans)
+/// <summary>Carries out an operator's decisions about deletions.</summary>
+internal sealed class DeletionService(IRaft raft, FleetRequests requests, CloudPlanReader plans)
 {
     /// <summary>Exempts an unknown server from automatic deletion.</summary>
-    public async Task<string> KeepAsync(string name, CancellationToken cancellationToken)
-    {
-        UnknownServer server = await DecideAsync(name, ServerDecision.Keep, cancellationToken).ConfigureAwait(false);
-        return $"{server.Title} is kept, and billed, until 'nexaloak clouds delete {server.Handle}'. "
-            + "It learns of no change to your users unless it joins the fleet again.";
-    }
+    public Task<CloudServerResponse> KeepAsync(string name, CancellationToken cancellationToken) =>
+        DecideAsync(name, ServerDecision.Keep, cancellationToken);
 
     /// <summary>Deletes an unknown server, or the server of an unfinished order.</summary>
-    public async Task<string> DeleteAsync(string name, CancellationToken cancellationToken)
+    public async Task<CloudServerResponse> DeleteAsync(string name, CancellationToken cancellationToken)
     {
-        FleetData fleet = state.View.Fleet;
+        FleetData fleet = requests.Fleet;
         if (fleet.Machines.Of(name) is { IsComing: true } machine && !MachineMembers.IsNameTaken(fleet, machine))
         {
             await StepAsync(machine, MachineStage.Deleting, cancellationToken).ConfigureAwait(false);
-            return $"The order for {name} is cancelled, and its server is being deleted.";
+            return CloudMapping.ToResponse(machine, "deleting");
         }
 
-        UnknownServer server = await DecideAsync(name, ServerDecision.Delete, cancellationToken).ConfigureAwait(false);
-        return $"{server.Title} is being deleted.";
+        return await DecideAsync(name, ServerDecision.Delete, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Ends a deletion that the provider cannot confirm.</summary>
-    public async Task<string> ForgetAsync(string name, CancellationToken cancellationToken)
+    public async Task<CloudServerResponse> ForgetAsync(string name, CancellationToken cancellationToken)
     {
-        if (state.View.Fleet.Machines.Of(name) is not { Stage: MachineStage.Deleting } machine)
+        Machine? machine = requests.Fleet.Machines.Of(name);
+        if (machine is not { Stage: MachineStage.Deleting })
         {
-            throw new OperatorException($"No server '{FleetRules.ToText(name)}' is being deleted. 'nexaloak status' lists those that are.");
+            throw new OperatorException($"No server '{FleetRules.ToText(name)}' is being deleted. 'nexaloak status' lists those that are.")
+            {
+                Error = machine is null ? ApiError.NotFound : ApiError.Conflict,
+            };
         }
 
         await StepAsync(machine, MachineStage.Gone, cancellationToken).ConfigureAwait(false);
-        return $"{name} counts as deleted. Check at the provider that the server and its addresses are gone.";
+        return CloudMapping.ToResponse(machine, "deleted");
     }
 
     /// <summary>Ends the pause after a restore, once the operator has decided on every unknown server.</summary>
-    public async Task<string> AllowAsync(CancellationToken cancellationToken)
+    public async Task<AllowDeletionsResponse> AllowAsync(CancellationToken cancellationToken)
     {
-        if (!DeletionRules.ArePaused(state.View.Fleet, raft.Status.Term))
+        if (!DeletionRules.ArePaused(requests.Fleet, raft.Status.Term))
         {
-            return "Automatic deletions are not paused.";
+            return new AllowDeletionsResponse(WasPaused: false, requests.Fleet.Machines.Deletions.PerHour);
         }
 
         // The leader may not have reached every provider yet, so an empty list in the state proves nothing.
         CloudInventory inventory = await ListAllAsync(cancellationToken).ConfigureAwait(false);
-        FleetData fleet = state.View.Fleet;
+        FleetData fleet = requests.Fleet;
         string[] undecided =
         [
             .. from server in inventory.Unknown(fleet).Select(listed => listed.AsUnknown())
@@ -70,12 +70,12 @@ internal sealed class DeletionService(IRaft raft, FleetState state, FleetRequest
 
         Command allow = DeletionRules.AreReplicated(fleet) ? new() { AllowDeletions = new() } : InterimDecisions.Allow(raft.Status.Term);
         await requests.SendAsync(allow, cancellationToken).ConfigureAwait(false);
-        return $"The fleet deletes servers by itself again, at most {fleet.Machines.Deletions.PerHour} an hour.";
+        return new AllowDeletionsResponse(WasPaused: true, fleet.Machines.Deletions.PerHour);
     }
 
-    private async Task<UnknownServer> DecideAsync(string name, ServerDecision decision, CancellationToken cancellationToken)
+    private async Task<CloudServerResponse> DecideAsync(string name, ServerDecision decision, CancellationToken cancellationToken)
     {
-        FleetData fleet = state.View.Fleet;
+        FleetData fleet = requests.Fleet;
         if (fleet.Nodes.ContainsKey(name))
         {
             throw new OperatorException($"{name} is a member: 'nexaloak remove {name}' removes it. Name an unknown server as CLOUD/ID.");
@@ -85,7 +85,10 @@ internal sealed class DeletionService(IRaft raft, FleetState state, FleetRequest
         if (isInterim && (raft.Status.Term < QuorumRecovery.TermGap || !InterimDecisions.HasRoom(fleet)))
         {
             throw new OperatorException(
-                "This needs 'nexaloak upgrade finish'. Until then, delete the server at its provider, or remove its labels to keep it.");
+                "This needs 'nexaloak upgrade finish'. Until then, delete the server at its provider, or remove its labels to keep it.")
+            {
+                Error = ApiError.UpgradeUnfinished,
+            };
         }
 
         IEnumerable<UnknownServer> unknown = isInterim
@@ -96,25 +99,28 @@ internal sealed class DeletionService(IRaft raft, FleetState state, FleetRequest
         if (matches is not [var server])
         {
             throw new OperatorException($"'{FleetRules.ToText(name)}' matches {matches.Length} of the unknown servers that "
-                + "'nexaloak clouds' lists. Name one as CLOUD/ID, or by its address.");
+                + "'nexaloak clouds' lists. Name one as CLOUD/ID, or by its address.")
+            {
+                Error = matches.Length == 0 ? ApiError.NotFound : ApiError.Conflict,
+            };
         }
 
         Command decide = isInterim
             ? InterimDecisions.Decide(server, decision)
             : new Command { DecideServer = new DecideServer { Key = server.Key, Decision = decision } };
         await requests.SendAsync(decide, cancellationToken).ConfigureAwait(false);
-        return server;
+        return CloudMapping.ToResponse(server with { Decision = decision });
     }
 
     private async Task<CloudInventory> ListAllAsync(CancellationToken cancellationToken)
     {
         if (!plans.IsKnown)
         {
-            throw new OperatorException("This server cannot read the cloud config yet. Run the command on the leader.");
+            throw OperatorException.Unavailable("This server cannot read the cloud config yet. Run the command on the leader.");
         }
 
         CloudInventory inventory = await CloudInventory.TakeAsync(plans.Current.Clouds, cancellationToken).ConfigureAwait(false);
-        return inventory.Failures.Values.FirstOrDefault() is not { } failure ? inventory : throw new OperatorException(
+        return inventory.Failures.Values.FirstOrDefault() is not { } failure ? inventory : throw OperatorException.Unavailable(
             $"{Words.Sentence(failure.Message)} It may have servers that are in use: try again, or correct the cloud config.", failure);
     }
 

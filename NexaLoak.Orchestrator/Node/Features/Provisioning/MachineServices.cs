@@ -6,7 +6,7 @@ namespace NexaLoak.Orchestrator.Features.Provisioning;
 /// <summary>How the fleet rents servers.</summary>
 internal static class MachineServices
 {
-    /// <summary>Registers the feature. The routes are added by <see cref="MachineEndpoints.MapMachines"/>.</summary>
+    /// <summary>Registers the feature. The routes are added by <see cref="ProvisioningOperations.MapMachines"/>.</summary>
     public static IServiceCollection AddMachines(this IServiceCollection services, string dataDirectory) => services
         .AddSingleton<IServerShells, SshShells>()
         .AddSingleton<CloudDocument>()
@@ -21,6 +21,6 @@ internal static class MachineServices
         .AddSingleton<DeletionLedger>()
         .AddSingleton<DeletionService>()
         .AddSingleton<OrphanSweep>()
-        .AddSingleton<MachineDesk>()
+        .AddSingleton<OrderService>()
         .AddController<ProvisioningController>();
 }

@@ -30,7 +30,7 @@ internal sealed class ServedConfiguration(FleetState state, VpnReporter reporter
         catch (Exception error) when (error is FileNotFoundException or DirectoryNotFoundException)
         {
             throw new OperatorException(
-                state.View.Fleet.Vpn.Version == 0 ? VpnEndpoints.NoDocument : $"The VPN service has no configuration yet. {Refusal}".TrimEnd(), error);
+                state.View.Fleet.Vpn.Version == 0 ? VpnOperations.NoDocument : $"The VPN service has no configuration yet. {Refusal}".TrimEnd(), error);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException)
         {

@@ -96,7 +96,8 @@ internal sealed class VpnConfigurator(VpnSettings settings, VpnSite site, ChildL
         {
             PrivateFile.Write(file, configuration);
             ProgramOutcome outcome = await ProgramOutcome.OfAsync(launcher, engine.Test(file), cancellationToken);
-            return outcome.IsSuccess ? engine.Name : throw new OperatorException($"{engine.Name} refuses the configuration: {Reason(PrivateValues.Hide(outcome.LastLine, configuration), file)}");
+            return outcome.IsSuccess ? engine.Name : throw OperatorException.Invalid(
+                $"{engine.Name} refuses the configuration: {Reason(PrivateValues.Hide(outcome.LastLine, configuration), file)}");
         }
         finally
         {

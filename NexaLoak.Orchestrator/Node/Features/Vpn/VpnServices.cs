@@ -8,7 +8,7 @@ namespace NexaLoak.Orchestrator.Features.Vpn;
 /// <summary>How a node runs its server's VPN service, and by which configuration.</summary>
 internal static class VpnServices
 {
-    /// <summary>Registers the feature. The routes are added by <see cref="VpnEndpoints.MapVpn"/>.</summary>
+    /// <summary>Registers the feature. The routes are added by <see cref="VpnOperations.MapVpn"/>.</summary>
     public static IServiceCollection AddVpn(this IServiceCollection services, VpnSettings settings, VpnSite site)
     {
         services.AddSingleton(settings)
@@ -20,7 +20,7 @@ internal static class VpnServices
             .AddSingleton<VpnConfigurator>()
             .AddSingleton<VpnReporter>()
             .AddSingleton<IVpnReporter>(all => all.GetRequiredService<VpnReporter>())
-            .AddSingleton<DocumentSetter>()
+            .AddSingleton<VpnTemplateService>()
             .AddSingleton<IServedPort, ServedPort>()
             .AddSingleton<ServedConfiguration>();
         return settings.Run is VpnRun.Elsewhere ? services : services

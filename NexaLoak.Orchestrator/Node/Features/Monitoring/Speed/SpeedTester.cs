@@ -17,7 +17,7 @@ namespace NexaLoak.Orchestrator.Features.Monitoring.Speed;
 /// <summary>
 /// Becomes a user of a server's VPN for a moment, with the engine that is installed here, and measures what he gets. The fleet lets in one such user at a time, so two tests never disturb each other.
 /// </summary>
-internal sealed class SpeedTester(FleetState state, FleetRequests requests, ServerWays ways, EngineShelf engines, ChildLauncher launcher, VpnSite site, TimeProvider time) : ISpeedTests
+internal sealed class SpeedTester(FleetRequests requests, ServerWays ways, EngineShelf engines, ChildLauncher launcher, VpnSite site, TimeProvider time) : ISpeedTests
 {
     private const string User = "speed test";
     private const string Purpose = "made by nexaloak speed";
@@ -34,8 +34,9 @@ internal sealed class SpeedTester(FleetState state, FleetRequests requests, Serv
     /// <inheritdoc/>
     public async Task<SpeedTest> RunAsync(string server, Uri? place, CancellationToken cancellationToken)
     {
-        FleetNode node = state.View.Fleet.Nodes.GetValueOrDefault(server) ?? throw new OperatorException($"The fleet has no server {FleetRules.ToText(server)}. 'nexaloak status' lists all.");
-        if (state.View.Fleet.Users.Users.GetValueOrDefault(User) is { } last)
+        FleetNode node = requests.Fleet.Nodes.GetValueOrDefault(server)
+            ?? throw OperatorException.NotFound($"The fleet has no server {FleetRules.ToText(server)}. 'nexaloak status' lists all.");
+        if (requests.Fleet.Users.Users.GetValueOrDefault(User) is { } last)
         {
             if (last.Note != Purpose)
             {
@@ -50,14 +51,20 @@ internal sealed class SpeedTester(FleetState state, FleetRequests requests, Serv
             await RemoveAsync().ConfigureAwait(false);
         }
 
-        Engine engine = await engines.ChooseAsync(cancellationToken).ConfigureAwait(false);
+        Engine? engine = FleetRequests.IsDryRun ? null : await engines.ChooseAsync(cancellationToken).ConfigureAwait(false);
         var user = new UserRecord { Name = User, Id = Guid.NewGuid().ToString(), Note = Purpose, ExpiresUnixMs = (Now + Longest).ToUnixTimeMilliseconds() };
         await requests.SendAsync(new Command { SaveUsers = new SaveUsers { Users = { user }, AreNew = true } }, cancellationToken).ConfigureAwait(false);
         try
         {
-            FleetData fleet = state.View.Fleet;
+            FleetData fleet = requests.Fleet;
             ClientServer way = ways.Into([new OrderedServer(node, ReachClass.Ok, node.IsBehindNat ? [.. fleet.Relays.OpenTo(node)] : [])], fleet, fleet.Users.Users[User]) is [var first, ..] ? first
                 : throw new OperatorException("The VPN document has no place for the fleet's users (${user}), so nobody can be tried out.");
+            if (engine is null)
+            {
+                // A dry run starts no client.
+                return new SpeedTest(Now.ToUnixTimeMilliseconds(), DownKilobits: 0, UpKilobits: 0, LatencyMs: 0);
+            }
+
             SpeedTest speed = await MeasureAsync(way, engine, place, cancellationToken).ConfigureAwait(false);
             await requests.SendAsync(
                 new Command { NoteSpeed = new NoteSpeed { Node = server, DownKilobits = speed.DownKilobits, UpKilobits = speed.UpKilobits, LatencyMs = speed.LatencyMs } }, cancellationToken).ConfigureAwait(false);
@@ -87,7 +94,7 @@ internal sealed class SpeedTester(FleetState state, FleetRequests requests, Serv
         }
         catch (Exception error) when (error is HttpRequestException or IOException || (error is OperationCanceledException && !cancellationToken.IsCancellationRequested))
         {
-            throw new OperatorException($"Nothing came through {way.Title}: {error.Message} Try another place with --url.", error);
+            throw OperatorException.Unavailable($"Nothing came through {way.Title}: {error.Message} Try another place with --url.", error);
         }
         finally
         {
@@ -108,7 +115,7 @@ internal sealed class SpeedTester(FleetState state, FleetRequests requests, Serv
             }
             catch (HttpRequestException error) when (time.GetElapsedTime(begun) >= Patience)
             {
-                throw new OperatorException($"Nobody gets to {place.Host} through {server}: {error.Message} Name another place with --url, or look whether its VPN service runs.", error);
+                throw OperatorException.Unavailable($"Nobody gets to {place.Host} through {server}: {error.Message} Name another place with --url, or look whether its VPN service runs.", error);
             }
             catch (HttpRequestException)
             {

@@ -1,7 +1,8 @@
-using System.Globalization;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Api.Pipeline;
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Secrets;
@@ -11,7 +12,7 @@ using NexaLoak.Orchestrator.Providers.Dns;
 namespace NexaLoak.Orchestrator.Features.Certificates;
 
 /// <summary>Gets the certificate of the service's domain, and knows when another one is due.</summary>
-internal sealed class CertificateOffice(ICertificateAuthority authority, ITextRecords records, IFleetSecrets secrets, FleetState state, NodeDescription self, TimeProvider time)
+internal sealed class CertificateService(ICertificateAuthority authority, ITextRecords records, IFleetSecrets secrets, FleetState state, NodeDescription self, TimeProvider time)
 {
     private const string Purpose = "challenge";
 
@@ -35,12 +36,23 @@ internal sealed class CertificateOffice(ICertificateAuthority authority, ITextRe
 
     /// <summary>Has a certificate made from now on, and a first one at once.</summary>
     /// <exception cref="OperatorException">There is none.</exception>
-    public async Task<string> BeginAsync(Uri place, string email, string author, CancellationToken cancellationToken)
+    public async Task<DomainCertificateResponse> BeginAsync(Uri place, string email, string author, CancellationToken cancellationToken)
     {
         CertificateAccount account = Account is { } known && known.Authority == place ? known with { Email = email } : CertificateAccount.Create(place, email);
-        await RenewAsync(account, cancellationToken).ConfigureAwait(false);
+        if (!FleetRequests.IsDryRun)
+        {
+            await RenewAsync(account, cancellationToken).ConfigureAwait(false);
+        }
+
         await secrets.SetAsync(SecretNames.Acme, account.ToString(), author, cancellationToken).ConfigureAwait(false);
-        return $"{Describe()} The fleet renews it by itself.";
+        return Describe() with { RenewedBy = place.Host };
+    }
+
+    /// <summary>Forgets the ACME account. The certificate stays.</summary>
+    public async Task<DomainCertificateResponse> StopRenewalAsync(string author, CancellationToken cancellationToken)
+    {
+        await secrets.SetAsync(SecretNames.Acme, "", author, cancellationToken).ConfigureAwait(false);
+        return Describe() with { RenewedBy = null };
     }
 
     /// <summary>Gets another certificate.</summary>
@@ -68,7 +80,7 @@ internal sealed class CertificateOffice(ICertificateAuthority authority, ITextRe
         }
         catch (Exception error) when (error is CertificateAuthorityException or DnsException)
         {
-            throw new OperatorException($"There is no new certificate for {self.Domain}: {error.Message}", error);
+            throw OperatorException.Unavailable($"There is no new certificate for {self.Domain}: {error.Message}", error);
         }
         finally
         {
@@ -79,14 +91,12 @@ internal sealed class CertificateOffice(ICertificateAuthority authority, ITextRe
         }
     }
 
-    /// <summary>What there is, in words.</summary>
-    public string Describe()
+    /// <summary>The current certificate.</summary>
+    public DomainCertificateResponse Describe()
     {
-        string whose = Account is { } account ? $" It is renewed by {account.Authority.Host}." : "";
-        return Read() is { } certificate
-            ? string.Create(CultureInfo.InvariantCulture, $"The certificate for {string.Join(" and ", NamesOf(certificate))} is good until {certificate.NotAfter.ToUniversalTime():yyyy-MM-dd HH:mm} UTC.{whose}")
-            : "The fleet has no certificate for its domain. Get one with 'nexaloak certificate get --agree', "
-                + "or set your own with 'nexaloak secrets set domain-tls'.";
+        using X509Certificate2? certificate = Read();
+        return new DomainCertificateResponse(
+            certificate is null ? [] : NamesOf(certificate), certificate?.NotAfter.ToUniversalTime(), Account?.Authority.Host);
     }
 
     // What is left over does no harm, and goes with the next certificate.

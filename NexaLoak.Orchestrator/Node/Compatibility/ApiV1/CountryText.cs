@@ -1,0 +1,66 @@
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Countries;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Countries;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+
+namespace NexaLoak.Orchestrator.Compatibility.ApiV1;
+
+/// <summary>The v1 text for countries.</summary>
+internal static class CountryText
+{
+    private const string None = "–";
+
+    /// <summary>A line for each country, and one for the whole fleet.</summary>
+    public static string Table(IEnumerable<CountryResponse> countries, FleetData fleet)
+    {
+        string[][] rows = [["country", "name", "serving", "wanted", "users", "strategy", "next"], .. countries.Select(Row)];
+        int[] widths = [.. Enumerable.Range(0, rows[0].Length).Select(column => rows.Max(row => row[column].Length))];
+        return string.Join('\n', rows.Select(row => string.Join("  ", row.Select((cell, column) => cell.PadRight(widths[column]))).TrimEnd()))
+            + ServersWithoutCountry(fleet);
+    }
+
+    /// <summary>The result of a change.</summary>
+    public static string Describe(CountryResponse country, FleetData fleet)
+    {
+        if (country.Country == CountryMapping.All)
+        {
+            return $"Servers are ranked by {country.Strategy}, where a country has no other word for it.";
+        }
+
+        string missing = country.MinServers > country.Servers.Count && fleet.Machines.Limits is null
+            ? " Nothing is rented before the fleet knows where: 'nexaloak clouds FILE'."
+            : "";
+        string whom = country.ForUsers ? $", which users in {country.Country} reach" : "";
+        return country.Servers.Count > 0
+            ? $"{country.Name} shows {Words.List(country.Servers)}{whom}.{missing}"
+            : $"{country.Name} shows the servers in {country.Country} as soon as there are some.{missing}{ServersWithoutCountry(fleet)}";
+    }
+
+    /// <summary>The result of a removal.</summary>
+    public static string Removed(CountryResponse country) =>
+        country.Name is null ? "Servers are ranked as at first." : $"{country.Name} loses its records. The servers stay.";
+
+    private static string ServersWithoutCountry(FleetData fleet)
+    {
+        string[] names = [.. fleet.Nodes.Values.Where(node => CountryCodes.Of(node.Profile.Country).Length == 0).Select(node => node.Name)];
+        return names.Length == 0 ? "" : $"\nNobody knows where {Words.List(names)} {(names.Length == 1 ? "stands" : "stand")}: "
+            + "set 'country' to two letters there, and start the server's node again.";
+    }
+
+    private static string[] Row(CountryResponse country) =>
+    [
+        country.ForUsers ? $"users in {country.Country}" : country.Country,
+        country.Name ?? None,
+        $"{country.ServingServers} of {country.Servers.Count}",
+        (country.MinServers, country.MaxServers) switch
+        {
+            (0, null) => None,
+            (var min, null) => $"{min} or more",
+            var (min, max) => $"{min} to {max}",
+        },
+        $"{country.OnlineUsers}",
+        country.Strategy,
+        country.NextServer ?? None,
+    ];
+}

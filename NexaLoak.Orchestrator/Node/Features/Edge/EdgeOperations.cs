@@ -1,0 +1,36 @@
+using System.Net.Sockets;
+using NexaLoak.Orchestrator.Api.Pipeline;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Fleet.Access;
+
+namespace NexaLoak.Orchestrator.Features.Edge;
+
+/// <summary>The API for this node's edge proxy.</summary>
+internal static class EdgeOperations
+{
+    private static readonly EdgeJson Json = new(ContractJson.CreateOptions());
+
+    public static readonly ApiOperation<PageRequest, Page<EdgeBackendResponse>> ListBackends = new(
+        Json, "listEdgeBackends", "GET /edge/backends", Scopes.Read, "List the connections of this node's edge proxy to each server.",
+        ListBackendsAsync);
+
+    /// <summary>Adds the route.</summary>
+    public static void MapEdge(this IEndpointRouteBuilder routes) => routes.MapOperations(ListBackends);
+
+    private static async Task<Page<EdgeBackendResponse>> ListBackendsAsync(PageRequest request, RequestContext context)
+    {
+        EdgeSupervisor proxy = context.Http.RequestServices.GetService<EdgeSupervisor>()
+            ?? throw new OperatorException("This server is no front door. Set 'edge.listen' in its configuration, and start the node again.");
+        try
+        {
+            string statistics = await proxy.Socket.AskAsync("show stat", context.Cancellation);
+            return context.Page(
+                request, EdgeUse.Read(statistics, context.Fleet), use => use.Server,
+                use => new EdgeBackendResponse(use.Server, use.State.ToLowerInvariant(), use.Open, use.Total));
+        }
+        catch (SocketException error)
+        {
+            throw OperatorException.Unavailable($"HAProxy does not answer: {error.Message} 'nexaloak logs' says why.", error);
+        }
+    }
+}

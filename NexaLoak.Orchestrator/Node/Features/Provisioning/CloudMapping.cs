@@ -1,0 +1,39 @@
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Fleet.Provisioning;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Features.Provisioning;
+
+/// <summary>Converts the cloud config and the state of providers to responses. They contain no tokens.</summary>
+internal static class CloudMapping
+{
+    /// <summary>Limits, their use, and obstacles.</summary>
+    public static CloudsResponse ToResponse(CloudPlan plan, FleetData fleet, ulong term, long nowUnixMs)
+    {
+        Machine[] managed = [.. fleet.Machines.Machines.Values.Where(machine => machine.IsStanding)];
+        int deletionsPerHour = plan.DeletionsPerHour ?? fleet.Machines.Deletions.PerHour;
+        return new CloudsResponse(
+            plan.Limits is { } max ? new CloudLimits(max.Machines, max.PerHour, max.PerDay, max.MonthlyCents, deletionsPerHour) : null,
+            managed.Length,
+            managed.Sum(machine => machine.MonthlyCents),
+            [.. plan.Clouds.Select(cloud => new CloudProviderStatus(cloud.Name, cloud.Regions, managed.Count(one => one.Cloud == cloud.Name)))],
+            [
+                .. from closed in fleet.Machines.Closed
+                where closed.Value.UntilUnixMs > nowUnixMs && !InterimDecisions.IsDecision(closed.Key)
+                select new CloudPause(closed.Key, Timestamp.Of(closed.Value.UntilUnixMs), closed.Value.Reason),
+            ],
+            DeletionRules.ArePaused(fleet, term),
+            [.. DeletionFindings.UnknownServers(fleet).Select(ToResponse)]);
+    }
+
+    /// <summary>An unknown server.</summary>
+    public static CloudServerResponse ToResponse(UnknownServer server) => new(
+        server.Handle, server.Name.NullIfEmpty(), server.Address.NullIfEmpty(), OrderId: null,
+        server.Decision switch { ServerDecision.Keep => "kept", ServerDecision.Delete => "deleting", _ => "undecided" });
+
+    /// <summary>The server of an order.</summary>
+    public static CloudServerResponse ToResponse(Machine machine, string state) =>
+        new(machine.Name, machine.Name, machine.Address.NullIfEmpty(), machine.Id, state);
+}

@@ -1,0 +1,57 @@
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Provisioning;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Features.Provisioning;
+
+/// <summary>Converts orders to responses.</summary>
+internal static class OrderMapping
+{
+    /// <summary>An order with all its retries.</summary>
+    /// <exception cref="OperatorException">There is no such order.</exception>
+    public static OrderResponse ToResponse(FleetData fleet, string id)
+    {
+        if (!fleet.Machines.Machines.TryGetValue(id, out Machine? machine))
+        {
+            throw OperatorException.NotFound("The fleet does not know this order any more. 'nexaloak status' shows how the servers are.");
+        }
+
+        List<OrderEvent> events = [];
+        for (Machine? next = machine; next is not null; next = fleet.Machines.Machines.Values.FirstOrDefault(one => one.After == next.Id))
+        {
+            machine = next;
+            foreach (StageTime step in machine.Stages)
+            {
+                double seconds = (double)(step.UnixMs - machine.OrderedUnixMs) / TimeSpan.MillisecondsPerSecond;
+                string stage = step.Stage.ToString().ToLowerInvariant();
+                events.Add(new OrderEvent(machine.Name, stage, Timestamp.Of(step.UnixMs), seconds, Describe(machine, step.Stage)));
+            }
+        }
+
+        bool hasFailed = machine.Stage == MachineStage.Gone && (machine.Failure.Length == 0 || machine.Tries >= MachinePlanner.MostTries);
+        string state = machine.ServedUnixMs != 0 ? OrderResponse.Done : hasFailed ? OrderResponse.Failed : OrderResponse.InProgress;
+        return new OrderResponse(
+            id, state, machine.Name, machine.Cloud, machine.Region, machine.MonthlyCents, machine.Replaces.NullIfEmpty(),
+            machine.Note.NullIfEmpty(), machine.Failure.NullIfEmpty(), events);
+    }
+
+    /// <summary>An order that the fleet would refuse.</summary>
+    public static OrderResponse Refused(OrderMachine order, string reason) => new(
+        order.Id, OrderResponse.Failed, Server: null, order.Cloud, order.Region, (long)order.MonthlyCents, order.Replaces.NullIfEmpty(),
+        Note: null, reason, []);
+
+    private static string Describe(Machine machine, MachineStage stage) => stage switch
+    {
+        MachineStage.Ordered => $"ordered in {machine.Place} for {MachineGates.Money(machine.MonthlyCents)} a month",
+        MachineStage.Created => "made by the provider",
+        MachineStage.Addressed => $"has the address {machine.Address}",
+        MachineStage.Reached => "lets the fleet in, and is set up",
+        MachineStage.Installed => $"set up ({machine.Quality.Split("; ")[0]})",
+        MachineStage.Joined => "belongs to the fleet, and is tested",
+        MachineStage.Serving => $"passed the test ({machine.Quality.Split("; ")[^1]})",
+        MachineStage.Moving => "gets another address",
+        MachineStage.Deleting => machine.Failure.Length > 0 ? $"given up: {machine.Failure}" : "leaves",
+        _ => "deleted",
+    };
+}

@@ -1,0 +1,34 @@
+using NexaLoak.Orchestrator.Api.Pipeline;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Fleet.Access;
+
+namespace NexaLoak.Orchestrator.Features.Vpn;
+
+/// <summary>The API for the VPN config, which exit nodes serve too. It needs the scope admin, because a config lists users.</summary>
+internal static class VpnOperations
+{
+    /// <summary>The error before the first template.</summary>
+    public const string NoDocument = "The fleet has no document yet. Set one with 'nexaloak vpn set FILE'.";
+
+    /// <summary>The serializer of all VPN operations.</summary>
+    public static readonly VpnJson Json = new(ContractJson.CreateOptions());
+
+    public static readonly ApiOperation<EmptyRequest, VpnTemplateResponse> GetTemplate = new(
+        Json, "getVpnTemplate", "GET /vpn/template", Scopes.Admin, "Show the VPN config template.",
+        (_, context) => context.Get<VpnTemplateService>().Get());
+
+    public static readonly ApiOperation<ContentRequest, VpnTemplateUpdateResponse> SetTemplate = new(
+        Json, "setVpnTemplate", "PUT /vpn/template", Scopes.Admin, "Test a VPN config template, and set it for all servers.",
+        (request, context) => context.Get<VpnTemplateService>().SetAsync(request.Content, context.Caller.Name, context.Cancellation));
+
+    public static readonly ApiOperation<EmptyRequest, VpnConfigResponse> GetConfig = new(
+        Json, "getVpnConfig", "GET /vpn/config", Scopes.Admin, "Show the config of this node's VPN service.",
+        async (_, context) => new VpnConfigResponse(await context.Get<ServedConfiguration>().ReadAsync(context.Cancellation)));
+
+    public static readonly ApiOperation<EmptyRequest, VpnStatusResponse> GetStatus = new(
+        Json, "getVpnStatus", "GET /vpn/status", Scopes.Admin, "Show whether this node uses the latest template.",
+        (_, context) => new VpnStatusResponse(context.Get<ServedConfiguration>().Refusal.NullIfEmpty()));
+
+    /// <summary>Adds the routes.</summary>
+    public static void MapVpn(this IEndpointRouteBuilder routes) => routes.MapOperations(GetTemplate, SetTemplate, GetConfig, GetStatus);
+}
