@@ -38,7 +38,7 @@ public sealed class OperationTourTests
     }
 
     // Their tours show the refusal.
-    private static string[] NeedMoreServers => [];
+    private static string[] NeedMoreServers => ["getVpnConfig", "listEdgeBackends"];
 
     private static async Task<List<string>> RunAsync(EmbeddedFleet fleet, JsonNode document, TourStep step)
     {

@@ -54,5 +54,5 @@ internal static class VpnV1
     private static string DescribeTest(VpnTemplateUpdateResponse update) => update.TestedBy is null
         ? "No engine has tested it, since this node does not run its VPN service (vpn.run). "
             + "To start the service with it, set vpn.run to \"child\" in each server's nexaloak.json and restart the nodes."
-        : $"{update.TestedBy} accepts it on this server. {update.Warning}".TrimEnd();
+        : $"{update.TestedBy} accepts it on this server.{(update.Warning is null ? "" : $"\nWarning: {update.Warning}")}";
 }

@@ -47,7 +47,7 @@ internal sealed class VpnTemplateService(VpnSettings settings, VpnConfigurator c
         FleetData fleet = requests.Fleet;
         string config = OperatorException.Validate(() => configurator.Merge(document, configurator.Inside(fleet), fleet));
         string engine = await configurator.TestAsync(config, cancellationToken);
-        return (engine, InboundPorts.WarnUnlessServed(configurator.Fill(document, fleet), settings.Port).Trim().NullIfEmpty());
+        return (engine, InboundPorts.WarnUnlessServed(configurator.Fill(document, fleet), settings.Port).NullIfEmpty());
     }
 
     // This node may not know the newest version when it is asked. Once the fleet has refused, it does.

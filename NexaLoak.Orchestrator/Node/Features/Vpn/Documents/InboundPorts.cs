@@ -15,7 +15,7 @@ internal static class InboundPorts
         .Select(range => range.Split('-'))
         .Any(ends => Parse(ends[0]) <= port && port <= Parse(ends[^1]))
         ? ""
-        : $"\nWarning: no inbound listens on port {port} (vpn.port). Unless another program does, every server will count as down. "
+        : $"no inbound listens on port {port} (vpn.port). Unless another program does, every server will count as down. "
             + "Give one inbound \"port\": \"${port}\".";
 
     private static int? Parse(string text) => int.TryParse(text, CultureInfo.InvariantCulture, out int port) ? port : null;
