@@ -83,7 +83,8 @@ internal static class RentCommands
         string lastNote = "";
         while (true)
         {
-            JsonElement progress = JsonElement.Parse(await node.GetAsync($"machines/{Uri.EscapeDataString(order)}?json=true", cancellationToken));
+            JsonElement progress = JsonElement.Parse(
+                await node.GetAsync($"machines/{Uri.EscapeDataString(order)}?json=true", cancellationToken));
             if (!progress.TryGetProperty("events", out JsonElement events))
             {
                 // Success would tell a script that the server is ready.

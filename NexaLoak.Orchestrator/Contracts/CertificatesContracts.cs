@@ -5,12 +5,14 @@ namespace NexaLoak.Orchestrator.Contracts;
 
 internal sealed record IssueCertificateRequest(
     [property: Description("The https URL of the CA's ACME directory. The request accepts the CA's terms of service.")] string Authority,
-    [property: Description("The contact address of the ACME account.")] string? Email = null);
+    [property: Description("The contact address of the ACME account.")] string? Email = null
+);
 
 internal sealed record DomainCertificateResponse(
     IReadOnlyList<string> Names,
     [property: Description("Null while the fleet has no certificate.")] DateTimeOffset? ExpiresAt,
-    [property: Description("The host name of the CA. Null if the fleet does not renew the certificate.")] string? RenewedBy);
+    [property: Description("The host name of the CA. Null if the fleet does not renew the certificate.")] string? RenewedBy
+);
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(EmptyRequest))]

@@ -10,7 +10,8 @@ internal sealed record CountryRequest(
     [property: Description("Maximum number of published and of provisioned servers. Null or 0 for unlimited.")] int? MaxServers = null,
     [property: OneOf("spread", "least_connections", "round_robin", "weighted_latency", "random", "health_score")] string? Strategy = null,
     [property: Description("Whether the name publishes the servers that users in the country can reach, wherever those are.")]
-    bool? ForUsers = null) : PatchRequest;
+        bool? ForUsers = null
+) : PatchRequest;
 
 internal sealed record DeleteCountryRequest(string Country);
 
@@ -24,7 +25,8 @@ internal sealed record CountryResponse(
     bool ForUsers,
     long OnlineUsers,
     [property: OneOf("spread", "least_connections", "round_robin", "weighted_latency", "random", "health_score")] string Strategy,
-    [property: Description("The server that the next user is assigned to.")] string? NextServer);
+    [property: Description("The server that the next user is assigned to.")] string? NextServer
+);
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(PageRequest))]

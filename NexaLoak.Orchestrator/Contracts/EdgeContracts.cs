@@ -7,7 +7,8 @@ internal sealed record EdgeBackendResponse(
     string Server,
     [property: OneOf("up", "down")] string State,
     long OpenConnections,
-    [property: Description("Connections since HAProxy started.")] long TotalConnections);
+    [property: Description("Connections since HAProxy started.")] long TotalConnections
+);
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(PageRequest))]

@@ -6,21 +6,24 @@ namespace NexaLoak.Orchestrator.Contracts;
 internal sealed record CloudConfigRequest(
     [property: Sensitive, Description("The text of the cloud config.")] string Content,
     [property: Sensitive, Description("The text of each script, by its name in the config.")]
-    IReadOnlyDictionary<string, string>? Files = null);
+        IReadOnlyDictionary<string, string>? Files = null
+);
 
 internal sealed record CloudServerRequest([property: Description("CLOUD/ID, the server's name, or its address.")] string Server);
 
 internal sealed record CreateOrderRequest(
     [property: Description("The server that leaves the fleet once the new one serves.")] string? Replaces = null,
     [property: Description("A provider's name in the cloud config. By default the fleet chooses.")] string? Cloud = null,
-    string? Region = null);
+    string? Region = null
+);
 
 internal sealed record GetOrderRequest(string Id);
 
 internal sealed record ScaleRequest(
     [property: Description("Number of servers that should serve, 1 to 1000.")] int Servers,
     [property: Limit("wait"), Description("How long surplus servers stay after their removal from DNS. The default is 600.")]
-    int? WaitSeconds = null);
+        int? WaitSeconds = null
+);
 
 internal sealed record CloudsResponse(
     [property: Description("Null while the fleet has no cloud config.")] CloudLimits? Limits,
@@ -30,7 +33,8 @@ internal sealed record CloudsResponse(
     [property: Description("Providers and regions that get no orders for now.")] IReadOnlyList<CloudPause> Pauses,
     [property: Description("Whether a restore or a recovery has paused automatic deletions.")] bool DeletionsPaused,
     [property: Description("Servers that have the fleet's labels, and belong to no order or member.")]
-    IReadOnlyList<CloudServerResponse> UnknownServers);
+        IReadOnlyList<CloudServerResponse> UnknownServers
+);
 
 internal sealed record CloudLimits(int Servers, int OrdersPerHour, int OrdersPerDay, long MonthlyCents, int DeletionsPerHour);
 
@@ -43,7 +47,8 @@ internal sealed record CloudServerResponse(
     string? Name,
     string? Address,
     [property: Description("Null for an unknown server.")] string? OrderId,
-    [property: OneOf("undecided", "kept", "deleting", "deleted")] string State);
+    [property: OneOf("undecided", "kept", "deleting", "deleted")] string State
+);
 
 internal sealed record AllowDeletionsResponse(bool WasPaused, int DeletionsPerHour);
 
@@ -58,7 +63,8 @@ internal sealed record OrderResponse(
     string? Replaces,
     [property: Description("The current activity or obstacle.")] string? Note,
     string? Failure,
-    [property: Description("The stages of all attempts. New ones are appended.")] IReadOnlyList<OrderEvent> Events)
+    [property: Description("The stages of all attempts. New ones are appended.")] IReadOnlyList<OrderEvent> Events
+)
 {
     public const string InProgress = "in_progress";
     public const string Done = "done";
@@ -68,18 +74,20 @@ internal sealed record OrderResponse(
 internal sealed record OrderEvent(
     string Server,
     [property: OneOf("ordered", "created", "addressed", "reached", "installed", "joined", "serving", "moving", "deleting", "gone")]
-    string Stage,
+        string Stage,
     DateTimeOffset ReachedAt,
     [property: Description("Time since the attempt began.")] double ElapsedSeconds,
-    string Description);
+    string Description
+);
 
 internal sealed record ScaleResponse(
     int RequestedServers,
     [property: Description("Servers that served or were ordered before this request.")] int PreviousServers,
     IReadOnlyList<OrderResponse> Orders,
     [property: Description("Servers that are deleted after waitSeconds. Only managed exit nodes qualify, so there may be too few.")]
-    IReadOnlyList<string> Removed,
-    int WaitSeconds);
+        IReadOnlyList<string> Removed,
+    int WaitSeconds
+);
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(EmptyRequest))]

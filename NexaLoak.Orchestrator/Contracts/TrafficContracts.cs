@@ -7,7 +7,8 @@ internal sealed record TrafficResponse(
     TrafficTotals Totals,
     [property: Description("Server crashes in the last 30 days.")] ulong Crashes,
     [property: Description("Server bans in the last 30 days.")] ulong Bans,
-    IReadOnlyList<ServerTrafficHistory> Servers);
+    IReadOnlyList<ServerTrafficHistory> Servers
+);
 
 internal sealed record TrafficTotals(int OnlineUsers, ulong LastDayBytes, ulong LastWeekBytes, ulong Last30DaysBytes);
 
@@ -15,13 +16,15 @@ internal sealed record ServerTrafficHistory(
     [property: Description("Null for the sum of all removed servers.")] string? Server,
     TrafficTotals Totals,
     [property: Description("Traffic from users.")] TrafficSeries HourlyUpload,
-    [property: Description("Traffic to users.")] TrafficSeries HourlyDownload);
+    [property: Description("Traffic to users.")] TrafficSeries HourlyDownload
+);
 
 internal sealed record UserTrafficResponse(string Name, TrafficSeries Daily);
 
 internal sealed record TrafficSeries(
     [property: Description("When the newest interval began. Null if there is none.")] DateTimeOffset? NewestAt,
-    [property: Description("Bytes per interval, the newest first.")] IReadOnlyList<ulong> Bytes);
+    [property: Description("Bytes per interval, the newest first.")] IReadOnlyList<ulong> Bytes
+);
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(EmptyRequest))]

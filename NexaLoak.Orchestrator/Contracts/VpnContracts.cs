@@ -7,35 +7,41 @@ internal sealed record VpnTemplateResponse(
     ulong Version,
     [property: Description("The text as it was set, including comments.")] string Content,
     string Author,
-    DateTimeOffset UpdatedAt);
+    DateTimeOffset UpdatedAt
+);
 
 internal sealed record VpnTemplateUpdateResponse(
     ulong Version,
     [property: Description("False if the fleet already had this text.")] bool Changed,
     [property: Description("The engine that accepted it. Null if this node does not run its VPN service.")] string? TestedBy,
-    string? Warning);
+    string? Warning
+);
 
 internal sealed record VpnConfigResponse([property: Description("The engine's JSON config, without secrets.")] string Content);
 
 internal sealed record VpnStatusResponse(
-    [property: Description("Why this node does not use the latest template. Null if it does.")] string? TemplateError);
+    [property: Description("Why this node does not use the latest template. Null if it does.")] string? TemplateError
+);
 
 internal sealed record VpnServiceResponse(
     string Server,
-    [property: Description("The requested state. The server applies it shortly afterwards.")] bool Stopped);
+    [property: Description("The requested state. The server applies it shortly afterwards.")] bool Stopped
+);
 
 internal sealed record EngineResponse(
     [property: Description("The version in use, such as 'V2Ray 4.34.0'. Null while no node runs its VPN service.")] string? Name,
     [property: Description("A version that one server tests before the others use it.")] EngineCanary? Canary,
     IReadOnlyList<EngineInstallation> Installations,
-    [property: Description("Why the last canary failed.")] string? Failure);
+    [property: Description("Why the last canary failed.")] string? Failure
+);
 
 internal sealed record EngineCanary(string Name, string Server, DateTimeOffset EndsAt);
 
 internal sealed record EngineInstallation(
     string Server,
     string Name,
-    [property: Description("Whether the version has failed or was replaced, so that it is not rolled out automatically.")] bool Retired);
+    [property: Description("Whether the version has failed or was replaced, so that it is not rolled out automatically.")] bool Retired
+);
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(EmptyRequest))]

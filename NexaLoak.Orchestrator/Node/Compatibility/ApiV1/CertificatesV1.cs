@@ -8,22 +8,27 @@ namespace NexaLoak.Orchestrator.Compatibility.ApiV1;
 internal static class CertificatesV1
 {
     public static V1Route[] Routes =>
-    [
-        new V1Route<EmptyRequest, DomainCertificateResponse>(CertificateOperations.Get, "GET /certificate", (result, _) => Describe(result)),
-        new V1Route<IssueCertificateRequest, DomainCertificateResponse>(CertificateOperations.Issue, "POST /certificate", (result, _) =>
-            $"{Describe(result)} The fleet renews it by itself.")
-        {
-            DryRunText = (result, _) => $"A certificate would be requested from {result.RenewedBy}. Nothing was changed.",
-        },
-        new V1Route<EmptyRequest, DomainCertificateResponse>(CertificateOperations.StopRenewal, "DELETE /certificate", (_, _) =>
-            "The certificate stays, and is yours to renew: 'nexaloak secrets set domain-tls'."),
-    ];
+        [
+            new V1Route<EmptyRequest, DomainCertificateResponse>(CertificateOperations.Get, "GET /certificate", (result, _) =>
+                Describe(result)
+            ),
+            new V1Route<IssueCertificateRequest, DomainCertificateResponse>(CertificateOperations.Issue, "POST /certificate", (result, _) =>
+                $"{Describe(result)} The fleet renews it by itself."
+            )
+            {
+                DryRunText = (result, _) => $"A certificate would be requested from {result.RenewedBy}. Nothing was changed.",
+            },
+            new V1Route<EmptyRequest, DomainCertificateResponse>(CertificateOperations.StopRenewal, "DELETE /certificate", (_, _) =>
+                "The certificate stays, and is yours to renew: 'nexaloak secrets set domain-tls'."
+            ),
+        ];
 
     /// <summary>The certificate as text.</summary>
-    public static string Describe(DomainCertificateResponse certificate) => certificate.ExpiresAt is { } expiry
-        ? $"The certificate for {string.Join(" and ", certificate.Names)} is good until "
-            + expiry.UtcDateTime.ToString("yyyy-MM-dd HH:mm 'UTC.'", CultureInfo.InvariantCulture)
-            + (certificate.RenewedBy is null ? "" : $" It is renewed by {certificate.RenewedBy}.")
-        : "The fleet has no certificate for its domain. Get one with 'nexaloak certificate get --agree', "
-            + "or set your own with 'nexaloak secrets set domain-tls'.";
+    public static string Describe(DomainCertificateResponse certificate) =>
+        certificate.ExpiresAt is { } expiry
+            ? $"The certificate for {string.Join(" and ", certificate.Names)} is good until "
+                + expiry.UtcDateTime.ToString("yyyy-MM-dd HH:mm 'UTC.'", CultureInfo.InvariantCulture)
+                + (certificate.RenewedBy is null ? "" : $" It is renewed by {certificate.RenewedBy}.")
+            : "The fleet has no certificate for its domain. Get one with 'nexaloak certificate get --agree', "
+                + "or set your own with 'nexaloak secrets set domain-tls'.";
 }

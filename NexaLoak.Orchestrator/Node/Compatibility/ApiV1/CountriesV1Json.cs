@@ -13,7 +13,8 @@ internal sealed record V1CountryQuery(
     [property: Limit("min", "minimum", "minservers"), Description("The fleet provisions servers to reach this number.")] int? Least = null,
     [property: Limit("max", "maximum", "maxservers", "limit"), Description("Maximum number of servers; 0 for unlimited.")] int? Most = null,
     [property: Description("How servers are ranked.")] string? Strategy = null,
-    [property: Description("Whether the name publishes the servers that users in the country can reach.")] bool? ForUsers = null)
+    [property: Description("Whether the name publishes the servers that users in the country can reach.")] bool? ForUsers = null
+)
 {
     /// <summary>The request with the same meaning.</summary>
     public CountryRequest ToRequest() =>

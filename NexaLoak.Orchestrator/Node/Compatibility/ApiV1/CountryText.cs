@@ -14,10 +14,16 @@ internal static class CountryText
     /// <summary>A line for each country, and one for the whole fleet.</summary>
     public static string Table(IEnumerable<CountryResponse> countries, FleetData fleet)
     {
-        string[][] rows = [["country", "name", "serving", "wanted", "users", "strategy", "next"], .. countries.Select(Row)];
+        string[][] rows =
+        [
+            ["country", "name", "serving", "wanted", "users", "strategy", "next"],
+            .. countries.Select(Row),
+        ];
         int[] widths = [.. Enumerable.Range(0, rows[0].Length).Select(column => rows.Max(row => row[column].Length))];
-        return string.Join('\n', rows.Select(row => string.Join("  ", row.Select((cell, column) => cell.PadRight(widths[column]))).TrimEnd()))
-            + ServersWithoutCountry(fleet);
+        return string.Join(
+                '\n',
+                rows.Select(row => string.Join("  ", row.Select((cell, column) => cell.PadRight(widths[column]))).TrimEnd())
+            ) + ServersWithoutCountry(fleet);
     }
 
     /// <summary>The result of a change.</summary>
@@ -28,9 +34,10 @@ internal static class CountryText
             return $"Servers are ranked by {country.Strategy}, where a country has no other word for it.";
         }
 
-        string missing = country.MinServers > country.Servers.Count && fleet.Machines.Limits is null
-            ? " Nothing is rented before the fleet knows where: 'nexaloak clouds FILE'."
-            : "";
+        string missing =
+            country.MinServers > country.Servers.Count && fleet.Machines.Limits is null
+                ? " Nothing is rented before the fleet knows where: 'nexaloak clouds FILE'."
+                : "";
         string whom = country.ForUsers ? $", which users in {country.Country} reach" : "";
         return country.Servers.Count > 0
             ? $"{country.Name} shows {Words.List(country.Servers)}{whom}.{missing}"
@@ -44,23 +51,25 @@ internal static class CountryText
     private static string ServersWithoutCountry(FleetData fleet)
     {
         string[] names = [.. fleet.Nodes.Values.Where(node => CountryCodes.Of(node.Profile.Country).Length == 0).Select(node => node.Name)];
-        return names.Length == 0 ? "" : $"\nNobody knows where {Words.List(names)} {(names.Length == 1 ? "stands" : "stand")}: "
-            + "set 'country' to two letters there, and start the server's node again.";
+        return names.Length == 0
+            ? ""
+            : $"\nNobody knows where {Words.List(names)} {(names.Length == 1 ? "stands" : "stand")}: "
+                + "set 'country' to two letters there, and start the server's node again.";
     }
 
     private static string[] Row(CountryResponse country) =>
-    [
-        country.ForUsers ? $"users in {country.Country}" : country.Country,
-        country.Name ?? None,
-        $"{country.ServingServers} of {country.Servers.Count}",
-        (country.MinServers, country.MaxServers) switch
-        {
-            (0, null) => None,
-            (var min, null) => $"{min} or more",
-            var (min, max) => $"{min} to {max}",
-        },
-        $"{country.OnlineUsers}",
-        country.Strategy,
-        country.NextServer ?? None,
-    ];
+        [
+            country.ForUsers ? $"users in {country.Country}" : country.Country,
+            country.Name ?? None,
+            $"{country.ServingServers} of {country.Servers.Count}",
+            (country.MinServers, country.MaxServers) switch
+            {
+                (0, null) => None,
+                (var min, null) => $"{min} or more",
+                var (min, max) => $"{min} to {max}",
+            },
+            $"{country.OnlineUsers}",
+            country.Strategy,
+            country.NextServer ?? None,
+        ];
 }

@@ -15,41 +15,53 @@ internal static class ProvisioningV1
     private static readonly ProvisioningJson Json = new(ContractJson.CreateOptions());
 
     public static V1Route[] Routes =>
-    [
-        new V1Route<EmptyRequest, CloudsResponse>(ProvisioningOperations.GetClouds, "GET /clouds", (_, context) =>
-            CloudTable.Of(context.Get<CloudPlanReader>().Current, context.Fleet, context.Get<IRaft>().Status.Term, context.NowUnixMs)),
-        new V1Route<CloudConfigRequest, CloudsResponse>(ProvisioningOperations.SetConfig, "POST /clouds", (clouds, _) =>
-            $"From now on the fleet rents servers by itself: at most {clouds.Limits!.Servers}. 'nexaloak clouds' shows what it does.")
-        {
-            BodyField = "content",
-            Query = V1Query.Of(Json.ContentRequest, body => Unpack(DocumentBundle.Parse(body.Content))),
-        },
-        new V1Route<EmptyRequest, CloudsResponse>(ProvisioningOperations.Resume, "POST /clouds/resume", (_, _) =>
-            "The fleet rents servers again, and asks all providers."),
-        new V1Route<CloudServerRequest, CloudServerResponse>(ProvisioningOperations.KeepServer, "POST /clouds/keep", (server, _) =>
-            $"{TitleOf(server)} is kept, and billed, until 'nexaloak clouds delete {server.Server}'. "
-            + "It learns of no change to your users unless it joins the fleet again."),
-        new V1Route<CloudServerRequest, CloudServerResponse>(ProvisioningOperations.DeleteServer, "POST /clouds/delete", (server, _) =>
-            server.OrderId is null
-                ? $"{TitleOf(server)} is being deleted."
-                : $"The order for {server.Name} is cancelled, and its server is being deleted."),
-        new V1Route<CloudServerRequest, CloudServerResponse>(ProvisioningOperations.ForgetServer, "POST /clouds/forget", (server, _) =>
-            $"{server.Name} counts as deleted. Check at the provider that the server and its addresses are gone."),
-        new V1Route<EmptyRequest, AllowDeletionsResponse>(ProvisioningOperations.AllowDeletions, "POST /clouds/allow-deletions", (result, _) =>
-            result.WasPaused
-                ? $"The fleet deletes servers by itself again, at most {result.DeletionsPerHour} an hour."
-                : "Automatic deletions are not paused."),
-        new V1Route<CreateOrderRequest, OrderResponse>(ProvisioningOperations.CreateOrder, "POST /machines", (order, _) => order.Id)
-        {
-            DryRunText = (order, _) => Preview(order),
-        },
-        new V1Route<GetOrderRequest, OrderResponse>(ProvisioningOperations.GetOrder, "GET /machines/{id}", (order, _) => Progress(order)),
-        new V1Route<ScaleRequest, ScaleResponse>(ProvisioningOperations.Scale, "POST /scale/{servers:int}", Describe)
-        {
-            Query = V1Query.Of(Json.ScaleRequest, query => query.WaitSeconds < 0 ? query with { WaitSeconds = 0 } : query),
-            DryRunText = Describe,
-        },
-    ];
+        [
+            new V1Route<EmptyRequest, CloudsResponse>(ProvisioningOperations.GetClouds, "GET /clouds", (_, context) =>
+                CloudTable.Of(context.Get<CloudPlanReader>().Current, context.Fleet, context.Get<IRaft>().Status.Term, context.NowUnixMs)
+            ),
+            new V1Route<CloudConfigRequest, CloudsResponse>(ProvisioningOperations.SetConfig, "POST /clouds", (clouds, _) =>
+                $"From now on the fleet rents servers by itself: at most {clouds.Limits!.Servers}. 'nexaloak clouds' shows what it does."
+            )
+            {
+                BodyField = "content",
+                Query = V1Query.Of(Json.ContentRequest, body => Unpack(DocumentBundle.Parse(body.Content))),
+            },
+            new V1Route<EmptyRequest, CloudsResponse>(ProvisioningOperations.Resume, "POST /clouds/resume", (_, _) =>
+                "The fleet rents servers again, and asks all providers."
+            ),
+            new V1Route<CloudServerRequest, CloudServerResponse>(ProvisioningOperations.KeepServer, "POST /clouds/keep", (server, _) =>
+                $"{TitleOf(server)} is kept, and billed, until 'nexaloak clouds delete {server.Server}'. "
+                + "It learns of no change to your users unless it joins the fleet again."
+            ),
+            new V1Route<CloudServerRequest, CloudServerResponse>(ProvisioningOperations.DeleteServer, "POST /clouds/delete", (server, _) =>
+                server.OrderId is null
+                    ? $"{TitleOf(server)} is being deleted."
+                    : $"The order for {server.Name} is cancelled, and its server is being deleted."
+            ),
+            new V1Route<CloudServerRequest, CloudServerResponse>(ProvisioningOperations.ForgetServer, "POST /clouds/forget", (server, _) =>
+                $"{server.Name} counts as deleted. Check at the provider that the server and its addresses are gone."
+            ),
+            new V1Route<EmptyRequest, AllowDeletionsResponse>(
+                ProvisioningOperations.AllowDeletions,
+                "POST /clouds/allow-deletions",
+                (result, _) =>
+                    result.WasPaused
+                        ? $"The fleet deletes servers by itself again, at most {result.DeletionsPerHour} an hour."
+                        : "Automatic deletions are not paused."
+            ),
+            new V1Route<CreateOrderRequest, OrderResponse>(ProvisioningOperations.CreateOrder, "POST /machines", (order, _) => order.Id)
+            {
+                DryRunText = (order, _) => Preview(order),
+            },
+            new V1Route<GetOrderRequest, OrderResponse>(ProvisioningOperations.GetOrder, "GET /machines/{id}", (order, _) =>
+                Progress(order)
+            ),
+            new V1Route<ScaleRequest, ScaleResponse>(ProvisioningOperations.Scale, "POST /scale/{servers:int}", Describe)
+            {
+                Query = V1Query.Of(Json.ScaleRequest, query => query.WaitSeconds < 0 ? query with { WaitSeconds = 0 } : query),
+                DryRunText = Describe,
+            },
+        ];
 
     private static CloudConfigRequest Unpack(DocumentBundle bundle) => new(bundle.Document, bundle.Files);
 
@@ -59,8 +71,11 @@ internal static class ProvisioningV1
     // Released CLIs parse this text: the state, the note, and then a line for each event.
     private static string Progress(OrderResponse order) =>
         $"{(order.State == OrderResponse.InProgress ? "goes on" : order.State)}\n{order.Note}"
-        + string.Concat(order.Events.Select(step =>
-            string.Create(CultureInfo.InvariantCulture, $"\n{step.ElapsedSeconds,6:0.0} s  {step.Server}: {step.Description}")));
+        + string.Concat(
+            order.Events.Select(step =>
+                string.Create(CultureInfo.InvariantCulture, $"\n{step.ElapsedSeconds, 6:0.0} s  {step.Server}: {step.Description}")
+            )
+        );
 
     private static string Preview(OrderResponse order) =>
         $"A server in {order.Cloud}/{order.Region} for {MachineGates.Money(order.MonthlyCents)} a month "
@@ -71,10 +86,14 @@ internal static class ProvisioningV1
     {
         if (scale.Removed.Count == 0)
         {
-            return scale.Orders.Count == 0 ? $"{scale.PreviousServers} servers serve already, or will soon." : string.Join(
-                '\n',
-                scale.Orders.Select(order =>
-                    context.IsDryRun ? Preview(order) : $"{order.Server} is ordered. 'nexaloak status' shows how far it is."));
+            return scale.Orders.Count == 0
+                ? $"{scale.PreviousServers} servers serve already, or will soon."
+                : string.Join(
+                    '\n',
+                    scale.Orders.Select(order =>
+                        context.IsDryRun ? Preview(order) : $"{order.Server} is ordered. 'nexaloak status' shows how far it is."
+                    )
+                );
         }
 
         (string leave, string are) = scale.Removed.Count == 1 ? ("leaves", "is") : ("leave", "are");

@@ -7,11 +7,12 @@ namespace NexaLoak.Orchestrator.Compatibility.ApiV1;
 internal static class TrafficV1
 {
     public static V1Route[] Routes =>
-    [
-        new V1Route<EmptyRequest, TrafficResponse>(TrafficOperations.Get, "GET /traffic", (_, context) =>
-            TrafficText.Describe(context.Fleet, context.NowUnixMs))
-        {
-            Json = (_, context) => TrafficText.ToJson(context.Fleet, context.NowUnixMs),
-        },
-    ];
+        [
+            new V1Route<EmptyRequest, TrafficResponse>(TrafficOperations.Get, "GET /traffic", (_, context) =>
+                TrafficText.Describe(context.Fleet, context.NowUnixMs)
+            )
+            {
+                Json = (_, context) => TrafficText.ToJson(context.Fleet, context.NowUnixMs),
+            },
+        ];
 }

@@ -12,34 +12,45 @@ namespace NexaLoak.Orchestrator.Compatibility.ApiV1;
 internal static class VpnV1
 {
     public static V1Route[] Routes =>
-    [
-        new V1Route<ContentRequest, VpnTemplateUpdateResponse>(VpnOperations.SetTemplate, "POST /vpn", (update, _) => update.Changed
-            ? $"Version {update.Version} of the document is the fleet's from now on. {DescribeTest(update)}"
-            : $"The fleet has this document already, as version {update.Version}.")
-        {
-            BodyField = "content",
-            DryRunText = (update, _) => $"The document can be used; nothing was changed. {DescribeTest(update)}",
-        },
-        new V1Route<EmptyRequest, VpnConfigResponse>(VpnOperations.GetConfig, "GET /vpn", (config, _) => config.Content)
-        {
-            Json = (config, _) => Parse(config.Content),
-        },
-        new V1Route<EmptyRequest, VpnStatusResponse>(VpnOperations.GetStatus, "GET /vpn/refusal", (status, _) => status.TemplateError ?? ""),
-        new V1Route<EmptyRequest, VpnTemplateResponse>(VpnOperations.GetTemplate, "GET /vpn/document", (template, _) => template.Content)
-        {
-            Json = (template, _) => Parse(template.Content),
-        },
-        new V1Route<EmptyRequest, EngineResponse>(EngineOperations.Get, "GET /engine/", (engine, _) => EngineText.Describe(engine)),
-        new V1Route<NameRequest, EngineResponse>(EngineOperations.Pin, "POST /engine/", (engine, _) =>
-            $"All servers that have {engine.Name} run by it from now on."),
-        ServiceRoute(VpnServiceOperations.Restart, "restart", _ => "is started anew. Whoever is connected there connects again."),
-        ServiceRoute(VpnServiceOperations.Start, "start", _ => "is started. Its address comes back into the domain once it answers."),
-        ServiceRoute(VpnServiceOperations.Stop, "stop", name =>
-            $"is stopped, and its address leaves the domain. 'nexaloak vpn start {name}' ends that."),
-    ];
+        [
+            new V1Route<ContentRequest, VpnTemplateUpdateResponse>(VpnOperations.SetTemplate, "POST /vpn", (update, _) =>
+                update.Changed
+                    ? $"Version {update.Version} of the document is the fleet's from now on. {DescribeTest(update)}"
+                    : $"The fleet has this document already, as version {update.Version}."
+            )
+            {
+                BodyField = "content",
+                DryRunText = (update, _) => $"The document can be used; nothing was changed. {DescribeTest(update)}",
+            },
+            new V1Route<EmptyRequest, VpnConfigResponse>(VpnOperations.GetConfig, "GET /vpn", (config, _) => config.Content)
+            {
+                Json = (config, _) => Parse(config.Content),
+            },
+            new V1Route<EmptyRequest, VpnStatusResponse>(VpnOperations.GetStatus, "GET /vpn/refusal", (status, _) =>
+                status.TemplateError ?? ""
+            ),
+            new V1Route<EmptyRequest, VpnTemplateResponse>(VpnOperations.GetTemplate, "GET /vpn/document", (template, _) =>
+                template.Content
+            )
+            {
+                Json = (template, _) => Parse(template.Content),
+            },
+            new V1Route<EmptyRequest, EngineResponse>(EngineOperations.Get, "GET /engine/", (engine, _) => EngineText.Describe(engine)),
+            new V1Route<NameRequest, EngineResponse>(EngineOperations.Pin, "POST /engine/", (engine, _) =>
+                $"All servers that have {engine.Name} run by it from now on."
+            ),
+            ServiceRoute(VpnServiceOperations.Restart, "restart", _ => "is started anew. Whoever is connected there connects again."),
+            ServiceRoute(VpnServiceOperations.Start, "start", _ => "is started. Its address comes back into the domain once it answers."),
+            ServiceRoute(VpnServiceOperations.Stop, "stop", name =>
+                $"is stopped, and its address leaves the domain. 'nexaloak vpn start {name}' ends that."
+            ),
+        ];
 
     private static V1Route<NameRequest, VpnServiceResponse> ServiceRoute(
-        ApiOperation<NameRequest, VpnServiceResponse> operation, string verb, Func<string, string> outcome)
+        ApiOperation<NameRequest, VpnServiceResponse> operation,
+        string verb,
+        Func<string, string> outcome
+    )
     {
         return new(operation, $"POST /servers/{{name}}/service/{verb}", (service, _) => Describe(service.Server))
         {
@@ -51,8 +62,9 @@ internal static class VpnV1
 
     private static JsonNode Parse(string config) => JsonNode.Parse(HashComments.Blank(config), documentOptions: OperatorDocument.Syntax)!;
 
-    private static string DescribeTest(VpnTemplateUpdateResponse update) => update.TestedBy is null
-        ? "No engine has tested it, since this node does not run its VPN service (vpn.run). "
-            + "To start the service with it, set vpn.run to \"child\" in each server's nexaloak.json and restart the nodes."
-        : $"{update.TestedBy} accepts it on this server.{(update.Warning is null ? "" : $"\nWarning: {update.Warning}")}";
+    private static string DescribeTest(VpnTemplateUpdateResponse update) =>
+        update.TestedBy is null
+            ? "No engine has tested it, since this node does not run its VPN service (vpn.run). "
+                + "To start the service with it, set vpn.run to \"child\" in each server's nexaloak.json and restart the nodes."
+            : $"{update.TestedBy} accepts it on this server.{(update.Warning is null ? "" : $"\nWarning: {update.Warning}")}";
 }

@@ -11,21 +11,37 @@ internal static class CertificateOperations
     private static readonly CertificatesJson Json = new(ContractJson.CreateOptions());
 
     public static readonly ApiOperation<EmptyRequest, DomainCertificateResponse> Get = new(
-        Json, "getCertificate", "GET /certificate", Scopes.Read, "Show the certificate of the service's domain.",
-        (_, context) => context.Get<CertificateService>().Describe());
+        Json,
+        "getCertificate",
+        "GET /certificate",
+        Scopes.Read,
+        "Show the certificate of the service's domain.",
+        (_, context) => context.Get<CertificateService>().Describe()
+    );
 
     public static readonly ApiOperation<IssueCertificateRequest, DomainCertificateResponse> Issue = new(
-        Json, "issueCertificate", "POST /certificate/issue", Scopes.Admin,
+        Json,
+        "issueCertificate",
+        "POST /certificate/issue",
+        Scopes.Admin,
         "Get a certificate by ACME, and renew it from now on. A dry run does not contact the CA.",
-        (request, context) => context.Get<CertificateService>()
-            .BeginAsync(ParseAuthority(request.Authority), request.Email ?? "", context.Caller.Name, context.Cancellation))
+        (request, context) =>
+            context
+                .Get<CertificateService>()
+                .BeginAsync(ParseAuthority(request.Authority), request.Email ?? "", context.Caller.Name, context.Cancellation)
+    )
     {
         IsResumable = true,
     };
 
     public static readonly ApiOperation<EmptyRequest, DomainCertificateResponse> StopRenewal = new(
-        Json, "stopCertificateRenewal", "DELETE /certificate/renewal", Scopes.Admin, "Stop renewing the certificate. It stays in use.",
-        (_, context) => context.Get<CertificateService>().StopRenewalAsync(context.Caller.Name, context.Cancellation));
+        Json,
+        "stopCertificateRenewal",
+        "DELETE /certificate/renewal",
+        Scopes.Admin,
+        "Stop renewing the certificate. It stays in use.",
+        (_, context) => context.Get<CertificateService>().StopRenewalAsync(context.Caller.Name, context.Cancellation)
+    );
 
     /// <summary>Registers the feature.</summary>
     public static IServiceCollection AddCertificates(this IServiceCollection services) =>
@@ -34,7 +50,8 @@ internal static class CertificateOperations
     /// <summary>Adds the routes.</summary>
     public static void MapCertificates(this IEndpointRouteBuilder routes) => routes.MapOperations(Get, Issue, StopRenewal);
 
-    private static Uri ParseAuthority(string url) => Uri.TryCreate(url, UriKind.Absolute, out Uri? uri) && uri.Scheme == Uri.UriSchemeHttps
-        ? uri
-        : throw OperatorException.Invalid("The authority's directory has to be an https:// address.");
+    private static Uri ParseAuthority(string url) =>
+        Uri.TryCreate(url, UriKind.Absolute, out Uri? uri) && uri.Scheme == Uri.UriSchemeHttps
+            ? uri
+            : throw OperatorException.Invalid("The authority's directory has to be an https:// address.");
 }

@@ -12,7 +12,9 @@ using NexaLoak.Orchestrator.Providers.Dns;
 namespace NexaLoak.Orchestrator.Features.Certificates;
 
 /// <summary>Gets the certificate of the service's domain, and knows when another one is due.</summary>
-internal sealed class CertificateService(ICertificateAuthority authority, ITextRecords records, IFleetSecrets secrets, FleetState state, NodeDescription self, TimeProvider time)
+internal sealed class CertificateService(
+    ICertificateAuthority authority, ITextRecords records, IFleetSecrets secrets, FleetState state,
+    NodeDescription self, TimeProvider time)
 {
     private const string Purpose = "challenge";
 

@@ -14,10 +14,13 @@ internal static class CountryMapping
     public const string All = "all";
 
     /// <summary>Every country with a DNS name or a server, and then the whole fleet.</summary>
-    public static IEnumerable<CountryResponse> ListAll(FleetData fleet, long nowUnixMs) => fleet.Pools.Pools.Keys
-        .Union(fleet.Nodes.Values.Select(node => CountryCodes.Of(node.Profile.Country)))
-        .Where(country => country.Length > 0).Order(StringComparer.Ordinal).Append("")
-        .Select(country => ToResponse(fleet, country, nowUnixMs));
+    public static IEnumerable<CountryResponse> ListAll(FleetData fleet, long nowUnixMs) =>
+        fleet
+            .Pools.Pools.Keys.Union(fleet.Nodes.Values.Select(node => CountryCodes.Of(node.Profile.Country)))
+            .Where(country => country.Length > 0)
+            .Order(StringComparer.Ordinal)
+            .Append("")
+            .Select(country => ToResponse(fleet, country, nowUnixMs));
 
     /// <summary>One country.</summary>
     public static CountryResponse ToResponse(FleetData fleet, string country, long nowUnixMs)
@@ -34,6 +37,7 @@ internal static class CountryMapping
             pool.IsForUsers,
             servers.Sum(node => Chooser.Users(fleet, node.Name, nowUnixMs)),
             StrategyWords.Of(fleet.Pools.StrategyOf(country)),
-            Chooser.Next(fleet, country, nowUnixMs)?.Name);
+            Chooser.Next(fleet, country, nowUnixMs)?.Name
+        );
     }
 }

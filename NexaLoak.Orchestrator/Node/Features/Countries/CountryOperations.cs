@@ -10,17 +10,31 @@ internal static class CountryOperations
     private static readonly CountriesJson Json = new(ContractJson.CreateOptions());
 
     public static readonly ApiOperation<PageRequest, Page<CountryResponse>> List = new(
-        Json, "listCountries", "GET /countries", Scopes.Read, "List countries with their DNS names, servers and users.", ListCountries);
+        Json,
+        "listCountries",
+        "GET /countries",
+        Scopes.Read,
+        "List countries with their DNS names, servers and users.",
+        ListCountries
+    );
 
     public static readonly ApiOperation<CountryRequest, CountryResponse> Update = new(
-        Json, "updateCountry", "PATCH /countries/{country}", Scopes.Operate,
+        Json,
+        "updateCountry",
+        "PATCH /countries/{country}",
+        Scopes.Operate,
         "Give a country a DNS name, or change the given settings. Null restores a default.",
-        (request, context) => context.Get<CountryService>().UpdateAsync(request, context.Cancellation));
+        (request, context) => context.Get<CountryService>().UpdateAsync(request, context.Cancellation)
+    );
 
     public static readonly ApiOperation<DeleteCountryRequest, CountryResponse> Delete = new(
-        Json, "deleteCountry", "DELETE /countries/{country}", Scopes.Operate,
+        Json,
+        "deleteCountry",
+        "DELETE /countries/{country}",
+        Scopes.Operate,
         "Remove a country's DNS name and settings, and return them. Its servers stay.",
-        (request, context) => context.Get<CountryService>().DeleteAsync(request.Country, context.Cancellation));
+        (request, context) => context.Get<CountryService>().DeleteAsync(request.Country, context.Cancellation)
+    );
 
     /// <summary>Adds the routes.</summary>
     public static void MapPools(this IEndpointRouteBuilder routes) => routes.MapOperations(List, Update, Delete);

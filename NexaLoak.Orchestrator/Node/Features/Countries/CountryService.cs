@@ -13,8 +13,12 @@ internal sealed class CountryService(FleetRequests requests, FleetUpdates update
 {
     /// <summary>Reads the name of a strategy.</summary>
     /// <exception cref="OperatorException">There is no such strategy.</exception>
-    public static Strategy ParseStrategy(string name) => StrategyWords.TryParse(name, out Strategy strategy) ? strategy
-        : throw OperatorException.Invalid($"There is no strategy {FleetRules.ToText(name)}. Take {string.Join(", ", StrategyWords.All)}.");
+    public static Strategy ParseStrategy(string name) =>
+        StrategyWords.TryParse(name, out Strategy strategy)
+            ? strategy
+            : throw OperatorException.Invalid(
+                $"There is no strategy {FleetRules.ToText(name)}. Take {string.Join(", ", StrategyWords.All)}."
+            );
 
     /// <summary>Adds a country, or changes it.</summary>
     public async Task<CountryResponse> UpdateAsync(CountryRequest request, CancellationToken cancellationToken)
@@ -26,8 +30,9 @@ internal sealed class CountryService(FleetRequests requests, FleetUpdates update
         (request.Clears(nameof(request.MinServers)) ? 0 : request.MinServers).IfGiven(value => patch.Least = ParseCount(value));
         (request.Clears(nameof(request.MaxServers)) ? 0 : request.MaxServers).IfGiven(value => patch.Most = ParseCount(value));
         (request.Clears(nameof(request.ForUsers)) ? false : request.ForUsers).IfGiven(value => patch.ForUsers = value);
-        (request.Clears(nameof(request.Strategy)) ? StrategyWords.Of(Strategy.Unspecified) : request.Strategy)
-            .IfGiven(value => patch.Strategy = ParseStrategy(value));
+        (request.Clears(nameof(request.Strategy)) ? StrategyWords.Of(Strategy.Unspecified) : request.Strategy).IfGiven(value =>
+            patch.Strategy = ParseStrategy(value)
+        );
         await updates.SendAsync(new Command { PatchPool = patch }, cancellationToken).ConfigureAwait(false);
         return Get(country);
     }
@@ -41,17 +46,24 @@ internal sealed class CountryService(FleetRequests requests, FleetUpdates update
         return before;
     }
 
-    private static string ParseCountry(string code) => code.Equals(CountryMapping.All, StringComparison.OrdinalIgnoreCase) ? ""
+    private static string ParseCountry(string code) =>
+        code.Equals(CountryMapping.All, StringComparison.OrdinalIgnoreCase) ? ""
         : CountryCodes.Of(code) is { Length: > 0 } country ? country
         : throw OperatorException.Invalid(
-            $"{FleetRules.ToText(code)} is no country. Take its two letters, such as de, or '{CountryMapping.All}' for the fleet as a whole.");
+            $"{FleetRules.ToText(code)} is no country. Take its two letters, such as de, "
+                + $"or '{CountryMapping.All}' for the fleet as a whole."
+        );
 
-    private static uint ParseCount(int count) => count is >= 0 and <= FleetLimits.Nodes ? (uint)count
-        : throw OperatorException.Invalid($"A number of servers is 0 to {FleetLimits.Nodes}.");
+    private static uint ParseCount(int count) =>
+        count is >= 0 and <= FleetLimits.Nodes
+            ? (uint)count
+            : throw OperatorException.Invalid($"A number of servers is 0 to {FleetLimits.Nodes}.");
 
     // The fleet's token reaches no other zone.
-    private string ParseName(string text) => DomainName.TryParse(text, out string name) && DomainName.IsWithin(name, self.Zone) ? name
-        : throw OperatorException.Invalid($"{FleetRules.ToText(text)} is no name in {self.Zone}.");
+    private string ParseName(string text) =>
+        DomainName.TryParse(text, out string name) && DomainName.IsWithin(name, self.Zone)
+            ? name
+            : throw OperatorException.Invalid($"{FleetRules.ToText(text)} is no name in {self.Zone}.");
 
     private CountryResponse Get(string country) =>
         CountryMapping.ToResponse(requests.Fleet, country, time.GetUtcNow().ToUnixTimeMilliseconds());

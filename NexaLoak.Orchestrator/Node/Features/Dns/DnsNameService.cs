@@ -19,7 +19,13 @@ internal sealed class DnsNameService(FleetRequests requests)
         return
         [
             .. fleet.Names.Found.Select(one => new DnsRecordResponse(
-                one.RecordId, one.Name, one.Address, fleet.NodeByAddress(one.Address)?.Name, one.IsProxied, one.Comment.NullIfEmpty())),
+                one.RecordId,
+                one.Name,
+                one.Address,
+                fleet.NodeByAddress(one.Address)?.Name,
+                one.IsProxied,
+                one.Comment.NullIfEmpty()
+            )),
         ];
     }
 
@@ -35,8 +41,9 @@ internal sealed class DnsNameService(FleetRequests requests)
         HashSet<string> ids = [.. records.Select(record => record.Id)];
         var adopt = new AdoptRecords { RecordIds = { ids } };
         await requests.SendAsync(new Command { AdoptRecords = adopt }, cancellationToken).ConfigureAwait(false);
-        bool isDone = await requests.WaitAsync(
-            fleet => !fleet.Names.Found.Any(record => ids.Contains(record.RecordId)), LeaderTimeout, cancellationToken).ConfigureAwait(false);
+        bool isDone = await requests
+            .WaitAsync(fleet => !fleet.Names.Found.Any(record => ids.Contains(record.RecordId)), LeaderTimeout, cancellationToken)
+            .ConfigureAwait(false);
         return new DnsAdoptionResponse(records, isDone);
     }
 
@@ -52,7 +59,8 @@ internal sealed class DnsNameService(FleetRequests requests)
             return new DnsNameResponse(request.Name, "forgotten");
         }
 
-        bool isDone = await requests.WaitAsync(fleet => !fleet.Names.IsKnown(request.Name), LeaderTimeout, cancellationToken)
+        bool isDone = await requests
+            .WaitAsync(fleet => !fleet.Names.IsKnown(request.Name), LeaderTimeout, cancellationToken)
             .ConfigureAwait(false);
         return new DnsNameResponse(request.Name, isDone ? "retired" : "retiring");
     }

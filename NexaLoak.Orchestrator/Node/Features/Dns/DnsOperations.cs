@@ -10,20 +10,40 @@ internal static class DnsOperations
     private static readonly DnsJson Json = new(ContractJson.CreateOptions());
 
     public static readonly ApiOperation<PageRequest, Page<DnsRecordResponse>> ListUnmanaged = new(
-        Json, "listUnmanagedDnsRecords", "GET /dns/unmanaged-records", Scopes.Read,
-        "List records that point to the fleet's servers, and that it has not created.", ListUnmanagedAsync);
+        Json,
+        "listUnmanagedDnsRecords",
+        "GET /dns/unmanaged-records",
+        Scopes.Read,
+        "List records that point to the fleet's servers, and that it has not created.",
+        ListUnmanagedAsync
+    );
 
     public static readonly ApiOperation<EmptyRequest, DnsAdoptionResponse> Adopt = new(
-        Json, "adoptDnsRecords", "POST /dns/unmanaged-records/adopt", Scopes.Admin, "Let the fleet manage all unmanaged records.",
-        (_, context) => context.Get<DnsNameService>().AdoptAsync(context.Cancellation));
+        Json,
+        "adoptDnsRecords",
+        "POST /dns/unmanaged-records/adopt",
+        Scopes.Admin,
+        "Let the fleet manage all unmanaged records.",
+        (_, context) => context.Get<DnsNameService>().AdoptAsync(context.Cancellation)
+    );
 
     public static readonly ApiOperation<NameRequest, DnsNameResponse> SetCdnName = new(
-        Json, "setCdnName", "PUT /dns/cdn", Scopes.Admin, "Publish the servers under a new name that Cloudflare proxies.",
-        (request, context) => context.Get<DnsNameService>().ProxyAsync(request.Name, context.Cancellation));
+        Json,
+        "setCdnName",
+        "PUT /dns/cdn",
+        Scopes.Admin,
+        "Publish the servers under a new name that Cloudflare proxies.",
+        (request, context) => context.Get<DnsNameService>().ProxyAsync(request.Name, context.Cancellation)
+    );
 
     public static readonly ApiOperation<RetireDnsNameRequest, DnsNameResponse> Retire = new(
-        Json, "retireDnsName", "POST /dns/names/{name}/retire", Scopes.Admin, "Stop serving a name.",
-        (request, context) => context.Get<DnsNameService>().RetireAsync(request, context.Cancellation));
+        Json,
+        "retireDnsName",
+        "POST /dns/names/{name}/retire",
+        Scopes.Admin,
+        "Stop serving a name.",
+        (request, context) => context.Get<DnsNameService>().RetireAsync(request, context.Cancellation)
+    );
 
     /// <summary>Adds the routes.</summary>
     public static void MapDomain(this IEndpointRouteBuilder routes) => routes.MapOperations(ListUnmanaged, Adopt, SetCdnName, Retire);

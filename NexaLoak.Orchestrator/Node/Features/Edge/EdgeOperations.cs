@@ -11,8 +11,13 @@ internal static class EdgeOperations
     private static readonly EdgeJson Json = new(ContractJson.CreateOptions());
 
     public static readonly ApiOperation<PageRequest, Page<EdgeBackendResponse>> ListBackends = new(
-        Json, "listEdgeBackends", "GET /edge/backends", Scopes.Read, "List the connections of this node's edge proxy to each server.",
-        ListBackendsAsync);
+        Json,
+        "listEdgeBackends",
+        "GET /edge/backends",
+        Scopes.Read,
+        "List the connections of this node's edge proxy to each server.",
+        ListBackendsAsync
+    );
 
     /// <summary>Adds the route.</summary>
     public static void MapEdge(this IEndpointRouteBuilder routes) => routes.MapOperations(ListBackends);
@@ -20,13 +25,18 @@ internal static class EdgeOperations
     private static async Task<Page<EdgeBackendResponse>> ListBackendsAsync(PageRequest request, RequestContext context)
     {
         EdgeSupervisor proxy = context.Http.RequestServices.GetService<EdgeSupervisor>()
-            ?? throw new OperatorException("This server is no front door. Set 'edge.listen' in its configuration, and start the node again.");
+            ?? throw new OperatorException(
+                "This server is no front door. Set 'edge.listen' in its configuration, and start the node again."
+            );
         try
         {
             string statistics = await proxy.Socket.AskAsync("show stat", context.Cancellation);
             return context.Page(
-                request, EdgeUse.Read(statistics, context.Fleet), use => use.Server,
-                use => new EdgeBackendResponse(use.Server, use.State.ToLowerInvariant(), use.Open, use.Total));
+                request,
+                EdgeUse.Read(statistics, context.Fleet),
+                use => use.Server,
+                use => new EdgeBackendResponse(use.Server, use.State.ToLowerInvariant(), use.Open, use.Total)
+            );
         }
         catch (SocketException error)
         {

@@ -18,20 +18,37 @@ internal static class CloudMapping
             plan.Limits is { } max ? new CloudLimits(max.Machines, max.PerHour, max.PerDay, max.MonthlyCents, deletionsPerHour) : null,
             managed.Length,
             managed.Sum(machine => machine.MonthlyCents),
-            [.. plan.Clouds.Select(cloud => new CloudProviderStatus(cloud.Name, cloud.Regions, managed.Count(one => one.Cloud == cloud.Name)))],
+            [
+                .. plan.Clouds.Select(cloud => new CloudProviderStatus(
+                    cloud.Name,
+                    cloud.Regions,
+                    managed.Count(one => one.Cloud == cloud.Name)
+                )),
+            ],
             [
                 .. from closed in fleet.Machines.Closed
                 where closed.Value.UntilUnixMs > nowUnixMs && !InterimDecisions.IsDecision(closed.Key)
                 select new CloudPause(closed.Key, Timestamp.Of(closed.Value.UntilUnixMs), closed.Value.Reason),
             ],
             DeletionRules.ArePaused(fleet, term),
-            [.. DeletionFindings.UnknownServers(fleet).Select(ToResponse)]);
+            [.. DeletionFindings.UnknownServers(fleet).Select(ToResponse)]
+        );
     }
 
     /// <summary>An unknown server.</summary>
-    public static CloudServerResponse ToResponse(UnknownServer server) => new(
-        server.Handle, server.Name.NullIfEmpty(), server.Address.NullIfEmpty(), OrderId: null,
-        server.Decision switch { ServerDecision.Keep => "kept", ServerDecision.Delete => "deleting", _ => "undecided" });
+    public static CloudServerResponse ToResponse(UnknownServer server) =>
+        new(
+            server.Handle,
+            server.Name.NullIfEmpty(),
+            server.Address.NullIfEmpty(),
+            OrderId: null,
+            server.Decision switch
+            {
+                ServerDecision.Keep => "kept",
+                ServerDecision.Delete => "deleting",
+                _ => "undecided",
+            }
+        );
 
     /// <summary>The server of an order.</summary>
     public static CloudServerResponse ToResponse(Machine machine, string state) =>

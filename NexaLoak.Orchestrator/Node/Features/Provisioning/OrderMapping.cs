@@ -30,28 +30,51 @@ internal static class OrderMapping
         }
 
         bool hasFailed = machine.Stage == MachineStage.Gone && (machine.Failure.Length == 0 || machine.Tries >= MachinePlanner.MostTries);
-        string state = machine.ServedUnixMs != 0 ? OrderResponse.Done : hasFailed ? OrderResponse.Failed : OrderResponse.InProgress;
+        string state =
+            machine.ServedUnixMs != 0 ? OrderResponse.Done
+            : hasFailed ? OrderResponse.Failed
+            : OrderResponse.InProgress;
         return new OrderResponse(
-            id, state, machine.Name, machine.Cloud, machine.Region, machine.MonthlyCents, machine.Replaces.NullIfEmpty(),
-            machine.Note.NullIfEmpty(), machine.Failure.NullIfEmpty(), events);
+            id,
+            state,
+            machine.Name,
+            machine.Cloud,
+            machine.Region,
+            machine.MonthlyCents,
+            machine.Replaces.NullIfEmpty(),
+            machine.Note.NullIfEmpty(),
+            machine.Failure.NullIfEmpty(),
+            events
+        );
     }
 
     /// <summary>An order that the fleet would refuse.</summary>
-    public static OrderResponse Refused(OrderMachine order, string reason) => new(
-        order.Id, OrderResponse.Failed, Server: null, order.Cloud, order.Region, (long)order.MonthlyCents, order.Replaces.NullIfEmpty(),
-        Note: null, reason, []);
+    public static OrderResponse Refused(OrderMachine order, string reason) =>
+        new(
+            order.Id,
+            OrderResponse.Failed,
+            Server: null,
+            order.Cloud,
+            order.Region,
+            (long)order.MonthlyCents,
+            order.Replaces.NullIfEmpty(),
+            Note: null,
+            reason,
+            []
+        );
 
-    private static string Describe(Machine machine, MachineStage stage) => stage switch
-    {
-        MachineStage.Ordered => $"ordered in {machine.Place} for {MachineGates.Money(machine.MonthlyCents)} a month",
-        MachineStage.Created => "made by the provider",
-        MachineStage.Addressed => $"has the address {machine.Address}",
-        MachineStage.Reached => "lets the fleet in, and is set up",
-        MachineStage.Installed => $"set up ({machine.Quality.Split("; ")[0]})",
-        MachineStage.Joined => "belongs to the fleet, and is tested",
-        MachineStage.Serving => $"passed the test ({machine.Quality.Split("; ")[^1]})",
-        MachineStage.Moving => "gets another address",
-        MachineStage.Deleting => machine.Failure.Length > 0 ? $"given up: {machine.Failure}" : "leaves",
-        _ => "deleted",
-    };
+    private static string Describe(Machine machine, MachineStage stage) =>
+        stage switch
+        {
+            MachineStage.Ordered => $"ordered in {machine.Place} for {MachineGates.Money(machine.MonthlyCents)} a month",
+            MachineStage.Created => "made by the provider",
+            MachineStage.Addressed => $"has the address {machine.Address}",
+            MachineStage.Reached => "lets the fleet in, and is set up",
+            MachineStage.Installed => $"set up ({machine.Quality.Split("; ")[0]})",
+            MachineStage.Joined => "belongs to the fleet, and is tested",
+            MachineStage.Serving => $"passed the test ({machine.Quality.Split("; ")[^1]})",
+            MachineStage.Moving => "gets another address",
+            MachineStage.Deleting => machine.Failure.Length > 0 ? $"given up: {machine.Failure}" : "leaves",
+            _ => "deleted",
+        };
 }

@@ -47,7 +47,9 @@ internal sealed class OrderService(IRaft raft, FleetRequests requests, CloudPlan
         }
 
         ICloud[] clouds =
-            [.. plan.Clouds.Where(one => one.Name == (request.Cloud ?? one.Name) && (region is null || one.Regions.Contains(region)))];
+        [
+            .. plan.Clouds.Where(one => one.Name == (request.Cloud ?? one.Name) && (region is null || one.Regions.Contains(region))),
+        ];
         if (clouds.Length == 0)
         {
             string known = Words.List([.. plan.Clouds.SelectMany(one => one.Regions.Select(place => $"{one.Name}/{place}"))]);
@@ -57,8 +59,10 @@ internal sealed class OrderService(IRaft raft, FleetRequests requests, CloudPlan
         OrderMachine order = await PrepareAsync(id, replaces, clouds, region, cancellationToken).ConfigureAwait(false);
 
         // A v1 dry run succeeds even if the order would be refused, and shows the price with the reason.
-        if (RequestContext.Current is { IsDryRun: true, IsCompatibility: true }
-            && MachineGates.WhyNotOrder(requests.Fleet, order, NowUnixMs) is { } refusal)
+        if (
+            RequestContext.Current is { IsDryRun: true, IsCompatibility: true }
+            && MachineGates.WhyNotOrder(requests.Fleet, order, NowUnixMs) is { } refusal
+        )
         {
             return OrderMapping.Refused(order, refusal);
         }
@@ -87,7 +91,8 @@ internal sealed class OrderService(IRaft raft, FleetRequests requests, CloudPlan
         if (spare.Length == 0)
         {
             throw new OperatorException(
-                "No server can be spared: only rented ones without a vote are given back. Take others out with 'nexaloak remove'.");
+                "No server can be spared: only rented ones without a vote are given back. Take others out with 'nexaloak remove'."
+            );
         }
 
         var scale = new ScaleDown
@@ -108,7 +113,12 @@ internal sealed class OrderService(IRaft raft, FleetRequests requests, CloudPlan
     }
 
     private async Task<OrderMachine> PrepareAsync(
-        string id, string replaces, ICloud[] clouds, string? region, CancellationToken cancellationToken)
+        string id,
+        string replaces,
+        ICloud[] clouds,
+        string? region,
+        CancellationToken cancellationToken
+    )
     {
         string cause = replaces.Length > 0 ? $"in the place of {replaces}, {Machine.RequestedCause}" : Machine.RequestedCause;
         var need = new MachineNeed(id, cause) { Replaces = replaces, Removes = replaces.Length > 0 };
@@ -119,7 +129,9 @@ internal sealed class OrderService(IRaft raft, FleetRequests requests, CloudPlan
         catch (CloudException failure)
         {
             throw OperatorException.Unavailable(
-                $"{Words.Sentence(failure.Message)} Put that right, or name another provider with --cloud.", failure);
+                $"{Words.Sentence(failure.Message)} Put that right, or name another provider with --cloud.",
+                failure
+            );
         }
     }
 
@@ -128,8 +140,15 @@ internal sealed class OrderService(IRaft raft, FleetRequests requests, CloudPlan
         await requests.WaitForAgreementAsync(Command.KindOneofCase.OrderMachine, cancellationToken).ConfigureAwait(false);
 
         // The leader passes the limits on a moment after the document was set.
-        await requests.WaitAsync(fleet => !plans.IsKnown || plans.Current.Limits == fleet.Machines.Limits, LimitsTimeout, cancellationToken).ConfigureAwait(false);
-        return plans.Current is { Limits: not null } plan ? plan : throw new OperatorException(
-            plans.IsKnown ? "The fleet does not know where to rent servers. Name providers with 'nexaloak clouds FILE'." : "This server can't read the fleet's secrets. Give the command on one that votes.");
+        await requests
+            .WaitAsync(fleet => !plans.IsKnown || plans.Current.Limits == fleet.Machines.Limits, LimitsTimeout, cancellationToken)
+            .ConfigureAwait(false);
+        return plans.Current is { Limits: not null } plan
+            ? plan
+            : throw new OperatorException(
+                plans.IsKnown
+                    ? "The fleet does not know where to rent servers. Name providers with 'nexaloak clouds FILE'."
+                    : "This server can't read the fleet's secrets. Give the command on one that votes."
+            );
     }
 }

@@ -17,54 +17,115 @@ internal static class ProvisioningOperations
     private static readonly ProvisioningJson Json = new(ContractJson.CreateOptions());
 
     public static readonly ApiOperation<EmptyRequest, CloudsResponse> GetClouds = new(
-        Json, "getClouds", "GET /clouds", Scopes.Read, "Show cloud providers, limits, costs and unknown servers.",
-        (_, context) => Describe(context.Get<CloudPlanReader>().Current, context));
+        Json,
+        "getClouds",
+        "GET /clouds",
+        Scopes.Read,
+        "Show cloud providers, limits, costs and unknown servers.",
+        (_, context) => Describe(context.Get<CloudPlanReader>().Current, context)
+    );
 
     public static readonly ApiOperation<CloudConfigRequest, CloudsResponse> SetConfig = new(
-        Json, "setCloudConfig", "PUT /clouds/config", Scopes.Operate, "Set the cloud config. One with scripts needs the scope admin.",
-        SetConfigAsync);
+        Json,
+        "setCloudConfig",
+        "PUT /clouds/config",
+        Scopes.Operate,
+        "Set the cloud config. One with scripts needs the scope admin.",
+        SetConfigAsync
+    );
 
     public static readonly ApiOperation<EmptyRequest, CloudsResponse> Resume = new(
-        Json, "resumeProvisioning", "POST /clouds/resume", Scopes.Operate, "Resume provisioning at all providers.", ResumeAsync);
+        Json,
+        "resumeProvisioning",
+        "POST /clouds/resume",
+        Scopes.Operate,
+        "Resume provisioning at all providers.",
+        ResumeAsync
+    );
 
     public static readonly ApiOperation<EmptyRequest, AllowDeletionsResponse> AllowDeletions = new(
-        Json, "allowDeletions", "POST /clouds/allow-deletions", Scopes.Operate, "Resume automatic deletions after a restore or a recovery.",
-        (_, context) => context.Get<DeletionService>().AllowAsync(context.Cancellation));
+        Json,
+        "allowDeletions",
+        "POST /clouds/allow-deletions",
+        Scopes.Operate,
+        "Resume automatic deletions after a restore or a recovery.",
+        (_, context) => context.Get<DeletionService>().AllowAsync(context.Cancellation)
+    );
 
     public static readonly ApiOperation<CloudServerRequest, CloudServerResponse> KeepServer = new(
-        Json, "keepCloudServer", "POST /cloud-servers/{server}/keep", Scopes.Operate, "Exempt an unknown server from automatic deletion.",
-        (request, context) => context.Get<DeletionService>().KeepAsync(request.Server.Trim(), context.Cancellation));
+        Json,
+        "keepCloudServer",
+        "POST /cloud-servers/{server}/keep",
+        Scopes.Operate,
+        "Exempt an unknown server from automatic deletion.",
+        (request, context) => context.Get<DeletionService>().KeepAsync(request.Server.Trim(), context.Cancellation)
+    );
 
     public static readonly ApiOperation<CloudServerRequest, CloudServerResponse> DeleteServer = new(
-        Json, "deleteCloudServer", "DELETE /cloud-servers/{server}", Scopes.Operate,
+        Json,
+        "deleteCloudServer",
+        "DELETE /cloud-servers/{server}",
+        Scopes.Operate,
         "Delete an unknown server, or that of an unfinished order.",
-        (request, context) => context.Get<DeletionService>().DeleteAsync(request.Server.Trim(), context.Cancellation));
+        (request, context) => context.Get<DeletionService>().DeleteAsync(request.Server.Trim(), context.Cancellation)
+    );
 
     public static readonly ApiOperation<CloudServerRequest, CloudServerResponse> ForgetServer = new(
-        Json, "forgetCloudServer", "POST /cloud-servers/{server}/forget", Scopes.Operate,
+        Json,
+        "forgetCloudServer",
+        "POST /cloud-servers/{server}/forget",
+        Scopes.Operate,
         "End a deletion that the provider cannot confirm.",
-        (request, context) => context.Get<DeletionService>().ForgetAsync(request.Server.Trim(), context.Cancellation));
+        (request, context) => context.Get<DeletionService>().ForgetAsync(request.Server.Trim(), context.Cancellation)
+    );
 
     public static readonly ApiOperation<CreateOrderRequest, OrderResponse> CreateOrder = new(
-        Json, "createOrder", "POST /orders", Scopes.Operate, "Provision a server, optionally to replace another.",
-        (request, context) => context.Get<OrderService>().CreateAsync(request, context.Cancellation))
+        Json,
+        "createOrder",
+        "POST /orders",
+        Scopes.Operate,
+        "Provision a server, optionally to replace another.",
+        (request, context) => context.Get<OrderService>().CreateAsync(request, context.Cancellation)
+    )
     {
         Creates = true,
     };
 
     public static readonly ApiOperation<GetOrderRequest, OrderResponse> GetOrder = new(
-        Json, "getOrder", "GET /orders/{id}", Scopes.Read, "Show the progress of an order.",
-        (request, context) => OrderMapping.ToResponse(context.Fleet, request.Id));
+        Json,
+        "getOrder",
+        "GET /orders/{id}",
+        Scopes.Read,
+        "Show the progress of an order.",
+        (request, context) => OrderMapping.ToResponse(context.Fleet, request.Id)
+    );
 
     public static readonly ApiOperation<ScaleRequest, ScaleResponse> Scale = new(
-        Json, "scaleFleet", "POST /scale", Scopes.Operate, "Provision or delete servers to reach a number.", ScaleAsync)
+        Json,
+        "scaleFleet",
+        "POST /scale",
+        Scopes.Operate,
+        "Provision or delete servers to reach a number.",
+        ScaleAsync
+    )
     {
         IsResumable = true,
     };
 
     /// <summary>Adds the routes.</summary>
     public static void MapMachines(this IEndpointRouteBuilder routes) =>
-        routes.MapOperations(GetClouds, SetConfig, Resume, AllowDeletions, KeepServer, DeleteServer, ForgetServer, CreateOrder, GetOrder, Scale);
+        routes.MapOperations(
+            GetClouds,
+            SetConfig,
+            Resume,
+            AllowDeletions,
+            KeepServer,
+            DeleteServer,
+            ForgetServer,
+            CreateOrder,
+            GetOrder,
+            Scale
+        );
 
     private static CloudsResponse Describe(CloudPlan plan, RequestContext context) =>
         CloudMapping.ToResponse(plan, context.Fleet, context.Get<IRaft>().Status.Term, context.NowUnixMs);
@@ -76,15 +137,18 @@ internal static class ProvisioningOperations
         if (plan.HasScripts && !context.Caller.May(Scopes.Admin))
         {
             throw new OperatorException(
-                "Scripts under 'exec' or 'setUp' run on the fleet's servers. Use a token with the scope admin, or remove them.")
+                "Scripts under 'exec' or 'setUp' run on the fleet's servers. Use a token with the scope admin, or remove them."
+            )
             {
                 Error = ApiError.Forbidden,
             };
         }
 
         // An earlier version rejects the whole config over a key that it does not know, and would stop replacing servers.
-        if (plan.DeletionsPerHour is not null
-            && !await context.Get<FleetRequests>().WaitAsync(DeletionRules.AreReplicated, AgreementTimeout, context.Cancellation))
+        if (
+            plan.DeletionsPerHour is not null
+            && !await context.Get<FleetRequests>().WaitAsync(DeletionRules.AreReplicated, AgreementTimeout, context.Cancellation)
+        )
         {
             throw new OperatorException("limits.deletionsPerHour needs this version on all voters, and 'nexaloak upgrade finish'.")
             {
@@ -117,7 +181,8 @@ internal static class ProvisioningOperations
             < 0 => throw OperatorException.Invalid("'waitSeconds' must not be negative."),
             { } seconds => TimeSpan.FromSeconds(seconds),
         };
-        return await context.Get<OrderService>().ScaleAsync(
-            await context.Get<FleetUpdates>().ReadAsync(context.Cancellation), request.Servers, wait, context.Cancellation);
+        return await context
+            .Get<OrderService>()
+            .ScaleAsync(await context.Get<FleetUpdates>().ReadAsync(context.Cancellation), request.Servers, wait, context.Cancellation);
     }
 }

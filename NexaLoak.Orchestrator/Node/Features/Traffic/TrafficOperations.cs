@@ -12,11 +12,22 @@ internal static class TrafficOperations
     private static readonly TrafficJson Json = new(ContractJson.CreateOptions());
 
     public static readonly ApiOperation<EmptyRequest, TrafficResponse> Get = new(
-        Json, "getTraffic", "GET /traffic", Scopes.Users, "Show the traffic of the last 30 days, by server and hour.",
-        (_, context) => ToResponse(context.Fleet.Traffic, context.NowUnixMs));
+        Json,
+        "getTraffic",
+        "GET /traffic",
+        Scopes.Users,
+        "Show the traffic of the last 30 days, by server and hour.",
+        (_, context) => ToResponse(context.Fleet.Traffic, context.NowUnixMs)
+    );
 
     public static readonly ApiOperation<PageRequest, Page<UserTrafficResponse>> ListUsers = new(
-        Json, "listUserTraffic", "GET /traffic/users", Scopes.Users, "List the daily traffic of users who have any.", ListUserTraffic);
+        Json,
+        "listUserTraffic",
+        "GET /traffic/users",
+        Scopes.Users,
+        "List the daily traffic of users who have any.",
+        ListUserTraffic
+    );
 
     /// <summary>Adds the routes.</summary>
     public static void MapTraffic(this IEndpointRouteBuilder routes) => routes.MapOperations(Get, ListUsers);
@@ -25,19 +36,27 @@ internal static class TrafficOperations
     {
         FleetData fleet = context.Fleet;
         return context.Page(
-            request, fleet.Users.Users.Values.Where(user => fleet.Traffic.Users.ContainsKey(user.Number)), user => user.Name,
-            user => new UserTrafficResponse(user.Name, ToSeries(fleet.Traffic.Users[user.Number].Days, TimeSpan.MillisecondsPerDay)));
+            request,
+            fleet.Users.Users.Values.Where(user => fleet.Traffic.Users.ContainsKey(user.Number)),
+            user => user.Name,
+            user => new UserTrafficResponse(user.Name, ToSeries(fleet.Traffic.Users[user.Number].Days, TimeSpan.MillisecondsPerDay))
+        );
     }
 
-    private static TrafficResponse ToResponse(FleetTraffic traffic, long nowUnixMs) => new(
-        ToTotals(Figures.Of(traffic, nowUnixMs)),
-        Figures.Count(traffic.Crashes, nowUnixMs),
-        Figures.Count(traffic.Bans, nowUnixMs),
-        [
-            .. traffic.Servers.Select(server => new ServerTrafficHistory(
-                server.Key.NullIfEmpty(), ToTotals(Figures.Of(server.Value, nowUnixMs)),
-                ToSeries(server.Value.Up, TimeSpan.MillisecondsPerHour), ToSeries(server.Value.Down, TimeSpan.MillisecondsPerHour))),
-        ]);
+    private static TrafficResponse ToResponse(FleetTraffic traffic, long nowUnixMs) =>
+        new(
+            ToTotals(Figures.Of(traffic, nowUnixMs)),
+            Figures.Count(traffic.Crashes, nowUnixMs),
+            Figures.Count(traffic.Bans, nowUnixMs),
+            [
+                .. traffic.Servers.Select(server => new ServerTrafficHistory(
+                    server.Key.NullIfEmpty(),
+                    ToTotals(Figures.Of(server.Value, nowUnixMs)),
+                    ToSeries(server.Value.Up, TimeSpan.MillisecondsPerHour),
+                    ToSeries(server.Value.Down, TimeSpan.MillisecondsPerHour)
+                )),
+            ]
+        );
 
     private static TrafficTotals ToTotals(Figures figures) => new(figures.Online, figures.Day, figures.Week, figures.Month);
 

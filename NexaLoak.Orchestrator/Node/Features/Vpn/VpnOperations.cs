@@ -14,20 +14,40 @@ internal static class VpnOperations
     public static readonly VpnJson Json = new(ContractJson.CreateOptions());
 
     public static readonly ApiOperation<EmptyRequest, VpnTemplateResponse> GetTemplate = new(
-        Json, "getVpnTemplate", "GET /vpn/template", Scopes.Admin, "Show the VPN config template.",
-        (_, context) => context.Get<VpnTemplateService>().Get());
+        Json,
+        "getVpnTemplate",
+        "GET /vpn/template",
+        Scopes.Admin,
+        "Show the VPN config template.",
+        (_, context) => context.Get<VpnTemplateService>().Get()
+    );
 
     public static readonly ApiOperation<ContentRequest, VpnTemplateUpdateResponse> SetTemplate = new(
-        Json, "setVpnTemplate", "PUT /vpn/template", Scopes.Admin, "Test a VPN config template, and set it for all servers.",
-        (request, context) => context.Get<VpnTemplateService>().SetAsync(request.Content, context.Caller.Name, context.Cancellation));
+        Json,
+        "setVpnTemplate",
+        "PUT /vpn/template",
+        Scopes.Admin,
+        "Test a VPN config template, and set it for all servers.",
+        (request, context) => context.Get<VpnTemplateService>().SetAsync(request.Content, context.Caller.Name, context.Cancellation)
+    );
 
     public static readonly ApiOperation<EmptyRequest, VpnConfigResponse> GetConfig = new(
-        Json, "getVpnConfig", "GET /vpn/config", Scopes.Admin, "Show the config of this node's VPN service.",
-        async (_, context) => new VpnConfigResponse(await context.Get<ServedConfiguration>().ReadAsync(context.Cancellation)));
+        Json,
+        "getVpnConfig",
+        "GET /vpn/config",
+        Scopes.Admin,
+        "Show the config of this node's VPN service.",
+        async (_, context) => new VpnConfigResponse(await context.Get<ServedConfiguration>().ReadAsync(context.Cancellation))
+    );
 
     public static readonly ApiOperation<EmptyRequest, VpnStatusResponse> GetStatus = new(
-        Json, "getVpnStatus", "GET /vpn/status", Scopes.Admin, "Show whether this node uses the latest template.",
-        (_, context) => new VpnStatusResponse(context.Get<ServedConfiguration>().Refusal.NullIfEmpty()));
+        Json,
+        "getVpnStatus",
+        "GET /vpn/status",
+        Scopes.Admin,
+        "Show whether this node uses the latest template.",
+        (_, context) => new VpnStatusResponse(context.Get<ServedConfiguration>().Refusal.NullIfEmpty())
+    );
 
     /// <summary>Adds the routes.</summary>
     public static void MapVpn(this IEndpointRouteBuilder routes) => routes.MapOperations(GetTemplate, SetTemplate, GetConfig, GetStatus);

@@ -12,9 +12,10 @@ internal sealed class VpnTemplateService(VpnSettings settings, VpnConfigurator c
     private const int Tries = 5;
 
     /// <summary>The current template.</summary>
-    public VpnTemplateResponse Get() => requests.Fleet.Vpn is { Version: > 0 } template
-        ? new VpnTemplateResponse(template.Version, template.Text, template.Author, Timestamp.Of(template.SetUnixMs))
-        : throw OperatorException.NotFound(VpnOperations.NoDocument);
+    public VpnTemplateResponse Get() =>
+        requests.Fleet.Vpn is { Version: > 0 } template
+            ? new VpnTemplateResponse(template.Version, template.Text, template.Author, Timestamp.Of(template.SetUnixMs))
+            : throw OperatorException.NotFound(VpnOperations.NoDocument);
 
     /// <summary>Sets a template, once this node's engine has accepted it.</summary>
     /// <exception cref="OperatorException">It is invalid, or the fleet refused it.</exception>
@@ -58,7 +59,12 @@ internal sealed class VpnTemplateService(VpnSettings settings, VpnConfigurator c
             ulong known = requests.Fleet.Vpn.Version;
             try
             {
-                var set = new SetVpnConfiguration { Document = text, Author = FleetRules.ToText(author), Replaces = known };
+                var set = new SetVpnConfiguration
+                {
+                    Document = text,
+                    Author = FleetRules.ToText(author),
+                    Replaces = known,
+                };
                 await requests.SendAsync(new Command { SetVpnConfiguration = set }, cancellationToken);
                 return requests.Fleet.Vpn.Version;
             }

@@ -17,7 +17,9 @@ namespace NexaLoak.Tests.Orchestrator.Api.Tours;
 
 internal sealed class ProvisioningTour : ITour
 {
-    private const string Invalid = "400 invalid_request", NotFound = "404 not_found", Conflict = "409 conflict";
+    private const string Invalid = "400 invalid_request",
+        NotFound = "404 not_found",
+        Conflict = "409 conflict";
 
     // The provider has one unknown server. A new server never gets an address, and no deletion takes effect.
     private const string Script = """
@@ -48,32 +50,32 @@ internal sealed class ProvisioningTour : ITour
     public IEnumerable<TourStep> Steps(EmbeddedFleet fleet) => Countries().Concat(Names()).Concat(Vpn(fleet)).Concat(Clouds(fleet));
 
     private static IEnumerable<TourStep> Countries() =>
-    [
-        new(CountryOperations.Update, """{ "country": "DE", "maxServers": 3 }""") { Contains = "de.vpn.example.com" },
-        new(CountryOperations.Update, """{ "country": "de", "strategy": "round_robin" }""") { Contains = "\"maxServers\":3" },
-        new(CountryOperations.Update, """{ "country": "de", "minServers": 4 }""", Invalid),
-        new(CountryOperations.Update, """{ "country": "de", "maxServers": null }""") { Contains = "\"maxServers\":null" },
-        new(CountryOperations.Update, """{ "country": "nl", "name": "de.vpn.example.com" }""", Conflict),
-        new(CountryOperations.Update, """{ "country": "12345" }""", Invalid),
-        new(CountryOperations.List) { Contains = "round_robin" },
-        new(CountryOperations.Delete, """{ "country": "de" }""") { Contains = "de.vpn.example.com" },
-        new(CountryOperations.Delete, """{ "country": "de" }""", NotFound),
-    ];
+        [
+            new(CountryOperations.Update, """{ "country": "DE", "maxServers": 3 }""") { Contains = "de.vpn.example.com" },
+            new(CountryOperations.Update, """{ "country": "de", "strategy": "round_robin" }""") { Contains = "\"maxServers\":3" },
+            new(CountryOperations.Update, """{ "country": "de", "minServers": 4 }""", Invalid),
+            new(CountryOperations.Update, """{ "country": "de", "maxServers": null }""") { Contains = "\"maxServers\":null" },
+            new(CountryOperations.Update, """{ "country": "nl", "name": "de.vpn.example.com" }""", Conflict),
+            new(CountryOperations.Update, """{ "country": "12345" }""", Invalid),
+            new(CountryOperations.List) { Contains = "round_robin" },
+            new(CountryOperations.Delete, """{ "country": "de" }""") { Contains = "de.vpn.example.com" },
+            new(CountryOperations.Delete, """{ "country": "de" }""", NotFound),
+        ];
 
     private static IEnumerable<TourStep> Names() =>
-    [
-        new(DnsOperations.ListUnmanaged),
-        new(DnsOperations.Adopt),
-        new(DnsOperations.SetCdnName, """{ "name": "No Name" }""", Invalid),
-        new(DnsOperations.SetCdnName, """{ "name": "cdn.example.com" }"""),
-        new(DnsOperations.SetCdnName, """{ "name": "cdn2.example.com" }""", Conflict),
-        new(DnsOperations.Retire, """{ "name": "cdn.example.com", "leaveRecords": true }""") { Contains = "forgotten" },
-        new(DnsOperations.Retire, """{ "name": "other.example.com" }""", NotFound),
-        new(CertificateOperations.Get) { Contains = "\"expiresAt\":null" },
-        new(CertificateOperations.Issue, """{ "authority": "http://127.0.0.1/" }""", Invalid) { IsDryRunOnly = true },
-        new(CertificateOperations.Issue, """{ "authority": "https://127.0.0.1/" }""") { IsDryRunOnly = true, Contains = "127.0.0.1" },
-        new(CertificateOperations.StopRenewal),
-    ];
+        [
+            new(DnsOperations.ListUnmanaged),
+            new(DnsOperations.Adopt),
+            new(DnsOperations.SetCdnName, """{ "name": "No Name" }""", Invalid),
+            new(DnsOperations.SetCdnName, """{ "name": "cdn.example.com" }"""),
+            new(DnsOperations.SetCdnName, """{ "name": "cdn2.example.com" }""", Conflict),
+            new(DnsOperations.Retire, """{ "name": "cdn.example.com", "leaveRecords": true }""") { Contains = "forgotten" },
+            new(DnsOperations.Retire, """{ "name": "other.example.com" }""", NotFound),
+            new(CertificateOperations.Get) { Contains = "\"expiresAt\":null" },
+            new(CertificateOperations.Issue, """{ "authority": "http://127.0.0.1/" }""", Invalid) { IsDryRunOnly = true },
+            new(CertificateOperations.Issue, """{ "authority": "https://127.0.0.1/" }""") { IsDryRunOnly = true, Contains = "127.0.0.1" },
+            new(CertificateOperations.StopRenewal),
+        ];
 
     private static IEnumerable<TourStep> Vpn(EmbeddedFleet fleet)
     {
@@ -99,7 +101,8 @@ internal sealed class ProvisioningTour : ITour
         yield return new(EdgeOperations.ListBackends, Error: Conflict);
         yield return new(EngineOperations.Pin, """{ "name": "4.34.0" }""", NotFound);
 
-        Task offer = fleet.Node.Services.GetRequiredService<FleetRequests>()
+        Task offer = fleet
+            .Node.Services.GetRequiredService<FleetRequests>()
             .SendAsync(new Command { OfferEngine = new OfferEngine { Name = "V2Ray 4.34.0" } }, CancellationToken.None);
         yield return new(EngineOperations.Pin, """{ "name": "4.34.0" }""") { After = () => offer.IsCompletedSuccessfully };
         yield return new(EngineOperations.Get) { Contains = "{\"name\":\"V2Ray 4.34.0\"" };
@@ -108,7 +111,11 @@ internal sealed class ProvisioningTour : ITour
     private static IEnumerable<TourStep> Clouds(EmbeddedFleet fleet)
     {
         string script = $"created='{Path.Combine(fleet.Files.Root, "created")}'\n{Script}";
-        var config = new JsonObject { ["content"] = CloudConfig, ["files"] = new JsonObject { ["cloud.sh"] = script } };
+        var config = new JsonObject
+        {
+            ["content"] = CloudConfig,
+            ["files"] = new JsonObject { ["cloud.sh"] = script },
+        };
         yield return new(ProvisioningOperations.GetClouds) { Contains = "\"limits\":null" };
         yield return new(ProvisioningOperations.CreateOrder, Error: Conflict);
         yield return new(ProvisioningOperations.SetConfig, new JsonObject { ["content"] = CloudConfig }.ToJsonString(), Invalid);
@@ -132,7 +139,8 @@ internal sealed class ProvisioningTour : ITour
 
         var order = new TourStep(ProvisioningOperations.CreateOrder, """{ "cloud": "a" }""") { Contains = "\"monthlyCents\":500" };
         yield return order;
-        string server = $$"""{ "server": "{{order.Reply!.Json["server"]}}" }""", id = (string)order.Reply.Json["id"]!;
+        string server = $$"""{ "server": "{{order.Reply!.Json["server"]}}" }""",
+            id = (string)order.Reply.Json["id"]!;
         yield return new(ProvisioningOperations.GetOrder, $$"""{ "id": "{{id}}" }""") { Contains = "\"stage\":\"ordered\"" };
         yield return new(ProvisioningOperations.DeleteServer, server)
         {

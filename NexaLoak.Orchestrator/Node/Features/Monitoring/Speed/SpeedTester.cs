@@ -17,7 +17,8 @@ namespace NexaLoak.Orchestrator.Features.Monitoring.Speed;
 /// <summary>
 /// Becomes a user of a server's VPN for a moment, with the engine that is installed here, and measures what he gets. The fleet lets in one such user at a time, so two tests never disturb each other.
 /// </summary>
-internal sealed class SpeedTester(FleetRequests requests, ServerWays ways, EngineShelf engines, ChildLauncher launcher, VpnSite site, TimeProvider time) : ISpeedTests
+internal sealed class SpeedTester(
+    FleetRequests requests, ServerWays ways, EngineShelf engines, ChildLauncher launcher, VpnSite site, TimeProvider time) : ISpeedTests
 {
     private const string User = "speed test";
     private const string Purpose = "made by nexaloak speed";

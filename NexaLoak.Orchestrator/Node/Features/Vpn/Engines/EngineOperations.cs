@@ -11,11 +11,22 @@ namespace NexaLoak.Orchestrator.Features.Vpn.Engines;
 internal static class EngineOperations
 {
     public static readonly ApiOperation<EmptyRequest, EngineResponse> Get = new(
-        VpnOperations.Json, "getEngine", "GET /vpn/engine", Scopes.Read, "Show the versions of the VPN engine.",
-        (_, context) => ToResponse(context.Fleet.Engine));
+        VpnOperations.Json,
+        "getEngine",
+        "GET /vpn/engine",
+        Scopes.Read,
+        "Show the versions of the VPN engine.",
+        (_, context) => ToResponse(context.Fleet.Engine)
+    );
 
     public static readonly ApiOperation<NameRequest, EngineResponse> Pin = new(
-        VpnOperations.Json, "pinEngine", "PUT /vpn/engine", Scopes.Operate, "Switch all servers that have a version to it at once.", PinAsync);
+        VpnOperations.Json,
+        "pinEngine",
+        "PUT /vpn/engine",
+        Scopes.Operate,
+        "Switch all servers that have a version to it at once.",
+        PinAsync
+    );
 
     /// <summary>Adds the leader's part.</summary>
     public static IServiceCollection AddEngineRollout(this IServiceCollection services) => services.AddController<EngineRollout>();
@@ -26,17 +37,26 @@ internal static class EngineOperations
     private static async Task<EngineResponse> PinAsync(NameRequest request, RequestContext context)
     {
         (FleetEngine engine, string name) = (context.Fleet.Engine, request.Name);
-        string version = engine.Offers.Values.Append(engine.Name).Concat(engine.Past).FirstOrDefault(known =>
-                known.Equals(name, StringComparison.OrdinalIgnoreCase) || known.EndsWith($" {name}", StringComparison.Ordinal))
+        string version = engine
+            .Offers.Values.Append(engine.Name)
+            .Concat(engine.Past)
+            .FirstOrDefault(known =>
+                known.Equals(name, StringComparison.OrdinalIgnoreCase) || known.EndsWith($" {name}", StringComparison.Ordinal)
+            )
             ?? throw OperatorException.NotFound(
-                $"No server has {FleetRules.ToText(name)}. Install it first. {EngineText.Describe(ToResponse(engine))}");
+                $"No server has {FleetRules.ToText(name)}. Install it first. {EngineText.Describe(ToResponse(engine))}"
+            );
         await context.SendAsync(new Command { PinEngine = new PinEngine { Name = version } });
         return ToResponse(context.Fleet.Engine);
     }
 
-    private static EngineResponse ToResponse(FleetEngine engine) => new(
-        engine.Name.NullIfEmpty(),
-        engine.Tried.Length == 0 ? null : new EngineCanary(engine.Tried, engine.Server, Timestamp.Of(engine.SinceUnixMs) + EnginePlanner.Trial),
-        [.. engine.Offers.Select(offer => new EngineInstallation(offer.Key, offer.Value, engine.Past.Contains(offer.Value)))],
-        engine.Failure.NullIfEmpty());
+    private static EngineResponse ToResponse(FleetEngine engine) =>
+        new(
+            engine.Name.NullIfEmpty(),
+            engine.Tried.Length == 0
+                ? null
+                : new EngineCanary(engine.Tried, engine.Server, Timestamp.Of(engine.SinceUnixMs) + EnginePlanner.Trial),
+            [.. engine.Offers.Select(offer => new EngineInstallation(offer.Key, offer.Value, engine.Past.Contains(offer.Value)))],
+            engine.Failure.NullIfEmpty()
+        );
 }

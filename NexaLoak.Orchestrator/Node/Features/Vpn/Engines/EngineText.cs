@@ -22,9 +22,15 @@ internal static class EngineText
             lines.Add($"{canary.Server} tries {canary.Name} until {end}. Then the others take it.");
         }
 
-        lines.AddRange(engine.Installations.Where(one => one.Name != engine.Name).GroupBy(one => one.Name).Select(version =>
-            $"Installed on {Words.List([.. version.Select(one => one.Server)])}: {version.Key}"
-            + (version.First().Retired ? ", which the fleet does not take by itself any more." : ".")));
+        lines.AddRange(
+            engine
+                .Installations.Where(one => one.Name != engine.Name)
+                .GroupBy(one => one.Name)
+                .Select(version =>
+                    $"Installed on {Words.List([.. version.Select(one => one.Server)])}: {version.Key}"
+                    + (version.First().Retired ? ", which the fleet does not take by itself any more." : ".")
+                )
+        );
         return string.Join('\n', engine.Failure is null ? lines : lines.Append(Words.Sentence(engine.Failure)));
     }
 }
