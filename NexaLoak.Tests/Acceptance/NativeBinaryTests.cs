@@ -55,7 +55,6 @@ public sealed class NativeBinaryTests
     }
 
     [Test]
-    [Order(1)]
     public async Task The_binary_and_an_idle_voter_stay_within_their_budgets()
     {
         // This is the measurement's duration, not a wait for an event: the heap reaches its steady size within it.
