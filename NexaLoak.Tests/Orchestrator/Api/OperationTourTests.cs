@@ -18,15 +18,16 @@ public sealed class OperationTourTests
     [Test]
     public async Task Every_operation_answers_as_documented_and_no_dry_run_changes_the_state()
     {
-        Type[] tours = Array.FindAll(typeof(ITour).Assembly.GetTypes(), type => type.IsClass && type.IsAssignableTo(typeof(ITour)));
+        IEnumerable<ITour> tours =
+            from type in typeof(ITour).Assembly.GetTypes() where type.IsClass && type.IsAssignableTo(typeof(ITour)) select (ITour)Activator.CreateInstance(type)!;
         List<string> faults = [];
         HashSet<string> declared = [], succeeded = [];
-        foreach (Type tour in tours)
+        foreach (ITour tour in tours)
         {
-            await using EmbeddedFleet fleet = await EmbeddedFleet.StartAsync();
+            await using EmbeddedFleet fleet = await EmbeddedFleet.StartAsync(tour.Voters);
             declared.UnionWith(fleet.Operations.Select(operation => operation.Id));
             JsonNode document = await fleet.DocumentAsync("v2");
-            foreach (TourStep step in ((ITour)Activator.CreateInstance(tour)!).Steps(fleet))
+            foreach (TourStep step in tour.Steps(fleet))
             {
                 faults.AddRange((await RunAsync(fleet, document, step)).Select(fault => $"{step.Operation.Id} {step.Fields}: {fault}"));
                 succeeded.UnionWith(step.Error is null ? [step.Operation.Id] : []);
@@ -37,8 +38,8 @@ public sealed class OperationTourTests
         Assert.That(declared.Except(succeeded).Order(), Is.EqualTo(NeedMoreServers), "operations that succeed in no tour");
     }
 
-    // Their tours show the refusal.
-    private static string[] NeedMoreServers => ["getMeshPath", "getVpnConfig", "listEdgeBackends", "removeServer", "requestRelays", "sendMeshMessage", "setMeshRoutes", "setPublicAddress"];
+    // These need WireGuard, HAProxy, an engine or an exit node. Their tours show the refusal.
+    private static string[] NeedMoreServers => ["getMeshPath", "getVpnConfig", "listEdgeBackends", "requestRelays", "sendMeshMessage", "setMeshRoutes", "setPublicAddress"];
 
     private static async Task<List<string>> RunAsync(EmbeddedFleet fleet, JsonNode document, TourStep step)
     {

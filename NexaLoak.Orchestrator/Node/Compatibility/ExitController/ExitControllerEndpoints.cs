@@ -1,11 +1,12 @@
-using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Api.Access;
-using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Compatibility.ApiV1;
-using NexaLoak.Orchestrator.Features;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Countries;
+using NexaLoak.Orchestrator.Features.Monitoring.Speed;
+using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Fleet.Countries;
@@ -27,7 +28,7 @@ internal static class ExitControllerEndpoints
         {
             try
             {
-                return await ContextOf(context.HttpContext).RunAsync(() => next(context).AsTask());
+                return await next(context);
             }
             catch (OperatorException refusal)
             {
@@ -36,37 +37,34 @@ internal static class ExitControllerEndpoints
         });
         group.MapGet("/nodes", (FleetState state, FleetProposer clock) => Answer(new JsonArray([.. state.View.Fleet.Nodes.Values.Select(node => (JsonNode)ExitNode.Of(state.View.Fleet, node, clock.NowUnixMs))])));
         group.MapGet("/nodes/{id}", (string id, FleetState state, FleetProposer clock) => Describe(state.View.Fleet, state.View.Fleet.Nodes.GetValueOrDefault(id), clock.NowUnixMs, $"Node {id} not found"));
-        group.MapPost("/nodes/{id}/start", (string id, FleetRequests requests, CancellationToken cancellation) => SteerAsync(id, isStopped: false, requests, cancellation));
-        group.MapPost("/nodes/{id}/restart", (string id, FleetRequests requests, CancellationToken cancellation) => SteerAsync(id, isStopped: false, requests, cancellation));
-        group.MapDelete("/nodes/{id}/stop", (string id, FleetRequests requests, CancellationToken cancellation) => SteerAsync(id, isStopped: true, requests, cancellation));
+        group.MapPost("/nodes/{id}/start", (string id, HttpContext http) => SteerAsync(VpnServiceOperations.Start, id, http));
+        group.MapPost("/nodes/{id}/restart", (string id, HttpContext http) => SteerAsync(VpnServiceOperations.Restart, id, http));
+        group.MapDelete("/nodes/{id}/stop", (string id, HttpContext http) => SteerAsync(VpnServiceOperations.Stop, id, http));
         group.MapGet("/nodes/{id}/logs", (string id) => Results.LocalRedirect($"{CommandRoutes.Prefix}/servers/{Uri.EscapeDataString(id)}/log", preserveMethod: true));
-        group.MapPost("/speed-test/{id}", async (string id, ISpeedTests tests, CancellationToken cancellation) => Answer(ExitNode.Describe(id, await tests.RunAsync(id, place: null, cancellation))));
-        group.MapGet("/speed-test/results", (FleetState state) => Answer(new JsonArray([.. state.View.Fleet.Speeds.Select(one => (JsonNode)ExitNode.Describe(one.Key, one.Value))])));
+        group.MapPost("/speed-test/{id}", async (string id, HttpContext http) =>
+            Answer(ExitNode.Describe(await RunAsync(SpeedOperations.Run, new SpeedTestRequest(id), http))));
+        group.MapGet("/speed-test/results", (FleetState state) => Answer(new JsonArray([.. state.View.Fleet.Speeds.Select(one => (JsonNode)ExitNode.Describe(SpeedOperations.ToResponse(one.Key, one.Value)))])));
         group.MapGet("/speed-test/results/{id}", (string id, FleetState state) => state.View.Fleet.Speeds.GetValueOrDefault(id) is { } speed
-            ? Answer(ExitNode.Describe(id, speed)) : Answer(new JsonObject { ["detail"] = $"No speed test results for {id}" }, StatusCodes.Status404NotFound));
+            ? Answer(ExitNode.Describe(SpeedOperations.ToResponse(id, speed))) : Answer(new JsonObject { ["detail"] = $"No speed test results for {id}" }, StatusCodes.Status404NotFound));
         group.MapGet("/stats", (FleetState state, FleetProposer clock) => Answer(Sum(state.View.Fleet, clock.NowUnixMs)));
         group.MapGet("/countries", (FleetState state) => Answer(new JsonArray(
             [.. state.View.Fleet.Nodes.Values.Select(node => CountryCodes.Of(node.Profile.Country)).Where(country => country.Length > 0).Distinct().Order(StringComparer.Ordinal).Select(country => (JsonNode)country)])));
         group.MapGet("/load-balancer/best-node/{country}", (string country, FleetState state, FleetProposer clock) =>
             Describe(state.View.Fleet, Chooser.Next(state.View.Fleet, CountryCodes.Of(country) is { Length: > 0 } known ? known : country, clock.NowUnixMs), clock.NowUnixMs, $"No healthy nodes available for {country}"));
         group.MapGet("/load-balancer/strategy", (FleetState state) => Answer(new JsonObject { ["strategy"] = StrategyWords.Of(state.View.Fleet.Pools.StrategyOf("")) }));
-        group.MapPost("/load-balancer/strategy", async (HttpRequest request, string? strategy, FleetRequests requests, CancellationToken cancellation) =>
+        group.MapPost("/load-balancer/strategy", async (HttpRequest request, string? strategy, CancellationToken cancellation) =>
         {
             string word = strategy ?? await ReadStrategyAsync(request, cancellation);
-            var save = new SavePool { Strategy = StrategyWords.TryParse(word, out Strategy known) ? known : throw new OperatorException($"Take one of {string.Join(", ", StrategyWords.All)}.") };
-            await requests.SendAsync(new Command { SavePool = save }, cancellation);
-            return Answer(new JsonObject { ["strategy"] = StrategyWords.Of(save.Strategy) });
+            var change = new CountryRequest(CountryMapping.All, Strategy: word);
+            return Answer(new JsonObject { ["strategy"] = (await RunAsync(CountryOperations.Update, change, request.HttpContext)).Strategy });
         });
     }
 
-    // Commands carry the caller for the audit log. A repeated key yields the same command IDs, which the fleet applies once.
-    private static RequestContext ContextOf(HttpContext http)
-    {
-        string action = V1Input.ActionOf(http.Request), key = http.Request.Headers[OperatorClient.KeyHeader].ToString();
-        var context = new RequestContext(http, action);
-        context.CommandIdSeed = key.Length == 0 ? null : Encoding.UTF8.GetBytes($"{context.Caller.Name}\n{action}\n{key}");
-        return context;
-    }
+    private static Task<TResponse> RunAsync<TRequest, TResponse>(ApiOperation<TRequest, TResponse> operation, TRequest request, HttpContext http)
+        where TRequest : class
+        where TResponse : class =>
+        http.RequestServices.GetRequiredService<RequestPipeline>()
+            .RunAsync(operation, request, new RequestContext(http, V1Input.ActionOf(http.Request)));
 
     private static async Task<string> ReadStrategyAsync(HttpRequest request, CancellationToken cancellationToken)
     {
@@ -81,10 +79,10 @@ internal static class ExitControllerEndpoints
         }
     }
 
-    private static async Task<IResult> SteerAsync(string id, bool isStopped, FleetRequests requests, CancellationToken cancellationToken)
+    private static async Task<IResult> SteerAsync(ApiOperation<NameRequest, VpnServiceResponse> operation, string id, HttpContext http)
     {
-        await requests.SendAsync(new Command { SteerService = new SteerService { Name = id, IsStopped = isStopped } }, cancellationToken);
-        return Answer(new JsonObject { ["id"] = id, ["status"] = isStopped ? "stopping" : "starting" });
+        await RunAsync(operation, new NameRequest(id), http);
+        return Answer(new JsonObject { ["id"] = id, ["status"] = operation == VpnServiceOperations.Stop ? "stopping" : "starting" });
     }
 
     private static IResult Describe(FleetData fleet, FleetNode? node, long nowUnixMs, string otherwise) =>

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Countries;
 using NexaLoak.Orchestrator.Fleet.Health;
@@ -51,13 +52,13 @@ internal static class ExitNode
     }
 
     /// <summary>How fast it was.</summary>
-    public static JsonObject Describe(string id, SpeedTest speed) => new()
+    public static JsonObject Describe(SpeedTestResponse speed) => new()
     {
-        ["node_id"] = id,
-        ["download_mbps"] = speed.DownKilobits / KilobitsPerMegabit,
-        ["upload_mbps"] = speed.UpKilobits / KilobitsPerMegabit,
+        ["node_id"] = speed.Server,
+        ["download_mbps"] = speed.DownloadMbps,
+        ["upload_mbps"] = speed.UploadMbps ?? 0,
         ["latency_ms"] = speed.LatencyMs,
-        ["tested_at"] = Moment(speed.UnixMs),
+        ["tested_at"] = speed.TestedAt,
     };
 
     private static JsonValue? Moment(long unixMs) => unixMs == 0 ? null : JsonValue.Create(DateTimeOffset.FromUnixTimeMilliseconds(unixMs));

@@ -44,7 +44,8 @@ internal static class SpeedOperations
         return ToResponse(request.Name, await context.Get<ISpeedTests>().RunAsync(request.Name, url, context.Cancellation));
     }
 
-    private static SpeedTestResponse ToResponse(string server, SpeedTest test) =>
+    /// <summary>A stored test as the API shows it.</summary>
+    public static SpeedTestResponse ToResponse(string server, SpeedTest test) =>
         new(
             server,
             test.DownKilobits / KilobitsPerMegabit,
