@@ -25,8 +25,25 @@ internal sealed record ApiError(string Code, int Status, string Title)
 
     /// <summary>Every error, for the OpenAPI document.</summary>
     public static IReadOnlyList<ApiError> All =>
-    [
-        InvalidRequest, UnknownField, Unauthorized, Forbidden, NotFound, MethodNotAllowed, Conflict, AlreadyExists, UpgradeUnfinished,
-        KeyReused, CredentialIssued, ResultUnavailable, TooLarge, UnknownHost, RateLimited, Internal, NoLeader, OutcomeUnknown, Unavailable,
-    ];
+        [
+            InvalidRequest,
+            UnknownField,
+            Unauthorized,
+            Forbidden,
+            NotFound,
+            MethodNotAllowed,
+            Conflict,
+            AlreadyExists,
+            UpgradeUnfinished,
+            KeyReused,
+            CredentialIssued,
+            ResultUnavailable,
+            TooLarge,
+            UnknownHost,
+            RateLimited,
+            Internal,
+            NoLeader,
+            OutcomeUnknown,
+            Unavailable,
+        ];
 }

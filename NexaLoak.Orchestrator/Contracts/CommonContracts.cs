@@ -18,13 +18,15 @@ internal sealed record RemovedResponse(string Name);
 /// <summary>Selects one page of a list.</summary>
 internal record PageRequest(
     [property: Description("Maximum number of items, 1 to 1000. The default is 100.")] int? Limit = null,
-    [property: Description("The nextCursor of the previous page.")] string? Cursor = null);
+    [property: Description("The nextCursor of the previous page.")] string? Cursor = null
+);
 
 /// <summary>One page of a list.</summary>
 internal sealed record Page<T>(
     IReadOnlyList<T> Items,
     [property: Description("Number of items on all pages.")] int Total,
-    [property: Description("Pass it as cursor to get the next page. Null on the last page.")] string? NextCursor);
+    [property: Description("Pass it as cursor to get the next page. Null on the last page.")] string? NextCursor
+);
 
 /// <summary>A request in which an absent field keeps its value, and <c>null</c> clears it, as in JSON Merge Patch.</summary>
 internal abstract record PatchRequest

@@ -7,12 +7,13 @@ namespace NexaLoak.Orchestrator.Contracts;
 internal static class ContractJson
 {
     /// <summary>Options for one serializer context. A context takes ownership of them, so they cannot be shared.</summary>
-    public static JsonSerializerOptions CreateOptions() => new()
-    {
-        PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
-        UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
-        RespectNullableAnnotations = true,
-        RespectRequiredConstructorParameters = true,
-        Converters = { new TimestampConverter() },
-    };
+    public static JsonSerializerOptions CreateOptions() =>
+        new()
+        {
+            PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
+            UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
+            RespectNullableAnnotations = true,
+            RespectRequiredConstructorParameters = true,
+            Converters = { new TimestampConverter() },
+        };
 }

@@ -13,22 +13,26 @@ internal sealed record UserRequest(
     [property: Description("Length of the quota period. Null or 0 for a period that never ends.")] uint? ResetDays = null,
     [property: Description("Maximum number of addresses connected at once. Null or 0 for unlimited.")] uint? MaxDevices = null,
     IReadOnlyList<string>? Groups = null,
-    string? Note = null) : PatchRequest;
+    string? Note = null
+) : PatchRequest;
 
 internal sealed record ListUsersRequest(
     [property: OneOf("active", "disabled", "expired", "quota_exceeded", "on_hold")] string? State = null,
     string? Group = null,
     [property: Description("Text in the name or the note, in any case.")] string? Search = null,
     int? Limit = null,
-    string? Cursor = null) : PageRequest(Limit, Cursor);
+    string? Cursor = null
+) : PageRequest(Limit, Cursor);
 
 internal sealed record RenewUserRequest(
     string Name,
-    [property: Description("Days, 0 to 365, for which the old UUID still works. Use 0 after a leak.")] int GraceDays);
+    [property: Description("Days, 0 to 365, for which the old UUID still works. Use 0 after a leak.")] int GraceDays
+);
 
 internal sealed record UserResponse(
     string Name,
-    [property: Description("The credential in the user's links. Null in a dry run, and in the repeated result for a removed user.")] string? Uuid,
+    [property: Description("The credential in the user's links. Null in a dry run, and in the repeated result for a removed user.")]
+        string? Uuid,
     [property: OneOf("active", "disabled", "expired", "quota_exceeded", "on_hold")] string State,
     bool Enabled,
     DateTimeOffset CreatedAt,
@@ -43,7 +47,8 @@ internal sealed record UserResponse(
     uint? ResetDays,
     [property: Description("When the current quota period ends.")] DateTimeOffset? ResetsAt,
     DateTimeOffset? LastSeenAt,
-    string Note)
+    string Note
+)
 {
     [Description("Null in lists and dry runs, and while the fleet serves no subscriptions.")]
     public string? SubscriptionUrl { get; init; }
@@ -55,7 +60,8 @@ internal sealed record UserResponse(
 internal sealed record UserImportResponse(
     [property: Description("Number of users in the file.")] int Total,
     int Imported,
-    [property: Description("Users whose name or UUID is invalid or belongs to another user.")] IReadOnlyList<string> Skipped);
+    [property: Description("Users whose name or UUID is invalid or belongs to another user.")] IReadOnlyList<string> Skipped
+);
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(EmptyRequest))]

@@ -36,7 +36,10 @@ public sealed class NativeBinaryTests
         {
             string config = Path.Combine(_files.Fleet, name, FleetFolder.ConfigurationFile);
             string text = await File.ReadAllTextAsync(config);
-            await File.WriteAllTextAsync(config, text.Replace(_files.Api.Authority, $"127.0.0.{name[1]}:{_files.Api.Port}", StringComparison.Ordinal));
+            await File.WriteAllTextAsync(
+                config,
+                text.Replace(_files.Api.Authority, $"127.0.0.{name[1]}:{_files.Api.Port}", StringComparison.Ordinal)
+            );
             _voters.Add(new HostProcess(Program, "serve", "--config", config));
         }
 
@@ -77,18 +80,21 @@ public sealed class NativeBinaryTests
         }
 
         string token = (await HostProcess.RunAsync([Program, "tokens", "add", "shop", "--scope", "users", "--config", _files.Config]))
-            .Require("creating a token").Trim();
+            .Require("creating a token")
+            .Trim();
         string[] environment = ["env", "-C", sample, $"NEXALOAK_API=http://{_files.Api.Authority}", $"NEXALOAK_TOKEN={token}"];
         const string Steps = "(npm ci --ignore-scripts --no-audit && npm run generate && npm run build) >&2 && npm start --silent";
 
         string output = (await HostProcess.RunAsync([.. environment, "sh", "-c", Steps])).Require("the TypeScript sample");
 
-        Assert.That(output.TrimEnd().Split('\n'), Is.EqualTo(
-        [
-            "created shop/1042, active until 2099-01-31T00:00:00Z; same user on retry: true",
-            "changed to disabled, quota unlimited",
-            "listed shop/1042",
-            "after removal: not_found",
-        ]));
+        Assert.That(
+            output.TrimEnd().Split('\n'),
+            Is.EqualTo([
+                "created shop/1042, active until 2099-01-31T00:00:00Z; same user on retry: true",
+                "changed to disabled, quota unlimited",
+                "listed shop/1042",
+                "after removal: not_found",
+            ])
+        );
     }
 }

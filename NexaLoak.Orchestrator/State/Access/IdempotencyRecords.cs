@@ -30,15 +30,21 @@ internal sealed class IdempotencyRecords
     public IEnumerable<IdempotencyRecord> All => _callers.Values.SelectMany(caller => caller.Records);
 
     /// <summary>The inverse of <see cref="All"/>.</summary>
-    public static IdempotencyRecords From(IEnumerable<IdempotencyRecord> records) => new(None._callers.AddRange(
-        from record in records
-        group record by record.Key.Caller into own
-        select KeyValuePair.Create(own.Key, new Caller([.. own], own.Sum(record => (long)record.CalculateSize())))));
+    public static IdempotencyRecords From(IEnumerable<IdempotencyRecord> records) =>
+        new(
+            None._callers.AddRange(
+                from record in records
+                group record by record.Key.Caller into own
+                select KeyValuePair.Create(own.Key, new Caller([.. own], own.Sum(record => (long)record.CalculateSize())))
+            )
+        );
 
     /// <summary>The record under the caller's key, unless it has expired. Its fingerprint may differ.</summary>
     public IdempotencyRecord? Find(IdempotencyKey key, long nowUnixMs) =>
         _callers.GetValueOrDefault(key.Caller)?.Records.FindLast(record => record.Key.Id == key.Id) is { } found
-            && !IsExpired(found, nowUnixMs) ? found : null;
+        && !IsExpired(found, nowUnixMs)
+            ? found
+            : null;
 
     /// <summary>Adds a record, or gives it its result. The first result stays.</summary>
     public IdempotencyRecords With(IdempotencyKey key, ByteString result, long nowUnixMs)
@@ -53,12 +59,19 @@ internal sealed class IdempotencyRecords
         Caller own = callers.GetValueOrDefault(key.Caller) ?? new Caller([], 0);
         int replaced = own.Records.FindLastIndex(record => record.Key.Id == key.Id);
         own = replaced < 0 ? own : own.Without(replaced);
-        var added = new IdempotencyRecord { Key = key.Clone(), TimeUnixMs = nowUnixMs, Result = result };
+        var added = new IdempotencyRecord
+        {
+            Key = key.Clone(),
+            TimeUnixMs = nowUnixMs,
+            Result = result,
+        };
         callers[key.Caller] = new Caller(own.Records.Add(added), own.Bytes + added.CalculateSize());
         foreach (string name in callers.Keys.ToArray())
         {
-            while (callers.TryGetValue(name, out Caller? caller)
-                && (caller.Bytes > MaxBytesPerCaller || IsExpired(caller.Records[0], nowUnixMs)))
+            while (
+                callers.TryGetValue(name, out Caller? caller)
+                && (caller.Bytes > MaxBytesPerCaller || IsExpired(caller.Records[0], nowUnixMs))
+            )
             {
                 DropOldest(callers, name);
             }

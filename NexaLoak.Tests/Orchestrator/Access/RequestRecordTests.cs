@@ -17,8 +17,8 @@ public sealed class RequestRecordTests
     [Test]
     public void A_record_keeps_its_first_result_for_24_hours()
     {
-        IdempotencyRecords records = IdempotencyRecords.None
-            .With(Key("a", 1), ByteString.Empty, Now)
+        IdempotencyRecords records = IdempotencyRecords
+            .None.With(Key("a", 1), ByteString.Empty, Now)
             .With(Key("a", 1), ByteString.CopyFromUtf8("first"), Now)
             .With(Key("a", 1), ByteString.CopyFromUtf8("second"), Now);
         long end = Now + (24 * TimeSpan.MillisecondsPerHour);
@@ -42,7 +42,8 @@ public sealed class RequestRecordTests
         Assert.That(records.Find(Key("busy 0", 199 * callers), Now), Is.Not.Null);
         Assert.That(
             records.All.Where(record => record.Key.Caller != "quiet").Sum(record => record.CalculateSize()),
-            Is.AtMost(Math.Min(IdempotencyRecords.MaxBytes, callers * IdempotencyRecords.MaxBytesPerCaller)));
+            Is.AtMost(Math.Min(IdempotencyRecords.MaxBytes, callers * IdempotencyRecords.MaxBytesPerCaller))
+        );
     }
 
     [Test]
@@ -86,7 +87,12 @@ public sealed class RequestRecordTests
     private static IdempotencyKey Key(string caller, int number)
     {
         var hash = ByteString.CopyFrom(SHA256.HashData(BitConverter.GetBytes(number)));
-        return new IdempotencyKey { Caller = caller, Id = hash, Fingerprint = hash };
+        return new IdempotencyKey
+        {
+            Caller = caller,
+            Id = hash,
+            Fingerprint = hash,
+        };
     }
 
     private static FleetState Create(Command agreement)
@@ -97,8 +103,13 @@ public sealed class RequestRecordTests
         return state;
     }
 
-    private static Command Change(string author, string action, IdempotencyKey? key = null, bool isSecurityEvent = false) => new()
-    {
-        Author = author, Action = action, IdempotencyKey = key, IsSecurityEvent = isSecurityEvent, DrainNode = new DrainNode { Name = "n1" },
-    };
+    private static Command Change(string author, string action, IdempotencyKey? key = null, bool isSecurityEvent = false) =>
+        new()
+        {
+            Author = author,
+            Action = action,
+            IdempotencyKey = key,
+            IsSecurityEvent = isSecurityEvent,
+            DrainNode = new DrainNode { Name = "n1" },
+        };
 }

@@ -41,7 +41,8 @@ public sealed class StrictParameterTests
         await using EmbeddedFleet fleet = await EmbeddedFleet.StartAsync();
         ApiClient api = fleet.Connect();
 
-        ApiReply added = await api.SendAsync("POST", "api/v1/users/add?name=anna&QUOTA=5&quotaGb=1&%22%0A%D1%8F=1", """{"note":"x"}"""u8.ToArray());
+        ApiReply added = await api.SendAsync(
+            "POST", "api/v1/users/add?name=anna&QUOTA=5&quotaGb=1&%22%0A%D1%8F=1", """{"note":"x"}"""u8.ToArray());
         ApiReply listed = await api.SendAsync("GET", "api/v1/users?limit=1");
 
         Assert.That((added.Status, (int?)added.Json["quotaBytes"]), Is.EqualTo((200, 5)));

@@ -20,7 +20,10 @@ internal sealed class ApiClient : IDisposable
 
     public async Task<ApiReply> SendAsync(string method, string path, byte[]? body = null, string? key = null)
     {
-        using var request = new HttpRequestMessage(new HttpMethod(method), path) { Content = body is null ? null : new ByteArrayContent(body) };
+        using var request = new HttpRequestMessage(new HttpMethod(method), path)
+        {
+            Content = body is null ? null : new ByteArrayContent(body),
+        };
         request.Headers.ExpectContinue = body is { Length: > 1 << 20 };
         if (key is not null)
         {

@@ -33,7 +33,11 @@ internal sealed class EmbeddedFleet : IAsyncDisposable
         [
             .. from number in Enumerable.Range(1, voters)
             let configuration = NodeConfigurationReader.Read(Path.Combine(Files.Fleet, $"n{number}", FleetFolder.ConfigurationFile))
-            select configuration with { Api = new IPEndPoint(IPAddress.Loopback, Alone.FreePort()), LogLevel = LogLevel.Error },
+            select configuration with
+            {
+                Api = new IPEndPoint(IPAddress.Loopback, Alone.FreePort()),
+                LogLevel = LogLevel.Error,
+            },
         ];
     }
 
@@ -55,11 +59,17 @@ internal sealed class EmbeddedFleet : IAsyncDisposable
 
     public static async Task<EmbeddedFleet> StartAsync(int voters = 1)
     {
-        var fleet = new EmbeddedFleet(await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, CancellationToken.None), voters);
+        var fleet = new EmbeddedFleet(
+            await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, CancellationToken.None),
+            voters
+        );
         try
         {
             await Task.WhenAll(Enumerable.Range(0, voters).Select(fleet.StartNodeAsync));
-            await Eventually.Holds(() => RequestCommands.AreRecorded(fleet.State) && fleet.State.Nodes.Count == voters, "the fleet has formed");
+            await Eventually.Holds(
+                () => RequestCommands.AreRecorded(fleet.State) && fleet.State.Nodes.Count == voters,
+                "the fleet has formed"
+            );
             fleet._adminToken = await fleet.CreateTokenAsync("test", "admin");
             return fleet;
         }
@@ -77,7 +87,8 @@ internal sealed class EmbeddedFleet : IAsyncDisposable
         string token = await root.PostAsync($"tokens/{name}?scopes={scopes}&perSecond=100000", "", CancellationToken.None);
         await Eventually.Holds(
             () => _nodes.All(node => node?.Services.GetRequiredService<FleetState>().View.Fleet.Access.Tokens.ContainsKey(name) ?? true),
-            "all voters know the token");
+            "all voters know the token"
+        );
         return token;
     }
 

@@ -29,12 +29,18 @@ public sealed class IdempotencyTests
     [Test]
     public async Task Concurrent_copies_at_all_voters_make_one_change_and_get_one_result()
     {
-        foreach ((string method, string path, string? body) in new[]
+        foreach (
+            (string method, string path, string? body) in new[]
+            {
+                ("POST", "users", """{ "name": "anna" }"""),
+                ("POST", "users/anna/rotate-links", Rotation),
+                ("DELETE", "users/anna", null),
+            }
+        )
         {
-            ("POST", "users", """{ "name": "anna" }"""), ("POST", "users/anna/rotate-links", Rotation), ("DELETE", "users/anna", null),
-        })
-        {
-            ApiReply[] replies = await Task.WhenAll(Enumerable.Range(0, 9).Select(copy => _voters[copy % 3].V2Async(method, path, body, path)));
+            ApiReply[] replies = await Task.WhenAll(
+                Enumerable.Range(0, 9).Select(copy => _voters[copy % 3].V2Async(method, path, body, path))
+            );
 
             Assert.That(replies[0].Status, Is.LessThan(300), replies[0].Body);
             Assert.That(replies.Select(reply => reply.ToString()), Is.All.EqualTo(replies[0].ToString()));
@@ -48,13 +54,20 @@ public sealed class IdempotencyTests
         await _voters[0].V2Async("POST", "users", """{ "name": "bert" }""");
         ApiReply first = await _voters[0].V2Async("POST", "users/bert/rotate-links", Rotation, "rotation");
         await Parallel.ForAsync(0, FleetLimits.AuditEntries + 1, new ParallelOptions { MaxDegreeOfParallelism = 32 }, async (number, _) =>
-            await _voters[number % 3].V2Async("PATCH", "users/bert", $$"""{ "note": "{{number}}" }"""));
+            await _voters[number % 3].V2Async("PATCH", "users/bert", $$"""{ "note": "{{number}}" }""")
+        );
         await _fleet.StopNodeAsync(2);
         await _fleet.StartNodeAsync(2);
-        await Eventually.HoldsAsync(async () => (await _voters[2].V2Async("GET", "users")).Status == 200, "the voter knows the token again");
+        await Eventually.HoldsAsync(
+            async () => (await _voters[2].V2Async("GET", "users")).Status == 200,
+            "the voter knows the token again"
+        );
 
         Assert.That((await _voters[2].V2Async("POST", "users/bert/rotate-links", Rotation, "rotation")).Body, Is.EqualTo(first.Body));
-        Assert.That(_fleet.State.Access.Audit.Select(entry => entry.Action), Has.Some.StartWith("tokens/test").And.None.StartWith("rotate"));
+        Assert.That(
+            _fleet.State.Access.Audit.Select(entry => entry.Action),
+            Has.Some.StartWith("tokens/test").And.None.StartWith("rotate")
+        );
     }
 
     [Test]
@@ -64,7 +77,10 @@ public sealed class IdempotencyTests
 
         Assert.That((await _voters[0].V2Async("POST", "users", """{ "name": "carl" }""", "1")).Outcome, Is.EqualTo("201"));
         Assert.That((await _voters[1].V2Async("POST", "users", """{"name":"carl"}""", "1")).Outcome, Is.EqualTo("201"));
-        Assert.That((await _voters[1].V2Async("POST", "users", """{"name":"dora"}""", "1")).Outcome, Is.EqualTo("409 idempotency_key_reused"));
+        Assert.That(
+            (await _voters[1].V2Async("POST", "users", """{"name":"dora"}""", "1")).Outcome,
+            Is.EqualTo("409 idempotency_key_reused")
+        );
         Assert.That((await other.V2Async("POST", "users", """{ "name": "carl" }""", "1")).Outcome, Is.EqualTo("409 already_exists"));
         Assert.That((await other.V2Async("POST", "users", """{ "name": "dora" }""", "1")).Outcome, Is.EqualTo("201"));
     }
@@ -89,7 +105,10 @@ public sealed class IdempotencyTests
         await _voters[0].V2Async("DELETE", "users/fritz");
 
         Assert.That((await _voters[1].SendAsync("POST", "api/v1/tokens/once", key: "private-key")).Status, Is.EqualTo(409));
-        Assert.That(Encoding.UTF8.GetString(_fleet.Snapshot), Does.Contain("fritz").And.Not.Contain(uuid).And.Not.Contain(token).And.Not.Contain("private-key"));
+        Assert.That(
+            Encoding.UTF8.GetString(_fleet.Snapshot),
+            Does.Contain("fritz").And.Not.Contain(uuid).And.Not.Contain(token).And.Not.Contain("private-key")
+        );
     }
 
     [Test]

@@ -18,7 +18,10 @@ public sealed class NoLeaderTests
         await Eventually.HoldsAsync(async () => (await api.SendAsync("GET", "readyz")).Status == 503, "the voter has no leader");
 
         ApiReply[] replies = await Task.WhenAll(
-            api.V2Async("POST", "users", """{ "name": "anna" }""", "key"), api.SendAsync("POST", "api/v1/users/add?name=bert"), api.V2Async("GET", "users"));
+            api.V2Async("POST", "users", """{ "name": "anna" }""", "key"),
+            api.SendAsync("POST", "api/v1/users/add?name=bert"),
+            api.V2Async("GET", "users")
+        );
 
         Assert.That(replies.Select(reply => reply.Outcome), Is.EqualTo(["503 no_leader", "409 no_leader", "200"]));
         Assert.That(replies[0].Headers, Does.ContainKey("Retry-After"));

@@ -6,7 +6,9 @@ using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Api;
 
-/// <summary>Calls every v2 operation on a real node, each write first as a dry run. An operation that no tour calls fails the test.</summary>
+/// <summary>
+/// Calls every v2 operation on a real node, each write first as a dry run. An operation that no tour calls fails the test.
+/// </summary>
 [Platform("Linux")]
 [Parallelizable]
 [Slow]
@@ -19,9 +21,12 @@ public sealed class OperationTourTests
     public async Task Every_operation_answers_as_documented_and_no_dry_run_changes_the_state()
     {
         IEnumerable<ITour> tours =
-            from type in typeof(ITour).Assembly.GetTypes() where type.IsClass && type.IsAssignableTo(typeof(ITour)) select (ITour)Activator.CreateInstance(type)!;
+            from type in typeof(ITour).Assembly.GetTypes()
+            where type.IsClass && type.IsAssignableTo(typeof(ITour))
+            select (ITour)Activator.CreateInstance(type)!;
         List<string> faults = [];
-        HashSet<string> declared = [], succeeded = [];
+        HashSet<string> declared = [],
+            succeeded = [];
         foreach (ITour tour in tours)
         {
             await using EmbeddedFleet fleet = await EmbeddedFleet.StartAsync(tour.Voters);
@@ -39,7 +44,8 @@ public sealed class OperationTourTests
     }
 
     // These need WireGuard, HAProxy, an engine or an exit node. Their tours show the refusal.
-    private static string[] NeedMoreServers => ["getMeshPath", "getVpnConfig", "listEdgeBackends", "requestRelays", "sendMeshMessage", "setMeshRoutes", "setPublicAddress"];
+    private static string[] NeedMoreServers =>
+        ["getMeshPath", "getVpnConfig", "listEdgeBackends", "requestRelays", "sendMeshMessage", "setMeshRoutes", "setPublicAddress"];
 
     private static async Task<List<string>> RunAsync(EmbeddedFleet fleet, JsonNode document, TourStep step)
     {
@@ -78,7 +84,9 @@ public sealed class OperationTourTests
     private static IEnumerable<string> Check(JsonNode document, TourStep step, ApiReply reply)
     {
         ApiOperation operation = step.Operation;
-        JsonNode responses = document["paths"]![ApiV2.Prefix + operation.Route.Path]![operation.Route.Method.ToLowerInvariant()]!["responses"]!;
+        JsonNode responses = document["paths"]![ApiV2.Prefix + operation.Route.Path]![operation.Route.Method.ToLowerInvariant()]![
+            "responses"
+        ]!;
         JsonNode? schema = responses[$"{reply.Status}"]?["content"]?[reply.MediaType ?? ""]?["schema"];
         return reply.Outcome != (step.Error ?? (operation.Creates ? "201" : "200")) ? [$"unexpected {reply}"]
             : schema is null ? [$"{reply.Status} {reply.MediaType} is not documented"]

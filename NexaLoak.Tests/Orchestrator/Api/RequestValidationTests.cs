@@ -75,7 +75,11 @@ public sealed class RequestValidationTests
             Assert.That((await _api.V2Async(operation.Route.Method, $"{path}?surplus=1")).Outcome, Is.EqualTo("400 unknown_field"), path);
             if (operation.MaxUploadBytes is null)
             {
-                Assert.That((await _api.V2Async(operation.Route.Method, path, """{"surplus":1}""")).Outcome, Is.EqualTo("400 unknown_field"), path);
+                Assert.That(
+                    (await _api.V2Async(operation.Route.Method, path, """{"surplus":1}""")).Outcome,
+                    Is.EqualTo("400 unknown_field"),
+                    path
+                );
             }
         }
     }
@@ -86,7 +90,10 @@ public sealed class RequestValidationTests
         byte[] withMark = [.. Encoding.UTF8.Preamble, .. """{ "name": "märz" }"""u8];
 
         Assert.That((await _api.SendAsync("POST", "api/v2/users?dryRun=true", withMark)).Outcome, Is.EqualTo("201"));
-        Assert.That((await _api.SendAsync("POST", "api/v2/users", Encoding.Latin1.GetBytes("""{ "name": "märz" }"""))).Status, Is.EqualTo(400));
+        Assert.That(
+            (await _api.SendAsync("POST", "api/v2/users", Encoding.Latin1.GetBytes("""{ "name": "märz" }"""))).Status,
+            Is.EqualTo(400)
+        );
         Assert.That((await _api.SendAsync("POST", "api/v2/users", new byte[(8 << 20) + 1])).Outcome, Is.EqualTo("413 request_too_large"));
     }
 
@@ -96,7 +103,7 @@ public sealed class RequestValidationTests
         string[] names = ["B", "c", "d/1", "e?", "я"];
         await Task.WhenAll(names.Select(name => _api.V2Async("POST", "users", $$"""{ "name": "{{name}}" }""")));
         List<string> seen = [];
-        for (string? cursor = ""; cursor is not null;)
+        for (string? cursor = ""; cursor is not null; )
         {
             ApiReply page = await _api.V2Async("GET", $"users?limit=2&cursor={cursor}");
             seen.AddRange(page.Json["items"]!.AsArray().Select(user => (string)user!["name"]!));

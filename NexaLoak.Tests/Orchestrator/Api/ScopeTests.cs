@@ -14,7 +14,9 @@ namespace NexaLoak.Tests.Orchestrator.Api;
 public sealed partial class ScopeTests
 {
     // These take no API token. EtherGuard's routes check its passwords; the others reveal nothing about users or secrets.
-    [GeneratedRegex(@"^(/|/healthz|/readyz|/eg_net/eg_api/.*|/api/v[12]/(openapi\.json|docs.*)|/dashboard(/\w+\.(js|css))?|/page\..*|/\w+\.(js|css))$")]
+    [GeneratedRegex(
+        @"^(/|/healthz|/readyz|/eg_net/eg_api/.*|/api/v[12]/(openapi\.json|docs.*)|/dashboard(/\w+\.(js|css))?|/page\..*|/\w+\.(js|css))$"
+    )]
     private static partial Regex WithoutToken();
 
     [Test]
@@ -32,7 +34,8 @@ public sealed partial class ScopeTests
             foreach (ApiRoute route in routes.Where(route => route.Admission is not null))
             {
                 Scopes needed = route.CanWrite ? route.Admission!.Write : route.Admission!.Read;
-                bool isAllowed = needed == Scopes.None
+                bool isAllowed =
+                    needed == Scopes.None
                     || (scope.Length == 0 ? route.Admission.IsOpen : scope == "admin" || ScopeWords.Read(scope).HasFlag(needed));
                 string path = Placeholder().Replace(route.Path, "1");
 
@@ -65,7 +68,11 @@ public sealed partial class ScopeTests
             await File.WriteAllLinesAsync(file, actual);
         }
 
-        Assert.That(actual, Is.EquivalentTo(await File.ReadAllLinesAsync(file)), "Review the change, then record it with RAFT_REWRITE_SURFACE=1.");
+        Assert.That(
+            actual,
+            Is.EquivalentTo(await File.ReadAllLinesAsync(file)),
+            "Review the change, then record it with RAFT_REWRITE_SURFACE=1."
+        );
     }
 
     [GeneratedRegex(@"\{\w+\}")]

@@ -17,12 +17,16 @@ internal static partial class BodyFields
 
     /// <summary>The top-level fields. In malformed JSON every word counts as a name, with a <c>null</c> value.</summary>
     /// <remarks>The content type is no guide: curl labels JSON as a form, and fetch() labels it as text.</remarks>
-    public static async Task<Field[]> ReadAsync(HttpRequest request) => await PeekAsync(request) switch
-    {
-        ['{', ..] json => InJson(json),
-        ['-', '-', ..] parts => [.. MultipartField().Matches(parts).Select(part => new Field(part.Groups[1].Value, part.Groups[2].Value))],
-        var form => [.. QueryHelpers.ParseQuery(form)],
-    };
+    public static async Task<Field[]> ReadAsync(HttpRequest request) =>
+        await PeekAsync(request) switch
+        {
+            ['{', ..] json => InJson(json),
+            ['-', '-', ..] parts =>
+            [
+                .. MultipartField().Matches(parts).Select(part => new Field(part.Groups[1].Value, part.Groups[2].Value)),
+            ],
+            var form => [.. QueryHelpers.ParseQuery(form)],
+        };
 
     private static Field[] InJson(string body)
     {

@@ -21,23 +21,37 @@ internal static class OpenApiDocument
     {
         var schemas = new SchemaCatalog();
         var paths = new JsonObject();
-        foreach (IRouteDescription route in routes.Where(route => route.Prefix == prefix).OrderBy(route => route.Route.Path, StringComparer.Ordinal))
+        foreach (
+            IRouteDescription route in routes
+                .Where(route => route.Prefix == prefix)
+                .OrderBy(route => route.Route.Path, StringComparer.Ordinal)
+        )
         {
-            (paths[prefix + route.Route.Path] ??= new JsonObject()).AsObject().Add(route.Route.Method.ToLowerInvariant(), Describe(route, schemas));
+            (paths[prefix + route.Route.Path] ??= new JsonObject())
+                .AsObject()
+                .Add(route.Route.Method.ToLowerInvariant(), Describe(route, schemas));
         }
 
         schemas.Components.Add(Problem, ProblemSchema(prefix));
         return new JsonObject
         {
             ["openapi"] = "3.1.1",
-            ["info"] = new JsonObject { ["title"] = "NexaLoak", ["version"] = prefix.Split('/')[^1], ["description"] = description },
+            ["info"] = new JsonObject
+            {
+                ["title"] = "NexaLoak",
+                ["version"] = prefix.Split('/')[^1],
+                ["description"] = description,
+            },
             ["servers"] = new JsonArray(new JsonObject { ["url"] = "/" }),
             ["security"] = new JsonArray(new JsonObject { [Scheme] = new JsonArray() }),
             ["paths"] = paths,
             ["components"] = new JsonObject
             {
                 ["schemas"] = schemas.Components,
-                ["securitySchemes"] = new JsonObject { [Scheme] = new JsonObject { ["type"] = "http", ["scheme"] = "bearer" } },
+                ["securitySchemes"] = new JsonObject
+                {
+                    [Scheme] = new JsonObject { ["type"] = "http", ["scheme"] = "bearer" },
+                },
             },
         };
     }
@@ -59,7 +73,9 @@ internal static class OpenApiDocument
             ["tags"] = SchemaCatalog.Strings([route.Route.Path.Split('/')[1]]),
             ["summary"] = operation.Summary,
             ["description"] = isPublic ? "Needs no token." : $"Needs the scope {string.Join(" or ", ScopeWords.Of(operation.Scope))}.",
-            ["security"] = isPublic ? [] : new JsonArray(new JsonObject { [Scheme] = SchemaCatalog.Strings(ScopeWords.Of(operation.Scope)) }),
+            ["security"] = isPublic
+                ? []
+                : new JsonArray(new JsonObject { [Scheme] = SchemaCatalog.Strings(ScopeWords.Of(operation.Scope)) }),
             ["parameters"] = new JsonArray([.. route.Parameters.Select(field => Describe(field, route, schemas)), .. Common(operation)]),
             ["responses"] = new JsonObject([Response(route.SuccessStatus, "Success.", content), .. Errors(route)]),
         };
@@ -81,15 +97,30 @@ internal static class OpenApiDocument
         return Parameter(field.Name, isInPath ? "path" : "query", isInPath || field.IsRequired, schemas.OfParameter(field), description);
     }
 
-    private static JsonObject[] Common(ApiOperation operation) => !operation.IsWrite ? [] :
-    [
-        Parameter(DryRunFlag.Name, "query", isRequired: false, Scalar("boolean"), "Return what would happen, and change nothing."),
-        Parameter(OperatorClient.KeyHeader, "header", isRequired: false, Scalar("string"), "A retry within 24 hours gets the first result."),
-    ];
+    private static JsonObject[] Common(ApiOperation operation) =>
+        !operation.IsWrite
+            ? []
+            :
+            [
+                Parameter(DryRunFlag.Name, "query", isRequired: false, Scalar("boolean"), "Return what would happen, and change nothing."),
+                Parameter(
+                    OperatorClient.KeyHeader,
+                    "header",
+                    isRequired: false,
+                    Scalar("string"),
+                    "A retry within 24 hours gets the first result."
+                ),
+            ];
 
     private static JsonObject Parameter(string name, string place, bool isRequired, JsonObject schema, string? description)
     {
-        var parameter = new JsonObject { ["name"] = name, ["in"] = place, ["required"] = isRequired, ["schema"] = schema };
+        var parameter = new JsonObject
+        {
+            ["name"] = name,
+            ["in"] = place,
+            ["required"] = isRequired,
+            ["schema"] = schema,
+        };
         if (description is not null)
         {
             parameter["description"] = description;
@@ -110,8 +141,11 @@ internal static class OpenApiDocument
         yield return Response(status: null, "The request failed.", Content(ApiProblem.MediaType, SchemaCatalog.Reference(Problem)));
     }
 
-    private static KeyValuePair<string, JsonNode?> Response(int? status, string description, JsonObject content) => new(
-        status?.ToString(CultureInfo.InvariantCulture) ?? "default", new JsonObject { ["description"] = description, ["content"] = content });
+    private static KeyValuePair<string, JsonNode?> Response(int? status, string description, JsonObject content) =>
+        new(
+            status?.ToString(CultureInfo.InvariantCulture) ?? "default",
+            new JsonObject { ["description"] = description, ["content"] = content }
+        );
 
     private static JsonObject Binary() => new() { ["type"] = "string", ["format"] = "binary" };
 
@@ -128,6 +162,11 @@ internal static class OpenApiDocument
             (fields["type"], fields["detail"]) = (Scalar("string"), Scalar("string"));
         }
 
-        return new JsonObject { ["type"] = "object", ["required"] = SchemaCatalog.Strings(fields.Select(one => one.Key)), ["properties"] = fields };
+        return new JsonObject
+        {
+            ["type"] = "object",
+            ["required"] = SchemaCatalog.Strings(fields.Select(one => one.Key)),
+            ["properties"] = fields,
+        };
     }
 }

@@ -32,9 +32,10 @@ internal sealed class SchemaCatalog
     /// <summary>An array of strings.</summary>
     public static JsonArray Strings(IEnumerable<string> values) => [.. values.Select(value => (JsonNode)value)];
 
-    private static string NameOf(Type type) => type.IsGenericType
-        ? NameOf(type.GenericTypeArguments[0]) + type.Name.Split('`')[0]
-        : type.Name.EndsWith("Response", StringComparison.Ordinal) ? type.Name[..^"Response".Length] : type.Name;
+    private static string NameOf(Type type) =>
+        type.IsGenericType ? NameOf(type.GenericTypeArguments[0]) + type.Name.Split('`')[0]
+        : type.Name.EndsWith("Response", StringComparison.Ordinal) ? type.Name[..^"Response".Length]
+        : type.Name;
 
     private static JsonObject OfScalar(Type type, string scalar)
     {
@@ -56,14 +57,15 @@ internal sealed class SchemaCatalog
         return schema;
     }
 
-    private JsonObject Of(JsonTypeInfo type, bool isRequest) => type.Kind switch
-    {
-        _ when ContractFields.ScalarOf(type.Type) is { } scalar => OfScalar(type.Type, scalar),
-        JsonTypeInfoKind.Enumerable => new() { ["type"] = "array", ["items"] = OfElement(type, isRequest) },
-        JsonTypeInfoKind.Dictionary => new() { ["type"] = "object", ["additionalProperties"] = OfElement(type, isRequest) },
-        JsonTypeInfoKind.Object => isRequest ? OfRequest(type.Fields()) : Register(type),
-        _ => throw new NotSupportedException($"{type.Type.Name} has no JSON Schema. Use a record, a list or a scalar."),
-    };
+    private JsonObject Of(JsonTypeInfo type, bool isRequest) =>
+        type.Kind switch
+        {
+            _ when ContractFields.ScalarOf(type.Type) is { } scalar => OfScalar(type.Type, scalar),
+            JsonTypeInfoKind.Enumerable => new() { ["type"] = "array", ["items"] = OfElement(type, isRequest) },
+            JsonTypeInfoKind.Dictionary => new() { ["type"] = "object", ["additionalProperties"] = OfElement(type, isRequest) },
+            JsonTypeInfoKind.Object => isRequest ? OfRequest(type.Fields()) : Register(type),
+            _ => throw new NotSupportedException($"{type.Type.Name} has no JSON Schema. Use a record, a list or a scalar."),
+        };
 
     private JsonObject OfElement(JsonTypeInfo collection, bool isRequest) =>
         Of(collection.Options.GetTypeInfo(collection.ElementType!), isRequest);

@@ -5,7 +5,9 @@ using NexaLoak.Orchestrator.Fleet.Access;
 
 namespace NexaLoak.Orchestrator.Api.Pipeline;
 
-/// <summary>The declaration of an API operation. Its v2 route, its OpenAPI entry and its treatment in the pipeline follow from it.</summary>
+/// <summary>
+/// The declaration of an API operation. Its v2 route, its OpenAPI entry and its treatment in the pipeline follow from it.
+/// </summary>
 internal abstract class ApiOperation
 {
     // Any client can call an operation without a scope, so its body must stay small.
@@ -25,7 +27,9 @@ internal abstract class ApiOperation
     /// <summary>The method, and the path below /api/v2.</summary>
     public HttpRoute Route { get; }
 
-    /// <summary>The scope that the caller needs. <see cref="Scopes.None"/> needs no token, and is neither audited nor deduplicated.</summary>
+    /// <summary>
+    /// The scope that the caller needs. <see cref="Scopes.None"/> needs no token, and is neither audited nor deduplicated.
+    /// </summary>
     public Scopes Scope { get; }
 
     /// <summary>A sentence for the API reference.</summary>
@@ -40,16 +44,22 @@ internal abstract class ApiOperation
     /// <summary>Whether v2 answers 201.</summary>
     public bool Creates { get; init; }
 
-    /// <summary>Whether the audit log keeps it as a security event. This is the default for admin writes. A read is audited only then.</summary>
+    /// <summary>
+    /// Whether the audit log keeps it as a security event. This is the default for admin writes. A read is audited only then.
+    /// </summary>
     public bool IsSecurityEvent { get; init; }
 
     /// <summary>The name of the credential that the response shows once, such as "token". A repeated request gets 409.</summary>
     public string? Credential { get; init; }
 
-    /// <summary>Whether it derives several commands from the current state, so that running it again completes an interrupted run.</summary>
+    /// <summary>
+    /// Whether it derives several commands from the current state, so that running it again completes an interrupted run.
+    /// </summary>
     public bool IsResumable { get; init; }
 
-    /// <summary>If set, the body is a file of at most this size that the handler reads, and the request's fields are in the query.</summary>
+    /// <summary>
+    /// If set, the body is a file of at most this size that the handler reads, and the request's fields are in the query.
+    /// </summary>
     public long? MaxUploadBytes { get; init; }
 
     /// <summary>The media type of a response that is not JSON. The handler then returns an <see cref="IResult"/>.</summary>
@@ -76,22 +86,32 @@ internal abstract class ApiOperation
     /// <summary>Runs the operation through the pipeline.</summary>
     public abstract Task<object> RunAsync(object request, RequestContext context);
 
-    protected JsonTypeInfo<T> TypeInfoOf<T>() => (JsonTypeInfo<T>?)_json.GetTypeInfo(typeof(T))
+    protected JsonTypeInfo<T> TypeInfoOf<T>() =>
+        (JsonTypeInfo<T>?)_json.GetTypeInfo(typeof(T))
         ?? throw new InvalidOperationException($"Add [JsonSerializable(typeof({typeof(T).Name}))] to {_json.GetType().Name}.");
 }
 
 /// <summary>An operation with its handler. The handler returns a record, and reports errors by <see cref="OperatorException"/>.</summary>
 internal sealed class ApiOperation<TRequest, TResponse>(
-    JsonSerializerContext json, string id, string route, Scopes scope, string summary, Func<TRequest, RequestContext, Task<TResponse>> handler)
-    : ApiOperation(json, id, route, scope, summary)
+    JsonSerializerContext json,
+    string id,
+    string route,
+    Scopes scope,
+    string summary,
+    Func<TRequest, RequestContext, Task<TResponse>> handler
+) : ApiOperation(json, id, route, scope, summary)
     where TRequest : class
     where TResponse : class
 {
     public ApiOperation(
-        JsonSerializerContext json, string id, string route, Scopes scope, string summary, Func<TRequest, RequestContext, TResponse> handler)
-        : this(json, id, route, scope, summary, (request, context) => Task.FromResult(handler(request, context)))
-    {
-    }
+        JsonSerializerContext json,
+        string id,
+        string route,
+        Scopes scope,
+        string summary,
+        Func<TRequest, RequestContext, TResponse> handler
+    )
+        : this(json, id, route, scope, summary, (request, context) => Task.FromResult(handler(request, context))) { }
 
     /// <summary>The handler. Only the pipeline calls it.</summary>
     public Func<TRequest, RequestContext, Task<TResponse>> Handler => handler;
@@ -102,7 +122,9 @@ internal sealed class ApiOperation<TRequest, TResponse>(
     /// <summary>Puts the current credentials back into a stored response.</summary>
     public Func<TResponse, RequestContext, TResponse> WithSecrets { get; init; } = (response, _) => response;
 
-    /// <summary>Reads the response from the state, for a retry of a request whose node failed between the change and its response.</summary>
+    /// <summary>
+    /// Reads the response from the state, for a retry of a request whose node failed between the change and its response.
+    /// </summary>
     public Func<TRequest, RequestContext, TResponse>? Recover { get; init; }
 
     /// <inheritdoc/>

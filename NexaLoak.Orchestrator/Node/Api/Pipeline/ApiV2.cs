@@ -25,29 +25,37 @@ internal static partial class ApiV2
         routes.DataSources.SelectMany(source => source.Endpoints).Select(endpoint => endpoint.Metadata.GetMetadata<T>()).OfType<T>();
 
     /// <summary>Turns every failure below /api/v2 into problem details. Needed before routing.</summary>
-    public static void UseProblemDetails(this IApplicationBuilder app) => app.Use(static async (http, next) =>
-    {
-        if (!http.Request.Path.StartsWithSegments(Prefix))
-        {
-            await next(http);
-        }
-        else if (await TryAsync(http, next) is { } problem)
-        {
-            await problem.ExecuteAsync(http);
-        }
-    });
+    public static void UseProblemDetails(this IApplicationBuilder app) =>
+        app.Use(
+            static async (http, next) =>
+            {
+                if (!http.Request.Path.StartsWithSegments(Prefix))
+                {
+                    await next(http);
+                }
+                else if (await TryAsync(http, next) is { } problem)
+                {
+                    await problem.ExecuteAsync(http);
+                }
+            }
+        );
 
     private static async Task<ApiProblem?> TryAsync(HttpContext http, RequestDelegate next)
     {
         try
         {
             await next(http);
-            return http.Response.HasStarted ? null : http.Response.StatusCode switch
-            {
-                StatusCodes.Status404NotFound => new(ApiError.NotFound, $"No such route on this node. A voter lists all at {Prefix}/docs."),
-                StatusCodes.Status405MethodNotAllowed => new(ApiError.MethodNotAllowed, $"Use one of: {http.Response.Headers.Allow}."),
-                _ => null,
-            };
+            return http.Response.HasStarted
+                ? null
+                : http.Response.StatusCode switch
+                {
+                    StatusCodes.Status404NotFound => new(
+                        ApiError.NotFound,
+                        $"No such route on this node. A voter lists all at {Prefix}/docs."
+                    ),
+                    StatusCodes.Status405MethodNotAllowed => new(ApiError.MethodNotAllowed, $"Use one of: {http.Response.Headers.Allow}."),
+                    _ => null,
+                };
         }
         catch (Exception error) when (!http.Response.HasStarted && !http.RequestAborted.IsCancellationRequested)
         {
@@ -56,9 +64,16 @@ internal static partial class ApiV2
                 case OperatorException refusal:
                     return new ApiProblem(refusal.Error, refusal.Message);
                 case BadHttpRequestException bad:
-                    return new ApiProblem(bad.StatusCode == ApiError.TooLarge.Status ? ApiError.TooLarge : ApiError.InvalidRequest, bad.Message);
-                case var _ when http.RequestServices.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.IsCancellationRequested:
-                    return new ApiProblem(ApiError.OutcomeUnknown, "The node is stopping. Retry at another voter with the same Idempotency-Key.");
+                    return new ApiProblem(
+                        bad.StatusCode == ApiError.TooLarge.Status ? ApiError.TooLarge : ApiError.InvalidRequest,
+                        bad.Message
+                    );
+                case var _
+                    when http.RequestServices.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.IsCancellationRequested:
+                    return new ApiProblem(
+                        ApiError.OutcomeUnknown,
+                        "The node is stopping. Retry at another voter with the same Idempotency-Key."
+                    );
                 default:
                     LogFailure(http.RequestServices.GetRequiredService<ILogger<RequestPipeline>>(), http.GetEndpoint()?.DisplayName, error);
                     return new ApiProblem(ApiError.Internal, "The node's log has the cause. Please report it as a bug.");

@@ -45,7 +45,11 @@ internal sealed class FleetRequests(FleetState state, FleetProposer proposer, Ti
         {
             throw new OperatorException(
                 "This command is not active in the fleet yet. The servers must agree on it: run the same version on all of them, "
-                + "with a leader, and after an upgrade run 'nexaloak upgrade finish'.") { Error = ApiError.UpgradeUnfinished };
+                    + "with a leader, and after an upgrade run 'nexaloak upgrade finish'."
+            )
+            {
+                Error = ApiError.UpgradeUnfinished,
+            };
         }
     }
 
@@ -57,7 +61,8 @@ internal sealed class FleetRequests(FleetState state, FleetProposer proposer, Ti
 
     /// <summary>Has a command carried out.</summary>
     /// <exception cref="OperatorException">It was refused, or no leader took it in time.</exception>
-    public Task<CommandReply> SendAsync(Command command, CancellationToken cancellationToken) => SendAsync(command, DefaultTimeout, cancellationToken);
+    public Task<CommandReply> SendAsync(Command command, CancellationToken cancellationToken) =>
+        SendAsync(command, DefaultTimeout, cancellationToken);
 
     /// <summary>The same for one that keeps the servers busy.</summary>
     /// <param name="command">The command.</param>
@@ -100,21 +105,30 @@ internal sealed class FleetRequests(FleetState state, FleetProposer proposer, Ti
             await Task.Delay(RetryDelay, time, cancellationToken).ConfigureAwait(false);
         }
 
-        throw new OperatorException(sent
-            ? $"The fleet did not answer within {timeout.TotalSeconds:0} s; the command may still be carried out. Look at 'nexaloak status', then try again."
-            : NoLeader) { Error = sent ? ApiError.OutcomeUnknown : ApiError.NoLeader };
+        throw new OperatorException(
+            sent
+                ? $"The fleet did not answer within {timeout.TotalSeconds:0} s; the command may still be carried out. "
+                    + "Look at 'nexaloak status', then try again."
+                : NoLeader
+        )
+        {
+            Error = sent ? ApiError.OutcomeUnknown : ApiError.NoLeader,
+        };
     }
 
-    private static CommandReply Checked(CommandReply reply) => reply.Accepted ? reply : throw new OperatorException(reply.Reason)
-    {
-        Error = reply.Refusal switch
-        {
-            RefusalKind.Invalid => ApiError.InvalidRequest,
-            RefusalKind.NotFound => ApiError.NotFound,
-            RefusalKind.AlreadyExists => ApiError.AlreadyExists,
-            _ => ApiError.Conflict,
-        },
-    };
+    private static CommandReply Checked(CommandReply reply) =>
+        reply.Accepted
+            ? reply
+            : throw new OperatorException(reply.Reason)
+            {
+                Error = reply.Refusal switch
+                {
+                    RefusalKind.Invalid => ApiError.InvalidRequest,
+                    RefusalKind.NotFound => ApiError.NotFound,
+                    RefusalKind.AlreadyExists => ApiError.AlreadyExists,
+                    _ => ApiError.Conflict,
+                },
+            };
 
     private async Task<(CommandReply? Answer, bool IsLost)> TryAsync(Command command, CancellationToken cancellationToken)
     {

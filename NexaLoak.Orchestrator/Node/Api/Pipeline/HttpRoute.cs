@@ -12,9 +12,10 @@ internal sealed partial record HttpRoute(string Method, string Pattern)
     public IEnumerable<string> Parameters => Placeholder().Matches(Pattern).Select(match => match.Groups[1].Value);
 
     /// <summary>Reads a route such as <c>POST /servers/{name}/drain</c>.</summary>
-    public static HttpRoute Parse(string route) => route.Split(' ') is [var method, ['/', ..] pattern]
-        ? new HttpRoute(method, pattern)
-        : throw new ArgumentException($"'{route}' is not a method and a path.", nameof(route));
+    public static HttpRoute Parse(string route) =>
+        route.Split(' ') is [var method, ['/', ..] pattern]
+            ? new HttpRoute(method, pattern)
+            : throw new ArgumentException($"'{route}' is not a method and a path.", nameof(route));
 
     [GeneratedRegex(@"\{(\w+)(:\w+)?\}")]
     private static partial Regex Placeholder();

@@ -29,7 +29,10 @@ internal static class IdempotencyKeys
             throw OperatorException.Invalid($"The {OperatorClient.KeyHeader} is longer than {MaxLength} characters. Use a UUID.");
         }
 
-        string cleared = string.Join(',', (request as PatchRequest)?.NullFields.Order(StringComparer.Ordinal) ?? Enumerable.Empty<string>());
+        string cleared = string.Join(
+            ',',
+            (request as PatchRequest)?.NullFields.Order(StringComparer.Ordinal) ?? Enumerable.Empty<string>()
+        );
         long? uploaded = operation.MaxUploadBytes is null ? null : http.ContentLength;
         string content = $"{operation.Id}\n{JsonSerializer.Serialize(request, operation.RequestType)}\n{cleared}\n{uploaded}";
         byte[] secret = Encoding.UTF8.GetBytes(header);

@@ -20,7 +20,11 @@ internal static class IdempotentReplay
     /// <summary>The result of that request.</summary>
     /// <exception cref="OperatorException">It was a different request, it created a credential, or it has no result.</exception>
     public static async Task<TResponse> RepeatAsync<TRequest, TResponse>(
-        ApiOperation<TRequest, TResponse> operation, TRequest request, IdempotencyKey key, RequestContext context)
+        ApiOperation<TRequest, TResponse> operation,
+        TRequest request,
+        IdempotencyKey key,
+        RequestContext context
+    )
         where TRequest : class
         where TResponse : class
     {
@@ -37,13 +41,19 @@ internal static class IdempotentReplay
             throw RequestContext.Repeated(credential);
         }
 
-        await context.Get<FleetState>()
+        await context
+            .Get<FleetState>()
             .WaitAsync(fleet => Find(fleet, key, context) is not { Result.IsEmpty: true }, ResultTimeout, context.Http.RequestAborted);
         TResponse response = Find(context.Fleet, key, context) is { Result.IsEmpty: false } stored
             ? operation.WithSecrets(JsonSerializer.Deserialize(stored.Result.Span, operation.ResponseType!)!, context)
-            : operation.Recover?.Invoke(request, context) ?? throw new OperatorException(
-                "An earlier request with this Idempotency-Key has made its change, but is still running or was interrupted. "
-                + "Read the resource to see its state, and use a new key for a further change.") { Error = ApiError.ResultUnavailable };
+            : operation.Recover?.Invoke(request, context)
+                ?? throw new OperatorException(
+                    "An earlier request with this Idempotency-Key has made its change, but is still running or was interrupted. "
+                        + "Read the resource to see its state, and use a new key for a further change."
+                )
+                {
+                    Error = ApiError.ResultUnavailable,
+                };
         context.Http.Response.Headers[Header] = "true";
         return response;
     }

@@ -15,9 +15,16 @@ internal static class Paging
     /// <summary>A key that sorts as the number does.</summary>
     public static string KeyOf(ulong number) => number.ToString("D20", CultureInfo.InvariantCulture);
 
-    /// <summary>The requested page, in ordinal order of the unique keys. A compatibility route gets all items, in their given order.</summary>
+    /// <summary>
+    /// The requested page, in ordinal order of the unique keys. A compatibility route gets all items, in their given order.
+    /// </summary>
     public static Page<TItem> Page<TSource, TItem>(
-        this RequestContext context, PageRequest request, IEnumerable<TSource> source, Func<TSource, string> key, Func<TSource, TItem> map)
+        this RequestContext context,
+        PageRequest request,
+        IEnumerable<TSource> source,
+        Func<TSource, string> key,
+        Func<TSource, TItem> map
+    )
     {
         TSource[] all = [.. source];
         if (context.IsCompatibility)
@@ -38,8 +45,9 @@ internal static class Paging
     }
 
     private static string Decode(string cursor) =>
-        Base64Url.IsValid(cursor) && Encoding.UTF8.GetString(Base64Url.DecodeFromChars(cursor)) is var text
-            && text.StartsWith(CursorPrefix, StringComparison.Ordinal)
+        Base64Url.IsValid(cursor)
+        && Encoding.UTF8.GetString(Base64Url.DecodeFromChars(cursor)) is var text
+        && text.StartsWith(CursorPrefix, StringComparison.Ordinal)
             ? text[CursorPrefix.Length..]
             : throw OperatorException.Invalid("The cursor is invalid. Pass the nextCursor of the previous page unchanged.");
 }

@@ -13,9 +13,10 @@ internal static class RequestBinder
     private const int MaxQuotedLength = 64;
 
     /// <summary>The JSON value of a path or query parameter.</summary>
-    public static JsonNode FromUrl(JsonPropertyInfo field, StringValues values) => field.ItemType() is { } item
-        ? new JsonArray([.. values.Select(value => ContractFields.FromText(item, value ?? ""))])
-        : ContractFields.FromText(field.PropertyType, values.ToString());
+    public static JsonNode FromUrl(JsonPropertyInfo field, StringValues values) =>
+        field.ItemType() is { } item
+            ? new JsonArray([.. values.Select(value => ContractFields.FromText(item, value ?? ""))])
+            : ContractFields.FromText(field.PropertyType, values.ToString());
 
     /// <summary>Creates the record.</summary>
     /// <exception cref="OperatorException">A field is unknown, missing or of the wrong type.</exception>

@@ -42,7 +42,9 @@ internal sealed class RequestContext(HttpContext http, string action)
     /// <summary>This node's time.</summary>
     public long NowUnixMs => Get<TimeProvider>().GetUtcNow().ToUnixTimeMilliseconds();
 
-    /// <summary>Cancelled when the caller disconnects. A request with an idempotency key runs on, so that a retry finds its result.</summary>
+    /// <summary>
+    /// Cancelled when the caller disconnects. A request with an idempotency key runs on, so that a retry finds its result.
+    /// </summary>
     public CancellationToken Cancellation { get; set; } = http.RequestAborted;
 
     /// <summary>The state after the commands of a dry run; <c>null</c> before the first.</summary>
@@ -61,9 +63,14 @@ internal sealed class RequestContext(HttpContext http, string action)
     public bool HasChanged { get; set; }
 
     /// <summary>The error for a repeated request that creates a credential.</summary>
-    public static OperatorException Repeated(string credential) => new(
-        $"An earlier request with this Idempotency-Key already created the {credential}, which can't be shown again. "
-        + "If its response was lost, repeat the request with a new key.") { Error = ApiError.CredentialIssued };
+    public static OperatorException Repeated(string credential) =>
+        new(
+            $"An earlier request with this Idempotency-Key already created the {credential}, which can't be shown again. "
+                + "If its response was lost, repeat the request with a new key."
+        )
+        {
+            Error = ApiError.CredentialIssued,
+        };
 
     /// <summary>A service of this node.</summary>
     public T Get<T>()

@@ -10,7 +10,12 @@ namespace NexaLoak.Orchestrator.Api.Pipeline;
 /// by then. This class adds consistent reads, dry runs, idempotency and the audit log. Thread-safe.
 /// </summary>
 internal sealed partial class RequestPipeline(
-    NodeDescription node, FleetUpdates updates, FleetRequests requests, IHostApplicationLifetime lifetime, ILogger<RequestPipeline> logger)
+    NodeDescription node,
+    FleetUpdates updates,
+    FleetRequests requests,
+    IHostApplicationLifetime lifetime,
+    ILogger<RequestPipeline> logger
+)
 {
     /// <summary>Marks a response that no leader has confirmed, which may lack recent changes.</summary>
     public const string StaleHeader = "Nexaloak-Stale";
@@ -23,7 +28,10 @@ internal sealed partial class RequestPipeline(
     /// <summary>Runs an operation.</summary>
     /// <exception cref="OperatorException">The request failed.</exception>
     public async Task<TResponse> RunAsync<TRequest, TResponse>(
-        ApiOperation<TRequest, TResponse> operation, TRequest request, RequestContext context)
+        ApiOperation<TRequest, TResponse> operation,
+        TRequest request,
+        RequestContext context
+    )
         where TRequest : class
         where TResponse : class
     {
@@ -49,7 +57,10 @@ internal sealed partial class RequestPipeline(
     }
 
     private async Task<TResponse> RunAuditedAsync<TRequest, TResponse>(
-        ApiOperation<TRequest, TResponse> operation, TRequest request, RequestContext context)
+        ApiOperation<TRequest, TResponse> operation,
+        TRequest request,
+        RequestContext context
+    )
         where TRequest : class
         where TResponse : class
     {
@@ -80,9 +91,10 @@ internal sealed partial class RequestPipeline(
             return await IdempotentReplay.RepeatAsync(operation, request, key, context);
         }
 
-        byte[] result = key is null || operation.Credential is not null
-            ? []
-            : JsonSerializer.SerializeToUtf8Bytes(operation.WithoutSecrets(response), operation.ResponseType!);
+        byte[] result =
+            key is null || operation.Credential is not null
+                ? []
+                : JsonSerializer.SerializeToUtf8Bytes(operation.WithoutSecrets(response), operation.ResponseType!);
         bool isStored = result.Length is > 0 and <= IdempotencyRecords.MaxResultBytes;
         await RecordAsync(operation, isStored ? new RecordRequest { Key = key, Result = ByteString.CopyFrom(result) } : new(), context);
         return response;

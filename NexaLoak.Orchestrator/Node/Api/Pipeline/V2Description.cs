@@ -29,14 +29,16 @@ internal sealed class V2Description(ApiOperation operation) : IRouteDescription
         [.. operation.RequestType.Fields().Where(one => operation.HasJsonBody && !Route.Parameters.Contains(one.Name))];
 
     /// <inheritdoc/>
-    public JsonObject? Body(SchemaCatalog schemas) => BodyFields is { Length: > 0 } fields
-        ? new JsonObject
-        {
-            ["required"] = fields.Any(field => field.IsRequired),
-            ["content"] = OpenApiDocument.Content("application/json", schemas.OfRequest(fields)),
-        }
-        : null;
+    public JsonObject? Body(SchemaCatalog schemas) =>
+        BodyFields is { Length: > 0 } fields
+            ? new JsonObject
+            {
+                ["required"] = fields.Any(field => field.IsRequired),
+                ["content"] = OpenApiDocument.Content("application/json", schemas.OfRequest(fields)),
+            }
+            : null;
 
     /// <inheritdoc/>
-    public JsonObject Response(SchemaCatalog schemas) => OpenApiDocument.Content("application/json", schemas.OfResponse(operation.ResponseType!));
+    public JsonObject Response(SchemaCatalog schemas) =>
+        OpenApiDocument.Content("application/json", schemas.OfResponse(operation.ResponseType!));
 }

@@ -36,9 +36,10 @@ internal static class V2Input
 
             if (fields.TryGetValue(name, out JsonPropertyInfo? field))
             {
-                input[name] = values.Count == 1 || field.ItemType() is not null
-                    ? RequestBinder.FromUrl(field, values)
-                    : throw OperatorException.Invalid($"Give the query parameter '{name}' only once.");
+                input[name] =
+                    values.Count == 1 || field.ItemType() is not null
+                        ? RequestBinder.FromUrl(field, values)
+                        : throw OperatorException.Invalid($"Give the query parameter '{name}' only once.");
             }
         }
 

@@ -6,30 +6,30 @@ namespace NexaLoak.Orchestrator.Compatibility.ApiV1;
 internal static class ApiV1Routes
 {
     private static IEnumerable<V1Route> All =>
-    [
-        .. AccessV1.Routes,
-        .. AlertsV1.Routes,
-        .. AnnouncementsV1.Routes,
-        .. BackupsV1.Routes,
-        .. BansV1.Routes,
-        .. CertificatesV1.Routes,
-        .. ControlChannelV1.Routes,
-        .. CountriesV1.Routes,
-        .. DnsV1.Routes,
-        .. EdgeV1.Routes,
-        .. GuestsV1.Routes,
-        .. LeavingV1.Routes,
-        .. MeshV1.Routes,
-        .. ProvisioningV1.Routes,
-        .. RelaysV1.Routes,
-        .. SecretsV1.Routes,
-        .. SpeedV1.Routes,
-        .. StatusV1.Routes,
-        .. TrafficV1.Routes,
-        .. UpgradesV1.Routes,
-        .. UsersV1.Routes,
-        .. VpnV1.Routes,
-    ];
+        [
+            .. AccessV1.Routes,
+            .. AlertsV1.Routes,
+            .. AnnouncementsV1.Routes,
+            .. BackupsV1.Routes,
+            .. BansV1.Routes,
+            .. CertificatesV1.Routes,
+            .. ControlChannelV1.Routes,
+            .. CountriesV1.Routes,
+            .. DnsV1.Routes,
+            .. EdgeV1.Routes,
+            .. GuestsV1.Routes,
+            .. LeavingV1.Routes,
+            .. MeshV1.Routes,
+            .. ProvisioningV1.Routes,
+            .. RelaysV1.Routes,
+            .. SecretsV1.Routes,
+            .. SpeedV1.Routes,
+            .. StatusV1.Routes,
+            .. TrafficV1.Routes,
+            .. UpgradesV1.Routes,
+            .. UsersV1.Routes,
+            .. VpnV1.Routes,
+        ];
 
     /// <summary>Adds the v1 route of each operation that this node serves. Call it after the features have added theirs.</summary>
     public static void MapApiV1(this IEndpointRouteBuilder routes)

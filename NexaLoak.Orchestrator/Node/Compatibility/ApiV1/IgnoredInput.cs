@@ -27,7 +27,8 @@ internal static class IgnoredInput
         IEnumerable<string> known = route.Parameters.Select(field => field.Name).Concat(OnEveryRoute);
         string[] ignored =
         [
-            .. request.Query.Keys.Except(known, StringComparer.OrdinalIgnoreCase)
+            .. request
+                .Query.Keys.Except(known, StringComparer.OrdinalIgnoreCase)
                 .Union(inBody.Except(input.Select(field => field.Key), StringComparer.OrdinalIgnoreCase))
                 .Where(name => !DryRunFlag.IsName(name)),
         ];
@@ -42,7 +43,11 @@ internal static class IgnoredInput
             {
                 throw new OperatorException(
                     $"This route would ignore '{RequestBinder.Quote(name)}' and leave '{field.Name}' unset, so nothing was done. "
-                    + $"Give '{field.Name}' in the query string, as /api/v1/docs describes it, or use /api/v2.") { Error = ApiError.UnknownField };
+                        + $"Give '{field.Name}' in the query string, as /api/v1/docs describes it, or use /api/v2."
+                )
+                {
+                    Error = ApiError.UnknownField,
+                };
             }
         }
 
@@ -53,8 +58,12 @@ internal static class IgnoredInput
     private static bool Means(string name, string field, LimitAttribute limit)
     {
         string typed = string.Concat(name.Where(char.IsLetterOrDigit)).ToLowerInvariant();
-        return limit.Synonyms.Append(field.ToLowerInvariant()).Any(word => typed == word
-            || (word.Length >= MinPartLength && (typed.Contains(word, StringComparison.Ordinal) || IsOneTypoApart(typed, word))));
+        return limit
+            .Synonyms.Append(field.ToLowerInvariant())
+            .Any(word =>
+                typed == word
+                || (word.Length >= MinPartLength && (typed.Contains(word, StringComparison.Ordinal) || IsOneTypoApart(typed, word)))
+            );
     }
 
     // One letter is missing, added or replaced, or two neighbors are swapped.

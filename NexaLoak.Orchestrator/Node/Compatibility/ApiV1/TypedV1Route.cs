@@ -5,8 +5,11 @@ using NexaLoak.Orchestrator.Api.Pipeline;
 namespace NexaLoak.Orchestrator.Compatibility.ApiV1;
 
 /// <summary>A v1 route with its renderers.</summary>
-internal sealed class V1Route<TRequest, TResponse>(ApiOperation<TRequest, TResponse> operation, string route, Func<TResponse, RequestContext, string> text)
-    : V1Route(operation, route)
+internal sealed class V1Route<TRequest, TResponse>(
+    ApiOperation<TRequest, TResponse> operation,
+    string route,
+    Func<TResponse, RequestContext, string> text
+) : V1Route(operation, route)
     where TRequest : class
     where TResponse : class
 {
@@ -23,8 +26,10 @@ internal sealed class V1Route<TRequest, TResponse>(ApiOperation<TRequest, TRespo
     protected override IResult Render(object response, RequestContext context)
     {
         var result = (TResponse)response;
-        string message = !context.IsDryRun ? text(result, context)
-            : DryRunText?.Invoke(result, context) ?? $"Dry run: nothing was changed. Otherwise the result would be: {text(result, context)}";
+        string message = !context.IsDryRun
+            ? text(result, context)
+            : DryRunText?.Invoke(result, context)
+                ?? $"Dry run: nothing was changed. Otherwise the result would be: {text(result, context)}";
         return new ApiResult(message, () => Json?.Invoke(result, context) ?? FieldsOf(response, message));
     }
 }

@@ -8,21 +8,23 @@ namespace NexaLoak.Orchestrator.Compatibility.ApiV1;
 internal static class UserText
 {
     /// <summary>Shown in place of the links while there are none.</summary>
-    public const string NoInbound = "No server lets the fleet's users in yet: give one inbound of the VPN document the client "
+    public const string NoInbound =
+        "No server lets the fleet's users in yet: give one inbound of the VPN document the client "
         + "{ \"id\": \"${user}\" }, and set it with 'nexaloak vpn set FILE'.";
 
     /// <summary>The links, one per line.</summary>
     public static string Links(UserResponse user) => user.Links is { Count: > 0 } links ? string.Join('\n', links) : NoInbound;
 
     /// <summary>The v1 name of the user's state.</summary>
-    public static string StateOf(UserResponse user) => user.State switch
-    {
-        "active" => "on",
-        "disabled" => "off",
-        "quota_exceeded" => "used up",
-        "on_hold" => "on hold",
-        var same => same,
-    };
+    public static string StateOf(UserResponse user) =>
+        user.State switch
+        {
+            "active" => "on",
+            "disabled" => "off",
+            "quota_exceeded" => "used up",
+            "on_hold" => "on hold",
+            var same => same,
+        };
 
     /// <summary>A time as v1 writes it.</summary>
     public static string? Moment(DateTimeOffset? time) => time is { } known ? Words.Moment(known.ToUnixTimeMilliseconds()) : null;
@@ -36,13 +38,19 @@ internal static class UserText
             StateOf(user),
             user.ExpiresAt is { } end ? $"{(end.ToUnixTimeMilliseconds() <= nowUnixMs ? "since" : "until")} {Moment(end)}"
             : user.HoldSeconds is { } hold
-                ? string.Create(CultureInfo.InvariantCulture, $"for {TimeSpan.FromSeconds(hold).TotalDays:0.#} days from the first connection on")
+                ? string.Create(
+                    CultureInfo.InvariantCulture,
+                    $"for {TimeSpan.FromSeconds(hold).TotalDays:0.#} days from the first connection on"
+                )
             : null,
             user.Groups.Count > 0 ? $"in {Words.List(user.Groups)}" : null,
-            user.QuotaBytes is { } quota ? $"{used} of {ByteSize.Describe(quota)} used{(user.ResetsAt is null ? "" : $" until {Moment(user.ResetsAt)}")}"
+            user.QuotaBytes is { } quota
+                ? $"{used} of {ByteSize.Describe(quota)} used{(user.ResetsAt is null ? "" : $" until {Moment(user.ResetsAt)}")}"
             : user.UploadBytes + user.DownloadBytes > 0 ? $"{used} used"
             : null,
-            user.MaxDevices is null ? null : string.Create(CultureInfo.InvariantCulture, $"{user.ConnectedDevices} of {user.MaxDevices} devices connected"),
+            user.MaxDevices is null
+                ? null
+                : string.Create(CultureInfo.InvariantCulture, $"{user.ConnectedDevices} of {user.MaxDevices} devices connected"),
         ];
         return $"{user.Name}: {string.Join(", ", parts.OfType<string>())}{(user.Note.Length == 0 ? "" : $" ({user.Note})")}";
     }

@@ -13,46 +13,66 @@ internal static class UsersV1
     private static readonly UsersV1Json Json = new(ContractJson.CreateOptions());
 
     public static V1Route[] Routes =>
-    [
-        new V1Route<ListUsersRequest, Page<UserResponse>>(UserOperations.List, "GET /users/", (page, context) =>
-            page.Total == 0 ? "There are no users. Add one with 'nexaloak users add NAME'." : string.Join('\n', page.Items.Select(user => UserText.Describe(user, context.NowUnixMs))))
-        {
-            Json = (page, _) => new JsonArray([.. page.Items.Select(user => JsonSerializer.SerializeToNode(new V1User(user), Json.V1User))]),
-            JsonType = Json.V1UserArray,
-        },
-        new V1Route<NameRequest, UserResponse>(UserOperations.Get, "GET /users/one", (user, context) => $"{UserText.Describe(user, context.NowUnixMs)}\n{UserText.Links(user)}")
-        {
-            Json = (user, _) => JsonSerializer.SerializeToNode(new V1UserDetails(user), Json.V1UserDetails)!,
-            JsonType = Json.V1UserDetails,
-        },
-        new V1Route<UserRequest, UserResponse>(UserOperations.Create, "POST /users/add", (user, _) =>
-            user.Links is { Count: > 0 } ? UserText.Links(user) : $"{user.Name} was added, but has no link. {UserText.NoInbound}")
-        {
-            Query = V1Query.Of(Json.V1UserQuery, query => query.ToRequest()),
-            DryRunText = (user, _) => $"{user.Name} would be added. {Unchanged}",
-        },
-        new V1Route<UserRequest, UserResponse>(UserOperations.Update, "POST /users/edit", (user, context) => UserText.Describe(user, context.NowUnixMs))
-        {
-            Query = V1Query.Of(Json.V1UserQuery, query => query.ToRequest()),
-            DryRunText = (user, _) => $"{user.Name} would be updated. {Unchanged}",
-        },
-        new V1Route<RenewUserRequest, UserResponse>(UserOperations.Renew, "POST /users/renew", (user, _) => UserText.Links(user))
-        {
-            Query = V1Query.Of(Json.V1RenewQuery, query => new RenewUserRequest(query.Name, Math.Clamp(query.Days, 0, UserService.MaxGraceDays))),
-            DryRunText = (user, _) => $"{user.Name} would get new links. {Unchanged}",
-        },
-        new V1Route<NameRequest, UserResponse>(UserOperations.ResetUsage, "POST /users/reset", (user, context) => UserText.Describe(user, context.NowUnixMs))
-        {
-            DryRunText = (user, _) => $"The used traffic of {user.Name} would be reset. {Unchanged}",
-        },
-        new V1Route<NameRequest, RemovedResponse>(UserOperations.Delete, "POST /users/remove", (user, _) =>
-            $"{user.Name} is let in no more, and open connections end.")
-        {
-            DryRunText = (user, _) => $"{user.Name} would be removed and disconnected. {Unchanged}",
-        },
-        new V1Route<EmptyRequest, UserImportResponse>(UserOperations.Import, "POST /users/import", (import, _) =>
-            string.Create(CultureInfo.InvariantCulture, $"{import.Imported} of {import.Total} users were taken over, with their UUIDs.")
-            + (import.Skipped.Count == 0 ? ""
-                : $" Left out, since the name or the UUID is somebody else's or of another form: {string.Join(", ", import.Skipped)}.")),
-    ];
+        [
+            new V1Route<ListUsersRequest, Page<UserResponse>>(UserOperations.List, "GET /users/", (page, context) =>
+                page.Total == 0
+                    ? "There are no users. Add one with 'nexaloak users add NAME'."
+                    : string.Join('\n', page.Items.Select(user => UserText.Describe(user, context.NowUnixMs)))
+            )
+            {
+                Json = (page, _) =>
+                    new JsonArray([.. page.Items.Select(user => JsonSerializer.SerializeToNode(new V1User(user), Json.V1User))]),
+                JsonType = Json.V1UserArray,
+            },
+            new V1Route<NameRequest, UserResponse>(UserOperations.Get, "GET /users/one", (user, context) =>
+                $"{UserText.Describe(user, context.NowUnixMs)}\n{UserText.Links(user)}"
+            )
+            {
+                Json = (user, _) => JsonSerializer.SerializeToNode(new V1UserDetails(user), Json.V1UserDetails)!,
+                JsonType = Json.V1UserDetails,
+            },
+            new V1Route<UserRequest, UserResponse>(UserOperations.Create, "POST /users/add", (user, _) =>
+                user.Links is { Count: > 0 } ? UserText.Links(user) : $"{user.Name} was added, but has no link. {UserText.NoInbound}"
+            )
+            {
+                Query = V1Query.Of(Json.V1UserQuery, query => query.ToRequest()),
+                DryRunText = (user, _) => $"{user.Name} would be added. {Unchanged}",
+            },
+            new V1Route<UserRequest, UserResponse>(UserOperations.Update, "POST /users/edit", (user, context) =>
+                UserText.Describe(user, context.NowUnixMs)
+            )
+            {
+                Query = V1Query.Of(Json.V1UserQuery, query => query.ToRequest()),
+                DryRunText = (user, _) => $"{user.Name} would be updated. {Unchanged}",
+            },
+            new V1Route<RenewUserRequest, UserResponse>(UserOperations.Renew, "POST /users/renew", (user, _) => UserText.Links(user))
+            {
+                Query = V1Query.Of(Json.V1RenewQuery, query => new RenewUserRequest(
+                    query.Name,
+                    Math.Clamp(query.Days, 0, UserService.MaxGraceDays)
+                )),
+                DryRunText = (user, _) => $"{user.Name} would get new links. {Unchanged}",
+            },
+            new V1Route<NameRequest, UserResponse>(UserOperations.ResetUsage, "POST /users/reset", (user, context) =>
+                UserText.Describe(user, context.NowUnixMs)
+            )
+            {
+                DryRunText = (user, _) => $"The used traffic of {user.Name} would be reset. {Unchanged}",
+            },
+            new V1Route<NameRequest, RemovedResponse>(UserOperations.Delete, "POST /users/remove", (user, _) =>
+                $"{user.Name} is let in no more, and open connections end."
+            )
+            {
+                DryRunText = (user, _) => $"{user.Name} would be removed and disconnected. {Unchanged}",
+            },
+            new V1Route<EmptyRequest, UserImportResponse>(UserOperations.Import, "POST /users/import", (import, _) =>
+                string.Create(CultureInfo.InvariantCulture, $"{import.Imported} of {import.Total} users were taken over, with their UUIDs.")
+                + (
+                    import.Skipped.Count == 0
+                        ? ""
+                        : " Left out, since the name or the UUID is somebody else's or of another form: "
+                            + $"{string.Join(", ", import.Skipped)}."
+                )
+            ),
+        ];
 }

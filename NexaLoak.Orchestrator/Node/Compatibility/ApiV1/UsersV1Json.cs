@@ -9,14 +9,17 @@ namespace NexaLoak.Orchestrator.Compatibility.ApiV1;
 /// <summary>The v1 parameters for adding and editing a user.</summary>
 internal sealed record V1UserQuery(
     string Name,
-    [property: Limit("expir", "until", "days", "valid", "duration", "ttl"), Description("Milliseconds since 1970; 0 for never.")] long? Expires = null,
+    [property: Limit("expir", "until", "days", "valid", "duration", "ttl"), Description("Milliseconds since 1970; 0 for never.")]
+        long? Expires = null,
     [property: Limit, Description("Milliseconds of access from the first connection.")] long? Hold = null,
     [property: Limit("enable", "disable")] bool? Off = null,
     string? Note = null,
     [property: Limit("device", "limitip", "iplimit", "hwid")] uint? Devices = null,
     [property: Description("Names, separated by commas.")] string? Groups = null,
-    [property: Limit("limit", "traffic", "bytes", "total", "volume", "gb"), Description("Bytes per period; 0 for unlimited.")] ulong? Quota = null,
-    [property: Limit("period"), Description("Days of a quota period.")] uint? Reset = null)
+    [property: Limit("limit", "traffic", "bytes", "total", "volume", "gb"), Description("Bytes per period; 0 for unlimited.")]
+        ulong? Quota = null,
+    [property: Limit("period"), Description("Days of a quota period.")] uint? Reset = null
+)
 {
     /// <summary>The request with the same meaning.</summary>
     public UserRequest ToRequest()
@@ -30,7 +33,16 @@ internal sealed record V1UserQuery(
         string[]? groups = Groups?.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
         double? holdSeconds = (double?)Hold / TimeSpan.MillisecondsPerSecond;
         return new UserRequest(
-            Name, Timestamp.OrNull(Expires ?? 0), holdSeconds, !Off, Quota, Reset, Devices, groups, Note is null ? null : FleetRules.ToText(Note))
+            Name,
+            Timestamp.OrNull(Expires ?? 0),
+            holdSeconds,
+            !Off,
+            Quota,
+            Reset,
+            Devices,
+            groups,
+            Note is null ? null : FleetRules.ToText(Note)
+        )
         {
             NullFields = Expires == 0 || (Expires is null && Hold == 0) ? [nameof(UserRequest.ExpiresAt)] : [],
         };

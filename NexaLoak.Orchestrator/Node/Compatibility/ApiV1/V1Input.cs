@@ -17,7 +17,10 @@ internal static class V1Input
         foreach (JsonPropertyInfo field in route.Parameters)
         {
             StringValues values = request.RouteValues[field.Name] is string inPath ? inPath : request.Query[field.Name];
-            if (field.ItemType() is not null || (field.PropertyType == typeof(string) ? values.Count > 0 : !StringValues.IsNullOrEmpty(values)))
+            if (
+                field.ItemType() is not null
+                || (field.PropertyType == typeof(string) ? values.Count > 0 : !StringValues.IsNullOrEmpty(values))
+            )
             {
                 input[field.Name] = RequestBinder.FromUrl(field, values);
             }
@@ -38,7 +41,9 @@ internal static class V1Input
     {
         string path = (request.Path.StartsWithSegments(CommandRoutes.Prefix, out PathString rest) ? rest : request.Path).Value!.Trim('/');
         string query = string.Join(
-            ", ", request.Query.Where(part => part.Key != "author" && part.Value.ToString().Length > 0).Select(part => $"{part.Key}={part.Value}"));
+            ", ",
+            request.Query.Where(part => part.Key != "author" && part.Value.ToString().Length > 0).Select(part => $"{part.Key}={part.Value}")
+        );
         return $"{(HttpMethods.IsDelete(request.Method) ? "delete " : "")}{path}{(query.Length > 0 ? $" ({query})" : "")}";
     }
 }

@@ -6,5 +6,6 @@ namespace NexaLoak.Orchestrator.Compatibility.ApiV1;
 internal sealed record V1Query(JsonTypeInfo Type, Func<object, object> ToRequest)
 {
     /// <summary>Declares one.</summary>
-    public static V1Query Of<TQuery>(JsonTypeInfo<TQuery> type, Func<TQuery, object> toRequest) => new(type, query => toRequest((TQuery)query));
+    public static V1Query Of<TQuery>(JsonTypeInfo<TQuery> type, Func<TQuery, object> toRequest) =>
+        new(type, query => toRequest((TQuery)query));
 }

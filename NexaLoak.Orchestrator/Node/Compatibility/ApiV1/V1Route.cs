@@ -8,7 +8,9 @@ using NexaLoak.Orchestrator.Contracts;
 
 namespace NexaLoak.Orchestrator.Compatibility.ApiV1;
 
-/// <summary>A route of API v1: it takes an operation's request from the URL, and renders the response as text or in its released JSON form.</summary>
+/// <summary>
+/// A route of API v1: it takes an operation's request from the URL, and renders the response as text or in its released JSON form.
+/// </summary>
 internal abstract class V1Route(ApiOperation operation, string route) : IRouteDescription
 {
     /// <inheritdoc/>
@@ -21,7 +23,8 @@ internal abstract class V1Route(ApiOperation operation, string route) : IRouteDe
     public HttpRoute Route { get; } = HttpRoute.Parse(route);
 
     /// <inheritdoc/>
-    public string Id => Route.Method.ToLowerInvariant() + string.Concat(Route.Path.Split(['/', '-'], StringSplitOptions.RemoveEmptyEntries).Select(IdPart));
+    public string Id =>
+        Route.Method.ToLowerInvariant() + string.Concat(Route.Path.Split(['/', '-'], StringSplitOptions.RemoveEmptyEntries).Select(IdPart));
 
     /// <inheritdoc/>
     public int SuccessStatus => StatusCodes.Status200OK;
@@ -52,7 +55,10 @@ internal abstract class V1Route(ApiOperation operation, string route) : IRouteDe
     /// <inheritdoc/>
     public JsonObject Response(SchemaCatalog schemas)
     {
-        JsonObject json = JsonType is not null ? schemas.OfResponse(JsonType) : HasOwnJson ? [] : WithMessage(schemas);
+        JsonObject json =
+            JsonType is not null ? schemas.OfResponse(JsonType)
+            : HasOwnJson ? []
+            : WithMessage(schemas);
         JsonObject content = OpenApiDocument.Content("application/json", json);
         content["text/plain"] = new JsonObject { ["schema"] = OpenApiDocument.Scalar("string") };
         return content;
@@ -74,7 +80,10 @@ internal abstract class V1Route(ApiOperation operation, string route) : IRouteDe
         {
             // In v1 every error of an operation is 409, unless it concerns the caller's rights.
             bool keepsStatus = input is null || refusal.Error == ApiError.Forbidden || refusal.Error == ApiError.Unauthorized;
-            result = new ApiProblem(keepsStatus ? refusal.Error : refusal.Error with { Status = ApiError.Conflict.Status }, refusal.Message);
+            result = new ApiProblem(
+                keepsStatus ? refusal.Error : refusal.Error with { Status = ApiError.Conflict.Status },
+                refusal.Message
+            );
         }
 
         await result.ExecuteAsync(http);

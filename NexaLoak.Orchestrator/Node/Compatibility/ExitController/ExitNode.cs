@@ -14,8 +14,6 @@ namespace NexaLoak.Orchestrator.Compatibility.ExitController;
 internal static class ExitNode
 {
     private const double PerPercent = 10;
-    private const double KilobitsPerMegabit = 1_000;
-
     /// <summary>The server. What the fleet does not know is <c>null</c>.</summary>
     public static JsonObject Of(FleetData fleet, FleetNode node, long nowUnixMs)
     {

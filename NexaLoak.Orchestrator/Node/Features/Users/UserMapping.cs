@@ -14,28 +14,38 @@ internal static class UserMapping
     {
         (ulong up, ulong down) = Quota.Used(user, fleet.Traffic, nowUnixMs);
         return new UserResponse(
-            user.Name, user.Id, StateOf(user, nowUnixMs), Enabled: !user.IsOff, Timestamp.Of(user.AddedUnixMs), Timestamp.OrNull(user.ExpiresUnixMs),
+            user.Name,
+            user.Id,
+            StateOf(user, nowUnixMs),
+            Enabled: !user.IsOff,
+            Timestamp.Of(user.AddedUnixMs),
+            Timestamp.OrNull(user.ExpiresUnixMs),
             HoldSeconds: user.HoldMs == 0 ? null : (double)user.HoldMs / TimeSpan.MillisecondsPerSecond,
             user.Groups.Split(',', StringSplitOptions.RemoveEmptyEntries),
             MaxDevices: user.Devices == 0 ? null : user.Devices,
             ConnectedDevices: user.Devices == 0 ? null : CountDevices(user, fleet.Devices),
-            up, down,
+            up,
+            down,
             QuotaBytes: user.QuotaBytes == 0 ? null : user.QuotaBytes,
             ResetDays: user.ResetDays == 0 ? null : user.ResetDays,
-            ResetsAt: user.ResetDays == 0 ? null : Timestamp.Of(Quota.PeriodAt(user, nowUnixMs) + (user.ResetDays * TimeSpan.MillisecondsPerDay)),
+            ResetsAt: user.ResetDays == 0
+                ? null
+                : Timestamp.Of(Quota.PeriodAt(user, nowUnixMs) + (user.ResetDays * TimeSpan.MillisecondsPerDay)),
             LastSeenAt: Timestamp.OrNull(fleet.Traffic.Users.GetValueOrDefault(user.Number)?.SeenUnixMs ?? 0),
-            user.Note);
+            user.Note
+        );
     }
 
     /// <summary>The value of the response's <c>state</c>.</summary>
-    public static string StateOf(FleetUser user, long nowUnixMs) => user switch
-    {
-        { IsOff: true } => "disabled",
-        _ when user.IsExpired(nowUnixMs) => "expired",
-        _ when user.IsUsedUp(nowUnixMs) => "quota_exceeded",
-        { HoldMs: not 0 } => "on_hold",
-        _ => "active",
-    };
+    public static string StateOf(FleetUser user, long nowUnixMs) =>
+        user switch
+        {
+            { IsOff: true } => "disabled",
+            _ when user.IsExpired(nowUnixMs) => "expired",
+            _ when user.IsUsedUp(nowUnixMs) => "quota_exceeded",
+            { HoldMs: not 0 } => "on_hold",
+            _ => "active",
+        };
 
     /// <summary>The patch for the fields that the request sets or clears.</summary>
     /// <param name="request">The request.</param>
@@ -46,14 +56,21 @@ internal static class UserMapping
         const long MaxHoldSeconds = UserCommands.LongestHoldMs / TimeSpan.MillisecondsPerSecond;
         Require(request.HoldSeconds is not (< 0 or > MaxHoldSeconds), $"'holdSeconds' must be 0 to {MaxHoldSeconds}.");
         Require(request.ResetDays is not > UserCommands.MostResetDays, $"'resetDays' must be 0 to {UserCommands.MostResetDays}.");
-        Require(!(request.ExpiresAt <= DateTimeOffset.UnixEpoch), "'expiresAt' must be after 1970. For a user that never expires, send null.");
+        Require(
+            !(request.ExpiresAt <= DateTimeOffset.UnixEpoch),
+            "'expiresAt' must be after 1970. For a user that never expires, send null."
+        );
         Require(!request.Clears(nameof(request.Enabled)), "'enabled' must be true or false.");
         Require(request.Note is not { Length: > FleetLimits.TextLength }, $"'note' must have at most {FleetLimits.TextLength} characters.");
 
         var patch = new PatchUser { Name = request.Name };
-        long? hold = request.HoldSeconds is > 0 and { } seconds ? Math.Max(1, (long)Math.Round(seconds * TimeSpan.MillisecondsPerSecond)) : null;
+        long? hold = request.HoldSeconds is > 0 and { } seconds
+            ? Math.Max(1, (long)Math.Round(seconds * TimeSpan.MillisecondsPerSecond))
+            : null;
         bool endsHold = isOnHold && (request.HoldSeconds == 0 || request.Clears(nameof(request.HoldSeconds)));
-        (request.ExpiresAt?.ToUnixTimeMilliseconds() ?? Cleared(nameof(request.ExpiresAt), 0L)).IfGiven(value => patch.ExpiresUnixMs = value);
+        (request.ExpiresAt?.ToUnixTimeMilliseconds() ?? Cleared(nameof(request.ExpiresAt), 0L)).IfGiven(value =>
+            patch.ExpiresUnixMs = value
+        );
         (hold ?? (endsHold ? 0 : null)).IfGiven(value => patch.HoldMs = value);
         request.Enabled.IfGiven(value => patch.IsOff = !value);
         (request.MaxDevices ?? Cleared(nameof(request.MaxDevices), 0u)).IfGiven(value => patch.Devices = value);
@@ -76,7 +93,9 @@ internal static class UserMapping
         string[] names = [.. groups.Select(name => name.Trim().ToLowerInvariant()).Distinct().Order(StringComparer.Ordinal)];
         return names.FirstOrDefault(name => !FleetRules.IsName(name)) is { } wrong
             ? throw OperatorException.Invalid(
-                $"'{FleetRules.ToText(wrong)}' is not a group's name: 1 to {FleetLimits.NameLength} letters, digits and hyphens, such as premium.")
+                $"'{FleetRules.ToText(wrong)}' is not a group's name: "
+                    + $"1 to {FleetLimits.NameLength} letters, digits and hyphens, such as premium."
+            )
             : string.Join(',', names);
     }
 

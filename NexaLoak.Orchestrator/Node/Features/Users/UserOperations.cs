@@ -13,15 +13,31 @@ internal static class UserOperations
     private static readonly UsersJson Json = new(ContractJson.CreateOptions());
 
     public static readonly ApiOperation<ListUsersRequest, Page<UserResponse>> List = new(
-        Json, "listUsers", "GET /users", Scopes.Users, "List users by name.", ListUsers);
+        Json,
+        "listUsers",
+        "GET /users",
+        Scopes.Users,
+        "List users by name.",
+        ListUsers
+    );
 
     public static readonly ApiOperation<NameRequest, UserResponse> Get = new(
-        Json, "getUser", "GET /users/{name}", Scopes.Users, "Show a user with all links.",
-        (request, context) => context.Get<UserService>().Get(request.Name));
+        Json,
+        "getUser",
+        "GET /users/{name}",
+        Scopes.Users,
+        "Show a user with all links.",
+        (request, context) => context.Get<UserService>().Get(request.Name)
+    );
 
     public static readonly ApiOperation<UserRequest, UserResponse> Create = new(
-        Json, "createUser", "POST /users", Scopes.Users, "Add a user.",
-        (request, context) => context.Get<UserService>().CreateAsync(request, context.Cancellation))
+        Json,
+        "createUser",
+        "POST /users",
+        Scopes.Users,
+        "Add a user.",
+        (request, context) => context.Get<UserService>().CreateAsync(request, context.Cancellation)
+    )
     {
         Creates = true,
         WithoutSecrets = UserService.WithoutCredentials,
@@ -30,27 +46,49 @@ internal static class UserOperations
     };
 
     public static readonly ApiOperation<UserRequest, UserResponse> Update = Change<UserRequest>(
-        "updateUser", "PATCH /users/{name}", "Change the given fields of a user. Null clears a field.",
-        request => request.Name, (users, request, cancellation) => users.UpdateAsync(request, cancellation));
+        "updateUser",
+        "PATCH /users/{name}",
+        "Change the given fields of a user. Null clears a field.",
+        request => request.Name,
+        (users, request, cancellation) => users.UpdateAsync(request, cancellation)
+    );
 
     public static readonly ApiOperation<RenewUserRequest, UserResponse> Renew = Change<RenewUserRequest>(
-        "rotateUserLinks", "POST /users/{name}/rotate-links", "Replace a user's UUID and links.",
-        request => request.Name, (users, request, cancellation) => users.RenewAsync(request, cancellation));
+        "rotateUserLinks",
+        "POST /users/{name}/rotate-links",
+        "Replace a user's UUID and links.",
+        request => request.Name,
+        (users, request, cancellation) => users.RenewAsync(request, cancellation)
+    );
 
     public static readonly ApiOperation<NameRequest, UserResponse> ResetUsage = Change<NameRequest>(
-        "resetUserUsage", "POST /users/{name}/reset-usage", "Reset a user's used traffic.",
-        request => request.Name, (users, request, cancellation) => users.ResetUsageAsync(request.Name, cancellation));
+        "resetUserUsage",
+        "POST /users/{name}/reset-usage",
+        "Reset a user's used traffic.",
+        request => request.Name,
+        (users, request, cancellation) => users.ResetUsageAsync(request.Name, cancellation)
+    );
 
     public static readonly ApiOperation<NameRequest, RemovedResponse> Delete = new(
-        Json, "deleteUser", "DELETE /users/{name}", Scopes.Users, "Remove and disconnect a user.",
-        (request, context) => context.Get<UserService>().DeleteAsync(request.Name, context.Cancellation))
+        Json,
+        "deleteUser",
+        "DELETE /users/{name}",
+        Scopes.Users,
+        "Remove and disconnect a user.",
+        (request, context) => context.Get<UserService>().DeleteAsync(request.Name, context.Cancellation)
+    )
     {
         Recover = (request, _) => new RemovedResponse(request.Name),
     };
 
     public static readonly ApiOperation<EmptyRequest, UserImportResponse> Import = new(
-        Json, "importUsers", "POST /user-imports", Scopes.Users, "Import users from the database or export file of Marzban or 3x-ui.",
-        (_, context) => context.Get<UserImport>().RunAsync(context.Http.Request.Body, context.Cancellation))
+        Json,
+        "importUsers",
+        "POST /user-imports",
+        Scopes.Users,
+        "Import users from the database or export file of Marzban or 3x-ui.",
+        (_, context) => context.Get<UserImport>().RunAsync(context.Http.Request.Body, context.Cancellation)
+    )
     {
         MaxUploadBytes = MaxImportBytes,
         IsResumable = true,
@@ -61,7 +99,12 @@ internal static class UserOperations
         routes.MapOperations(List, Get, Create, Update, Renew, ResetUsage, Delete, Import);
 
     private static ApiOperation<TRequest, UserResponse> Change<TRequest>(
-        string id, string route, string summary, Func<TRequest, string> name, Func<UserService, TRequest, CancellationToken, Task<UserResponse>> change)
+        string id,
+        string route,
+        string summary,
+        Func<TRequest, string> name,
+        Func<UserService, TRequest, CancellationToken, Task<UserResponse>> change
+    )
         where TRequest : class =>
         new(Json, id, route, Scopes.Users, summary, (request, context) => change(context.Get<UserService>(), request, context.Cancellation))
         {
@@ -70,14 +113,17 @@ internal static class UserOperations
             Recover = (request, context) => context.Get<UserService>().Get(name(request)),
         };
 
-    private static UserResponse WithCredentials(UserResponse user, RequestContext context) => context.Get<UserService>().WithCredentials(user);
+    private static UserResponse WithCredentials(UserResponse user, RequestContext context) =>
+        context.Get<UserService>().WithCredentials(user);
 
     private static Page<UserResponse> ListUsers(ListUsersRequest request, RequestContext context)
     {
         (FleetData fleet, long now) = (context.Fleet, context.NowUnixMs);
         IEnumerable<FleetUser> users =
             from user in fleet.Users.Users.Values
-            where (request.State is null || UserMapping.StateOf(user, now) == request.State) && user.IsIn(request.Group?.ToLowerInvariant() ?? "")
+            where
+                (request.State is null || UserMapping.StateOf(user, now) == request.State)
+                && user.IsIn(request.Group?.ToLowerInvariant() ?? "")
             where request.Search is null || $"{user.Name}\n{user.Note}".Contains(request.Search, StringComparison.OrdinalIgnoreCase)
             select user;
         return context.Page(request, users, user => user.Name, user => UserMapping.ToResponse(user, fleet, now));

@@ -12,7 +12,13 @@ namespace NexaLoak.Orchestrator.Features.Users;
 
 /// <summary>Adds, shows, changes and removes users.</summary>
 internal sealed class UserService(
-    FleetRequests requests, FleetUpdates updates, VpnConfigurator configurator, VpnSite site, NodeDescription self, TimeProvider time)
+    FleetRequests requests,
+    FleetUpdates updates,
+    VpnConfigurator configurator,
+    VpnSite site,
+    NodeDescription self,
+    TimeProvider time
+)
 {
     /// <summary>How long a replaced UUID may keep working.</summary>
     public const int MaxGraceDays = 365;
@@ -34,15 +40,25 @@ internal sealed class UserService(
             return response;
         }
 
-        ClientServer[] servers = fleet.Vpn.Version == 0 ? [] :
-        [
-            .. ClientServer
-                .In(configurator.Fill(OperatorDocument.Parse(fleet.Vpn.Text, "the document"), fleet), user, configurator.AddressIn(fleet), self.Domain, self.Domain)
-                .Select(server => server with { Host = self.Domain }),
-        ];
+        ClientServer[] servers =
+            fleet.Vpn.Version == 0
+                ? []
+                :
+                [
+                    .. ClientServer
+                        .In(
+                            configurator.Fill(OperatorDocument.Parse(fleet.Vpn.Text, "the document"), fleet),
+                            user,
+                            configurator.AddressIn(fleet),
+                            self.Domain,
+                            self.Domain
+                        )
+                        .Select(server => server with { Host = self.Domain }),
+                ];
 
         // Each served name has a subscription URL, so that a censor cannot block all at once.
-        IEnumerable<string> names = site.GateSocket.Length == 0 ? [] : fleet.CommonNames.Where(name => name != self.Domain).Prepend(self.Domain);
+        IEnumerable<string> names =
+            site.GateSocket.Length == 0 ? [] : fleet.CommonNames.Where(name => name != self.Domain).Prepend(self.Domain);
         string[] subscriptions = [.. names.Select(name => SubscriptionDesk.AddressOf(servers, name)).Where(url => url.Length > 0)];
         return response with
         {
@@ -57,13 +73,21 @@ internal sealed class UserService(
     {
         if (!UserCommands.IsName(request.Name))
         {
-            throw OperatorException.Invalid($"'{FleetRules.ToText(request.Name)}' is not a user's name: "
-                + $"1 to {UserCommands.NameLength} characters on one line, without spaces at its ends.");
+            throw OperatorException.Invalid(
+                $"'{FleetRules.ToText(request.Name)}' is not a user's name: "
+                    + $"1 to {UserCommands.NameLength} characters on one line, without spaces at its ends."
+            );
         }
 
         var added = new UserRecord { Name = request.Name, Id = Guid.NewGuid().ToString() };
         Patches.Apply(added, UserMapping.ToPatch(request, isOnHold: false), NowUnixMs);
-        await updates.SendAsync(new Command { SaveUsers = new SaveUsers { Users = { added }, AreNew = true } }, cancellationToken);
+        await updates.SendAsync(
+            new Command
+            {
+                SaveUsers = new SaveUsers { Users = { added }, AreNew = true },
+            },
+            cancellationToken
+        );
         return Get(request.Name);
     }
 
@@ -75,9 +99,18 @@ internal sealed class UserService(
     }
 
     /// <summary>Replaces the UUID. During the grace period the old one works, and its subscription returns the new one.</summary>
-    public Task<UserResponse> RenewAsync(RenewUserRequest request, CancellationToken cancellationToken) => request.GraceDays is < 0 or > MaxGraceDays
-        ? throw OperatorException.Invalid($"'graceDays' must be 0 to {MaxGraceDays}.")
-        : PatchAsync(new PatchUser { Name = request.Name, NewId = Guid.NewGuid().ToString(), GraceDays = (uint)request.GraceDays }, cancellationToken);
+    public Task<UserResponse> RenewAsync(RenewUserRequest request, CancellationToken cancellationToken) =>
+        request.GraceDays is < 0 or > MaxGraceDays
+            ? throw OperatorException.Invalid($"'graceDays' must be 0 to {MaxGraceDays}.")
+            : PatchAsync(
+                new PatchUser
+                {
+                    Name = request.Name,
+                    NewId = Guid.NewGuid().ToString(),
+                    GraceDays = (uint)request.GraceDays,
+                },
+                cancellationToken
+            );
 
     /// <summary>Starts a new quota period.</summary>
     public Task<UserResponse> ResetUsageAsync(string name, CancellationToken cancellationToken) =>

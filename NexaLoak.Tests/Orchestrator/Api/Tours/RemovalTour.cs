@@ -7,7 +7,10 @@ internal sealed class RemovalTour : ITour
     public int Voters => 3;
 
     public IEnumerable<TourStep> Steps(EmbeddedFleet fleet) =>
-    [
-        new(LeavingOperations.Remove, """{ "name": "n3", "waitSeconds": 900 }""") { After = () => fleet.State.Membership.Voters.Count == 3 },
-    ];
+        [
+            new(LeavingOperations.Remove, """{ "name": "n3", "waitSeconds": 900 }""")
+            {
+                After = () => fleet.State.Membership.Voters.Count == 3,
+            },
+        ];
 }

@@ -7,30 +7,34 @@ internal sealed class UsersTour : ITour
     private const string Anna = """{ "name": "shop/anna" }""";
 
     public IEnumerable<TourStep> Steps(EmbeddedFleet fleet) =>
-    [
-        new(UserOperations.Create, """{ "name": "shop/anna", "quotaBytes": 5, "expiresAt": "2099-01-31T02:00:00+02:00", "groups": ["VIP"] }""")
-        {
-            Contains = "2099-01-31T00:00:00Z",
-        },
-        new(UserOperations.Create, Anna, "409 already_exists"),
-        new(UserOperations.Create, """{ "name": " " }""", "400 invalid_request"),
-        new(UserOperations.Get, Anna) { Contains = """ "groups":["vip"] """.Trim() },
-        new(UserOperations.Get, """{ "name": "shop%2Fanna" }""", "404 not_found"),
-        new(UserOperations.Update, """{ "name": "shop/anna", "holdSeconds": null, "enabled": false }""") { Contains = "2099-01-31" },
-        new(UserOperations.Update, """{ "name": "shop/anna", "quotaBytes": null }""") { Contains = """ "quotaBytes":null """.Trim() },
-        new(UserOperations.Update, """{ "name": "bert", "note": "x" }""", "404 not_found"),
-        new(UserOperations.List, """{ "state": "disabled", "search": "ANN" }""") { Contains = """ "total":1 """.Trim() },
-        new(UserOperations.List, """{ "state": "active" }""") { Contains = """ "total":0 """.Trim() },
-        new(UserOperations.Renew, """{ "name": "shop/anna", "graceDays": 0 }"""),
-        new(UserOperations.Renew, """{ "name": "shop/anna", "graceDays": 366 }""", "400 invalid_request"),
-        new(UserOperations.ResetUsage, Anna),
-        new(UserOperations.Delete, Anna),
-        new(UserOperations.Delete, Anna, "404 not_found"),
-        new(UserOperations.Import)
-        {
-            Upload = """{ "users": [{ "username": "carl", "proxies": { "vless": { "id": "0b7e3f0e-6f0a-4a53-9d0c-1f4d2c7a9b11" } } }] }"""u8.ToArray(),
-            Contains = """ "imported":1 """.Trim(),
-        },
-        new(UserOperations.Import, Error: "400 invalid_request") { Upload = "no panel"u8.ToArray() },
-    ];
+        [
+            new(
+                UserOperations.Create,
+                """{ "name": "shop/anna", "quotaBytes": 5, "expiresAt": "2099-01-31T02:00:00+02:00", "groups": ["VIP"] }"""
+            )
+            {
+                Contains = "2099-01-31T00:00:00Z",
+            },
+            new(UserOperations.Create, Anna, "409 already_exists"),
+            new(UserOperations.Create, """{ "name": " " }""", "400 invalid_request"),
+            new(UserOperations.Get, Anna) { Contains = """ "groups":["vip"] """.Trim() },
+            new(UserOperations.Get, """{ "name": "shop%2Fanna" }""", "404 not_found"),
+            new(UserOperations.Update, """{ "name": "shop/anna", "holdSeconds": null, "enabled": false }""") { Contains = "2099-01-31" },
+            new(UserOperations.Update, """{ "name": "shop/anna", "quotaBytes": null }""") { Contains = """ "quotaBytes":null """.Trim() },
+            new(UserOperations.Update, """{ "name": "bert", "note": "x" }""", "404 not_found"),
+            new(UserOperations.List, """{ "state": "disabled", "search": "ANN" }""") { Contains = """ "total":1 """.Trim() },
+            new(UserOperations.List, """{ "state": "active" }""") { Contains = """ "total":0 """.Trim() },
+            new(UserOperations.Renew, """{ "name": "shop/anna", "graceDays": 0 }"""),
+            new(UserOperations.Renew, """{ "name": "shop/anna", "graceDays": 366 }""", "400 invalid_request"),
+            new(UserOperations.ResetUsage, Anna),
+            new(UserOperations.Delete, Anna),
+            new(UserOperations.Delete, Anna, "404 not_found"),
+            new(UserOperations.Import)
+            {
+                Upload =
+                    """{ "users": [{"username":"carl","proxies":{"vless":{"id":"0b7e3f0e-6f0a-4a53-9d0c-1f4d2c7a9b11"}}}] }"""u8.ToArray(),
+                Contains = """ "imported":1 """.Trim(),
+            },
+            new(UserOperations.Import, Error: "400 invalid_request") { Upload = "no panel"u8.ToArray() },
+        ];
 }
