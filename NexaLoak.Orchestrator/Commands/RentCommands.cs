@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Globalization;
-using System.Text.Json;
 using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Contracts;
 
@@ -83,32 +82,22 @@ internal static class RentCommands
         string lastNote = "";
         while (true)
         {
-            JsonElement progress = JsonElement.Parse(
-                await node.GetAsync($"machines/{Uri.EscapeDataString(order)}?json=true", cancellationToken));
-            if (!progress.TryGetProperty("events", out JsonElement events))
+            var progress = OrderProgress.Parse(await node.GetAsync($"machines/{Uri.EscapeDataString(order)}?json=true", cancellationToken));
+            foreach (string line in progress.Lines.Skip(shown))
             {
-                // Success would tell a script that the server is ready.
-                throw new OperatorException($"{Ordered} Upgrade the node to follow an order with this command.");
-            }
-
-            foreach (JsonElement step in events.EnumerateArray().Skip(shown))
-            {
-                double seconds = step.GetProperty("elapsedSeconds").GetDouble();
-                await output.WriteLineAsync(string.Create(
-                    CultureInfo.InvariantCulture, $"{seconds,6:0.0} s  {step.GetProperty("server")}: {step.GetProperty("description")}"));
+                await output.WriteLineAsync(line);
                 shown++;
             }
 
-            if (progress.GetProperty("note").GetString() is { } note && note != lastNote)
+            if (progress.Note.Length > 0 && progress.Note != lastNote)
             {
-                lastNote = note;
-                await output.WriteLineAsync($"          {note}");
+                lastNote = progress.Note;
+                await output.WriteLineAsync($"          {lastNote}");
             }
 
-            string? state = progress.GetProperty("state").GetString();
-            if (state != OrderResponse.InProgress)
+            if (progress.State != OrderResponse.InProgress)
             {
-                return state == OrderResponse.Done ? 0 : GivenUp;
+                return progress.State == OrderResponse.Done ? 0 : GivenUp;
             }
 
             await Task.Delay(Interval, cancellationToken);

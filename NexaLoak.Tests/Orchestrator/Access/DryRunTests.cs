@@ -156,7 +156,8 @@ public sealed partial class DryRunTests
             "/api/v1/users/edit" => "name=anna&note=x",
             "/api/v1/countries/de" => "most=3",
             _ when path.Contains("/users/", StringComparison.Ordinal) => "name=anna&days=0",
-            _ => "server=n1&minutes=5&text=x&address=127.0.0.9&url=http://127.0.0.1:9/",
+            _ => "server=n1&minutes=5&text=x&address=127.0.0.9&url=http://127.0.0.1:9/&name=x&key=x&ms=1&from=n1&to=any"
+                + "&version=9.9.9&architecture=amd64&authority=https://127.0.0.1:9/",
         };
         return $"{path}?{query}&dryRun=true";
     }

@@ -11,14 +11,11 @@ namespace NexaLoak.Tests.Orchestrator.Api;
 public sealed class RequestValidationTests
 {
     private EmbeddedFleet _fleet = null!;
-    private ApiClient _api = null!;
+
+    private ApiClient Api => _fleet.Connect();
 
     [OneTimeSetUp]
-    public async Task StartAsync()
-    {
-        _fleet = await EmbeddedFleet.StartAsync();
-        _api = _fleet.Connect();
-    }
+    public async Task StartAsync() => _fleet = await EmbeddedFleet.StartAsync();
 
     [OneTimeTearDown]
     public async Task StopAsync() => await _fleet.DisposeAsync();
@@ -45,7 +42,7 @@ public sealed class RequestValidationTests
     [TestCase("", "400 invalid_request", "required")]
     public async Task A_wrong_body_is_refused_with_its_cause(string body, string outcome, string cause)
     {
-        ApiReply reply = await _api.V2Async("POST", "users", body);
+        ApiReply reply = await Api.V2Async("POST", "users", body);
 
         Assert.That(reply.Outcome, Is.EqualTo(outcome));
         Assert.That((string?)reply.Json["detail"], Does.Contain(cause));
@@ -64,7 +61,7 @@ public sealed class RequestValidationTests
     [TestCase("GET", "nothing", "404 not_found")]
     [TestCase("PUT", "users", "405 method_not_allowed")]
     public async Task A_wrong_URL_gets_problem_details(string method, string path, string outcome) =>
-        Assert.That((await _api.V2Async(method, path)).Outcome, Is.EqualTo(outcome));
+        Assert.That((await Api.V2Async(method, path)).Outcome, Is.EqualTo(outcome));
 
     [Test]
     public async Task Every_operation_refuses_an_unknown_field_and_an_unknown_parameter()
@@ -72,11 +69,11 @@ public sealed class RequestValidationTests
         foreach (ApiOperation operation in _fleet.Operations)
         {
             string path = string.Join('/', operation.Route.Path.Split('/').Skip(1).Select(part => part[0] == '{' ? "1" : part));
-            Assert.That((await _api.V2Async(operation.Route.Method, $"{path}?surplus=1")).Outcome, Is.EqualTo("400 unknown_field"), path);
+            Assert.That((await Api.V2Async(operation.Route.Method, $"{path}?surplus=1")).Outcome, Is.EqualTo("400 unknown_field"), path);
             if (operation.MaxUploadBytes is null)
             {
                 Assert.That(
-                    (await _api.V2Async(operation.Route.Method, path, """{"surplus":1}""")).Outcome,
+                    (await Api.V2Async(operation.Route.Method, path, """{"surplus":1}""")).Outcome,
                     Is.EqualTo("400 unknown_field"),
                     path
                 );
@@ -89,25 +86,25 @@ public sealed class RequestValidationTests
     {
         byte[] withMark = [.. Encoding.UTF8.Preamble, .. """{ "name": "märz" }"""u8];
 
-        Assert.That((await _api.SendAsync("POST", "api/v2/users?dryRun=true", withMark)).Outcome, Is.EqualTo("201"));
+        Assert.That((await Api.SendAsync("POST", "api/v2/users?dryRun=true", withMark)).Outcome, Is.EqualTo("201"));
         Assert.That(
-            (await _api.SendAsync("POST", "api/v2/users", Encoding.Latin1.GetBytes("""{ "name": "märz" }"""))).Status,
+            (await Api.SendAsync("POST", "api/v2/users", Encoding.Latin1.GetBytes("""{ "name": "märz" }"""))).Status,
             Is.EqualTo(400)
         );
-        Assert.That((await _api.SendAsync("POST", "api/v2/users", new byte[(8 << 20) + 1])).Outcome, Is.EqualTo("413 request_too_large"));
+        Assert.That((await Api.SendAsync("POST", "api/v2/users", new byte[(8 << 20) + 1])).Outcome, Is.EqualTo("413 request_too_large"));
     }
 
     [Test]
     public async Task Pages_miss_no_item_when_earlier_ones_are_removed()
     {
         string[] names = ["B", "c", "d/1", "e?", "я"];
-        await Task.WhenAll(names.Select(name => _api.V2Async("POST", "users", $$"""{ "name": "{{name}}" }""")));
+        await Task.WhenAll(names.Select(name => Api.V2Async("POST", "users", $$"""{ "name": "{{name}}" }""")));
         List<string> seen = [];
         for (string? cursor = ""; cursor is not null; )
         {
-            ApiReply page = await _api.V2Async("GET", $"users?limit=2&cursor={cursor}");
+            ApiReply page = await Api.V2Async("GET", $"users?limit=2&cursor={cursor}");
             seen.AddRange(page.Json["items"]!.AsArray().Select(user => (string)user!["name"]!));
-            Assert.That((await _api.V2Async("DELETE", $"users/{Uri.EscapeDataString(seen[^1])}")).Status, Is.EqualTo(200));
+            Assert.That((await Api.V2Async("DELETE", $"users/{Uri.EscapeDataString(seen[^1])}")).Status, Is.EqualTo(200));
             cursor = (string?)page.Json["nextCursor"];
         }
 

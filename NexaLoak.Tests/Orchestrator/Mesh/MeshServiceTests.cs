@@ -1,6 +1,5 @@
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Compatibility.ApiV1;
-using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Mesh;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Mesh;

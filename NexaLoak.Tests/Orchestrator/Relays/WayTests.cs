@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using NexaLoak.Orchestrator.Compatibility.P2prc;
-using NexaLoak.Orchestrator.Features.Relays;
 using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Fleet;

@@ -4,7 +4,6 @@ using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Compatibility.ApiV1;
 using NexaLoak.Orchestrator.Contracts;
-using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Membership.Versions;
 using NexaLoak.Orchestrator.Features.Membership.Voting;
 using NexaLoak.Orchestrator.Features.Upgrades;

@@ -1,5 +1,4 @@
 using System.Text;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Api.Operator;
 
@@ -13,12 +12,6 @@ internal sealed class ApiResult(string text, Func<JsonNode>? data = null, int st
 {
     /// <summary>The stable code of an error.</summary>
     public string? Code { get; init; }
-
-    /// <summary>A response that is JSON in both forms.</summary>
-    public static ApiResult Json(string json) => new(json, () => JsonNode.Parse(json, documentOptions: _asPeopleWrite)!);
-
-    // Operators' documents may have comments.
-    private static readonly JsonDocumentOptions _asPeopleWrite = new() { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true };
 
     /// <inheritdoc/>
     public Task ExecuteAsync(HttpContext httpContext)

@@ -13,7 +13,6 @@ using NexaLoak.Orchestrator.Fleet.Countries;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Traffic;
-using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Compatibility.ExitController;
 
