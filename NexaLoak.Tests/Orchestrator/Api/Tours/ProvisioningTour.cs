@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.DependencyInjection;
 using NexaLoak.Orchestrator.Api.Pipeline;
+using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Certificates;
 using NexaLoak.Orchestrator.Features.Countries;
 using NexaLoak.Orchestrator.Features.Dns;
@@ -11,6 +12,7 @@ using NexaLoak.Orchestrator.Features.Traffic;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
+using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Tests.Orchestrator.Api.Tours;
@@ -47,7 +49,7 @@ internal sealed class ProvisioningTour : ITour
         }
         """;
 
-    public IEnumerable<TourStep> Steps(EmbeddedFleet fleet) => Countries().Concat(Names()).Concat(Vpn(fleet)).Concat(Clouds(fleet));
+    public IEnumerable<TourStep> Steps(EmbeddedFleet fleet) => Countries().Concat(Names()).Concat(Renewal(fleet)).Concat(Vpn(fleet)).Concat(Clouds(fleet));
 
     private static IEnumerable<TourStep> Countries() =>
         [
@@ -74,8 +76,17 @@ internal sealed class ProvisioningTour : ITour
             new(CertificateOperations.Get) { Contains = "\"expiresAt\":null" },
             new(CertificateOperations.Issue, """{ "authority": "http://127.0.0.1/" }""", Invalid) { IsDryRunOnly = true },
             new(CertificateOperations.Issue, """{ "authority": "https://127.0.0.1/" }""") { IsDryRunOnly = true, Contains = "127.0.0.1" },
-            new(CertificateOperations.StopRenewal),
+            new(CertificateOperations.StopRenewal, Error: Conflict),
         ];
+
+    private static IEnumerable<TourStep> Renewal(EmbeddedFleet fleet)
+    {
+        // Should the controller try to renew meanwhile, it only reaches the test's emulator.
+        var authority = new Uri($"https://{fleet.Cloudflare.ApiBaseAddress.Authority}/");
+        IFleetSecrets secrets = fleet.Node.Services.GetRequiredService<IFleetSecrets>();
+        Task set = secrets.SetAsync(SecretNames.Acme, CertificateAccount.Create(authority, "").ToString(), "test", default);
+        yield return new(CertificateOperations.StopRenewal) { After = () => set.IsCompletedSuccessfully, Contains = "\"renewedBy\":null" };
+    }
 
     private static IEnumerable<TourStep> Vpn(EmbeddedFleet fleet)
     {
