@@ -12,7 +12,4 @@ internal sealed record Principal(string Name, Scopes Scopes)
 
     /// <summary>Whether the caller has one of these scopes.</summary>
     public bool May(Scopes needed) => (Scopes & (needed | Scopes.Admin)) != 0;
-
-    // TEMPORARY
-    public static ValueTask<Principal?> BindAsync(HttpContext context) => ValueTask.FromResult(context.Features.Get<Principal>());
 }

@@ -55,9 +55,6 @@ internal sealed class FleetRequests(FleetState state, FleetProposer proposer, Ti
             ? Task.FromResult(holds(simulated))
             : state.WaitAsync(holds, limit, cancellationToken);
 
-    // TEMPORARY
-    public void Try(Command command) => Checked(FleetCommands.Apply(state.View.Fleet, command, committedTerm: 0).Reply);
-
     /// <summary>Has a command carried out.</summary>
     /// <exception cref="OperatorException">It was refused, or no leader took it in time.</exception>
     public Task<CommandReply> SendAsync(Command command, CancellationToken cancellationToken) => SendAsync(command, DefaultTimeout, cancellationToken);

@@ -7,13 +7,26 @@ internal static class ApiV1Routes
 {
     private static IEnumerable<V1Route> All =>
     [
+        .. AccessV1.Routes,
+        .. AlertsV1.Routes,
+        .. AnnouncementsV1.Routes,
+        .. BackupsV1.Routes,
+        .. BansV1.Routes,
         .. CertificatesV1.Routes,
+        .. ControlChannelV1.Routes,
         .. CountriesV1.Routes,
         .. DnsV1.Routes,
         .. EdgeV1.Routes,
+        .. GuestsV1.Routes,
+        .. LeavingV1.Routes,
+        .. MeshV1.Routes,
         .. ProvisioningV1.Routes,
+        .. RelaysV1.Routes,
+        .. SecretsV1.Routes,
         .. SpeedV1.Routes,
+        .. StatusV1.Routes,
         .. TrafficV1.Routes,
+        .. UpgradesV1.Routes,
         .. UsersV1.Routes,
         .. VpnV1.Routes,
     ];
