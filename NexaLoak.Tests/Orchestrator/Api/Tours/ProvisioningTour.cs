@@ -49,7 +49,8 @@ internal sealed class ProvisioningTour : ITour
         }
         """;
 
-    public IEnumerable<TourStep> Steps(EmbeddedFleet fleet) => Countries().Concat(Names()).Concat(Renewal(fleet)).Concat(Vpn(fleet)).Concat(Clouds(fleet));
+    public IEnumerable<TourStep> Steps(EmbeddedFleet fleet) =>
+        Countries().Concat(Names()).Concat(Renewal(fleet)).Concat(Vpn(fleet)).Concat(Clouds(fleet));
 
     private static IEnumerable<TourStep> Countries() =>
         [
