@@ -29,7 +29,7 @@ internal sealed class SimulatorTests
     /// A voter whose log the new leader had cut, and which got that leader's request for its vote once more: a false alarm; the last acknowledgements of a
     /// slow node, counted as traffic of an idle cluster: another; bad luck in seven elections: a third; a spare that had been told of
     /// a change which came to nothing: a fourth; old reports of gaps in a snapshot, each of which had
-    /// everything sent again: a bug.
+    /// everything sent again: a bug. The last two are false alarms: a paused leader completes a transfer after the faults.
     /// </summary>
     [TestCase(10_084_467UL, 20_000_000)]
     [TestCase(20_028_093UL, 20_000_000)]
@@ -37,6 +37,8 @@ internal sealed class SimulatorTests
     [TestCase(20_095_348UL, 20_000_000)]
     [TestCase(30_247_042UL, 20_000_000)]
     [TestCase(32_977_140UL, 20_000_000)]
+    [TestCase(60_015_712UL, 10_000_000)]
+    [TestCase(60_077_991UL, 10_000_000)]
     public void A_seed_that_failed_in_a_campaign_holds(ulong seed, long duration)
     {
         var counters = new long[Enum.GetValues<Occurrence>().Length];

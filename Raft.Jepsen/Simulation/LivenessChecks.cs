@@ -75,7 +75,10 @@ internal sealed class LivenessChecks(World world, Agreement agreement, PlainClie
             (_probe > 0 && world.Committed.LastIndex >= _probe) || timeouts < CommitWithin + Patience + BacklogTimeouts,
             "L2 a commit",
             $"a new command is not committed {timeouts} election timeouts after the faults");
-        bool converged = leader is not null && world.Committed.LastIndex >= _probe && agreement.IsReachedUnder(leader);
+
+        // A transfer that was requested during the faults can outlast them on a paused leader. Its election is not needless.
+        bool converged = leader is { Core.TransferTarget.IsNone: true }
+            && world.Committed.LastIndex >= _probe && agreement.IsReachedUnder(leader);
         Demand(
             converged || timeouts < CommitWithin + Patience + BacklogTimeouts,
             "L3 one state",
