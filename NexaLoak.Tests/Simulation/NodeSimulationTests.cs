@@ -22,6 +22,10 @@ internal sealed class NodeSimulationTests
         Assert.That(Enum.GetValues<NodeOccurrence>().Where(occurrence => runs.All(run => run.Occurrences[(int)occurrence] == 0)), Is.Empty);
     }
 
+    [TestCase(7_005_987UL, Description = "A leader with a wrong clock knows no clock of the incoming voters.")]
+    public void A_seed_that_failed_in_a_campaign_holds(ulong seed)
+        => Assert.That(new NodeRun(seed, NodeMutant.None).Run(Duration).Failure, Is.Null);
+
     [Test]
     public void A_seed_replays_identically([Range(0, 3)] int seed)
     {

@@ -12,7 +12,7 @@ namespace Raft.Core.Node;
 /// <param name="core">The node's core.</param>
 /// <param name="machine">The node's state machine.</param>
 /// <param name="time">The node's clocks.</param>
-/// <param name="reportLifetime">How long a peer's report of its clock counts.</param>
+/// <param name="reportLifetime">How long a peer's report of its clock counts towards a majority.</param>
 internal sealed class ClusterClock(RaftCore core, ITimedStateMachine machine, TimeProvider time, TimeSpan reportLifetime)
 {
     private const double CatchUpRate = 0.9;
@@ -21,15 +21,17 @@ internal sealed class ClusterClock(RaftCore core, ITimedStateMachine machine, Ti
     private readonly List<ulong> _clocks = [];
     private (ulong Time, long At) _floor = (0, time.GetTimestamp());
 
-    private ulong WallClock => (ulong)Math.Max(1, time.GetUtcNow().ToUnixTimeMilliseconds());
+    public static bool CarriesClock(in Message message) => message.Type is MessageType.HeartbeatResponse or MessageType.VoteResponse;
 
-    public Message Attach(in Message message) => CarriesClock(message) ? message with { WallClock = WallClock } : message;
+    public static ulong WallClock(TimeProvider time) => (ulong)Math.Max(1, time.GetUtcNow().ToUnixTimeMilliseconds());
 
+    /// <summary>Learners' clocks are kept too, so that they are known from the moment of a promotion.</summary>
     public void Observe(in Message message)
     {
-        if (CarriesClock(message) && message.WallClock is > 0 and <= long.MaxValue && core.Configuration.IsVoter(message.From))
+        if (CarriesClock(message) && message.WallClock is > 0 and <= long.MaxValue && core.Configuration.Contains(message.From))
         {
             _reports[message.From] = (message.WallClock, time.GetTimestamp());
+            ForgetFormerMembers();
         }
     }
 
@@ -38,19 +40,41 @@ internal sealed class ClusterClock(RaftCore core, ITimedStateMachine machine, Ti
     public ReadOnlyMemory<byte> Stamp(ReadOnlyMemory<byte> command)
     {
         long now = time.GetTimestamp();
-        return machine.WithTime(command, Math.Max(MajorityTime(now), Floor(now)));
+        return machine.WithTime(command, Math.Max(ClusterTime(now), Floor(now)));
     }
 
-    private static bool CarriesClock(in Message message) => message.Type is MessageType.HeartbeatResponse or MessageType.VoteResponse;
+    /// <summary>Runs only after a member's report, so that a leader which has had another clock is never left with its own alone.</summary>
+    private void ForgetFormerMembers()
+    {
+        foreach (NodeId peer in _reports.Keys)
+        {
+            if (!core.Configuration.Contains(peer))
+            {
+                _reports.Remove(peer);
+            }
+        }
+    }
 
-    /// <summary>With fewer clocks than a majority, the earliest of them.</summary>
-    private ulong MajorityTime(long now)
+    /// <summary>A joint configuration needs a majority of each half. Without enough recent reports, the earliest known clock counts.</summary>
+    private ulong ClusterTime(long now)
+    {
+        ulong own = WallClock(time);
+        ClusterConfiguration configuration = core.Configuration;
+        ulong? incoming = MajorityTime(configuration.VoterSpan, own, now);
+        ulong? outgoing = configuration.IsJoint ? MajorityTime(configuration.OutgoingSpan, own, now) : incoming;
+        return incoming is { } first && outgoing is { } second ? Math.Min(first, second) : EarliestTime(own, now);
+    }
+
+    private ulong? MajorityTime(ReadOnlySpan<NodeId> voters, ulong own, long now)
     {
         _clocks.Clear();
-        _clocks.Add(WallClock);
-        foreach (NodeId voter in core.Configuration.VoterSpan)
+        foreach (NodeId voter in voters)
         {
-            if (_reports.TryGetValue(voter, out (ulong Clock, long At) report)
+            if (voter == core.Id)
+            {
+                _clocks.Add(own);
+            }
+            else if (_reports.TryGetValue(voter, out (ulong Clock, long At) report)
                 && time.GetElapsedTime(report.At, now) is var age && age <= reportLifetime)
             {
                 _clocks.Add(report.Clock + (ulong)age.TotalMilliseconds);
@@ -58,7 +82,20 @@ internal sealed class ClusterClock(RaftCore core, ITimedStateMachine machine, Ti
         }
 
         _clocks.Sort();
-        return _clocks[Math.Max(0, _clocks.Count - Math.Max(2, MajorityQuorum.Size(core.Configuration.Voters.Count)))];
+        int majority = MajorityQuorum.Size(voters.Length);
+        return _clocks.Count >= majority ? _clocks[^majority] : null;
+    }
+
+    /// <summary>Reports of any age count here: they can only hold the time back, and the votes that elected this node brought some.</summary>
+    private ulong EarliestTime(ulong own, long now)
+    {
+        ulong earliest = own;
+        foreach ((ulong clock, long at) in _reports.Values)
+        {
+            earliest = Math.Min(earliest, clock + (ulong)time.GetElapsedTime(at, now).TotalMilliseconds);
+        }
+
+        return earliest;
     }
 
     private ulong Floor(long now)

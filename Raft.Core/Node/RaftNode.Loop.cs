@@ -329,7 +329,12 @@ public sealed partial class RaftNode
 
     private void Send(Message message)
     {
-        message = _clock?.Attach(message) ?? message;
+        // A witness may have any state machine, and may be the only other voter that its leader hears.
+        if (ClusterClock.CarriesClock(message) && (_clock is not null || _core.Configuration.IsWitness(Id)))
+        {
+            message = message with { WallClock = ClusterClock.WallClock(_time) };
+        }
+
         message = _identity is null ? message : message with { Identity = _identity.IdentityFor(message.To, _mailbox.Persisted) };
         _metrics.OnSent(message.Type);
         _transport.Send(message);
