@@ -45,6 +45,28 @@ internal sealed class LeaseTests
     }
 
     [Test]
+    public void A_lease_ends_when_the_voter_that_promised_it_is_replaced()
+    {
+        RaftOptions without = Leases with { LeaseReads = false };
+        TestCluster cluster = Ready(new TestCluster(3, learners: 1, id => id <= 2 ? Leases : without, seed: 0)).Elect(1).Pass(2);
+        Assert.That(cluster[1].Core.TryLeaseRead(out _), Is.True);
+
+        cluster.Change(1, ConfigurationChange.Empty.AddVoter(new NodeId(4)).Remove(new NodeId(2)));
+        cluster.Pass(2);
+
+        Assert.That(cluster[1].Core.Configuration.ToString(), Is.EqualTo("(1 3 4)"));
+        Assert.That(cluster[1].Core.TryLeaseRead(out _), Is.False, "nodes 3 and 4 may elect a leader at any time");
+    }
+
+    [Test]
+    public void The_new_voters_renew_the_lease()
+    {
+        TestCluster cluster = Elected(out _);
+        cluster.Change(1, ConfigurationChange.Empty.Remove(new NodeId(3)));
+        Assert.That(cluster.Pass(2)[1].Core.TryLeaseRead(out _), Is.True);
+    }
+
+    [Test]
     public void H6_a_lease_counts_from_the_start_of_the_round_and_is_shortened_by_the_drift()
     {
         TestCluster cluster = Elected(out long now);

@@ -23,6 +23,7 @@ internal sealed class NodeSimulationTests
     }
 
     [TestCase(7_005_987UL, Description = "A leader with a wrong clock knows no clock of the incoming voters.")]
+    [TestCase(8_009_192UL, Description = "The only follower that promised a lease is replaced.")]
     public void A_seed_that_failed_in_a_campaign_holds(ulong seed)
         => Assert.That(new NodeRun(seed, NodeMutant.None).Run(Duration).Failure, Is.Null);
 

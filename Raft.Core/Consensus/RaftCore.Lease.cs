@@ -10,7 +10,7 @@ namespace Raft.Core.Consensus;
 //   - A crash forgets the promise, so a node that starts acts as if it had made one just then.
 //   - Two majorities share a member, of both halves in a joint configuration; so no other leader is elected until that time has passed on its clock. The
 //     lease is the time that a majority has promised in its answers, counted from the start of the round on the leader's clock and
-//     shortened by how much faster the other clock may run.
+//     shortened by how much faster the other clock may run. It ends with the configuration whose majority promised it.
 //   - The one exception is a campaign that the leader itself asks for. It reads by lease neither during a transfer nor ever again in a term in which it sent
 //     TimeoutNow: the message may arrive at any time. Its target's votes count in the next term only, so no later leader is affected.
 public sealed partial class RaftCore

@@ -100,6 +100,9 @@ public sealed partial class RaftCore
     private LogId AppendConfiguration(ClusterConfiguration configuration)
     {
         LogId id = WriteConfiguration(configuration);
+
+        // A majority of the new voters may have promised less, or nothing. The next round renews the lease with their promises.
+        _leaseEnd = long.MinValue;
         TraceAppend(RaftTraceEvent.ChangeConf);
         _trace?.OnEvent(this, RaftTraceEvent.ApplyConfChange);
         FollowMembers();
