@@ -55,7 +55,7 @@ internal sealed class ClusterClock(RaftCore core, ITimedStateMachine machine, Ti
         }
     }
 
-    /// <summary>A joint configuration needs a majority of each half. Without enough recent reports, the earliest known clock counts.</summary>
+    /// <summary>A joint configuration needs a majority of each half. Without one, the earliest known clock counts.</summary>
     private ulong ClusterTime(long now)
     {
         ulong own = WallClock(time);
@@ -86,7 +86,7 @@ internal sealed class ClusterClock(RaftCore core, ITimedStateMachine machine, Ti
         return _clocks.Count >= majority ? _clocks[^majority] : null;
     }
 
-    /// <summary>Reports of any age count here: they can only hold the time back, and the votes that elected this node brought some.</summary>
+    /// <summary>Reports of any age count: they can only hold the time back, and the leader has some from its votes.</summary>
     private ulong EarliestTime(ulong own, long now)
     {
         ulong earliest = own;
