@@ -21,6 +21,9 @@ internal sealed record OrderProgress(string State, string Note, IReadOnlyList<st
         return new OrderProgress(lines[0] == "goes on" ? OrderResponse.InProgress : lines[0], lines[1], lines[2..]);
     }
 
-    private static string Describe(JsonElement step) => string.Create(
-        CultureInfo.InvariantCulture, $"{step.GetProperty("elapsedSeconds").GetDouble(),6:0.0} s  {step.Text("server")}: {step.Text("description")}");
+    private static string Describe(JsonElement step) =>
+        string.Create(
+            CultureInfo.InvariantCulture,
+            $"{step.GetProperty("elapsedSeconds").GetDouble(), 6:0.0} s  {step.Text("server")}: {step.Text("description")}"
+        );
 }
