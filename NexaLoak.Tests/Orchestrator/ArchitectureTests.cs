@@ -45,6 +45,7 @@ public sealed partial class ArchitectureTests
     {
         ["Features.Mesh"] = ["Compatibility.EtherGuard"],
         ["Features.Monitoring.Speed"] = ["Features.Subscriptions", "Features.Users", "Features.Vpn"],
+        ["Features.Relays"] = ["Compatibility.P2prc"],
         ["Features.Subscriptions"] = ["Compatibility.Panels", "Features.Traffic", "Features.Users", "Features.Vpn"],
         ["Features.Traffic"] = ["Features.Vpn"],
         ["Features.Users"] = ["Compatibility.Panels", "Features.Subscriptions", "Features.Traffic", "Features.Vpn"],

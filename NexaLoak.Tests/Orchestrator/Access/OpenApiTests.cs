@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using NexaLoak.Tests.Orchestrator.Api;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Access;
@@ -34,18 +35,15 @@ public sealed class OpenApiTests
     [Test]
     public async Task Responses_about_users_have_the_described_fields()
     {
-        JsonNode paths = (await _node.CallAsync("GET", "openapi.json"))["paths"]!;
+        JsonNode document = await _node.CallAsync("GET", "openapi.json"), paths = document["paths"]!;
         foreach (string path in (string[])["users/add", "users/edit", "users/renew", "users/reset", "users/one", "users", "users/remove"])
         {
             (string method, JsonNode? operation) = paths[$"/api/v1/{path}"]!.AsObject().Single();
             JsonNode schema = operation!["responses"]!["200"]!["content"]!["application/json"]!["schema"]!;
             string query = path == "users/renew" ? "name=anna&days=0" : "name=anna&note=x";
             JsonNode response = await _node.CallAsync(method.ToUpperInvariant(), $"{path}?{query}");
-            (schema, response) = response is JsonArray list ? (schema["items"]!, list[0]!) : (schema, response);
-
-            Assert.That(Keys(response), Is.Not.Empty.And.SubsetOf(Keys(schema["properties"]!)), path);
+            Assert.That(response.ToJsonString(), Does.Contain("anna"), path);
+            Assert.That(new SchemaCheck(document).Errors(schema, response), Is.Empty, path);
         }
     }
-
-    private static string[] Keys(JsonNode json) => [.. json.AsObject().Select(member => member.Key)];
 }

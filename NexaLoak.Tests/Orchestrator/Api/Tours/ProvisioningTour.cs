@@ -50,7 +50,7 @@ internal sealed class ProvisioningTour : ITour
         """;
 
     public IEnumerable<TourStep> Steps(EmbeddedFleet fleet) =>
-        Countries().Concat(Names()).Concat(Renewal(fleet)).Concat(Vpn(fleet)).Concat(Clouds(fleet));
+        Countries().Concat(Names(fleet)).Concat(Renewal(fleet)).Concat(Vpn(fleet)).Concat(Clouds(fleet));
 
     private static IEnumerable<TourStep> Countries() =>
         [
@@ -65,19 +65,23 @@ internal sealed class ProvisioningTour : ITour
             new(CountryOperations.Delete, """{ "country": "de" }""", NotFound),
         ];
 
-    private static IEnumerable<TourStep> Names() =>
+    private static IEnumerable<TourStep> Names(EmbeddedFleet fleet) =>
         [
             new(DnsOperations.ListUnmanaged),
             new(DnsOperations.Adopt),
             new(DnsOperations.SetCdnName, """{ "name": "No Name" }""", Invalid),
             new(DnsOperations.SetCdnName, """{ "name": "cdn.example.com" }"""),
             new(DnsOperations.SetCdnName, """{ "name": "cdn2.example.com" }""", Conflict),
-            new(DnsOperations.Retire, """{ "name": "cdn.example.com", "leaveRecords": true }""") { Contains = "forgotten" },
+            new(DnsOperations.Retire, """{ "name": "cdn.example.com", "leaveRecords": true }""")
+            {
+                After = () => fleet.State.Names.IsKnown("vpn.example.com"),
+                Contains = "forgotten",
+            },
             new(DnsOperations.Retire, """{ "name": "other.example.com" }""", NotFound),
             new(CertificateOperations.Get) { Contains = "\"expiresAt\":null" },
             new(CertificateOperations.Issue, """{ "authority": "http://127.0.0.1/" }""", Invalid) { IsDryRunOnly = true },
             new(CertificateOperations.Issue, """{ "authority": "https://127.0.0.1/" }""") { IsDryRunOnly = true, Contains = "127.0.0.1" },
-            new(CertificateOperations.StopRenewal, Error: Conflict),
+            new(CertificateOperations.StopRenewal, Error: NotFound),
         ];
 
     private static IEnumerable<TourStep> Renewal(EmbeddedFleet fleet)
