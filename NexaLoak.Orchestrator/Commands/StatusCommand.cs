@@ -97,6 +97,11 @@ internal static class StatusCommand
             return (new StatusClient(Patience, token: RemoteNode.Token), named);
         }
 
+        if (arguments.GetValue(LocalNode.Config) is null && RemoteNode.FromEnvironment() is { } remote)
+        {
+            return (new StatusClient(Patience, token: remote.Token), remote.Api);
+        }
+
         NodeConfiguration node = LocalNode.Read(arguments);
         return node.ApiTls is null && node.IsApiOpen
             ? (new StatusClient(Patience), new Uri($"http://{node.Api}/"))

@@ -6,14 +6,15 @@ namespace NexaLoak.Orchestrator.Contracts;
 /// <summary>The fields of a user that a caller can set.</summary>
 internal sealed record UserRequest(
     string Name,
-    [property: Description("When access ends. Null for never. Setting it ends an on-hold period.")] DateTimeOffset? ExpiresAt = null,
+    [property: Description("When access ends. Null for never. Sending it, even as null, ends an on-hold period.")]
+        DateTimeOffset? ExpiresAt = null,
     [property: Description("Duration of access, counted from the first connection. Null for none.")] double? HoldSeconds = null,
-    bool? Enabled = null,
+    [property: Description("Must not be null.")] bool? Enabled = null,
     [property: Description("Traffic limit per period. Null or 0 for unlimited.")] ulong? QuotaBytes = null,
-    [property: Description("Length of the quota period. Null or 0 for a period that never ends.")] uint? ResetDays = null,
+    [property: Description("Length of the quota period, at most 3660. Null or 0 for a period that never ends.")] uint? ResetDays = null,
     [property: Description("Maximum number of addresses connected at once. Null or 0 for unlimited.")] uint? MaxDevices = null,
     IReadOnlyList<string>? Groups = null,
-    string? Note = null
+    [property: Description("At most 512 characters. Null for an empty note.")] string? Note = null
 ) : PatchRequest;
 
 internal sealed record ListUsersRequest(

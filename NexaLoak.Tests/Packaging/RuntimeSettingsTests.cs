@@ -8,9 +8,9 @@ namespace NexaLoak.Tests.Packaging;
 [Parallelizable(ParallelScope.All)]
 public sealed class RuntimeSettingsTests
 {
-    [TestCase("NexaLoak.Orchestrator", "nexaloak")]
-    [TestCase("docs/samples/KeyValue", "KeyValue")]
-    public void A_node_leaves_memory_and_processors_to_others(string project, string program)
+    [TestCase("NexaLoak.Orchestrator", "nexaloak", 8)]
+    [TestCase("docs/samples/KeyValue", "KeyValue", 16)]
+    public void A_node_leaves_memory_and_processors_to_others(string project, string program, int gen0MiB)
     {
         string path = Path.Combine(Repository.Root, project, "bin", Repository.Configuration, "net10.0", $"{program}.runtimeconfig.json");
         using JsonDocument settings = JsonDocument.Parse(File.ReadAllText(path));
@@ -19,7 +19,7 @@ public sealed class RuntimeSettingsTests
         using (Assert.EnterMultipleScope())
         {
             Assert.That(properties.GetProperty("System.GC.Server").GetBoolean(), Is.False);
-            Assert.That(properties.GetProperty("System.GC.Gen0MaxBudget").GetInt64(), Is.EqualTo(16 << 20));
+            Assert.That(properties.GetProperty("System.GC.Gen0MaxBudget").GetInt64(), Is.EqualTo(gen0MiB << 20));
             Assert.That(properties.GetProperty("System.Threading.ThreadPool.UnfairSemaphoreSpinLimit").GetInt32(), Is.EqualTo(12));
         }
     }

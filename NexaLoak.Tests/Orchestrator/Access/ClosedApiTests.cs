@@ -43,6 +43,8 @@ public sealed class ClosedApiTests
         Assert.That(drained.ExitCode, Is.Zero, string.Join('\n', drained.Errors));
         ProgramResult status = await FromElsewhereAsync($"SSL_CERT_FILE={certificate}", "status", "--api", api.ToString());
         Assert.That(string.Join('\n', status.Output), Does.Contain("drained"), string.Join('\n', status.Errors));
+        status = await FromElsewhereAsync($"SSL_CERT_FILE={certificate}", "status");
+        Assert.That(string.Join('\n', status.Output), Does.Contain("drained"), string.Join('\n', status.Errors));
 
         async Task<ProgramResult> FromElsewhereAsync(string trust, params string[] arguments)
         {

@@ -88,7 +88,8 @@ public sealed partial class DryRunTests
         AssertDryAsync(path => _node.SendAsync("POST", path, new MultipartFormDataContent { { new StringContent("true"), "dryRun" } }));
 
     [Test]
-    public Task A_flag_in_a_header_counts() => AssertDryAsync(path => _node.SendAsync("POST", path, null, ("X-Dry-Run", "true")));
+    public Task A_flag_in_a_header_counts([Values("X-Dry-Run", "Nexaloak-Dry-Run")] string header) =>
+        AssertDryAsync(path => _node.SendAsync("POST", path, null, (header, "true")));
 
     [TestCase("dryRun=ture", "")]
     [TestCase("dryRun=false&dryRun=true", "")]

@@ -21,6 +21,7 @@ public sealed class StrictParameterTests
             ("users/edit?name=anna", "off=true", "off"), ("countries/de?max=3", "", "max"),
             ("users/add?name=bob&data_limit=5", "", "data_limit"), ("users/add?name=bob&days=30", "", "days"),
             ("users/edit?name=anna&quotaBytes=9", "", "quotaBytes"), ("users/edit?name=anna&mostDevices=2", "", "mostDevices"),
+            ("users/add?name=bob&quota=", "", "quota"),
             ("users/add?name=bob", "{expire:5}", "expire"), ("tokens/bot?expires=30", "", "expires"), ("join-token?ttl=5", "", "ttl"),
         ];
 

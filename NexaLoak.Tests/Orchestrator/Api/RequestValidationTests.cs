@@ -37,6 +37,7 @@ public sealed class RequestValidationTests
     [TestCase("""{ "name": "\ud800" }""", "400 invalid_request", "JSON")]
     [TestCase("""{ "name": null }""", "400 invalid_request", "required")]
     [TestCase("""{ "name": "a" """, "400 invalid_request", "JSON")]
+    [TestCase("""{ "name": ".." }""", "400 invalid_request", "URL")]
     [TestCase("[]", "400 invalid_request", "object")]
     [TestCase("null", "400 invalid_request", "object")]
     [TestCase("", "400 invalid_request", "required")]
@@ -58,6 +59,7 @@ public sealed class RequestValidationTests
     [TestCase("GET", "users?state=on", "400 invalid_request")]
     [TestCase("POST", "users?name=a", "400 invalid_request")]
     [TestCase("DELETE", "users/a?dryRun=ture", "400 invalid_request")]
+    [TestCase("GET", "users/", "404 not_found")]
     [TestCase("GET", "nothing", "404 not_found")]
     [TestCase("PUT", "users", "405 method_not_allowed")]
     public async Task A_wrong_URL_gets_problem_details(string method, string path, string outcome) =>

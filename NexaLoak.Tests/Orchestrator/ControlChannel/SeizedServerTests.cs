@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using NexaLoak.Tests.Orchestrator.Vpn;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.ControlChannel;
@@ -21,7 +22,9 @@ public sealed class SeizedServerTests
         string file = Path.Combine(fleet.Root, "bot");
         await File.WriteAllTextAsync(file, chat);
         await fleet.CommandAsync(1, "secrets", "set", "bot", "--file", file);
-        await File.WriteAllTextAsync(file, Planted);
+        SiteCertificate.Write(fleet.Root);
+        string site = Path.Combine(fleet.Root, "site");
+        await File.WriteAllLinesAsync(file, [Planted, File.ReadAllText($"{site}.crt"), File.ReadAllText($"{site}.key")]);
         await fleet.CommandAsync(1, "secrets", "set", "domain-tls", "--file", file);
         string user = $"user-{Guid.NewGuid():N}";
         await fleet.CommandAsync(1, "users", "add", user, "--note", user);

@@ -25,6 +25,7 @@ public sealed class PrometheusTests
         using var http = new HttpClient();
         string shown = await http.GetStringAsync(new Uri(files.Api, "metrics"));
         Assert.That(await RunAsync("promtool", shown, "check", "metrics"), Is.Empty, "names follow the conventions");
+        Assert.That(shown, Does.Not.Contain("otel_metric_overflow"), "no instrument has more series than its limit");
 
         string config = Path.Combine(files.Root, "prometheus.yml");
         File.WriteAllText(config, File.ReadAllText(Path.Combine(Files, "prometheus.yml"))

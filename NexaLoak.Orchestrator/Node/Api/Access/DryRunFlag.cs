@@ -9,7 +9,8 @@ internal static class DryRunFlag
     public const string Name = "dryRun";
 
     /// <summary>Whether a name is a spelling of <see cref="Name"/>, such as dry_run, --dry-run or X-Dry-Run.</summary>
-    public static bool IsName(string name) => string.Concat(name.Where(char.IsLetterOrDigit)).ToUpperInvariant() is "DRYRUN" or "XDRYRUN";
+    public static bool IsName(string name) => string.Concat(name.Where(char.IsLetterOrDigit)).ToUpperInvariant()
+        is "DRYRUN" or "XDRYRUN" or "NEXALOAKDRYRUN";
 
     /// <summary>What a value means; <c>null</c> when that is unclear.</summary>
     public static bool? Parse(string? value) => value?.Trim().ToUpperInvariant() switch

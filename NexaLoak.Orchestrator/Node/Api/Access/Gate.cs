@@ -41,6 +41,12 @@ internal sealed class Gate(NodeDescription node, FleetState state, FloodGuard fl
             return admission.IsOpen && node.IsOpen ? next(context) : RefuseStrangerAsync(context);
         }
 
+        // An exit node knows no tokens, so one that is valid at the voters must not lock its holder out of an open route.
+        if (node is { IsExit: true, IsOpen: true } && admission.IsOpen)
+        {
+            return next(context);
+        }
+
         if (!context.Request.IsHttps && !IsLoopback(context))
         {
             return RefuseAsync(context, ApiError.Forbidden, "A token that comes in clear over a network is known to others now: end it. Set api.certificate and api.key, or come through SSH.");
@@ -64,7 +70,8 @@ internal sealed class Gate(NodeDescription node, FleetState state, FloodGuard fl
         Scopes needed = isRead ? admission.Read : admission.Write;
         return !caller.May(needed)
             ? RefuseAsync(context, ApiError.Forbidden, $"The token needs the scope {string.Join(" or ", ScopeWords.Of(needed))}.")
-            : context.Request.ContentLength > admission.MaxRequestBodySize ? RefuseAsync(context, ApiError.TooLarge, "The request is too large.")
+            : context.Request.ContentLength > admission.MaxRequestBodySize
+                ? RefuseAsync(context, ApiError.TooLarge, $"The request is too large. The limit is {admission.MaxRequestBodySize} bytes.")
             : AdmitAsync(context, caller, next);
     }
 

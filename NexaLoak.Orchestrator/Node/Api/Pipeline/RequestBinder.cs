@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Json.Serialization.Metadata;
@@ -70,5 +71,7 @@ internal static class RequestBinder
     public static string Quote(string name) => FleetRules.ToText(string.Concat(name.EnumerateRunes().Take(MaxQuotedLength)));
 
     private static OperatorException WrongType(JsonPropertyInfo field) =>
-        OperatorException.Invalid($"'{field.Name}' must be {field.Expectation()}.");
+        OperatorException.Invalid(
+            $"'{field.Name}' must be {field.Expectation()}. {field.Attribute<DescriptionAttribute>()?.Description}".TrimEnd()
+        );
 }

@@ -14,6 +14,12 @@ internal static class V2Input
     /// <summary>The fields, not yet validated.</summary>
     public static async Task<JsonObject> ReadAsync(ApiOperation operation, HttpRequest request)
     {
+        // Routing ignores a final slash, so /users/NAME with an empty name would list all users.
+        if (request.Path.Value!.EndsWith('/'))
+        {
+            throw OperatorException.NotFound("The path ends with '/'. Remove it, or add the name that is missing after it.");
+        }
+
         Dictionary<string, JsonPropertyInfo> fields = operation.RequestType.Fields().ToDictionary(field => field.Name);
         string[] inPath = [.. operation.Route.Parameters];
         string[] others = [.. fields.Keys.Except(inPath)];

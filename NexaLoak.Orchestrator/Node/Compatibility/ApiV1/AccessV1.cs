@@ -91,6 +91,7 @@ internal static class AccessV1
             ["time"] = entry.OccurredAt,
             ["author"] = entry.Caller,
             ["action"] = entry.Action,
+            ["securityEvent"] = entry.SecurityEvent,
         };
 
     private static JsonArray ToJson(IEnumerable<string> scopes) => new([.. scopes.Select(scope => (JsonNode)scope)]);

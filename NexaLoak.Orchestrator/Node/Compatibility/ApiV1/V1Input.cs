@@ -3,10 +3,11 @@ using System.Text.Json.Serialization.Metadata;
 using Microsoft.Extensions.Primitives;
 using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Api.Pipeline;
+using NexaLoak.Orchestrator.Contracts;
 
 namespace NexaLoak.Orchestrator.Compatibility.ApiV1;
 
-/// <summary>Reads a v1 request. Parameter names are case-insensitive, and an empty number or flag counts as absent.</summary>
+/// <summary>Reads a v1 request. Parameter names are case-insensitive, and an empty number or flag that is no limit is absent.</summary>
 internal static class V1Input
 {
     /// <summary>The route's parameters as a record.</summary>
@@ -23,6 +24,10 @@ internal static class V1Input
             )
             {
                 input[field.Name] = RequestBinder.FromUrl(field, values);
+            }
+            else if (values.Count > 0 && field.Attribute<LimitAttribute>() is not null)
+            {
+                throw OperatorException.Invalid($"'{field.Name}' is empty, so nothing was done. Give it a value, or leave it out.");
             }
         }
 

@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet.Access;
@@ -74,10 +76,31 @@ internal static class SecretOperations
     private static SecretResponse ToResponse(string name, SealedSecret secret) => new(name, Timestamp.Of(secret.SetUnixMs), secret.Author);
 
     private static string Normalize(string name, string text) =>
-        name != SecretNames.Cloudflare || text.Length == 0
-            ? text
-            : ProviderTokenText.Parse(text)
+        name switch
+        {
+            _ when text.Length == 0 => text,
+            SecretNames.Cloudflare => ProviderTokenText.Parse(text)
                 ?? throw OperatorException.Invalid(
                     $"The secret {name} must be one API token and nothing else, so it was not changed. Copy only the token from Cloudflare."
-                );
+                ),
+            SecretNames.DomainTls => RequireCertificateWithKey(text),
+            _ => text,
+        };
+
+    // Every server would serve with it at once, so a wrong one would end TLS for all users.
+    private static string RequireCertificateWithKey(string pem)
+    {
+        try
+        {
+            X509Certificate2.CreateFromPem(pem, pem).Dispose();
+            return pem;
+        }
+        catch (Exception error) when (error is CryptographicException or ArgumentException)
+        {
+            throw OperatorException.Invalid(
+                $"The secret {SecretNames.DomainTls} must hold a certificate and its unencrypted private key, so it was not changed. "
+                    + "Join both PEM files, the domain's certificate first: cat fullchain.pem privkey.pem"
+            );
+        }
+    }
 }

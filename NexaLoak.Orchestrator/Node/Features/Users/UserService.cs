@@ -79,6 +79,13 @@ internal sealed class UserService(
             );
         }
 
+        if (request.Name is "." or ".." && RequestContext.Current is { IsCompatibility: false })
+        {
+            throw OperatorException.Invalid(
+                $"A user cannot be named '{request.Name}', because no URL could refer to it. Use another name."
+            );
+        }
+
         var added = new UserRecord { Name = request.Name, Id = Guid.NewGuid().ToString() };
         Patches.Apply(added, UserMapping.ToPatch(request, isOnHold: false), NowUnixMs);
         await updates.SendAsync(

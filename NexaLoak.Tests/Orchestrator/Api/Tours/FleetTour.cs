@@ -84,6 +84,7 @@ internal sealed class FleetTour : ITour
             new(SecretOperations.Set, """{ "name": "shop", "value": "hidden" }""") { Contains = "\"updatedBy\":\"test\"" },
             new(SecretOperations.Set, """{ "name": "shop", "value": "" }""", Invalid),
             new(SecretOperations.Set, """{ "name": "Not A Name", "value": "hidden" }""", Invalid),
+            new(SecretOperations.Set, """{ "name": "domain-tls", "value": "no PEM" }""", Invalid),
             new(SecretOperations.List) { Contains = "\"name\":\"shop\"" },
             new(AccessOperations.ListAuditEntries) { Contains = "setSecret (name=shop)" },
             new(SecretOperations.Delete, Shop),
