@@ -45,6 +45,54 @@ internal sealed class NodeSnapshotTests
     }
 
     [Test]
+    public async Task A_slow_state_machine_skips_the_entries_and_snapshots_that_a_newer_snapshot_has_replaced([Values(1, 2)] int snapshots)
+    {
+        await using var cluster = new NodeCluster(3, configure: options => Often(options) with
+        {
+            Raft = Often(options).Raft with { SnapshotChunkBytes = 256 << 10 },
+        });
+
+        // The node reads these from its storage in more than one step.
+        string[] large = [.. "abc".Select(letter => new string(letter, 600_000))];
+        foreach (string command in large)
+        {
+            await cluster.ProposeAsync(command);
+        }
+
+        await cluster.AllHaveApplied(large[^1]);
+        NodeId slow = (await cluster.LeaderAsync()).Id == cluster.Ids[2] ? cluster.Ids[1] : cluster.Ids[2];
+        NodeId[] others = [.. cluster.Ids.Except([slow])];
+        await cluster.StopAsync(slow);
+        var blocked = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var released = new TaskCompletionSource();
+        cluster.Start(slow, new JournalMachine
+        {
+            BeforeApply = _ =>
+            {
+                blocked.TrySetResult();
+                released.Task.Wait(Eventually.Limit);
+            },
+        });
+        await blocked.Task.WaitAsync(Eventually.Limit);
+        for (int round = 0; round < snapshots; round++)
+        {
+            cluster.Network.Isolate(slow, others);
+            await Propose(cluster, (round * 30) + 1, (round * 30) + 30);
+            ulong last = cluster[slow].Status.LastIndex;
+            await Eventually.Holds(() => others.All(id => cluster[id].Status.BaseIndex > last), "the others have compacted their logs");
+            cluster.Network.Heal();
+            await Eventually.Holds(() => cluster[slow].Status.SnapshotIndex > last, "the leader's snapshot replaces the log");
+        }
+
+        released.SetResult();
+
+        await cluster.ProposeAsync("after");
+        await Eventually.Holds(() => cluster[slow].Status.IsStopped || cluster.Machines[slow].Commands is [.., "after"], "it catches up");
+        Assert.That(cluster[slow].Status.Failure, Is.Null);
+        Assert.That(cluster.Machines[slow].Commands.Take(large.Length), Is.EqualTo(large));
+    }
+
+    [Test]
     public async Task F17_A_snapshot_that_cannot_be_written_costs_nothing_but_itself()
     {
         await using var cluster = new NodeCluster(1, configure: Often);

@@ -29,6 +29,7 @@ internal sealed class ApplyLoop
     private AppliedState _state = AppliedState.Nothing;
     private bool _isWitness;
     private ulong _applied;
+    private ulong _replacedUpTo;
     private ulong _snapshotAt;
     private long _bytesSince;
     private volatile bool _isBusy;
@@ -72,6 +73,14 @@ internal sealed class ApplyLoop
 
     /// <summary>Highest index handed over. Used by the node's loop only.</summary>
     public ulong Handed { get; private set; }
+
+    private bool IsLogReplaced => _applied < Volatile.Read(ref _replacedUpTo);
+
+    /// <summary>
+    /// Announces that a leader's snapshot replaces the log, before the storage drops the entries and the older snapshot. Queued work that
+    /// needs them is then skipped, because the new snapshot includes it.
+    /// </summary>
+    public void OnLogReplaced(ulong snapshotIndex) => Volatile.Write(ref _replacedUpTo, snapshotIndex);
 
     /// <summary>Hands over entries that follow <see cref="Handed"/>. Returns false when too many wait already.</summary>
     public bool TryHand(ReadOnlyMemory<Entry> entries)
@@ -120,7 +129,7 @@ internal sealed class ApplyLoop
         {
             ApplyStored(batch.UpTo, cancellationToken);
         }
-        else
+        else if (!IsLogReplaced || batch.Entries.Span[0].Index == _applied + 1)
         {
             Apply(batch.Entries.Span, cancellationToken);
         }
@@ -145,10 +154,18 @@ internal sealed class ApplyLoop
 
     private void ApplyStored(ulong upTo, CancellationToken cancellationToken)
     {
-        while (_applied < upTo)
+        while (_applied < upTo && !IsLogReplaced)
         {
             _readBuffer.Clear();
-            _storage.Read(_applied + 1, upTo, MaxBatchBytes, _readBuffer);
+            try
+            {
+                _storage.Read(_applied + 1, upTo, MaxBatchBytes, _readBuffer);
+            }
+            catch (Exception) when (IsLogReplaced)
+            {
+                return;
+            }
+
             Apply(CollectionsMarshal.AsSpan(_readBuffer), cancellationToken);
         }
     }
@@ -171,12 +188,24 @@ internal sealed class ApplyLoop
 
     private void Restore(SnapshotMetadata snapshot)
     {
-        _isWitness = snapshot.Size == 0;
-        if (!_isWitness)
+        if (IsObsolete(snapshot))
         {
-            _stateMachine.Restore(snapshot);
+            return;
         }
 
+        try
+        {
+            if (snapshot.Size > 0)
+            {
+                _stateMachine.Restore(snapshot);
+            }
+        }
+        catch (FileNotFoundException) when (IsObsolete(snapshot))
+        {
+            return;
+        }
+
+        _isWitness = snapshot.Size == 0;
         _state = AppliedState.Of(snapshot);
         _snapshotAt = snapshot.Id.Index;
         _bytesSince = 0;
@@ -189,12 +218,14 @@ internal sealed class ApplyLoop
         EndStep();
     }
 
+    private bool IsObsolete(SnapshotMetadata snapshot) => snapshot.Id.Index < Volatile.Read(ref _replacedUpTo);
+
     private void SaveSnapshotIfDue(CancellationToken cancellationToken)
     {
         bool isWanted = _isSnapshotWanted;
         bool isDue = isWanted || _applied - _snapshotAt >= _policy.Entries || _bytesSince >= _policy.Bytes;
         bool isNew = _applied != _snapshotAt || (isWanted && _isSnapshotLost);
-        if (!isDue || !isNew || _saver.IsBusy)
+        if (!isDue || !isNew || _saver.IsBusy || IsLogReplaced)
         {
             return;
         }

@@ -42,8 +42,17 @@ public sealed partial class RaftNode
         Scheduler,
         _storage,
         (snapshot, upTo) => _mailbox.PostNotice(() => _core.OnChunkWritten(snapshot, upTo)),
-        snapshot => _mailbox.PostNotice(() => _core.OnSnapshotStaged(snapshot)),
+        snapshot => _mailbox.PostNotice(() => OnSnapshotStaged(snapshot)),
         OnStagingFailed);
+
+    private void OnSnapshotStaged(SnapshotMetadata snapshot)
+    {
+        _core.OnSnapshotStaged(snapshot);
+        if (_core.LogBase.Index > _apply.Handed)
+        {
+            _apply.OnLogReplaced(_core.LogBase.Index);
+        }
+    }
 
     private void OnSnapshotSaved(SnapshotMetadata snapshot)
     {
