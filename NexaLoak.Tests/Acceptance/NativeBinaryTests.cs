@@ -15,6 +15,7 @@ public sealed class NativeBinaryTests
     private static readonly TimeSpan IdleTime = TimeSpan.FromMinutes(1);
 
     private readonly List<HostProcess> _voters = [];
+    private long[] _idleBytes = [];
     private CloudflareEmulator? _cloud;
     private FleetFiles _files = null!;
 
@@ -44,6 +45,10 @@ public sealed class NativeBinaryTests
         }
 
         await Eventually.HoldsAsync(() => Alone.IsServingAsync(_files.Api), "the fleet has a leader");
+
+        // The voters are idle only before the tests use them. The delay is the measurement's duration, not a wait for an event.
+        await Task.Delay(IdleTime);
+        _idleBytes = [.. _voters.Select(voter => voter.ResidentBytes).Order()];
     }
 
     [OneTimeTearDown]
@@ -60,14 +65,11 @@ public sealed class NativeBinaryTests
     [Test]
     public async Task The_binary_and_an_idle_voter_stay_within_their_budgets()
     {
-        // This is the measurement's duration, not a wait for an event: the heap reaches its steady size within it.
-        await Task.Delay(IdleTime);
-        long[] resident = [.. _voters.Select(voter => voter.ResidentBytes).Order()];
-        string figures = string.Join(", ", resident.Select(bytes => (bytes / 1_048_576.0).ToString("0.0", CultureInfo.InvariantCulture)));
+        string figures = string.Join(", ", _idleBytes.Select(bytes => (bytes / 1_048_576.0).ToString("0.0", CultureInfo.InvariantCulture)));
         await TestContext.Progress.WriteLineAsync($"binary: {new FileInfo(Program).Length} bytes; idle voters: {figures} MiB");
 
         Assert.That(new FileInfo(Program).Length, Is.AtMost(MaxBinaryBytes));
-        Assert.That(resident, Is.All.InRange(1, MaxIdleBytes));
+        Assert.That(_idleBytes, Is.All.InRange(1, MaxIdleBytes));
     }
 
     [Test]
