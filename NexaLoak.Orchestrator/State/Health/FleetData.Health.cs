@@ -13,4 +13,11 @@ internal sealed partial record FleetData
     /// <summary>The health of each live node's VPN service, by node name.</summary>
     public ImmutableSortedDictionary<string, ServiceVerdict> Services { get; init; } =
         ImmutableSortedDictionary.Create<string, ServiceVerdict>(StringComparer.Ordinal);
+
+    /// <summary>The end-to-end checks of the servers that run their own engine, by node name.</summary>
+    public ImmutableSortedDictionary<string, ServerChecks> Checks { get; init; } =
+        ImmutableSortedDictionary.Create<string, ServerChecks>(StringComparer.Ordinal);
+
+    /// <summary>The checks of one server.</summary>
+    public ServerChecks ChecksOf(string server) => Checks.GetValueOrDefault(server, ServerChecks.None);
 }

@@ -24,5 +24,15 @@ internal static class HealthCommandTable
             ),
             FromLeader(Kind.JudgeService, (fleet, command, origin) => ServiceCommands.Judge(fleet, command.JudgeService, origin)),
             FromVoter(Kind.SteerService, (fleet, command, _) => ServiceCommands.Steer(fleet, command.SteerService)),
+            FromAnyServer(
+                Kind.ReportChecks,
+                (fleet, command, origin) => CheckCommands.Report(fleet, command.ReportChecks, origin),
+                new ExitReport(
+                    RelayReport.ReportOneofCase.Checks,
+                    command => new RelayReport { Checks = command.ReportChecks },
+                    report => new Command { ReportChecks = report.Checks }
+                )
+            ),
+            FromLeader(Kind.JudgeChecks, (fleet, command, _) => CheckCommands.Judge(fleet, command.JudgeChecks)),
         ];
 }

@@ -11,6 +11,7 @@ internal sealed class HealthStatePart : IStatePart
     {
         snapshot.Reports.AddRange(fleet.Reports.Select(report => Record(report.Key, report.Value)));
         snapshot.Services.AddRange(fleet.Services.Select(service => service.Value.ToRecord(service.Key)));
+        snapshot.Checks.AddRange(fleet.Checks.Select(server => server.Value.ToRecord(server.Key)));
     }
 
     /// <inheritdoc/>
@@ -28,6 +29,9 @@ internal sealed class HealthStatePart : IStatePart
             Services = FleetData.Empty.Services.AddRange(
                 snapshot.Services.Select(service => KeyValuePair.Create(service.Name, ServiceVerdict.From(service)))
             ),
+            Checks = FleetData.Empty.Checks.AddRange(
+                snapshot.Checks.Select(server => KeyValuePair.Create(server.Name, ServerChecks.From(server)))
+            ),
         };
 
     /// <inheritdoc/>
@@ -36,6 +40,7 @@ internal sealed class HealthStatePart : IStatePart
         {
             Reports = fleet.Reports.RemoveRange(fleet.Reports.Keys.Where(key => key.Observer == node.Name || key.Target == node.Name)),
             Services = fleet.Services.Remove(node.Name),
+            Checks = fleet.Checks.Remove(node.Name),
         };
 
     private static ReportRecord Record(ReportKey key, ServiceReport report) =>

@@ -33,7 +33,10 @@ internal static class CrashDetector
         return
         [
             .. fleet.Nodes.Values.Select(node => new NodeSighting(
-                node, Control(node), SilentFor(node), ServiceElectorate.Judge(fleet, node.Name, IsLive, sinceTerm))),
+                node, Control(node), SilentFor(node), ServiceElectorate.Judge(fleet, node.Name, IsLive, sinceTerm))
+            {
+                HasFault = fleet.ChecksOf(node.Name).Fault is not null,
+            }),
         ];
 
         // A node that a new leader has not heard yet has a vote that is missing: else the first ones to report would be the majority.

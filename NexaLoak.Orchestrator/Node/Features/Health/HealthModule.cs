@@ -1,3 +1,5 @@
+using NexaLoak.Orchestrator.Features.Health.Checks;
+using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Hosting;
 
 namespace NexaLoak.Orchestrator.Features.Health;
@@ -10,5 +12,12 @@ internal sealed class HealthModule : IFeatureModule
     {
         node.OnEveryNode(services => services.AddWatching(node.Configuration.Detection), StartOrder.ServiceProbes);
         node.OnVoters(services => services.AddJudging(), StartOrder.FailureDetection);
+        node.OnEveryNode(services => services.AddSingleton(node.Configuration.Detection.Checks).AddController<CheckReporter>());
+        if (node.Configuration.Vpn.Run is not VpnRun.Elsewhere)
+        {
+            NodeConfiguration configuration = node.Configuration;
+            var site = new CheckSite(configuration.Dns.Domain, configuration.Detection.Checks.TargetsFor(configuration.Address));
+            node.OnEveryNode(services => services.AddEngineChecks(site));
+        }
     }
 }

@@ -42,6 +42,9 @@ internal sealed record HealthOptions
     /// <summary>Time between two looks of the leader at the nodes.</summary>
     public TimeSpan JudgeInterval { get; init; } = TimeSpan.FromMilliseconds(250);
 
+    /// <summary>The settings of the end-to-end checks.</summary>
+    public CheckOptions Checks { get; init; } = new();
+
     /// <summary>Reads section <c>detection</c> of the configuration.</summary>
     /// <exception cref="OperatorException">It can't be used.</exception>
     public static HealthOptions Read(SettingsSection section)
@@ -53,6 +56,7 @@ internal sealed record HealthOptions
             ProbeInterval = section.Milliseconds("probeIntervalMs", 100, 60_000, defaults.ProbeInterval),
             ProbeTimeout = section.Milliseconds("probeTimeoutMs", 100, 60_000, defaults.ProbeTimeout),
             RecoveryTime = section.Milliseconds("recoveryMs", 100, 3_600_000, defaults.RecoveryTime),
+            Checks = CheckOptions.Read(section),
         };
         section.Close();
         return options;

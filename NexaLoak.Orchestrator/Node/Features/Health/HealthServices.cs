@@ -1,3 +1,5 @@
+using NexaLoak.Orchestrator.Features.Health.Checks;
+
 namespace NexaLoak.Orchestrator.Features.Health;
 
 /// <summary>How the nodes watch each other.</summary>
@@ -8,8 +10,19 @@ internal static class HealthServices
         .AddSingleton(options)
         .AddController<ServiceProber>();
 
+    /// <summary>Registers the checks of a server that runs its own engine.</summary>
+    public static IServiceCollection AddEngineChecks(this IServiceCollection services, CheckSite site) => services
+        .AddSingleton(site)
+        .AddSingleton<RunningConfiguration>()
+        .AddSingleton<CheckClient>()
+        .AddSingleton<EndToEndCheck>()
+        .AddSingleton<IEndToEndCheck>(all => all.GetRequiredService<EndToEndCheck>())
+        .AddSingleton<LocalChecks>()
+        .AddController<EngineWatchdog>();
+
     /// <summary>Registers what only the leader does: it judges.</summary>
     public static IServiceCollection AddJudging(this IServiceCollection services) => services
         .AddController<CrashDetection>()
+        .AddController<CheckDetection>()
         .AddController<ServiceDetection>();
 }

@@ -10,6 +10,12 @@ namespace NexaLoak.Orchestrator.Features.Health;
 /// <param name="Service">What a majority of the nodes that the leader hears says about its service port.</param>
 internal sealed record NodeSighting(FleetNode Node, ControlState Control, TimeSpan SilentFor, ServiceState Service)
 {
+    /// <summary>Whether its checks show that it does not serve its users, even if its port answers.</summary>
+    public bool HasFault { get; init; }
+
+    /// <summary>Whether its port answers, and its checks show no fault.</summary>
+    public bool IsServing => Service == ServiceState.Up && !HasFault;
+
     /// <summary>Heard, and serving.</summary>
     public bool IsWell => Control == ControlState.Reachable && Service == ServiceState.Up;
 }

@@ -36,7 +36,7 @@ internal sealed partial class ServiceDetection(
         foreach (NodeSighting sighting in CrashDetector.Look(fleet, Raft.Status, options, contacts))
         {
             string node = sighting.Node.Name;
-            TimeSpan servedFor = _serving.Observe(node, sighting.Service == ServiceState.Up);
+            TimeSpan servedFor = _serving.Observe(node, sighting.IsServing);
             ServiceVerdict known = fleet.Services.GetValueOrDefault(node, ServiceVerdict.None);
             if (ServiceJudge.Judge(sighting, known, servedFor, options) is { } verdict)
             {

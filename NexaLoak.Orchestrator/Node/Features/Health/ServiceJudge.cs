@@ -18,8 +18,8 @@ internal static class ServiceJudge
     {
         bool isAlive = sighting.Node.Health != NodeHealth.Crashed && sighting.SilentFor < options.ContactTimeout / PartOfContactTimeout;
         bool changes = known.IsDown
-            ? sighting.Service == ServiceState.Up && servedFor >= TimeToServe(known.Losses, options)
-            : sighting.Service == ServiceState.Down && isAlive;
+            ? sighting.IsServing && servedFor >= TimeToServe(known.Losses, options)
+            : (sighting.Service == ServiceState.Down && isAlive) || (sighting.HasFault && sighting.Node.Health != NodeHealth.Crashed);
         return changes ? new JudgeService { Name = sighting.Node.Name, IsDown = !known.IsDown } : null;
     }
 

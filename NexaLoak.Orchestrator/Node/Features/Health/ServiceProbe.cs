@@ -12,15 +12,15 @@ namespace NexaLoak.Orchestrator.Features.Health;
 internal static class ServiceProbe
 {
     /// <summary>Connects once, waits for the service to answer or close, and closes the connection.</summary>
-    public static Task<ProbeResult> AskAsync(IPEndPoint target, HealthOptions options, TimeProvider time, CancellationToken cancellationToken) =>
+    public static Task<ProbeResult> AskAsync(EndPoint target, HealthOptions options, TimeProvider time, CancellationToken cancellationToken) =>
         AskAsync(target, options, time, onConnected: static () => { }, cancellationToken);
 
     /// <summary>The same, and tells when the connection stands. Some services take their time until they close one that has nothing to say.</summary>
-    public static async Task<ProbeResult> AskAsync(IPEndPoint target, HealthOptions options, TimeProvider time, Action onConnected, CancellationToken cancellationToken)
+    public static async Task<ProbeResult> AskAsync(EndPoint target, HealthOptions options, TimeProvider time, Action onConnected, CancellationToken cancellationToken)
     {
         try
         {
-            using var socket = new Socket(target.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+            using var socket = new Socket(target.AddressFamily, SocketType.Stream, ProtocolType.Unspecified);
             if (!await IsInTimeAsync(token => socket.ConnectAsync(target, token), options.ProbeTimeout, time, cancellationToken).ConfigureAwait(false))
             {
                 return ProbeResult.Failure;

@@ -21,6 +21,9 @@ internal static class MachinePlanner
     // A new server that starts slowly looks crashed. Its successor would have it deleted after it has begun to serve.
     private const long SlowStartMs = 10 * TimeSpan.MillisecondsPerMinute;
 
+    // The node first restarts a hung engine, and that gets time to work.
+    private const long SelfRepairMs = 2 * TimeSpan.MillisecondsPerMinute;
+
     /// <summary>The next server that is needed; <c>null</c> for none.</summary>
     public static MachineNeed? Next(FleetData fleet, CloudPlan plan, long nowUnixMs)
     {
@@ -85,14 +88,16 @@ internal static class MachinePlanner
         from node in fleet.Nodes.Values
         let since = LostSince(fleet, node)
         where since != 0 && node.DrainedUnixMs == 0 && !IsSucceeded(fleet, node, since)
-        let isBanned = node.Health != NodeHealth.Crashed
-        where isBanned ? NeedsOther(fleet, plan, node, nowUnixMs) : nowUnixMs - since >= plan.ReplaceAfter.TotalMilliseconds
+        let isCrashed = node.Health == NodeHealth.Crashed
+        let isBanned = !isCrashed && fleet.Bans.IsStanding(node)
+        let waitMs = Math.Max(plan.ReplaceAfter.TotalMilliseconds, isCrashed ? 0 : SelfRepairMs)
+        where isBanned ? NeedsOther(fleet, plan, node, nowUnixMs) : nowUnixMs - since >= waitMs
         where fleet.Machines.Of(node.Name) is not { IsComing: true } || nowUnixMs - since >= SlowStartMs
         let tried = fleet.Machines.Machines.Values.Where(machine => machine.Replaces == node.Name && machine.OrderedUnixMs >= since).ToList()
         where tried.Count == 0 || (tried.TrueForAll(machine => !machine.IsStanding) && nowUnixMs - tried.Max(machine => machine.StageUnixMs) >= AgainMs)
         select new MachineNeed(
             MachineNeed.IdOf("lost", node.Name, since.ToString(CultureInfo.InvariantCulture), tried.Count.ToString(CultureInfo.InvariantCulture)),
-            $"in the place of {node.Name}, which {(isBanned ? "is banned" : "has crashed")}")
+            $"in the place of {node.Name}, which {(isBanned ? "is banned" : isCrashed ? "has crashed" : "fails its health checks")}")
         {
             // Somebody may repair a server of his own, and would find it locked out.
             Replaces = node.Name, Removes = MachineMembers.IsProvisioned(fleet, node), Country = CountryOf(fleet, node.Profile.Country),
@@ -109,8 +114,9 @@ internal static class MachinePlanner
     // 0 for a server that is not lost.
     private static long LostSince(FleetData fleet, FleetNode node) =>
         node.Health == NodeHealth.Crashed ? node.HealthSinceUnixMs
-        : fleet.Bans.IsStanding(node) && fleet.Machines.Of(node.Name) is null or { Stage: MachineStage.Serving } ? fleet.Bans.Of(node)?.SinceUnixMs ?? 0
-        : 0;
+        : fleet.Machines.Of(node.Name) is not (null or { Stage: MachineStage.Serving }) ? 0
+        : fleet.Bans.IsStanding(node) ? fleet.Bans.Of(node)?.SinceUnixMs ?? 0
+        : FailedServers.Since(fleet, node);
 
     private static bool IsSucceeded(FleetData fleet, FleetNode node, long sinceUnixMs) =>
         fleet.Machines.Machines.Values.Any(machine => machine.Replaces == node.Name && machine.OrderedUnixMs >= sinceUnixMs && machine.ServedUnixMs != 0);

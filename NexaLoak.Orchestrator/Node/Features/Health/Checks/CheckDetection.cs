@@ -1,0 +1,70 @@
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Protos;
+using Raft.Core.Node;
+
+namespace NexaLoak.Orchestrator.Features.Health.Checks;
+
+/// <summary>Replicates each fault that has lasted, and clears it when it ends. <see cref="ServiceDetection"/> acts on it.</summary>
+internal sealed partial class CheckDetection(
+    IRaft raft, FleetState state, FleetProposer proposer, Contacts contacts, CheckOptions options, TimeProvider time,
+    ILogger<CheckDetection> logger)
+    : LeaderController(raft, time, logger)
+{
+    // How many passes a voter's log may be behind before its reports count as outdated.
+    private const int PassesBehind = 5;
+
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    private readonly Queue<ulong> _indexes = new();
+    private UserLag _lag = new(contacts, options.Confirmation, time);
+    private WellnessClock _failing = new(time);
+    private ulong _term;
+
+    /// <inheritdoc/>
+    protected override Trigger Trigger => Trigger.Every(Interval).WhenAgreed(state, Command.KindOneofCase.JudgeChecks);
+
+    /// <inheritdoc/>
+    protected override async Task ReconcileAsync(ulong term, CancellationToken lost)
+    {
+        if (term != _term)
+        {
+            (_lag, _failing, _term) = (new UserLag(contacts, options.Confirmation, Time), new WellnessClock(Time), term);
+        }
+
+        FleetView view = state.View;
+        FleetData fleet = view.Fleet;
+        RaftStatus status = Raft.Status;
+        IReadOnlySet<string> lagging = _lag.Observe(view, status);
+        HashSet<FleetNode> current = Current(view, status);
+        foreach (FleetNode node in fleet.Nodes.Values)
+        {
+            CheckFault? known = fleet.ChecksOf(node.Name).Fault;
+            CheckFault? failed = CheckJudge.Judge(fleet, node, current, proposer.NowUnixMs);
+            failed = failed == UserLag.Fault ? null : failed;
+            bool hasLasted = _failing.Observe(node.Name, failed is not null) >= options.Confirmation;
+            CheckFault? fault = failed is not null && (hasLasted || known is not null) ? failed
+                : lagging.Contains(node.Name) ? UserLag.Fault
+                : null;
+            if (fault != known && node.Health != NodeHealth.Crashed)
+            {
+                var verdict = new JudgeChecks { Name = node.Name, Stage = fault?.Stage ?? CheckStage.None, Detail = fault?.Detail ?? "" };
+                await proposer.ProposeAsync(new Command { JudgeChecks = verdict }, term, lost);
+                LogJudged(node.Name, fault?.ToString() ?? "no fault");
+            }
+        }
+    }
+
+    // A voter that is heard but receives nothing knows no leader to report to.
+    private HashSet<FleetNode> Current(FleetView view, RaftStatus status)
+    {
+        _indexes.Enqueue(view.AppliedIndex);
+        ulong oldest = _indexes.Count > PassesBehind ? _indexes.Dequeue() : 0;
+        HashSet<ulong> behind = [.. status.Peers.Where(peer => (peer.Applied ?? peer.Match) < oldest).Select(peer => peer.Id.Value)];
+        return [.. view.Fleet.Nodes.Values.Where(node => node.Control == ControlState.Reachable && !behind.Contains(node.RaftId))];
+    }
+
+    [LoggerMessage(LogLevel.Information, "Checks of {Name}: {Verdict}.")]
+    private partial void LogJudged(string name, string verdict);
+}

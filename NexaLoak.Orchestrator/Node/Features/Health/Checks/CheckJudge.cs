@@ -1,0 +1,63 @@
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Features.Health.Checks;
+
+/// <summary>Decides whether a server's failed checks are its own fault, by comparing them with the others'. A pure function.</summary>
+internal static class CheckJudge
+{
+    /// <summary>The fault that the reports show now; <c>null</c> for none. Without evidence, the current verdict stands.</summary>
+    /// <param name="fleet">The state.</param>
+    /// <param name="server">The server to judge.</param>
+    /// <param name="current">The servers whose reports are up to date.</param>
+    /// <param name="nowUnixMs">The leader's clock.</param>
+    public static CheckFault? Judge(FleetData fleet, FleetNode server, IReadOnlyCollection<FleetNode> current, long nowUnixMs)
+    {
+        ServerChecks own = fleet.ChecksOf(server.Name);
+        if (own.IsInconclusive || !current.Contains(server))
+        {
+            return own.Fault;
+        }
+
+        if (!own.Results.Any(Counts))
+        {
+            return null;
+        }
+
+        // One target that works is enough for an inbound.
+        CheckFault? verdict = null;
+        foreach (CheckResult failure in own.Results.GroupBy(result => (result.Inbound, result.IsRequest ? "" : result.Target))
+            .Where(alternatives => alternatives.All(Counts))
+            .SelectMany(alternatives => alternatives))
+        {
+            (List<FleetNode> passing, int failing) = Compare(fleet, server, current, failure);
+
+            // Exit nodes may be compromised, so a minority of them cannot have the others removed.
+            if (passing.Exists(fleet.Membership.Votes) || passing.Count > failing + 1)
+            {
+                return failure.Fault;
+            }
+
+            verdict ??= failing == 0 ? own.Fault : null;
+        }
+
+        return verdict;
+
+        bool Counts(CheckResult result) => result is { IsFailure: true, IsAdvisory: false } && result.ExpiredUnixMs <= nowUnixMs;
+    }
+
+    private static (List<FleetNode> Passing, int Failing) Compare(
+        FleetData fleet, FleetNode server, IEnumerable<FleetNode> current, CheckResult failure)
+    {
+        ILookup<bool, FleetNode> others = (
+            from other in current
+            let checks = fleet.ChecksOf(other.Name)
+            where other.Name != server.Name && !checks.IsInconclusive
+            let same = checks.Results.FirstOrDefault(failure.IsSameCheck)
+            where same is { Stage: not CheckStage.Unchecked }
+            select (Server: other, same.IsFailure)).ToLookup(other => other.IsFailure, other => other.Server);
+        return ([.. others[false]], others[true].Count());
+    }
+}

@@ -1,0 +1,12 @@
+using System.Net;
+
+namespace NexaLoak.Orchestrator.Features.Health.Checks;
+
+/// <summary>What the checks need to know beyond the engine's configuration.</summary>
+/// <param name="Domain">The name that clients expect in a certificate, unless the inbound has a <c>serverName</c>.</param>
+/// <param name="Targets">The URLs to request. Without any, no inbound is checked.</param>
+internal sealed record CheckSite(string Domain, IReadOnlyList<Uri> Targets)
+{
+    /// <summary>The system's resolver.</summary>
+    public Func<string, Task<IPAddress[]>> Resolve { get; init; } = System.Net.Dns.GetHostAddressesAsync;
+}

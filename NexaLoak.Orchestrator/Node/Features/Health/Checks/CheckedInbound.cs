@@ -1,0 +1,20 @@
+using System.Net;
+using System.Text.Json.Nodes;
+
+namespace NexaLoak.Orchestrator.Features.Health.Checks;
+
+/// <summary>How a client connects to one inbound.</summary>
+/// <param name="Name">The inbound's tag, or its protocol and port.</param>
+/// <param name="EndPoint">Where it listens, or the inbound whose fallback leads to it.</param>
+/// <param name="Outbound">The client's outbound, without a tag and without a way to trust the certificate.</param>
+internal sealed record CheckedInbound(string Name, IPEndPoint EndPoint, JsonObject Outbound)
+{
+    /// <summary>The name in the TLS or REALITY handshake; <c>null</c> if there is no such handshake.</summary>
+    public string? ServerName { get; init; }
+
+    /// <summary>The site whose handshake REALITY borrows; <c>null</c> without REALITY.</summary>
+    public string? RealityTarget { get; init; }
+
+    /// <summary>Whether the transport runs over UDP, so that only the engine can do the handshake.</summary>
+    public bool IsDatagram { get; init; }
+}

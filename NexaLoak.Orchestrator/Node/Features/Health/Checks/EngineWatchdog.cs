@@ -1,0 +1,52 @@
+using System.Net.Sockets;
+using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Features.Vpn.Merging;
+using NexaLoak.Orchestrator.Features.Vpn.Running;
+using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Features.Health.Checks;
+
+/// <summary>
+/// Restarts an engine that runs but does not answer. It probes a local socket that depends on no network, target or quorum, so a
+/// working engine is never restarted for somebody else's fault.
+/// </summary>
+internal sealed partial class EngineWatchdog(
+    VpnSettings settings, VpnSite site, EngineSupervisor supervisor, CheckOptions options, TimeProvider time, ILogger<EngineWatchdog> logger)
+    : Controller(time, logger)
+{
+    private readonly HangDetector _detector = new(time);
+    private volatile CheckResult? _result;
+
+    /// <summary>The latest result; <c>null</c> until the engine has run.</summary>
+    public CheckResult? Result => _result;
+
+    /// <inheritdoc/>
+    protected override Trigger Trigger => Trigger.Every(options.Interval);
+
+    /// <inheritdoc/>
+    protected override async Task ReconcileAsync(CancellationToken cancellationToken)
+    {
+        var socket = new UnixDomainSocketEndPoint($"\0{CheckAccess.LivenessSocket(site.CheckUser())}");
+        Task<ProbeResult> probe = ServiceProbe.AskAsync(
+            socket, new HealthOptions { AnswerTimeout = options.RequestTimeout }, Time, cancellationToken);
+        bool isStarved = await StallMeter.IsStarvedDuringAsync(probe, Time);
+        ProbeResult result = await probe;
+        bool needsRestart = _detector.Add(isStarved && result == ProbeResult.Silence ? ProbeResult.Inconclusive : result);
+        if (_detector.IsHung || result == ProbeResult.Success)
+        {
+            _result = _detector.IsHung
+                ? new CheckResult("", CheckResult.Engine, CheckStage.Engine, "the engine's process does not answer")
+                : new CheckResult("", CheckResult.Engine);
+        }
+
+        if (needsRestart && settings.Restart)
+        {
+            LogRestarting();
+            supervisor.Restart();
+        }
+    }
+
+    [LoggerMessage(LogLevel.Warning, "The VPN engine does not answer; restarting it.")]
+    private partial void LogRestarting();
+}

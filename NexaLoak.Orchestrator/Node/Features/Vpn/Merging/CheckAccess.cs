@@ -1,0 +1,109 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json.Nodes;
+
+namespace NexaLoak.Orchestrator.Features.Vpn.Merging;
+
+/// <summary>
+/// Adds to a configuration what the server needs to check its own engine. The check user takes the same routes as any user, and nothing
+/// here leads to an address.
+/// </summary>
+internal static class CheckAccess
+{
+    /// <summary>The engine itself answers a request for this name with status 403, which proves that authentication works.</summary>
+    public const string EchoHost = "check.nexaloak.invalid";
+
+    // An inbound without users, which shows whether the engine's process answers.
+    private const string LivenessTag = "nexaloak-liveness";
+    private const string EchoTag = "nexaloak-echo";
+    private const int UuidBytes = 16;
+
+    private static readonly string[] CopiedKeys = ["flow", "level", "alterId"];
+
+    /// <summary>Derives the check user's UUID from the node's private key on first use, so it is stable, and unknown to others.</summary>
+    public static Func<string> UserFrom(string keyFile)
+    {
+        string? user = null;
+        return () => user ??=
+            new Guid(HMACSHA256.HashData(File.ReadAllBytes(keyFile), "nexaloak check user"u8).AsSpan(0, UuidBytes)).ToString();
+    }
+
+    /// <summary>The name of the liveness inbound's abstract Unix socket, without the leading character.</summary>
+    public static string LivenessSocket(string user) =>
+        $"{LivenessTag}-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(user)))[..UuidBytes]}";
+
+    /// <summary>Changes a merged configuration in place.</summary>
+    /// <param name="root">The configuration.</param>
+    /// <param name="user">The check user's UUID; empty to change nothing.</param>
+    public static void Add(JsonObject root, string user)
+    {
+        if (user.Length == 0)
+        {
+            return;
+        }
+
+        foreach (JsonObject inbound in UserInbounds(root))
+        {
+            AddUser(inbound, user);
+        }
+
+        root.Items("inbounds").Add((JsonNode)new JsonObject
+        {
+            ["tag"] = LivenessTag,
+            ["listen"] = $"@{LivenessSocket(user)}",
+            ["protocol"] = "vless",
+            ["settings"] = new JsonObject { ["clients"] = new JsonArray(), ["decryption"] = "none" },
+        });
+        root.Items("outbounds").Add((JsonNode)new JsonObject
+        {
+            ["tag"] = EchoTag,
+            ["protocol"] = "blackhole",
+            ["settings"] = new JsonObject { ["response"] = new JsonObject { ["type"] = "http" } },
+        });
+        root.Part("routing").Items("rules").Insert(
+            0, new JsonObject { ["type"] = "field", ["domain"] = new JsonArray($"full:{EchoHost}"), ["outboundTag"] = EchoTag });
+    }
+
+    /// <summary>The inbounds of a merged configuration that users connect to.</summary>
+    public static IEnumerable<JsonObject> UserInbounds(JsonObject root) => root.Items("inbounds").OfType<JsonObject>().Where(inbound =>
+        ProtocolOf(inbound) is not ("dokodemo-door" or "tunnel")
+        && inbound.Text("listen")?.StartsWith("@nexaloak-", StringComparison.Ordinal) != true);
+
+    /// <summary>The check user's entry in an inbound; <c>null</c> if it has none.</summary>
+    public static JsonObject? Find(JsonObject inbound, string user) =>
+        inbound["settings"] is JsonObject settings && CredentialKey(inbound) is { } key
+            ? (settings[ListKey(settings)] as JsonArray)?.OfType<JsonObject>().FirstOrDefault(client => client.Text(key) == user)
+            : null;
+
+    /// <summary>An inbound's protocol in lower case.</summary>
+    public static string ProtocolOf(JsonObject inbound) => inbound.Text("protocol")?.ToLowerInvariant() ?? "";
+
+    // The entry has no email, so the engines neither count its traffic nor name it in the access log.
+    private static void AddUser(JsonObject inbound, string user)
+    {
+        if (CredentialKey(inbound) is not { } key || inbound["settings"] is not JsonObject settings)
+        {
+            return;
+        }
+
+        JsonArray clients = settings.Items(ListKey(settings));
+        JsonObject? model = (settings["nexaloakUsers"] as JsonArray ?? clients).OfType<JsonObject>().FirstOrDefault();
+        var entry = new JsonObject { [key] = user };
+        foreach (string copied in CopiedKeys.Where(name => model?[name] is not null))
+        {
+            entry[copied] = model![copied]!.DeepClone();
+        }
+
+        clients.Add((JsonNode)entry);
+    }
+
+    private static string? CredentialKey(JsonObject inbound) => ProtocolOf(inbound) switch
+    {
+        "vless" or "vmess" => "id",
+        "trojan" => "password",
+        _ => null,
+    };
+
+    // Xray also accepts "users", but ignores it when there are "clients".
+    private static string ListKey(JsonObject settings) => settings["clients"] is null && settings["users"] is not null ? "users" : "clients";
+}

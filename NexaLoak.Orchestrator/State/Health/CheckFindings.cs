@@ -1,0 +1,75 @@
+using System.Collections.Immutable;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Fleet.Health;
+
+/// <summary>What the status and the alerts say about end-to-end checks.</summary>
+internal static class CheckFindings
+{
+    // Longer than an engine's restart, and than the leader needs for a verdict.
+    private const long GraceMs = 20_000;
+
+    /// <summary>One finding for each server that is down because of its checks.</summary>
+    public static IEnumerable<Verdict> Faults(FleetData fleet, IEnumerable<ServerSummary> servers) =>
+        from server in servers
+        let fault = FaultOf(fleet, server.Name)
+        where fault is not null
+        select new Verdict(
+            VerdictLevel.NeedsYou,
+            $"{server.Name} fails the {fault.StageName} check",
+            server.SinceUnixMs,
+            $"On {server.Name}, {fault.Detail}. It is {(server.IsPublished ? "still in" : "out of")} DNS.",
+            Remedy(fault.Stage, server.Name));
+
+    /// <summary>One finding for each lasting failure that has removed no server.</summary>
+    public static IEnumerable<Verdict> Of(FleetData fleet, long nowUnixMs, ImmutableArray<ServerSummary> servers)
+    {
+        List<string> checking = [.. servers.Where(server => server.State == ServerState.Healthy).Select(server => server.Name)
+            .Where(name => !fleet.ChecksOf(name).Results.IsEmpty)];
+        return
+            from name in checking
+            from result in fleet.ChecksOf(name).Results
+            where result.IsFailure && Math.Abs(nowUnixMs - result.SinceUnixMs) >= GraceMs
+            group (Name: name, Result: result) by result.Target into failures
+            let names = failures.Select(failure => failure.Name).Distinct().ToList()
+            let first = failures.First().Result
+            let isEverywhere = names.Count == checking.Count
+            where isEverywhere || failures.Any(failure => !HasAlternative(fleet.ChecksOf(failure.Name), failure.Result))
+            let place = isEverywhere ? "all servers" : Words.List(names)
+            select new Verdict(
+                VerdictLevel.NeedsYou,
+                $"The {first.Fault.StageName} check{(first.IsRequest ? $" of {first.Target}" : "")} fails on {place}",
+                failures.Min(failure => failure.Result.SinceUnixMs),
+                $"No server leaves DNS for this: {first.Fault.Detail}.",
+                first.Stage is CheckStage.Dns or CheckStage.Egress or CheckStage.Response
+                    ? "Check the outbounds and routing in the VPN config. If only the target is down, change detection.checkTargets."
+                    : Remedy(first.Stage, place));
+    }
+
+    /// <summary>The fault that a server is down for; <c>null</c> for none, and if an operator has stopped its service.</summary>
+    public static CheckFault? FaultOf(FleetData fleet, string server) =>
+        fleet.Services.GetValueOrDefault(server) is { IsStopped: true } ? null : fleet.ChecksOf(server).Fault;
+
+    /// <summary>A remark on a server that serves: its first failed check, or else its unchecked inbounds. <c>null</c> for none.</summary>
+    public static string? Note(FleetData fleet, string server)
+    {
+        ImmutableArray<CheckResult> results = fleet.ChecksOf(server).Results;
+        List<CheckResult> skipped = [.. results.Where(result => result.Stage == CheckStage.Unchecked)];
+        return results.FirstOrDefault(result => result.IsFailure) is { } failure ? $"failed check: {failure.Fault}"
+            : skipped.Count > 0 ? $"unchecked: {string.Join("; ", skipped.Select(result => result.Fault.Detail))}"
+            : null;
+    }
+
+    private static bool HasAlternative(ServerChecks checks, CheckResult failure) => failure.IsRequest
+        && checks.Results.Any(other => other is { IsRequest: true, Stage: CheckStage.None } && other.Inbound == failure.Inbound);
+
+    private static string Remedy(CheckStage stage, string place) => stage switch
+    {
+        CheckStage.Certificate => $"Replace the certificate on {place}. If it is intended, set detection.checkCertificates to false.",
+        CheckStage.Dns => $"Check the DNS resolver of {place}.",
+        CheckStage.Egress or CheckStage.Response => $"Check the outgoing network and the firewall of {place}.",
+        CheckStage.Users => $"Check the log of {place}, and that the voters can connect to it.",
+        _ => $"Check the VPN engine and the log of {place}.",
+    };
+}

@@ -1,0 +1,38 @@
+using System.Collections.Immutable;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Fleet.Health;
+
+/// <summary>A server's latest check results, and the leader's verdict on them.</summary>
+internal sealed record ServerChecks
+{
+    /// <summary>A server that has reported nothing.</summary>
+    public static ServerChecks None { get; } = new();
+
+    /// <summary>The results of its last conclusive round.</summary>
+    public ImmutableArray<CheckResult> Results { get; init; } = [];
+
+    /// <summary>Whether its last round was inconclusive, so that <see cref="Results"/> may be outdated.</summary>
+    public bool IsInconclusive { get; init; }
+
+    /// <summary>What keeps it from serving users; <c>null</c> for nothing.</summary>
+    public CheckFault? Fault { get; init; }
+
+    /// <summary>The checks that <see cref="ToRecord"/> was called on.</summary>
+    public static ServerChecks From(ServerChecksRecord record) => new()
+    {
+        Results = [.. record.Results.Select(CheckResult.From)],
+        IsInconclusive = record.IsInconclusive,
+        Fault = record.FaultStage == CheckStage.None ? null : new CheckFault(record.FaultStage, record.FaultDetail),
+    };
+
+    /// <summary>The checks in a snapshot.</summary>
+    public ServerChecksRecord ToRecord(string server) => new()
+    {
+        Name = server,
+        Results = { Results.Select(result => result.ToRecord()) },
+        IsInconclusive = IsInconclusive,
+        FaultStage = Fault?.Stage ?? CheckStage.None,
+        FaultDetail = Fault?.Detail ?? "",
+    };
+}

@@ -1,0 +1,239 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using NexaLoak.Orchestrator.Features;
+using NexaLoak.Orchestrator.Features.Health;
+using NexaLoak.Orchestrator.Features.Health.Checks;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Fleet.Membership;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Tests.Orchestrator.State;
+using NUnit.Framework;
+using Raft.Core.Membership;
+using Raft.Core.Node;
+using Raft.Core.Replication;
+
+namespace NexaLoak.Tests.Orchestrator.Health;
+
+/// <summary>The leader's verdicts on three voters and the exit node n4, whose ports all answer.</summary>
+[TestFixture]
+[FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+internal sealed class CheckDetectionTests
+{
+    private const string First = "http://first.test/", Second = "http://second.test/";
+
+    private static readonly TimeSpan LongEnough = TimeSpan.FromSeconds(30);
+    private static readonly CheckResult Passed = new("users", First);
+    private static readonly CheckResult Failed = new("users", First, CheckStage.Egress, "no data comes back from first.test");
+
+    private readonly ManualTimeProvider _time = new();
+    private readonly FakeLog _log = new();
+    private readonly FakeRaft _raft;
+    private readonly Contacts _contacts;
+    private readonly List<RunningWork> _work = [];
+    private ulong _term = 1;
+
+    public CheckDetectionTests() => (_raft, _contacts) = (new FakeRaft(_log), new Contacts(_time));
+
+    private FleetData Fleet => _log.State.View.Fleet;
+
+    private string[] Out =>
+        [.. Fleet.Nodes.Values.Where(node => NodeConditions.WhyOut(Fleet, node) != UnassignReason.Unspecified).Select(node => node.Name)];
+
+    private NodeView View => new()
+    {
+        Name = "n1",
+        Members = Fleet.Nodes.Values.Take(3).Aggregate(
+            System.Collections.Immutable.ImmutableSortedDictionary<ulong, string>.Empty, (all, node) => all.Add(node.RaftId, node.Name)),
+        NowUnixMs = FleetBuilder.Time + 60_000,
+        IsFresh = true,
+    };
+
+    private string Alerts => string.Join('\n', Alarms.Of(Fleet, View, 0).Select(alarm => alarm.Text));
+
+    [SetUp]
+    public void Start()
+    {
+        _log.AddHealthyNodes(4);
+        _log.Send(FleetBuilder.Agree());
+        _log.Send(new Command { SetVoters = new SetVoters { RaftIds = { 1, 2, 3 } } });
+        for (int node = 1; node <= 4; node++)
+        {
+            Report(node, Passed);
+            Array.ForEach([1, 2, 3, 4], target => _log.Send(FleetBuilder.Observe(target, isUp: true), (ulong)node));
+        }
+
+        Lead();
+        var proposer = new FleetProposer(_raft, _time);
+        _work.Add(RunningWork.Start(
+            new CheckDetection(_raft, _log.State, proposer, _contacts, new CheckOptions(), _time, NullLogger<CheckDetection>.Instance)));
+        _work.Add(RunningWork.Start(
+            new ServiceDetection(_raft, _log.State, proposer, _contacts, new HealthOptions(), _time, NullLogger<ServiceDetection>.Instance)));
+    }
+
+    [TearDown]
+    public Task Stop() => Task.WhenAll(_work.Select(work => work.DisposeAsync().AsTask()));
+
+    [Test]
+    public async Task A_server_with_broken_egress_leaves_and_returns()
+    {
+        Report(4, Failed);
+        await _time.AdvanceSlowlyAsync(TimeSpan.FromSeconds(10));
+        Assert.That(Out, Is.Empty, "the others have not finished a round yet");
+
+        await _time.AdvanceUntilAsync(() => Out is ["n4"], "it leaves");
+        Assert.That(Findings.Sum(Fleet, View, ServerReview.Fresh(Fleet, View)).Headline, Does.Contain("n4 fails the egress check"));
+        Assert.That(Alerts, Does.Contain("n4 fails a check: egress: no data comes back from first.test (inbound users)."));
+        Assert.That(Extract.For(Fleet, "n4").Checks.Keys, Is.EqualTo(["n4"]));
+
+        Report(4, Passed);
+        await _time.AdvanceUntilAsync(() => Out is [], "it returns");
+    }
+
+    [Test]
+    public async Task A_target_that_fails_everywhere_removes_nobody_and_raises_an_alert()
+    {
+        for (int node = 1; node <= 4; node++)
+        {
+            Report(node, Failed);
+            await _time.AdvanceSlowlyAsync(TimeSpan.FromSeconds(3));
+        }
+
+        await _time.AdvanceSlowlyAsync(LongEnough);
+        Assert.That(Fleet.Incidents.Select(incident => incident.Kind), Has.None.EqualTo(IncidentKind.ServiceLost));
+        Assert.That(Alerts, Does.Contain($"The egress check of {First} fails on all servers."));
+    }
+
+    [Test]
+    public async Task One_working_target_is_enough()
+    {
+        Report(4, Failed, Passed with { Target = Second });
+        await AssertNobodyLeavesAsync();
+        Assert.That(Alerts, Does.Not.Contain("check"));
+    }
+
+    [Test]
+    public async Task An_exit_node_alone_cannot_have_the_others_removed()
+    {
+        Array.ForEach([1, 2, 3], node => Report(node, Failed));
+        await AssertNobodyLeavesAsync();
+        Assert.That(Alerts, Does.Contain("fails on n1, n2 and n3"));
+    }
+
+    [Test]
+    public async Task A_starved_server_is_neither_removed_nor_evidence()
+    {
+        Array.ForEach([2, 3, 4], node => Report(node, Failed));
+        _log.Send(new Command { ReportChecks = new ReportChecks { IsInconclusive = true } }, proposer: 1);
+        await AssertNobodyLeavesAsync();
+
+        Array.ForEach([1, 2, 3], node => Report(node, Passed));
+        _log.Send(new Command { ReportChecks = new ReportChecks { IsInconclusive = true } }, proposer: 4);
+        await AssertNobodyLeavesAsync();
+    }
+
+    [Test]
+    public async Task A_voter_that_receives_nothing_is_no_evidence()
+    {
+        Lead(appliedByN3: _log.LastIndex);
+        Array.ForEach([1, 2, 4], node => Report(node, Failed));
+        await AssertNobodyLeavesAsync();
+    }
+
+    [Test]
+    public async Task An_unchecked_inbound_is_shown_and_removes_nobody()
+    {
+        Report(4, new CheckResult("users", "", CheckStage.Unchecked, "its protocol is not supported"));
+        await AssertNobodyLeavesAsync();
+        Assert.That(CheckFindings.Note(Fleet, "n4"), Is.EqualTo("unchecked: its protocol is not supported (inbound users)"));
+    }
+
+    [Test]
+    public async Task A_certificate_removes_a_server_only_if_it_is_trusted_and_the_leader_confirms_its_expiry()
+    {
+        var valid = new CheckResult("users", CheckResult.Certificate);
+        CheckResult expired = valid with { Stage = CheckStage.Certificate, Detail = "expired", ExpiredUnixMs = 1 };
+        Report(1, Passed, valid);
+        Report(2, Passed, expired with { IsAdvisory = true });
+        Report(3, Passed, expired with { ExpiredUnixMs = _time.GetUtcNow().AddDays(1).ToUnixTimeMilliseconds() });
+        Report(4, Passed, expired);
+        await _time.AdvanceUntilAsync(() => Out.Length > 0, "one leaves");
+        await _time.AdvanceSlowlyAsync(LongEnough);
+        Assert.That(Out, Is.EqualTo(["n4"]));
+    }
+
+    [Test]
+    public async Task A_voter_that_is_heard_but_misses_a_user_change_leaves_until_it_has_caught_up()
+    {
+        ulong stuck = _log.LastIndex;
+        Lead(stuck);
+        Report(1, Passed);
+        await AssertNobodyLeavesAsync();
+
+        await AddUserAsync("anna", isExitHeard: true);
+        await _time.AdvanceUntilAsync(() => Out is ["n3"], "it leaves");
+        await AddUserAsync("bert", isExitHeard: true);
+        _term++;
+        Lead(stuck);
+        await _time.AdvanceSlowlyAsync(TimeSpan.FromSeconds(5));
+        Assert.That(Fleet.ChecksOf("n3").Fault, Is.EqualTo(UserLag.Fault), "neither another change nor a new term clears the fault");
+
+        Lead();
+        await _time.AdvanceUntilAsync(() => Fleet.ChecksOf("n3").Fault is null, "it has caught up");
+    }
+
+    [Test]
+    public async Task A_silent_exit_node_leaves_only_after_a_user_change()
+    {
+        await AssertNobodyLeavesAsync();
+        await AddUserAsync("anna", isExitHeard: false);
+        await _time.AdvanceUntilAsync(() => Out is ["n4"], "it leaves");
+    }
+
+    [Test]
+    public async Task Without_a_leader_nobody_becomes_unhealthy()
+    {
+        await AddUserAsync("anna", isExitHeard: false);
+        _raft.Show(Raft.Core.Consensus.Role.Follower, _term);
+        Report(4, Failed);
+        await AssertNobodyLeavesAsync();
+    }
+
+    private async Task AssertNobodyLeavesAsync()
+    {
+        await _time.AdvanceSlowlyAsync(LongEnough);
+        Assert.That(Out, Is.Empty);
+    }
+
+    private async Task AddUserAsync(string name, bool isExitHeard)
+    {
+        await _time.AdvanceSlowlyAsync(TimeSpan.FromSeconds(3));
+        var user = new UserRecord { Name = name, Id = Guid.NewGuid().ToString() };
+        Assert.That(_log.Send(new Command { SaveUsers = new SaveUsers { Users = { user }, AreNew = true } }).Accepted);
+        for (int second = 0; second < 5; second++)
+        {
+            await _time.AdvanceSlowlyAsync(TimeSpan.FromSeconds(1));
+            _contacts.Hear(isExitHeard ? 4UL : 0);
+        }
+    }
+
+    private void Lead(ulong appliedByN3 = ulong.MaxValue)
+    {
+        PeerStatus[] peers = [Peer(2, ulong.MaxValue), Peer(3, appliedByN3)];
+        if (_raft.Status is { Role: Raft.Core.Consensus.Role.Leader } status && status.Term == _term)
+        {
+            _raft.Alter(old => old with { Peers = peers });
+            return;
+        }
+
+        _raft.Lead(_term, TimeSpan.FromMinutes(1), peers);
+
+        static PeerStatus Peer(ulong id, ulong applied) => new(new NodeId(id), applied, 1, ProgressState.Replicate, TimeSpan.Zero);
+    }
+
+    private void Report(int node, params CheckResult[] results)
+    {
+        var report = new ReportChecks { Results = { results.Append(new CheckResult("", CheckResult.Users)).Select(one => one.ToRecord()) } };
+        Assert.That(_log.Send(new Command { ReportChecks = report }, (ulong)node).Accepted);
+    }
+}
