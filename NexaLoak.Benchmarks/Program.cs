@@ -24,6 +24,11 @@ if (args is ["fleet", ..])
     return await FleetFigures.RunAsync(args[1..]);
 }
 
+if (args is ["health", ..])
+{
+    return await HealthFigures.RunAsync(args[1..]);
+}
+
 if (args is ["state"])
 {
     return StateFigures.Run();

@@ -35,6 +35,8 @@ internal sealed class MeasuredNode(string folder, IPEndPoint api, string? progra
         }
     }
 
+    public int Pid => Running.Id;
+
     private Process Running => _process ?? throw new InvalidOperationException("The node was not started.");
 
     /// <summary>Starts the process and waits until a path of its API answers with success.</summary>

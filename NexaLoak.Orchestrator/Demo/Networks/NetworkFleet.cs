@@ -198,6 +198,7 @@ internal sealed class NetworkFleet(ChildLauncher launcher, NetworkWorld world, s
     {
         JsonNode root = JsonNode.Parse(File.ReadAllText(configuration))!;
         root["vpn"]!["run"] = "child";
+        root["detection"]!["checkTargets"] = new JsonArray();
         root["connections"] = new JsonObject { ["everySeconds"] = 2 };
         File.WriteAllText(configuration, root.ToJsonString());
     }

@@ -30,6 +30,7 @@ internal static class Extract
                 .AddRange(fleet.Services.Where(service => service.Key == name))
                 .AddRange(watched.Where(node => fleet.Services.GetValueOrDefault(node.Name) is { Answers: true })
                     .Select(node => KeyValuePair.Create(node.Name, ServiceVerdict.None with { Answers = true }))),
+            Checks = FleetData.Empty.Checks.AddRange(fleet.Checks.Where(server => server.Key == name)),
             Vpn = fleet.Vpn,
             DocumentUses = FleetData.Empty.DocumentUses.AddRange(fleet.DocumentUses.Where(use => use.Key == name)),
             Rollout = fleet.Rollout is { } rollout && rollout.Current == name ? rollout : null,

@@ -43,6 +43,7 @@ internal static class MachineMembers
     // A server that has recovered is in use again. A later outage has to get a successor of its own.
     private static bool IsLostSince(FleetData fleet, FleetNode node, long unixMs) =>
         (node.Health == NodeHealth.Crashed && node.HealthSinceUnixMs <= unixMs)
+        || (FailedServers.Since(fleet, node) is > 0 and var since && since <= unixMs)
         || (fleet.Bans.Of(node) is { State: BanState.Standing } ban && ban.SinceUnixMs <= unixMs);
 
     // A successor may itself be gone by the time deletions are allowed again.

@@ -67,6 +67,7 @@ public sealed class PhoneTests
         string config = Path.Combine(folder, FleetFolder.ConfigurationFile);
         JsonNode root = JsonNode.Parse(File.ReadAllText(config))!;
         root["vpn"]!["run"] = "child";
+        root["detection"]!["checkTargets"] = new JsonArray();
         root["api"]!["listen"] = $"{Servers[node - 1]}:{files.Api.Port}";
         File.WriteAllText(config, root.ToJsonString());
         return ProgramRun.Start("serve", "--config", config);

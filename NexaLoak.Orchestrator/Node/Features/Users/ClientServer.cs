@@ -129,7 +129,9 @@ internal sealed record ClientServer
 
     private static string First(JsonObject fields, string key) => fields.List(key) is [var first, ..] ? first : "";
 
-    private static string PublicKeyOf(string privateKey)
+    /// <summary>The public key for a REALITY private key.</summary>
+    /// <exception cref="OperatorException">The private key is invalid.</exception>
+    public static string PublicKeyOf(string privateKey)
     {
         try
         {

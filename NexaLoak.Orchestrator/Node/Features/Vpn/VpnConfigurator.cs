@@ -46,6 +46,7 @@ internal sealed class VpnConfigurator(VpnSettings settings, VpnSite site, ChildL
         string[] seats = [.. UserSeat.In(root).Select(seat => seat.Inbound).Distinct()];
         PageFallback.Add(root, fleet.Bans.Page, site.Page);
         ConfigurationMerger.Merge(root, inside, settings.Engine is EngineKind.Xray ? new FinalRulesGuard() : new SecondPassGuard(Site()));
+        CheckAccess.Add(root, site.CheckUser());
         if (seats.Length > 0 && site.UsersSocket.Length > 0)
         {
             EngineApi.Open(root, site.UsersSocket);

@@ -1,6 +1,7 @@
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
@@ -49,6 +50,7 @@ internal sealed class VpnModule : IFeatureModule
             RuntimeDirectory = configuration.RuntimeDirectory,
             Page = NodeServices.PageSocketOf(configuration, isVoter),
             IsExit = !isVoter,
+            CheckUser = CheckAccess.UserFrom(configuration.Tls.Key),
             UsersSocket = EngineSocket(configuration, isVoter, "users.sock"),
             GateSocket = EngineSocket(configuration, isVoter, "gate.sock"),
             TrafficFile = Path.Combine(configuration.DataDirectory, "traffic"),

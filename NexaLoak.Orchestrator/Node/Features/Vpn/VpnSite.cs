@@ -32,6 +32,9 @@ internal sealed record VpnSite(string Node, IPAddress Address, string Folder, st
     /// <summary>Whether the server knows its own part of the fleet's state only.</summary>
     public bool IsExit { get; init; }
 
+    /// <summary>Returns the UUID with which the server checks its own engine; empty for none.</summary>
+    public Func<string> CheckUser { get; init; } = () => "";
+
     /// <summary>Reads the addresses of the machine itself: it may get more at any time.</summary>
     public Func<IReadOnlyList<IPAddress>> Machine { get; init; } = InsideAddresses.OfThisMachine;
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Vitals;
 
 namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
@@ -34,6 +35,7 @@ internal static class Alarms
     private static string? Describe(FleetData fleet, ServerSummary server) => server.State switch
     {
         ServerState.Crashed => $"{server.Name} has crashed.",
+        ServerState.Down when CheckFindings.FaultOf(fleet, server.Name) is { } fault => $"{server.Name} fails a check: {fault}.",
         ServerState.Down => $"The VPN service of {server.Name} is down.",
         ServerState.Silent => $"The fleet does not hear {server.Name}.",
         ServerState.Banned => $"{server.Name} is banned: {fleet.Bans.Bans.GetValueOrDefault(server.Name)?.Describe() ?? "its users don't reach it"}.",

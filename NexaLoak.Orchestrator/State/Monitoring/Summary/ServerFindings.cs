@@ -13,11 +13,13 @@ internal static class ServerFindings
         List<ServerSummary> back = [.. In(ServerState.Crashed).Where(server => fleet.Nodes[server.Name].Control == ControlState.Reachable)];
         List<ServerSummary> rented = fleet.Machines.Limits is null ? [] : [.. In(ServerState.Crashed).Except(back).Where(server => fleet.Machines.Of(server.Name) is not null)];
         List<ServerSummary> answering = [.. In(ServerState.Down).Where(server => ServerReview.IsServiceBack(fleet, server.Name))];
+        List<ServerSummary> faulty = [.. In(ServerState.Down).Where(server => CheckFindings.FaultOf(fleet, server.Name) is not null)];
         return
         [
             .. Find([.. In(ServerState.Crashed).Except(back).Except(rented)], Crashed),
             .. Find(rented, Replaced),
-            .. Find([.. In(ServerState.Down).Except(answering)], down => Down(fleet, view, down)),
+            .. Find([.. In(ServerState.Down).Except(answering).Except(faulty)], down => Down(fleet, view, down)),
+            .. CheckFindings.Faults(fleet, faulty),
             .. Find(In(ServerState.Silent), silent => Silent(fleet, silent)),
             .. Find(In(ServerState.Unknown), Missing),
             .. Find([.. back, .. answering, .. In(ServerState.New)], tested => Tested(fleet, tested)),

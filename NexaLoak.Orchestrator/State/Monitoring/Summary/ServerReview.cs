@@ -15,7 +15,9 @@ internal static class ServerReview
     {
         (ServerState state, long since) = StateOf(fleet, node);
         return fleet.Published.ContainsKey(node.Address)
-            ? new ServerSummary(node.Name, node.Address, state, since, true, WhyStill(fleet, node))
+            ? new ServerSummary(node.Name, node.Address, state, since, true, WhyStill(fleet, node) is { Length: > 0 } why
+                ? why
+                : CheckFindings.Note(fleet, node.Name) ?? "")
             : new ServerSummary(node.Name, node.Address, state, since, false, WhyNot(fleet, node, view));
     });
 
@@ -43,7 +45,8 @@ internal static class ServerReview
 
     /// <summary>Whether a service that is held to be down answers again.</summary>
     public static bool IsServiceBack(FleetData fleet, string node) =>
-        fleet.Services.GetValueOrDefault(node) is { IsDown: true } && ServiceElectorate.Judge(fleet, node) == ServiceState.Up;
+        fleet.Services.GetValueOrDefault(node) is { IsDown: true } && ServiceElectorate.Judge(fleet, node) == ServiceState.Up
+        && fleet.ChecksOf(node).Fault is null;
 
     /// <summary>The state as people read it.</summary>
     public static string Word(ServerState state) => state.ToString().ToLowerInvariant();
@@ -108,6 +111,7 @@ internal static class ServerReview
             { DrainedUnixMs: not 0 } => "drained by an operator",
             { Health: NodeHealth.Crashed, Control: ControlState.Reachable } => "crashed, and is heard again: it has to serve for a while first",
             { Health: NodeHealth.Crashed } => "crashed",
+            _ when CheckFindings.FaultOf(fleet, node.Name) is { } fault => $"failed check: {fault}",
             _ when IsServiceBack(fleet, node.Name) => "its VPN service answers again: it has to serve for a while first",
             _ when NodeConditions.Of(fleet, node) == NodeCondition.ServiceDown => "its VPN service is down",
             _ when fleet.Bans.IsStanding(node) => $"banned: {fleet.Bans.Of(node)!.Describe()}",
