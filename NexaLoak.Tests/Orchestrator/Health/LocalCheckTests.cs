@@ -44,6 +44,15 @@ public sealed class LocalCheckTests
         Assert.That(outbounds[0]!["streamSettings"]!["tlsSettings"]!.ToJsonString(), Is.EqualTo(expected));
     }
 
+    [TestCase("0.0.0.0", 1)]
+    [TestCase("203.0.113.1", 0)]
+    public void Xray_checks_an_inbound_without_TLS_only_over_loopback(string listen, int count)
+    {
+        JsonObject root = Configuration("{}");
+        root["inbounds"]![0]!["listen"] = listen;
+        Assert.That(InboundReader.Read(root, User, "vpn.example.com", isXray: true).Inbounds, Has.Count.EqualTo(count));
+    }
+
     [Test]
     public void A_configuration_from_before_the_checks_is_unchecked() => Assert.That(
         InboundReader.Read(Configuration("{}"), "another user", "vpn.example.com", isXray: false).Unchecked.Single().Detail,

@@ -73,6 +73,10 @@ internal static class InboundReader
         };
         return outer.Text("security")?.ToLowerInvariant() switch
         {
+            // Xray would refuse the client's whole configuration.
+            null or "" or "none" when isXray && !IPAddress.IsLoopback(endPoint.Address)
+                && CheckAccess.ProtocolOf(inbound) is "vless" or "trojan" =>
+                throw new NotSupportedException("Xray does not connect to a public address without TLS"),
             null or "" or "none" => result,
             "tls" when result.IsDatagram && isXray => throw new NotSupportedException("Xray with TLS over UDP is not supported"),
             "tls" => WithTls(
