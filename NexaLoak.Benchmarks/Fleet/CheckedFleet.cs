@@ -103,24 +103,27 @@ internal sealed class CheckedFleet : IAsyncDisposable
     private string WriteCertificate()
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        using X509Certificate2 certificate = new CertificateRequest($"CN={Domain}", key, HashAlgorithmName.SHA256)
-            .CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(30));
+        using X509Certificate2 certificate = new CertificateRequest($"CN={Domain}", key, HashAlgorithmName.SHA256).CreateSelfSigned(
+            DateTimeOffset.UtcNow.AddDays(-1),
+            DateTimeOffset.UtcNow.AddDays(30)
+        );
         string file = Path.Combine(_scratch.Path, "site.pem");
         File.WriteAllText(file, $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n");
         return file;
     }
 
-    private string Document(string certificate) => $$"""
-        {
-          "inbounds": [{
-            "tag": "users", "listen": "${address}", "port": "${port}", "protocol": "vless",
-            "settings": { "clients": [{ "id": "${user}" }], "decryption": "none" },
-            "streamSettings": {
-              "security": "tls",
-              "tlsSettings": { "certificates": [{ "certificateFile": "{{certificate}}", "keyFile": "{{certificate}}" }] }
+    private string Document(string certificate) =>
+        $$"""
+            {
+              "inbounds": [{
+                "tag": "users", "listen": "${address}", "port": "${port}", "protocol": "vless",
+                "settings": { "clients": [{ "id": "${user}" }], "decryption": "none" },
+                "streamSettings": {
+                  "security": "tls",
+                  "tlsSettings": { "certificates": [{ "certificateFile": "{{certificate}}", "keyFile": "{{certificate}}" }] }
+                }
+              }],
+              "outbounds": [{ "protocol": "freedom", "settings": { "redirect": "127.0.0.1:{{_targetPort}}" } }]
             }
-          }],
-          "outbounds": [{ "protocol": "freedom", "settings": { "redirect": "127.0.0.1:{{_targetPort}}" } }]
-        }
-        """;
+            """;
 }

@@ -60,7 +60,8 @@ internal static class HealthFigures
         await Task.Delay(duration);
         Usage after = Usage.Of(fleet);
         double scale = 100 / Stopwatch.GetElapsedTime(begun).TotalSeconds / CheckedFleet.Servers;
-        double node = scale * (after.NodeSeconds - before.NodeSeconds), engines = scale * (after.EngineSeconds - before.EngineSeconds);
+        double node = scale * (after.NodeSeconds - before.NodeSeconds),
+            engines = scale * (after.EngineSeconds - before.EngineSeconds);
         Print($"{title}: node {node:0.00} %, engines {engines:0.00} % of a core per server; {fleet.Requests - requests} requests");
         Print($"  resident memory per server: node {after.NodeMiB:0} MiB, engines {after.EngineMiB:0} MiB");
         return node + engines;
@@ -84,7 +85,9 @@ internal static class HealthFigures
             published = now;
         }
 
-        Print($"{duration.TotalMinutes} min with {spinners} busy processes: {removals} false removals; {fleet.Requests - requests} requests");
+        Print(
+            $"{duration.TotalMinutes} min with {spinners} busy processes: {removals} false removals; {fleet.Requests - requests} requests"
+        );
         return removals;
     }
 

@@ -58,8 +58,10 @@ public sealed class HealthCheckTests : FleetFixture
 
     private static async Task WithDroppedAsync(Server server, string traffic, Func<Task> test)
     {
-        await server.RunAsync($"nft 'add table inet fault; add chain inet fault out {{ type filter hook output priority 0; }}; "
-            + $"add rule inet fault out {traffic} drop'");
+        await server.RunAsync(
+            $"nft 'add table inet fault; add chain inet fault out {{ type filter hook output priority 0; }}; "
+                + $"add rule inet fault out {traffic} drop'"
+        );
         try
         {
             await test();

@@ -25,26 +25,34 @@ internal static class CheckCommands
         }
 
         ServerChecks known = fleet.ChecksOf(server.Name);
-        return Store(fleet, server.Name, known with
-        {
-            IsInconclusive = report.IsInconclusive,
-            Results = report.IsInconclusive ? known.Results : [.. report.Results.Select(CheckResult.From).Select(Dated)],
-        });
+        return Store(
+            fleet,
+            server.Name,
+            known with
+            {
+                IsInconclusive = report.IsInconclusive,
+                Results = report.IsInconclusive ? known.Results : [.. report.Results.Select(CheckResult.From).Select(Dated)],
+            }
+        );
 
-        CheckResult Dated(CheckResult result) => result with
-        {
-            SinceUnixMs = !result.IsFailure ? 0
-                : known.Results.FirstOrDefault(old => old.IsFailure && old.IsSameCheck(result))?.SinceUnixMs ?? origin.TimeUnixMs,
-        };
+        CheckResult Dated(CheckResult result) =>
+            result with
+            {
+                SinceUnixMs = !result.IsFailure
+                    ? 0
+                    : known.Results.FirstOrDefault(old => old.IsFailure && old.IsSameCheck(result))?.SinceUnixMs ?? origin.TimeUnixMs,
+            };
     }
 
     /// <summary>The leader sets or clears a server's fault.</summary>
     public static Transition Judge(FleetData fleet, JudgeChecks verdict)
     {
-        if (!fleet.Nodes.ContainsKey(verdict.Name)
+        if (
+            !fleet.Nodes.ContainsKey(verdict.Name)
             || !Enum.IsDefined(verdict.Stage)
             || verdict.Stage == CheckStage.Unchecked
-            || !FleetRules.IsText(verdict.Detail))
+            || !FleetRules.IsText(verdict.Detail)
+        )
         {
             return Transition.Refused(fleet, "The verdict is invalid, or names a node that is not registered.");
         }
@@ -53,12 +61,15 @@ internal static class CheckCommands
         return Store(fleet, verdict.Name, fleet.ChecksOf(verdict.Name) with { Fault = fault });
     }
 
-    private static Transition Store(FleetData fleet, string server, ServerChecks checks) => Transition.Accepted(fleet with
-    {
-        Checks = checks is { Results.IsEmpty: true, IsInconclusive: false, Fault: null }
-            ? fleet.Checks.Remove(server)
-            : fleet.Checks.SetItem(server, checks),
-    });
+    private static Transition Store(FleetData fleet, string server, ServerChecks checks) =>
+        Transition.Accepted(
+            fleet with
+            {
+                Checks = checks is { Results.IsEmpty: true, IsInconclusive: false, Fault: null }
+                    ? fleet.Checks.Remove(server)
+                    : fleet.Checks.SetItem(server, checks),
+            }
+        );
 
     private static bool IsValid(CheckResultRecord result) =>
         Enum.IsDefined(result.Stage)

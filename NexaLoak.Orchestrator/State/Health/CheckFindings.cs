@@ -20,15 +20,20 @@ internal static class CheckFindings
             $"{server.Name} fails the {fault.StageName} check",
             server.SinceUnixMs,
             $"On {server.Name}, {fault.Detail}. It is {(server.IsPublished ? "still in" : "out of")} DNS.",
-            Remedy(fault.Stage, server.Name));
+            Remedy(fault.Stage, server.Name)
+        );
 
     /// <summary>One finding for each lasting failure that has removed no server.</summary>
     public static IEnumerable<Verdict> Of(FleetData fleet, long nowUnixMs, ImmutableArray<ServerSummary> servers)
     {
-        List<string> checking = [.. servers.Where(server => server.State == ServerState.Healthy).Select(server => server.Name)
-            .Where(name => !fleet.ChecksOf(name).Results.IsEmpty)];
-        return
-            from name in checking
+        List<string> checking =
+        [
+            .. servers
+                .Where(server => server.State == ServerState.Healthy)
+                .Select(server => server.Name)
+                .Where(name => !fleet.ChecksOf(name).Results.IsEmpty),
+        ];
+        return from name in checking
             from result in fleet.ChecksOf(name).Results
             where result.IsFailure && Math.Abs(nowUnixMs - result.SinceUnixMs) >= GraceMs
             group (Name: name, Result: result) by result.Target into failures
@@ -44,7 +49,8 @@ internal static class CheckFindings
                 $"No server leaves DNS for this: {first.Fault.Detail}.",
                 first.Stage is CheckStage.Dns or CheckStage.Egress or CheckStage.Response
                     ? "Check the outbounds and routing in the VPN config. If only the target is down, change detection.checkTargets."
-                    : Remedy(first.Stage, place));
+                    : Remedy(first.Stage, place)
+            );
     }
 
     /// <summary>The fault that a server is down for; <c>null</c> for none, and if an operator has stopped its service.</summary>
@@ -61,15 +67,17 @@ internal static class CheckFindings
             : null;
     }
 
-    private static bool HasAlternative(ServerChecks checks, CheckResult failure) => failure.IsRequest
+    private static bool HasAlternative(ServerChecks checks, CheckResult failure) =>
+        failure.IsRequest
         && checks.Results.Any(other => other is { IsRequest: true, Stage: CheckStage.None } && other.Inbound == failure.Inbound);
 
-    private static string Remedy(CheckStage stage, string place) => stage switch
-    {
-        CheckStage.Certificate => $"Replace the certificate on {place}. If it is intended, set detection.checkCertificates to false.",
-        CheckStage.Dns => $"Check the DNS resolver of {place}.",
-        CheckStage.Egress or CheckStage.Response => $"Check the outgoing network and the firewall of {place}.",
-        CheckStage.Users => $"Check the log of {place}, and that the voters can connect to it.",
-        _ => $"Check the VPN engine and the log of {place}.",
-    };
+    private static string Remedy(CheckStage stage, string place) =>
+        stage switch
+        {
+            CheckStage.Certificate => $"Replace the certificate on {place}. If it is intended, set detection.checkCertificates to false.",
+            CheckStage.Dns => $"Check the DNS resolver of {place}.",
+            CheckStage.Egress or CheckStage.Response => $"Check the outgoing network and the firewall of {place}.",
+            CheckStage.Users => $"Check the log of {place}, and that the voters can connect to it.",
+            _ => $"Check the VPN engine and the log of {place}.",
+        };
 }

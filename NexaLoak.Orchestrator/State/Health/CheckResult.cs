@@ -40,25 +40,27 @@ internal sealed record CheckResult(string Inbound, string Target, CheckStage Sta
     public CheckFault Fault => new(Stage, FleetRules.ToText(Inbound.Length == 0 ? Detail : $"{Detail} (inbound {Inbound})"));
 
     /// <summary>The result that <see cref="ToRecord"/> was called on.</summary>
-    public static CheckResult From(CheckResultRecord record) => new(record.Inbound, record.Target, record.Stage, record.Detail)
-    {
-        IsAdvisory = record.IsAdvisory,
-        ExpiredUnixMs = record.ExpiredUnixMs,
-        SinceUnixMs = record.SinceUnixMs,
-    };
+    public static CheckResult From(CheckResultRecord record) =>
+        new(record.Inbound, record.Target, record.Stage, record.Detail)
+        {
+            IsAdvisory = record.IsAdvisory,
+            ExpiredUnixMs = record.ExpiredUnixMs,
+            SinceUnixMs = record.SinceUnixMs,
+        };
 
     /// <summary>Whether both are results of the same check.</summary>
     public bool IsSameCheck(CheckResult other) => Inbound == other.Inbound && Target == other.Target;
 
     /// <summary>The result in a report or a snapshot.</summary>
-    public CheckResultRecord ToRecord() => new()
-    {
-        Inbound = Inbound,
-        Target = Target,
-        Stage = Stage,
-        Detail = Detail,
-        IsAdvisory = IsAdvisory,
-        ExpiredUnixMs = ExpiredUnixMs,
-        SinceUnixMs = SinceUnixMs,
-    };
+    public CheckResultRecord ToRecord() =>
+        new()
+        {
+            Inbound = Inbound,
+            Target = Target,
+            Stage = Stage,
+            Detail = Detail,
+            IsAdvisory = IsAdvisory,
+            ExpiredUnixMs = ExpiredUnixMs,
+            SinceUnixMs = SinceUnixMs,
+        };
 }

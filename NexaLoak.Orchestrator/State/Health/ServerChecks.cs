@@ -19,20 +19,22 @@ internal sealed record ServerChecks
     public CheckFault? Fault { get; init; }
 
     /// <summary>The checks that <see cref="ToRecord"/> was called on.</summary>
-    public static ServerChecks From(ServerChecksRecord record) => new()
-    {
-        Results = [.. record.Results.Select(CheckResult.From)],
-        IsInconclusive = record.IsInconclusive,
-        Fault = record.FaultStage == CheckStage.None ? null : new CheckFault(record.FaultStage, record.FaultDetail),
-    };
+    public static ServerChecks From(ServerChecksRecord record) =>
+        new()
+        {
+            Results = [.. record.Results.Select(CheckResult.From)],
+            IsInconclusive = record.IsInconclusive,
+            Fault = record.FaultStage == CheckStage.None ? null : new CheckFault(record.FaultStage, record.FaultDetail),
+        };
 
     /// <summary>The checks in a snapshot.</summary>
-    public ServerChecksRecord ToRecord(string server) => new()
-    {
-        Name = server,
-        Results = { Results.Select(result => result.ToRecord()) },
-        IsInconclusive = IsInconclusive,
-        FaultStage = Fault?.Stage ?? CheckStage.None,
-        FaultDetail = Fault?.Detail ?? "",
-    };
+    public ServerChecksRecord ToRecord(string server) =>
+        new()
+        {
+            Name = server,
+            Results = { Results.Select(result => result.ToRecord()) },
+            IsInconclusive = IsInconclusive,
+            FaultStage = Fault?.Stage ?? CheckStage.None,
+            FaultDetail = Fault?.Detail ?? "",
+        };
 }

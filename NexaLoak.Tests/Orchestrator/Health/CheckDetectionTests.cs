@@ -20,7 +20,8 @@ namespace NexaLoak.Tests.Orchestrator.Health;
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 internal sealed class CheckDetectionTests
 {
-    private const string First = "http://first.test/", Second = "http://second.test/";
+    private const string First = "http://first.test/",
+        Second = "http://second.test/";
 
     private static readonly TimeSpan LongEnough = TimeSpan.FromSeconds(30);
     private static readonly CheckResult Passed = new("users", First);
@@ -40,14 +41,18 @@ internal sealed class CheckDetectionTests
     private string[] Out =>
         [.. Fleet.Nodes.Values.Where(node => NodeConditions.WhyOut(Fleet, node) != UnassignReason.Unspecified).Select(node => node.Name)];
 
-    private NodeView View => new()
-    {
-        Name = "n1",
-        Members = Fleet.Nodes.Values.Take(3).Aggregate(
-            System.Collections.Immutable.ImmutableSortedDictionary<ulong, string>.Empty, (all, node) => all.Add(node.RaftId, node.Name)),
-        NowUnixMs = FleetBuilder.Time + 60_000,
-        IsFresh = true,
-    };
+    private NodeView View =>
+        new()
+        {
+            Name = "n1",
+            Members = Fleet
+                .Nodes.Values.Take(3)
+                .Aggregate(System.Collections.Immutable.ImmutableSortedDictionary<ulong, string>.Empty, (all, node) =>
+                    all.Add(node.RaftId, node.Name)
+                ),
+            NowUnixMs = FleetBuilder.Time + 60_000,
+            IsFresh = true,
+        };
 
     private string Alerts => string.Join('\n', Alarms.Of(Fleet, View, 0).Select(alarm => alarm.Text));
 
@@ -65,10 +70,24 @@ internal sealed class CheckDetectionTests
 
         Lead();
         var proposer = new FleetProposer(_raft, _time);
-        _work.Add(RunningWork.Start(
-            new CheckDetection(_raft, _log.State, proposer, _contacts, new CheckOptions(), _time, NullLogger<CheckDetection>.Instance)));
-        _work.Add(RunningWork.Start(
-            new ServiceDetection(_raft, _log.State, proposer, _contacts, new HealthOptions(), _time, NullLogger<ServiceDetection>.Instance)));
+        _work.Add(
+            RunningWork.Start(
+                new CheckDetection(_raft, _log.State, proposer, _contacts, new CheckOptions(), _time, NullLogger<CheckDetection>.Instance)
+            )
+        );
+        _work.Add(
+            RunningWork.Start(
+                new ServiceDetection(
+                    _raft,
+                    _log.State,
+                    proposer,
+                    _contacts,
+                    new HealthOptions(),
+                    _time,
+                    NullLogger<ServiceDetection>.Instance
+                )
+            )
+        );
     }
 
     [TearDown]
@@ -209,7 +228,14 @@ internal sealed class CheckDetectionTests
     {
         await _time.AdvanceSlowlyAsync(TimeSpan.FromSeconds(3));
         var user = new UserRecord { Name = name, Id = Guid.NewGuid().ToString() };
-        Assert.That(_log.Send(new Command { SaveUsers = new SaveUsers { Users = { user }, AreNew = true } }).Accepted);
+        Assert.That(
+            _log.Send(
+                new Command
+                {
+                    SaveUsers = new SaveUsers { Users = { user }, AreNew = true },
+                }
+            ).Accepted
+        );
         for (int second = 0; second < 5; second++)
         {
             await _time.AdvanceSlowlyAsync(TimeSpan.FromSeconds(1));
@@ -233,7 +259,10 @@ internal sealed class CheckDetectionTests
 
     private void Report(int node, params CheckResult[] results)
     {
-        var report = new ReportChecks { Results = { results.Append(new CheckResult("", CheckResult.Users)).Select(one => one.ToRecord()) } };
+        var report = new ReportChecks
+        {
+            Results = { results.Append(new CheckResult("", CheckResult.Users)).Select(one => one.ToRecord()) },
+        };
         Assert.That(_log.Send(new Command { ReportChecks = report }, (ulong)node).Accepted);
     }
 }

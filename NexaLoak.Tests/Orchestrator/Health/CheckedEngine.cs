@@ -68,19 +68,20 @@ internal sealed class CheckedEngine : IVpnEngine, IAsyncDisposable
     public IPAddress? Resolved { get; init; }
 
     /// <summary>A VLESS, VMess or Trojan inbound for the fleet's users.</summary>
-    public static JsonObject Inbound(string tag, string protocol = "vless", JsonNode? stream = null) => new()
-    {
-        ["tag"] = tag,
-        ["listen"] = "127.0.0.1",
-        ["port"] = Alone.FreePort(),
-        ["protocol"] = protocol,
-        ["settings"] = new JsonObject
+    public static JsonObject Inbound(string tag, string protocol = "vless", JsonNode? stream = null) =>
+        new()
         {
-            ["clients"] = new JsonArray(new JsonObject { [protocol == "trojan" ? "password" : "id"] = "${user}" }),
-            ["decryption"] = "none",
-        },
-        ["streamSettings"] = stream,
-    };
+            ["tag"] = tag,
+            ["listen"] = "127.0.0.1",
+            ["port"] = Alone.FreePort(),
+            ["protocol"] = protocol,
+            ["settings"] = new JsonObject
+            {
+                ["clients"] = new JsonArray(new JsonObject { [protocol == "trojan" ? "password" : "id"] = "${user}" }),
+                ["decryption"] = "none",
+            },
+            ["streamSettings"] = stream,
+        };
 
     /// <summary>The target's URL. It answers with the status in the path.</summary>
     public Uri Target(string host = "127.0.0.1", int status = 204) => new($"http://{host}:{_targetPort}/{status}");
@@ -101,7 +102,11 @@ internal sealed class CheckedEngine : IVpnEngine, IAsyncDisposable
         string file = Path.Combine(_folder, Path.GetRandomFileName());
         File.WriteAllText(file, $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n");
         var files = new JsonObject { ["certificateFile"] = file, ["keyFile"] = file };
-        return new JsonObject { ["security"] = "tls", ["tlsSettings"] = new JsonObject { ["certificates"] = new JsonArray(files) } };
+        return new JsonObject
+        {
+            ["security"] = "tls",
+            ["tlsSettings"] = new JsonObject { ["certificates"] = new JsonArray(files) },
+        };
     }
 
     /// <summary>Starts the target and the engine. The engine's resolver never answers.</summary>
@@ -129,7 +134,8 @@ internal sealed class CheckedEngine : IVpnEngine, IAsyncDisposable
         _server = await _launcher.StartAsync("engine", _engine.Run(Host.File));
         await Eventually.Holds(
             () => _server.Exited.IsCompleted || _server.LastLines.Any(line => line.EndsWith(" started", StringComparison.Ordinal)),
-            "the engine starts");
+            "the engine starts"
+        );
         Assert.That(_server.Exited.IsCompleted, Is.False, string.Join('\n', _server.LastLines));
     }
 
@@ -139,10 +145,19 @@ internal sealed class CheckedEngine : IVpnEngine, IAsyncDisposable
     {
         var site = new CheckSite(SiteCertificate.Domain, targets)
         {
-            Resolve = _ => Resolved is null ? Task.FromException<IPAddress[]>(new SocketException()) : Task.FromResult<IPAddress[]>([Resolved]),
+            Resolve = _ =>
+                Resolved is null ? Task.FromException<IPAddress[]>(new SocketException()) : Task.FromResult<IPAddress[]>([Resolved]),
         };
         return new EndToEndCheck(
-            site, new CheckOptions(), Settings, _site, new RunningConfiguration(Host), _client, Supervisor(), TimeProvider.System);
+            site,
+            new CheckOptions(),
+            Settings,
+            _site,
+            new RunningConfiguration(Host),
+            _client,
+            Supervisor(),
+            TimeProvider.System
+        );
     }
 
     public EngineSupervisor Supervisor() =>
@@ -161,8 +176,13 @@ internal sealed class CheckedEngine : IVpnEngine, IAsyncDisposable
         while (true)
         {
             CheckRound round = await check.RunRoundAsync(CancellationToken.None);
-            if (!round.IsInconclusive && round.Results.Where(result => result.IsRequest || result.Target.Length == 0)
-                .Select(result => $"{result.Inbound} {result.Stage}").SequenceEqual(expected))
+            if (
+                !round.IsInconclusive
+                && round
+                    .Results.Where(result => result.IsRequest || result.Target.Length == 0)
+                    .Select(result => $"{result.Inbound} {result.Stage}")
+                    .SequenceEqual(expected)
+            )
             {
                 return round.Results;
             }

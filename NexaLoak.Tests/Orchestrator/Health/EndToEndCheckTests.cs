@@ -27,20 +27,41 @@ public sealed class EndToEndCheckTests
         await using var engine = new CheckedEngine();
         JsonObject own = Inbound("own-users");
         own["settings"]!["clients"]![0]!["id"] = V2Ray.User;
-        JsonObject inner = Inbound("behind-fallback", "vmess", JsonNode.Parse("""
-            { "network": "ws", "wsSettings": { "path": "/inner", "acceptProxyProtocol": true } }
-            """));
+        JsonObject inner = Inbound(
+            "behind-fallback",
+            "vmess",
+            JsonNode.Parse(
+                """
+                { "network": "ws", "wsSettings": { "path": "/inner", "acceptProxyProtocol": true } }
+                """
+            )
+        );
         JsonObject tls = Inbound("tls", stream: engine.Tls());
         tls["settings"]!["fallbacks"] = JsonNode.Parse($$"""[{ "dest": 1 }, { "path": "/inner", "dest": {{inner["port"]}}, "xver": 1 }]""");
         JsonObject shadowsocks = Inbound("shadowsocks", "shadowsocks");
         shadowsocks["settings"] = new JsonObject { ["method"] = "aes-128-gcm", ["password"] = "a password" };
         JsonObject socks = Inbound("socks", "socks");
         socks["settings"] = new JsonObject();
-        await engine.StartAsync([tls, inner, own, Inbound("vmess", "vmess"), Inbound("trojan", "trojan", engine.Tls()), shadowsocks, socks]);
+        await engine.StartAsync([
+            tls,
+            inner,
+            own,
+            Inbound("vmess", "vmess"),
+            Inbound("trojan", "trojan", engine.Tls()),
+            shadowsocks,
+            socks,
+        ]);
 
         await engine.ExpectAsync(
-            engine.Target(), "tls None", "behind-fallback None", "own-users None", "vmess None", "trojan None", "shadowsocks None",
-            "socks Unchecked");
+            engine.Target(),
+            "tls None",
+            "behind-fallback None",
+            "own-users None",
+            "vmess None",
+            "trojan None",
+            "shadowsocks None",
+            "socks Unchecked"
+        );
 
         IReadOnlyList<EndToEndResult> results = await engine.Check(engine.Target()).RunAsync(CancellationToken.None);
         Assert.That(results.Select(result => result.Inbound), Does.Contain("vmess").And.Not.Contain("socks"));
@@ -114,7 +135,9 @@ public sealed class EndToEndCheckTests
         int port = Alone.FreePort();
         using X509Certificate2 certificate = Certificate("www.example.com");
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.WebHost.UseKestrelCore().UseKestrelHttpsConfiguration()
+        builder
+            .WebHost.UseKestrelCore()
+            .UseKestrelHttpsConfiguration()
             .ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, port, listen => listen.UseHttps(certificate)));
         await using WebApplication site = builder.Build();
         await site.StartAsync();
@@ -127,11 +150,14 @@ public sealed class EndToEndCheckTests
         IReadOnlyList<CheckResult> results = await engine.ExpectAsync(engine.Target(), "vision Handshake", "xhttp Handshake");
         Assert.That(results[0].Detail, Does.EndWith($"REALITY target 127.0.0.1:{port}"));
 
-        JsonNode Reality(string network) => JsonNode.Parse($$"""
-            { "network": "{{network}}", "security": "reality", "xhttpSettings": { "path": "/x" }, "realitySettings": {
-              "target": "127.0.0.1:{{port}}", "serverNames": ["www.example.com"], "shortIds": ["6ba8"],
-              "privateKey": "MPO3GdebWwoR4eyk60y-BE0eH8b6_tKPBKgO9QucVXc" } }
-            """)!;
+        JsonNode Reality(string network) =>
+            JsonNode.Parse(
+                $$"""
+                { "network": "{{network}}", "security": "reality", "xhttpSettings": { "path": "/x" }, "realitySettings": {
+                  "target": "127.0.0.1:{{port}}", "serverNames": ["www.example.com"], "shortIds": ["6ba8"],
+                  "privateKey": "MPO3GdebWwoR4eyk60y-BE0eH8b6_tKPBKgO9QucVXc" } }
+                """
+            )!;
     }
 
     [Test]
@@ -141,8 +167,11 @@ public sealed class EndToEndCheckTests
         await engine.StartAsync([Inbound("users")]);
         EngineSupervisor supervisor = engine.Supervisor();
         EngineWatchdog watchdog = engine.Watchdog(
-            supervisor, new CheckOptions { Interval = TimeSpan.FromMilliseconds(50), RequestTimeout = TimeSpan.FromSeconds(1) });
-        await using RunningWork supervising = RunningWork.Start(supervisor), watching = RunningWork.Start(watchdog);
+            supervisor,
+            new CheckOptions { Interval = TimeSpan.FromMilliseconds(50), RequestTimeout = TimeSpan.FromSeconds(1) }
+        );
+        await using RunningWork supervising = RunningWork.Start(supervisor),
+            watching = RunningWork.Start(watchdog);
         await Eventually.Holds(() => watchdog.Result is { IsFailure: false }, "the engine answers");
         Assert.That(engine.Host.Starts, Is.Empty);
 

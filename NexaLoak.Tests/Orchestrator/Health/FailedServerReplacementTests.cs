@@ -34,7 +34,12 @@ public sealed class FailedServerReplacementTests
         fleet.Start();
         foreach (string server in servers)
         {
-            fleet.Send(new Command { SteerService = new SteerService { Name = server, IsStopped = isStopped } });
+            fleet.Send(
+                new Command
+                {
+                    SteerService = new SteerService { Name = server, IsStopped = isStopped },
+                }
+            );
             Fail(fleet, server, (CheckStage)stage);
         }
 
@@ -44,7 +49,30 @@ public sealed class FailedServerReplacementTests
 
     private static void Fail(RentingFleet fleet, string server, CheckStage stage)
     {
-        Assert.That(fleet.Send(new Command { JudgeChecks = new JudgeChecks { Name = server, Stage = stage, Detail = "it fails" } }).Accepted);
-        Assert.That(fleet.Send(new Command { JudgeService = new JudgeService { Name = server, IsDown = true } }).Accepted);
+        Assert.That(
+            fleet
+                .Send(
+                    new Command
+                    {
+                        JudgeChecks = new JudgeChecks
+                        {
+                            Name = server,
+                            Stage = stage,
+                            Detail = "it fails",
+                        },
+                    }
+                )
+                .Accepted
+        );
+        Assert.That(
+            fleet
+                .Send(
+                    new Command
+                    {
+                        JudgeService = new JudgeService { Name = server, IsDown = true },
+                    }
+                )
+                .Accepted
+        );
     }
 }

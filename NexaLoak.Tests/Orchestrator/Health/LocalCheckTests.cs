@@ -23,7 +23,9 @@ public sealed class LocalCheckTests
     {
         JsonObject root = Configuration("""{ "clients": [{ "id": "${user}", "flow": "xtls-rprx-vision", "email": "x" }] }""");
         Assert.That(
-            root["inbounds"]![0]!["settings"]!["clients"]!.ToJsonString(), Is.EqualTo($$"""[{"id":"{{User}}","flow":"xtls-rprx-vision"}]"""));
+            root["inbounds"]![0]!["settings"]!["clients"]!.ToJsonString(),
+            Is.EqualTo($$"""[{"id":"{{User}}","flow":"xtls-rprx-vision"}]""")
+        );
     }
 
     [Test]
@@ -40,7 +42,10 @@ public sealed class LocalCheckTests
         JsonObject root = Configuration("{}");
         root["inbounds"]![0]!["streamSettings"] = JsonNode.Parse("""{ "security": "tls", "tlsSettings": { "certificates": [] } }""");
         JsonArray outbounds = ClientConfiguration.Outbounds(
-            InboundReader.Read(root, User, "vpn.example.com", isXray).Inbounds, new Dictionary<string, string> { ["users"] = "AB" }, isXray);
+            InboundReader.Read(root, User, "vpn.example.com", isXray).Inbounds,
+            new Dictionary<string, string> { ["users"] = "AB" },
+            isXray
+        );
         Assert.That(outbounds[0]!["streamSettings"]!["tlsSettings"]!.ToJsonString(), Is.EqualTo(expected));
     }
 
@@ -54,9 +59,11 @@ public sealed class LocalCheckTests
     }
 
     [Test]
-    public void A_configuration_from_before_the_checks_is_unchecked() => Assert.That(
-        InboundReader.Read(Configuration("{}"), "another user", "vpn.example.com", isXray: false).Unchecked.Single().Detail,
-        Is.EqualTo("it has no check user yet"));
+    public void A_configuration_from_before_the_checks_is_unchecked() =>
+        Assert.That(
+            InboundReader.Read(Configuration("{}"), "another user", "vpn.example.com", isXray: false).Unchecked.Single().Detail,
+            Is.EqualTo("it has no check user yet")
+        );
 
     [TestCase(false, 0, CheckStage.Certificate, false)]
     [TestCase(true, 0, CheckStage.None, false)]
@@ -65,8 +72,14 @@ public sealed class LocalCheckTests
     public void A_trusted_certificate_is_validated(bool matchesName, int day, int stage, bool isAdvisory)
     {
         DateTimeOffset now = DateTimeOffset.UnixEpoch.AddYears(60);
-        CheckResult[] results = [.. new PresentedCertificate("", now.AddDays(-1), now.AddDays(1), matchesName, IsTrusted: true)
-            .Validate("users", "vpn.example.com", now.AddDays(day))];
+        CheckResult[] results =
+        [
+            .. new PresentedCertificate("", now.AddDays(-1), now.AddDays(1), matchesName, IsTrusted: true).Validate(
+                "users",
+                "vpn.example.com",
+                now.AddDays(day)
+            ),
+        ];
         Assert.That(((int)results[0].Stage, results[0].IsAdvisory, results[1].IsFailure), Is.EqualTo((stage, isAdvisory, false)));
     }
 
@@ -77,15 +90,56 @@ public sealed class LocalCheckTests
         JsonObject root = Configuration("""{ "clients": [{ "id": "${user}" }] }""");
         FleetUsers users = FleetUsers.None with
         {
-            Users = FleetUsers.None.Users
-                .Add("a", new FleetUser { Name = "a", Number = 1, Id = "a" })
-                .Add("b", new FleetUser { Name = "b", Number = 2, Id = "b", IsOff = true })
-                .Add("c", new FleetUser { Name = "c", Number = 3, Id = "c", ExpiresUnixMs = 5 }),
+            Users = FleetUsers
+                .None.Users.Add(
+                    "a",
+                    new FleetUser
+                    {
+                        Name = "a",
+                        Number = 1,
+                        Id = "a",
+                    }
+                )
+                .Add(
+                    "b",
+                    new FleetUser
+                    {
+                        Name = "b",
+                        Number = 2,
+                        Id = "b",
+                        IsOff = true,
+                    }
+                )
+                .Add(
+                    "c",
+                    new FleetUser
+                    {
+                        Name = "c",
+                        Number = 3,
+                        Id = "c",
+                        ExpiresUnixMs = 5,
+                    }
+                ),
         };
-        ulong[][] rounds = [[1], [1], [1, 3], [1, 3], [], [1, 2], [1, 2], [1, 9], [1, 9], [], [], [1]];
+        ulong[][] rounds =
+        [
+            [1],
+            [1],
+            [1, 3],
+            [1, 3],
+            [],
+            [1, 2],
+            [1, 2],
+            [1, 9],
+            [1, 9],
+            [],
+            [],
+            [1],
+        ];
         Assert.That(
             rounds.Select(applied => check.Run(users, root, applied.ToHashSet())!.IsFailure).ToArray(),
-            Is.EqualTo([false, false, false, false, false, false, true, false, true, false, true, false]));
+            Is.EqualTo([false, false, false, false, false, false, true, false, true, false, true, false])
+        );
     }
 
     [Test]
@@ -145,14 +199,19 @@ public sealed class LocalCheckTests
         files.Edit(root => root["detection"]!["checkTargets"] = JsonNode.Parse(targets));
         Assert.That(
             () => NodeConfigurationReader.Read(files.Config).Detection.Checks.Targets!.Count,
-            count is null ? Throws.TypeOf<OperatorException>().With.Message.Contains("checkTargets") : Is.EqualTo(count));
+            count is null ? Throws.TypeOf<OperatorException>().With.Message.Contains("checkTargets") : Is.EqualTo(count)
+        );
     }
 
     private static JsonObject Configuration(string settings)
     {
-        JsonObject root = JsonNode.Parse($$"""
-            { "inbounds": [{ "tag": "users", "port": 443, "protocol": "vless", "settings": {{settings}} }] }
-            """)!.AsObject();
+        JsonObject root = JsonNode
+            .Parse(
+                $$"""
+                { "inbounds": [{ "tag": "users", "port": 443, "protocol": "vless", "settings": {{settings}} }] }
+                """
+            )!
+            .AsObject();
         UserSeat.SetApart(root);
         CheckAccess.Add(root, User);
         return root;

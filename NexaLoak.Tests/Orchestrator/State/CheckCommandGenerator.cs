@@ -12,8 +12,25 @@ internal static class CheckCommandGenerator
         from stage in Gen.Choose(0, 10).Select(number => (CheckStage)number)
         from detail in Gen.Elements("", "some text", "some text", "two\nlines")
         from kind in Gen.Choose(0, 3)
-        let result = new CheckResultRecord { Inbound = name, Target = "http://target.test/", Stage = stage, Detail = detail }
+        let result = new CheckResultRecord
+        {
+            Inbound = name,
+            Target = "http://target.test/",
+            Stage = stage,
+            Detail = detail,
+        }
         select kind == 0
-            ? new Command { JudgeChecks = new JudgeChecks { Name = name, Stage = stage, Detail = detail } }
-            : new Command { ReportChecks = new ReportChecks { IsInconclusive = kind == 1, Results = { result } } };
+            ? new Command
+            {
+                JudgeChecks = new JudgeChecks
+                {
+                    Name = name,
+                    Stage = stage,
+                    Detail = detail,
+                },
+            }
+            : new Command
+            {
+                ReportChecks = new ReportChecks { IsInconclusive = kind == 1, Results = { result } },
+            };
 }

@@ -13,7 +13,10 @@ internal sealed record CheckOptions
 
     // Two independent operators. Plain HTTP, so that a wrong clock or missing root certificates cannot fail the check.
     private static readonly Uri[] DefaultTargets =
-        [new("http://www.gstatic.com/generate_204"), new("http://cp.cloudflare.com/generate_204")];
+    [
+        new("http://www.gstatic.com/generate_204"),
+        new("http://cp.cloudflare.com/generate_204"),
+    ];
 
     /// <summary>The URLs to request through each inbound; <c>null</c> for the default.</summary>
     public IReadOnlyList<Uri>? Targets { get; init; }
@@ -59,7 +62,9 @@ internal sealed record CheckOptions
             && url is { Scheme: "http" or "https", UserInfo.Length: 0, AbsoluteUri.Length: <= MaxTargetLength }
                 ? url
                 : throw section.Error(
-                    Key, $"'{text}' is not a target. Write an http or https URL of at most {MaxTargetLength} characters, without a user.");
+                    Key,
+                    $"'{text}' is not a target. Write an http or https URL of at most {MaxTargetLength} characters, without a user."
+                );
     }
 
     /// <summary>The targets of a server. One with a loopback address, as in a demo, has none by default: it must not go online.</summary>

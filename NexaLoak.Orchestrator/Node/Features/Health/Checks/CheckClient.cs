@@ -7,9 +7,14 @@ using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Orchestrator.Features.Health.Checks;
 
-/// <summary>Keeps a second engine process running as the check's client: starting one per round would cost too much CPU. Thread-safe.</summary>
+/// <summary>Keeps a second engine process running as the client: starting one per round would cost too much CPU. Thread-safe.</summary>
 internal sealed partial class CheckClient(
-    VpnSite site, IVpnEngine engine, ChildLauncher launcher, TimeProvider time, ILogger<CheckClient> logger) : IAsyncDisposable
+    VpnSite site,
+    IVpnEngine engine,
+    ChildLauncher launcher,
+    TimeProvider time,
+    ILogger<CheckClient> logger
+) : IAsyncDisposable
 {
     private const string NotRunning = "the check client does not start; see the log";
 
@@ -34,7 +39,11 @@ internal sealed partial class CheckClient(
     /// <returns>One tunnel for each outbound.</returns>
     /// <exception cref="OperatorException">The client does not start.</exception>
     public async Task<IReadOnlyList<Tunnel>> OpenAsync(
-        JsonArray outbounds, JsonNode? transport, int engineRun, CancellationToken cancellationToken)
+        JsonArray outbounds,
+        JsonNode? transport,
+        int engineRun,
+        CancellationToken cancellationToken
+    )
     {
         await _gate.WaitAsync(cancellationToken);
         try
@@ -110,7 +119,9 @@ internal sealed partial class CheckClient(
         }
 
         await Task.Delay(PollInterval, time, cancellationToken);
-        _isListening = (await Task.WhenAll(_tunnels.Select(tunnel => tunnel.IsAliveAsync(time, cancellationToken)))).All(isAlive => isAlive);
+        _isListening = (await Task.WhenAll(_tunnels.Select(tunnel => tunnel.IsAliveAsync(time, cancellationToken)))).All(isAlive =>
+            isAlive
+        );
     }
 
     private async Task StopAsync()

@@ -8,9 +8,14 @@ namespace NexaLoak.Orchestrator.Features.Health.Checks;
 
 /// <summary>Replicates each fault that has lasted, and clears it when it ends. <see cref="ServiceDetection"/> acts on it.</summary>
 internal sealed partial class CheckDetection(
-    IRaft raft, FleetState state, FleetProposer proposer, Contacts contacts, CheckOptions options, TimeProvider time,
-    ILogger<CheckDetection> logger)
-    : LeaderController(raft, time, logger)
+    IRaft raft,
+    FleetState state,
+    FleetProposer proposer,
+    Contacts contacts,
+    CheckOptions options,
+    TimeProvider time,
+    ILogger<CheckDetection> logger
+) : LeaderController(raft, time, logger)
 {
     // How many passes a voter's log may be behind before its reports count as outdated.
     private const int PassesBehind = 5;
@@ -44,12 +49,18 @@ internal sealed partial class CheckDetection(
             CheckFault? failed = CheckJudge.Judge(fleet, node, current, proposer.NowUnixMs);
             failed = failed == UserLag.Fault ? null : failed;
             bool hasLasted = _failing.Observe(node.Name, failed is not null) >= options.Confirmation;
-            CheckFault? fault = failed is not null && (hasLasted || known is not null) ? failed
+            CheckFault? fault =
+                failed is not null && (hasLasted || known is not null) ? failed
                 : lagging.Contains(node.Name) ? UserLag.Fault
                 : null;
             if (fault != known && node.Health != NodeHealth.Crashed)
             {
-                var verdict = new JudgeChecks { Name = node.Name, Stage = fault?.Stage ?? CheckStage.None, Detail = fault?.Detail ?? "" };
+                var verdict = new JudgeChecks
+                {
+                    Name = node.Name,
+                    Stage = fault?.Stage ?? CheckStage.None,
+                    Detail = fault?.Detail ?? "",
+                };
                 await proposer.ProposeAsync(new Command { JudgeChecks = verdict }, term, lost);
                 LogJudged(node.Name, fault?.ToString() ?? "no fault");
             }

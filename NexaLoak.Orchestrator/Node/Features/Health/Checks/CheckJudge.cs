@@ -28,9 +28,12 @@ internal static class CheckJudge
 
         // One target that works is enough for an inbound.
         CheckFault? verdict = null;
-        foreach (CheckResult failure in own.Results.GroupBy(result => (result.Inbound, result.IsRequest ? "" : result.Target))
-            .Where(alternatives => alternatives.All(Counts))
-            .SelectMany(alternatives => alternatives))
+        foreach (
+            CheckResult failure in own
+                .Results.GroupBy(result => (result.Inbound, result.IsRequest ? "" : result.Target))
+                .Where(alternatives => alternatives.All(Counts))
+                .SelectMany(alternatives => alternatives)
+        )
         {
             (List<FleetNode> passing, int failing) = Compare(fleet, server, current, failure);
 
@@ -49,7 +52,11 @@ internal static class CheckJudge
     }
 
     private static (List<FleetNode> Passing, int Failing) Compare(
-        FleetData fleet, FleetNode server, IEnumerable<FleetNode> current, CheckResult failure)
+        FleetData fleet,
+        FleetNode server,
+        IEnumerable<FleetNode> current,
+        CheckResult failure
+    )
     {
         ILookup<bool, FleetNode> others = (
             from other in current
@@ -57,7 +64,8 @@ internal static class CheckJudge
             where other.Name != server.Name && !checks.IsInconclusive
             let same = checks.Results.FirstOrDefault(failure.IsSameCheck)
             where same is { Stage: not CheckStage.Unchecked }
-            select (Server: other, same.IsFailure)).ToLookup(other => other.IsFailure, other => other.Server);
+            select (Server: other, same.IsFailure)
+        ).ToLookup(other => other.IsFailure, other => other.Server);
         return ([.. others[false]], others[true].Count());
     }
 }

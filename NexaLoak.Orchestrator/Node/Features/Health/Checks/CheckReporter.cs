@@ -10,9 +10,14 @@ namespace NexaLoak.Orchestrator.Features.Health.Checks;
 /// and withdraws its old results.
 /// </summary>
 internal sealed class CheckReporter(
-    IRaft raft, FleetState state, FleetProposer proposer, CheckOptions options, TimeProvider time, ILogger<CheckReporter> logger,
-    LocalChecks? checks = null)
-    : Controller(time, logger)
+    IRaft raft,
+    FleetState state,
+    FleetProposer proposer,
+    CheckOptions options,
+    TimeProvider time,
+    ILogger<CheckReporter> logger,
+    LocalChecks? checks = null
+) : Controller(time, logger)
 {
     /// <inheritdoc/>
     protected override Trigger Trigger => Trigger.Every(options.Interval).WhenAgreed(state, Command.KindOneofCase.ReportChecks);
@@ -26,7 +31,9 @@ internal sealed class CheckReporter(
         }
 
         CheckResult[] results =
-            [.. round.Results.Select(result => result with { Detail = FleetRules.ToText(result.Detail, CheckCommands.MaxTextLength) })];
+        [
+            .. round.Results.Select(result => result with { Detail = FleetRules.ToText(result.Detail, CheckCommands.MaxTextLength) }),
+        ];
         return !known.IsInconclusive && known.Results.Select(result => result with { SinceUnixMs = 0 }).SequenceEqual(results)
             ? null
             : new ReportChecks { Results = { results.Select(result => result.ToRecord()) } };

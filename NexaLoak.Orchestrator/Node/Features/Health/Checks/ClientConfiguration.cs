@@ -34,30 +34,32 @@ internal static class ClientConfiguration
     }
 
     /// <summary>The whole configuration: a loopback SOCKS port for each outbound, with a password against other local users.</summary>
-    public static string Write(JsonArray outbounds, JsonNode? transport, IReadOnlyList<int> ports, string password) => new JsonObject
-    {
-        ["log"] = new JsonObject { ["loglevel"] = "error", ["access"] = "none" },
-        ["inbounds"] = new JsonArray([.. ports.Select((port, index) => Socks(port, TagOf(index), password))]),
-        ["outbounds"] = outbounds.DeepClone(),
-        ["transport"] = transport?.DeepClone(),
-        ["routing"] = new JsonObject
+    public static string Write(JsonArray outbounds, JsonNode? transport, IReadOnlyList<int> ports, string password) =>
+        new JsonObject
         {
-            ["rules"] = new JsonArray([.. ports.Select((_, index) => GuardedConfiguration.Rule([TagOf(index)], TagOf(index)))]),
-        },
-    }.ToJsonString();
+            ["log"] = new JsonObject { ["loglevel"] = "error", ["access"] = "none" },
+            ["inbounds"] = new JsonArray([.. ports.Select((port, index) => Socks(port, TagOf(index), password))]),
+            ["outbounds"] = outbounds.DeepClone(),
+            ["transport"] = transport?.DeepClone(),
+            ["routing"] = new JsonObject
+            {
+                ["rules"] = new JsonArray([.. ports.Select((_, index) => GuardedConfiguration.Rule([TagOf(index)], TagOf(index)))]),
+            },
+        }.ToJsonString();
 
-    private static JsonObject Socks(int port, string tag, string password) => new()
-    {
-        ["tag"] = tag,
-        ["listen"] = "127.0.0.1",
-        ["port"] = port,
-        ["protocol"] = "socks",
-        ["settings"] = new JsonObject
+    private static JsonObject Socks(int port, string tag, string password) =>
+        new()
         {
-            ["auth"] = "password",
-            ["accounts"] = new JsonArray(new JsonObject { ["user"] = SocksUser, ["pass"] = password }),
-        },
-    };
+            ["tag"] = tag,
+            ["listen"] = "127.0.0.1",
+            ["port"] = port,
+            ["protocol"] = "socks",
+            ["settings"] = new JsonObject
+            {
+                ["auth"] = "password",
+                ["accounts"] = new JsonArray(new JsonObject { ["user"] = SocksUser, ["pass"] = password }),
+            },
+        };
 
     private static string TagOf(int index) => $"check-{index}";
 }

@@ -10,8 +10,15 @@ namespace NexaLoak.Orchestrator.Features.Health.Checks;
 
 /// <summary>Checks every inbound of this server's engine at once. Thread-safe.</summary>
 internal sealed class EndToEndCheck(
-    CheckSite site, CheckOptions options, VpnSettings settings, VpnSite vpn, RunningConfiguration configuration, CheckClient client,
-    EngineSupervisor supervisor, TimeProvider time) : IEndToEndCheck
+    CheckSite site,
+    CheckOptions options,
+    VpnSettings settings,
+    VpnSite vpn,
+    RunningConfiguration configuration,
+    CheckClient client,
+    EngineSupervisor supervisor,
+    TimeProvider time
+) : IEndToEndCheck
 {
     private readonly InboundCheck _requests = new(site, options);
 
@@ -22,11 +29,11 @@ internal sealed class EndToEndCheck(
 
     /// <inheritdoc/>
     public async Task<IReadOnlyList<EndToEndResult>> RunAsync(CancellationToken cancellationToken) =>
-    [
-        .. from result in (await RunRoundAsync(cancellationToken)).Results
-           where result.Stage != CheckStage.Unchecked
-           select new EndToEndResult(result.Inbound, result.Target, result.IsFailure ? result.Fault.ToString() : ""),
-    ];
+        [
+            .. from result in (await RunRoundAsync(cancellationToken)).Results
+            where result.Stage != CheckStage.Unchecked
+            select new EndToEndResult(result.Inbound, result.Target, result.IsFailure ? result.Fault.ToString() : ""),
+        ];
 
     /// <summary>Runs one round.</summary>
     public async Task<CheckRound> RunRoundAsync(CancellationToken cancellationToken)
@@ -35,7 +42,10 @@ internal sealed class EndToEndCheck(
         bool isStarved = await StallMeter.IsStarvedDuringAsync(work, time);
         CheckRound round = await work;
         return isStarved && round.Results.Any(result => result is { IsFailure: true, IsRequest: true })
-            ? round with { IsInconclusive = true }
+            ? round with
+            {
+                IsInconclusive = true,
+            }
             : round;
     }
 
@@ -66,17 +76,24 @@ internal sealed class EndToEndCheck(
         IReadOnlyList<Tunnel> tunnels;
         try
         {
-            tunnels = await client.OpenAsync(ClientConfiguration.Outbounds(inbounds, _pins, IsXray), transport, supervisor.Runs, start.Token);
+            tunnels = await client.OpenAsync(
+                ClientConfiguration.Outbounds(inbounds, _pins, IsXray),
+                transport,
+                supervisor.Runs,
+                start.Token
+            );
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
             return new CheckRound(
                 [.. inbounds.SelectMany(inbound => _requests.FailAll(inbound, CheckStage.Handshake, "the check client is still starting"))],
-                IsInconclusive: true);
+                IsInconclusive: true
+            );
         }
 
         CheckRound[] rounds = await Task.WhenAll(
-            inbounds.Select((inbound, index) => CheckInboundAsync(inbound, handshakes[index], tunnels[index], cancellationToken)));
+            inbounds.Select((inbound, index) => CheckInboundAsync(inbound, handshakes[index], tunnels[index], cancellationToken))
+        );
         return new CheckRound([.. rounds.SelectMany(round => round.Results)], rounds.Any(round => round.IsInconclusive));
     }
 
@@ -94,7 +111,11 @@ internal sealed class EndToEndCheck(
     }
 
     private async Task<CheckRound> CheckInboundAsync(
-        CheckedInbound inbound, Handshake handshake, Tunnel tunnel, CancellationToken cancellationToken)
+        CheckedInbound inbound,
+        Handshake handshake,
+        Tunnel tunnel,
+        CancellationToken cancellationToken
+    )
     {
         if (handshake.Failure is { } failure)
         {
@@ -108,9 +129,10 @@ internal sealed class EndToEndCheck(
             await client.DiscardAsync(tunnel, cancellationToken);
         }
 
-        IEnumerable<CheckResult> validation = options.ValidatesCertificates && handshake.Certificate is { } certificate
-            ? certificate.Validate(inbound.Name, inbound.ServerName!, time.GetUtcNow())
-            : [];
+        IEnumerable<CheckResult> validation =
+            options.ValidatesCertificates && handshake.Certificate is { } certificate
+                ? certificate.Validate(inbound.Name, inbound.ServerName!, time.GetUtcNow())
+                : [];
         return new CheckRound([.. validation, .. results], isClientLost);
     }
 }

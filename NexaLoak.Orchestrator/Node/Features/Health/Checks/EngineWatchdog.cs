@@ -12,8 +12,13 @@ namespace NexaLoak.Orchestrator.Features.Health.Checks;
 /// working engine is never restarted for somebody else's fault.
 /// </summary>
 internal sealed partial class EngineWatchdog(
-    VpnSettings settings, VpnSite site, EngineSupervisor supervisor, CheckOptions options, TimeProvider time, ILogger<EngineWatchdog> logger)
-    : Controller(time, logger)
+    VpnSettings settings,
+    VpnSite site,
+    EngineSupervisor supervisor,
+    CheckOptions options,
+    TimeProvider time,
+    ILogger<EngineWatchdog> logger
+) : Controller(time, logger)
 {
     private readonly HangDetector _detector = new(time);
     private volatile CheckResult? _result;
@@ -29,7 +34,11 @@ internal sealed partial class EngineWatchdog(
     {
         var socket = new UnixDomainSocketEndPoint($"\0{CheckAccess.LivenessSocket(site.CheckUser())}");
         Task<ProbeResult> probe = ServiceProbe.AskAsync(
-            socket, new HealthOptions { AnswerTimeout = options.RequestTimeout }, Time, cancellationToken);
+            socket,
+            new HealthOptions { AnswerTimeout = options.RequestTimeout },
+            Time,
+            cancellationToken
+        );
         bool isStarved = await StallMeter.IsStarvedDuringAsync(probe, Time);
         ProbeResult result = await probe;
         bool needsRestart = _detector.Add(isStarved && result == ProbeResult.Silence ? ProbeResult.Inconclusive : result);

@@ -31,8 +31,10 @@ internal sealed record Handshake(string? Failure, PresentedCertificate? Certific
                 : $"no TLS handshake on port {inbound.EndPoint.Port}";
             return new Handshake(Failure: null, inbound.ServerName is { } name ? await NegotiateAsync(socket, name, deadline.Token) : null);
         }
-        catch (Exception error) when (error is SocketException or IOException or AuthenticationException
-            || (error is OperationCanceledException && !cancellationToken.IsCancellationRequested))
+        catch (Exception error)
+            when (error is SocketException or IOException or AuthenticationException
+                || (error is OperationCanceledException && !cancellationToken.IsCancellationRequested)
+            )
         {
             return new Handshake(failure);
         }
@@ -62,12 +64,15 @@ internal sealed record Handshake(string? Failure, PresentedCertificate? Certific
         // Nothing is sent on this connection, and the caller reports what is wrong with the certificate.
         bool Record(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
         {
-            presented = certificate is not X509Certificate2 leaf ? null : new PresentedCertificate(
-                leaf.GetCertHashString(HashAlgorithmName.SHA256),
-                leaf.NotBefore,
-                leaf.NotAfter,
-                MatchesName: !errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch),
-                IsTrusted: !errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors));
+            presented = certificate is not X509Certificate2 leaf
+                ? null
+                : new PresentedCertificate(
+                    leaf.GetCertHashString(HashAlgorithmName.SHA256),
+                    leaf.NotBefore,
+                    leaf.NotAfter,
+                    MatchesName: !errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch),
+                    IsTrusted: !errors.HasFlag(SslPolicyErrors.RemoteCertificateChainErrors)
+                );
             return presented is not null;
         }
     }

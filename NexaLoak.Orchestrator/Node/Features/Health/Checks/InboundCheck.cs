@@ -23,17 +23,18 @@ internal sealed class InboundCheck(CheckSite site, CheckOptions options)
     public async Task<CheckResult[]> RunAsync(CheckedInbound inbound, Tunnel tunnel, CancellationToken cancellationToken)
     {
         TunnelReply[] replies = await Task.WhenAll(
-            site.Targets.Select(target => tunnel.GetAsync(target, address: null, options.RequestTimeout, cancellationToken)));
+            site.Targets.Select(target => tunnel.GetAsync(target, address: null, options.RequestTimeout, cancellationToken))
+        );
 
         // Only after a failure, because each REALITY handshake also connects to somebody else's site.
         Task<CheckResult[]?> entry = replies.All(reply => reply.IsEmpty)
             ? CheckEntryAsync(inbound, tunnel, cancellationToken)
             : Task.FromResult<CheckResult[]?>(null);
         CheckResult[] results = await Task.WhenAll(site.Targets.Zip(replies, async (target, reply) =>
-        {
-            (CheckStage stage, string detail) = await ClassifyAsync(target, reply, tunnel, cancellationToken);
-            return new CheckResult(inbound.Name, target.AbsoluteUri, stage, detail);
-        }));
+            {
+                (CheckStage stage, string detail) = await ClassifyAsync(target, reply, tunnel, cancellationToken);
+                return new CheckResult(inbound.Name, target.AbsoluteUri, stage, detail);
+            }));
         return await entry ?? results;
     }
 
@@ -48,7 +49,12 @@ internal sealed class InboundCheck(CheckSite site, CheckOptions options)
             : FailAll(inbound, CheckStage.Authentication, "the engine does not accept the check user");
     }
 
-    private async Task<(CheckStage, string)> ClassifyAsync(Uri target, TunnelReply reply, Tunnel tunnel, CancellationToken cancellationToken)
+    private async Task<(CheckStage, string)> ClassifyAsync(
+        Uri target,
+        TunnelReply reply,
+        Tunnel tunnel,
+        CancellationToken cancellationToken
+    )
     {
         if (!reply.IsEmpty)
         {

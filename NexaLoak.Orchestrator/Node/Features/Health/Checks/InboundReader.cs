@@ -24,7 +24,12 @@ internal static class InboundReader
     /// <param name="user">The check user's UUID.</param>
     /// <param name="domain">The fleet's domain.</param>
     /// <param name="isXray">Whether the engine is Xray.</param>
-    public static (List<CheckedInbound> Inbounds, List<CheckResult> Unchecked) Read(JsonObject root, string user, string domain, bool isXray)
+    public static (List<CheckedInbound> Inbounds, List<CheckResult> Unchecked) Read(
+        JsonObject root,
+        string user,
+        string domain,
+        bool isXray
+    )
     {
         JsonObject[] all = [.. CheckAccess.UserInbounds(root)];
         (List<CheckedInbound> inbounds, List<CheckResult> skipped) = ([], []);
@@ -74,15 +79,17 @@ internal static class InboundReader
         return outer.Text("security")?.ToLowerInvariant() switch
         {
             // Xray would refuse the client's whole configuration.
-            null or "" or "none" when isXray && !IPAddress.IsLoopback(endPoint.Address)
-                && CheckAccess.ProtocolOf(inbound) is "vless" or "trojan" =>
+            null
+            or ""
+            or "none" when isXray && !IPAddress.IsLoopback(endPoint.Address) && CheckAccess.ProtocolOf(inbound) is "vless" or "trojan" =>
                 throw new NotSupportedException("Xray does not connect to a public address without TLS"),
             null or "" or "none" => result,
             "tls" when result.IsDatagram && isXray => throw new NotSupportedException("Xray with TLS over UDP is not supported"),
             "tls" => WithTls(
                 result,
                 (outer["tlsSettings"] as JsonObject)?.Text("serverName") is { Length: > 0 } name ? name : domain,
-                network is "ws" or "websocket" or "httpupgrade" ? ["http/1.1"] : alpn),
+                network is "ws" or "websocket" or "httpupgrade" ? ["http/1.1"] : alpn
+            ),
             "reality" when outer["realitySettings"] is JsonObject reality => WithReality(result, reality),
             _ => throw new NotSupportedException("its security setting is not supported"),
         };
@@ -155,17 +162,20 @@ internal static class InboundReader
     private static IPEndPoint EndPointOf(JsonObject listener)
     {
         string listen = listener.Text("listen") is null or "" or "0.0.0.0" or "::" or "localhost" ? "127.0.0.1" : listener.Text("listen")!;
-        return IPAddress.TryParse(listen, out IPAddress? address)
+        return
+            IPAddress.TryParse(listen, out IPAddress? address)
             && ushort.TryParse(listener["port"]?.ToString().Split('-', ',')[0], CultureInfo.InvariantCulture, out ushort port)
             && port > 0
             && (listener["allocate"] as JsonObject)?.Text("strategy") != "random"
-                ? new IPEndPoint(address, port)
-                : throw new NotSupportedException("it has no fixed IP address and port");
+            ? new IPEndPoint(address, port)
+            : throw new NotSupportedException("it has no fixed IP address and port");
     }
 
-    private static string NameOf(JsonObject inbound) => FleetRules.ToText(
-        inbound.Text("tag") is { Length: > 0 } tag && !tag.StartsWith("nexaloak-", StringComparison.Ordinal)
-            ? tag
-            : $"{CheckAccess.ProtocolOf(inbound)}:{inbound["port"]}",
-        MaxNameLength);
+    private static string NameOf(JsonObject inbound) =>
+        FleetRules.ToText(
+            inbound.Text("tag") is { Length: > 0 } tag && !tag.StartsWith("nexaloak-", StringComparison.Ordinal)
+                ? tag
+                : $"{CheckAccess.ProtocolOf(inbound)}:{inbound["port"]}",
+            MaxNameLength
+        );
 }

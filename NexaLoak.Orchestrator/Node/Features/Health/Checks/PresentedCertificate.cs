@@ -11,7 +11,12 @@ namespace NexaLoak.Orchestrator.Features.Health.Checks;
 /// <param name="MatchesName">Whether it is for the name that clients ask for.</param>
 /// <param name="IsTrusted">Whether its chain leads to a root that this machine trusts, whatever the time.</param>
 internal sealed record PresentedCertificate(
-    string Sha256, DateTimeOffset NotBefore, DateTimeOffset NotAfter, bool MatchesName, bool IsTrusted)
+    string Sha256,
+    DateTimeOffset NotBefore,
+    DateTimeOffset NotAfter,
+    bool MatchesName,
+    bool IsTrusted
+)
 {
     /// <summary>
     /// The results for its name and validity, and for its chain. Those of an untrusted certificate are advisory: if it is self-signed on
@@ -23,9 +28,9 @@ internal sealed record PresentedCertificate(
         CheckResult failed = passed with { Stage = CheckStage.Certificate, IsAdvisory = !IsTrusted };
         long end = Math.Max(NotAfter.ToUnixTimeMilliseconds(), 1);
         yield return !MatchesName ? failed with { Detail = $"the certificate is not for {serverName}" }
-            : now > NotAfter ? failed with { Detail = $"the certificate expired {Words.Moment(end)}", ExpiredUnixMs = end }
-            : now < NotBefore ? failed with { Detail = "the certificate is not valid yet, or the clock is wrong", IsAdvisory = true }
-            : passed;
+        : now > NotAfter ? failed with { Detail = $"the certificate expired {Words.Moment(end)}", ExpiredUnixMs = end }
+        : now < NotBefore ? failed with { Detail = "the certificate is not valid yet, or the clock is wrong", IsAdvisory = true }
+        : passed;
         yield return (IsTrusted ? passed : failed with { Detail = "the certificate is self-signed, or its chain is not trusted" }) with
         {
             Target = CheckResult.Trust,

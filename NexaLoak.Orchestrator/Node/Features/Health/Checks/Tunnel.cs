@@ -24,7 +24,9 @@ internal sealed class Tunnel(IPEndPoint socks, string password)
         };
         using var http = new HttpClient(handler) { Timeout = timeout };
         using var request = new HttpRequestMessage(
-            HttpMethod.Get, address is null ? target : new UriBuilder(target) { Host = address.ToString() }.Uri);
+            HttpMethod.Get,
+            address is null ? target : new UriBuilder(target) { Host = address.ToString() }.Uri
+        );
         (request.Headers.Host, request.Headers.ConnectionClose) = (target.Authority, true);
         try
         {
@@ -36,7 +38,8 @@ internal sealed class Tunnel(IPEndPoint socks, string password)
             return new TunnelReply(
                 Status: 0,
                 error.HttpRequestError is HttpRequestError.InvalidResponse
-                    || error.InnerException is System.Security.Authentication.AuthenticationException);
+                    || error.InnerException is System.Security.Authentication.AuthenticationException
+            );
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {

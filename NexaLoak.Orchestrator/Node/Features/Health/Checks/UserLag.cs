@@ -44,8 +44,11 @@ internal sealed class UserLag(Contacts contacts, TimeSpan limit, TimeProvider ti
 
         _users = fleet.Users;
         FleetNode[] live = [.. fleet.Nodes.Values.Where(node => node.Health != NodeHealth.Crashed)];
-        HashSet<string> late = [.. live.Select(node => node.Name).Where(
-            name => _pending.GetValueOrDefault(name) is { } change && time.GetElapsedTime(change.Noticed) >= change.Limit)];
+        HashSet<string> late =
+        [
+            .. live.Select(node => node.Name)
+                .Where(name => _pending.GetValueOrDefault(name) is { } change && time.GetElapsedTime(change.Noticed) >= change.Limit),
+        ];
 
         // If most servers lag, the leader's side is at fault, and outdated users are better than no servers.
         return 2 * late.Count > live.Length ? new HashSet<string>() : late;

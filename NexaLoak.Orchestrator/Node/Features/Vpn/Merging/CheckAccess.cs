@@ -24,8 +24,8 @@ internal static class CheckAccess
     public static Func<string> UserFrom(string keyFile)
     {
         string? user = null;
-        return () => user ??=
-            new Guid(HMACSHA256.HashData(File.ReadAllBytes(keyFile), "nexaloak check user"u8).AsSpan(0, UuidBytes)).ToString();
+        return () =>
+            user ??= new Guid(HMACSHA256.HashData(File.ReadAllBytes(keyFile), "nexaloak check user"u8).AsSpan(0, UuidBytes)).ToString();
     }
 
     /// <summary>The name of the liveness inbound's abstract Unix socket, without the leading character.</summary>
@@ -47,27 +47,48 @@ internal static class CheckAccess
             AddUser(inbound, user);
         }
 
-        root.Items("inbounds").Add((JsonNode)new JsonObject
-        {
-            ["tag"] = LivenessTag,
-            ["listen"] = $"@{LivenessSocket(user)}",
-            ["protocol"] = "vless",
-            ["settings"] = new JsonObject { ["clients"] = new JsonArray(), ["decryption"] = "none" },
-        });
-        root.Items("outbounds").Add((JsonNode)new JsonObject
-        {
-            ["tag"] = EchoTag,
-            ["protocol"] = "blackhole",
-            ["settings"] = new JsonObject { ["response"] = new JsonObject { ["type"] = "http" } },
-        });
-        root.Part("routing").Items("rules").Insert(
-            0, new JsonObject { ["type"] = "field", ["domain"] = new JsonArray($"full:{EchoHost}"), ["outboundTag"] = EchoTag });
+        root.Items("inbounds")
+            .Add(
+                (JsonNode)
+                    new JsonObject
+                    {
+                        ["tag"] = LivenessTag,
+                        ["listen"] = $"@{LivenessSocket(user)}",
+                        ["protocol"] = "vless",
+                        ["settings"] = new JsonObject { ["clients"] = new JsonArray(), ["decryption"] = "none" },
+                    }
+            );
+        root.Items("outbounds")
+            .Add(
+                (JsonNode)
+                    new JsonObject
+                    {
+                        ["tag"] = EchoTag,
+                        ["protocol"] = "blackhole",
+                        ["settings"] = new JsonObject { ["response"] = new JsonObject { ["type"] = "http" } },
+                    }
+            );
+        root.Part("routing")
+            .Items("rules")
+            .Insert(
+                0,
+                new JsonObject
+                {
+                    ["type"] = "field",
+                    ["domain"] = new JsonArray($"full:{EchoHost}"),
+                    ["outboundTag"] = EchoTag,
+                }
+            );
     }
 
     /// <summary>The inbounds of a merged configuration that users connect to.</summary>
-    public static IEnumerable<JsonObject> UserInbounds(JsonObject root) => root.Items("inbounds").OfType<JsonObject>().Where(inbound =>
-        ProtocolOf(inbound) is not ("dokodemo-door" or "tunnel")
-        && inbound.Text("listen")?.StartsWith("@nexaloak-", StringComparison.Ordinal) != true);
+    public static IEnumerable<JsonObject> UserInbounds(JsonObject root) =>
+        root.Items("inbounds")
+            .OfType<JsonObject>()
+            .Where(inbound =>
+                ProtocolOf(inbound) is not ("dokodemo-door" or "tunnel")
+                && inbound.Text("listen")?.StartsWith("@nexaloak-", StringComparison.Ordinal) != true
+            );
 
     /// <summary>The check user's entry in an inbound; <c>null</c> if it has none.</summary>
     public static JsonObject? Find(JsonObject inbound, string user) =>
@@ -97,13 +118,15 @@ internal static class CheckAccess
         clients.Add((JsonNode)entry);
     }
 
-    private static string? CredentialKey(JsonObject inbound) => ProtocolOf(inbound) switch
-    {
-        "vless" or "vmess" => "id",
-        "trojan" => "password",
-        _ => null,
-    };
+    private static string? CredentialKey(JsonObject inbound) =>
+        ProtocolOf(inbound) switch
+        {
+            "vless" or "vmess" => "id",
+            "trojan" => "password",
+            _ => null,
+        };
 
     // Xray also accepts "users", but ignores it when there are "clients".
-    private static string ListKey(JsonObject settings) => settings["clients"] is null && settings["users"] is not null ? "users" : "clients";
+    private static string ListKey(JsonObject settings) =>
+        settings["clients"] is null && settings["users"] is not null ? "users" : "clients";
 }
