@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Vpn;
@@ -18,7 +19,7 @@ internal static class EngineCommands
         FleetEngine engine = fleet.Engine with { Offers = fleet.Engine.Offers.SetItem(node.Name, offer.Name) };
         return Transition.Accepted(fleet with
         {
-            Engine = offer.Failure.Length > 0 && node.Name == engine.Server ? Leave(engine, engine.Tried) with { Tried = "", Server = "", SinceUnixMs = origin.TimeUnixMs, Failure = offer.Failure } : engine,
+            Engine = offer.Failure.Length > 0 && node.Name == engine.Server ? Retire(engine, engine.Tried) with { Tried = "", Server = "", SinceUnixMs = origin.TimeUnixMs, Failure = offer.Failure } : engine,
         });
     }
 
@@ -30,13 +31,18 @@ internal static class EngineCommands
             return Transition.Invalid(fleet, "The version is none, or no registered server is to try it.");
         }
 
-        // Where servers have different ones installed, the fleet would else go from one to the other for ever.
-        FleetEngine engine = fleet.Engine.Name.Length > 0 && fleet.Engine.Name != pin.Name ? Leave(fleet.Engine, fleet.Engine.Name) : fleet.Engine;
-        return Transition.Accepted(fleet with
-        {
-            Engine = engine with { Name = pin.Name, Tried = pin.Tried, Server = pin.Server, SinceUnixMs = origin.TimeUnixMs, Past = engine.Past.Remove(pin.Name), Failure = "" },
-        });
+        FleetEngine engine = Switch(fleet.Engine, pin.Name, origin.TimeUnixMs) with { Tried = pin.Tried, Server = pin.Server };
+        return Transition.Accepted(VpnRevisions.AfterEnginePin(fleet with { Engine = engine }));
     }
 
-    private static FleetEngine Leave(FleetEngine engine, string version) => engine with { Past = engine.Past.Count < MostPast ? engine.Past.Add(version) : [version] };
+    /// <summary>Makes a version the stable one.</summary>
+    public static FleetEngine Switch(FleetEngine engine, string version, long nowUnixMs)
+    {
+        // Where servers have different ones installed, the fleet would else go from one to the other for ever.
+        FleetEngine next = engine.Name.Length > 0 && engine.Name != version ? Retire(engine, engine.Name) : engine;
+        return next with { Name = version, SinceUnixMs = nowUnixMs, Past = next.Past.Remove(version), Failure = "" };
+    }
+
+    /// <summary>Keeps a version from being rolled out automatically.</summary>
+    public static FleetEngine Retire(FleetEngine engine, string version) => engine with { Past = engine.Past.Count < MostPast ? engine.Past.Add(version) : [version] };
 }

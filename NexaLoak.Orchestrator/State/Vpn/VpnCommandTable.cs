@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Protos;
 using static NexaLoak.Orchestrator.Fleet.CommandDefinition;
 using Kind = NexaLoak.Orchestrator.Protos.Command.KindOneofCase;
@@ -36,8 +37,34 @@ internal static class VpnCommandTable
                 )
             ),
             FromVoter(Kind.PinEngine, (fleet, command, origin) => EngineCommands.Pin(fleet, command.PinEngine, origin)),
+            FromLeader(Kind.StepVpnRollout, (fleet, command, origin) =>
+                AfterVpnChange(fleet, VpnRolloutCommands.Step(fleet, command.StepVpnRollout, origin))
+            ),
+            FromAnyServer(
+                Kind.ReportVpnStep,
+                (fleet, command, origin) => AfterVpnChange(fleet, VpnRolloutCommands.Report(fleet, command.ReportVpnStep, origin)),
+                new ExitReport(
+                    RelayReport.ReportOneofCase.VpnStep,
+                    command => new RelayReport { VpnStep = command.ReportVpnStep },
+                    report => new Command { ReportVpnStep = report.VpnStep }
+                )
+            ),
+            FromVoter(Kind.EndVpnRollout, (fleet, command, origin) =>
+                AfterVpnChange(fleet, VpnRolloutCommands.End(fleet, command.EndVpnRollout, origin))
+            ),
+            FromAnyServer(
+                Kind.DrainForRestart,
+                (fleet, command, origin) => RestartDrainCommands.Drain(fleet, command.DrainForRestart, origin),
+                new ExitReport(
+                    RelayReport.ReportOneofCase.RestartDrain,
+                    command => new RelayReport { RestartDrain = command.DrainForRestart },
+                    report => new Command { DrainForRestart = report.RestartDrain }
+                )
+            ),
         ];
 
     private static Transition AfterVpnChange(FleetData before, Transition transition) =>
-        transition.Fleet.Vpn == before.Vpn ? transition : transition with { Fleet = ServiceCommands.ForgetAnswers(transition.Fleet) };
+        before.Nodes.Keys.All(server => transition.Fleet.DocumentOn(server) == before.DocumentOn(server))
+            ? transition
+            : transition with { Fleet = ServiceCommands.ForgetAnswers(transition.Fleet) };
 }

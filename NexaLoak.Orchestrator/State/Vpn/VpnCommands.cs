@@ -1,4 +1,5 @@
 using System.Text;
+using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Vpn;
@@ -19,27 +20,27 @@ internal static class VpnCommands
             return Transition.Refused(fleet, "The author's name is too long, or not on one line.");
         }
 
-        if (set.Document == fleet.Vpn.Text)
+        if (set.Document == fleet.LatestDocument.Text)
         {
             return Transition.Accepted(fleet);
         }
 
-        if (set.Replaces != fleet.Vpn.Version)
+        if (set.Replaces != fleet.LatestDocument.Version)
         {
-            return Transition.Refused(fleet, $"The document was to take the place of version {set.Replaces}, and the fleet has version {fleet.Vpn.Version}.");
+            return Transition.Refused(fleet, $"The document was to take the place of version {set.Replaces}, and the fleet has version {fleet.LatestDocument.Version}.");
         }
 
-        return Transition.Accepted(fleet with
+        var document = new VpnDocument
         {
-            Vpn = new VpnDocument
-            {
-                Version = fleet.Vpn.Version + 1,
-                Text = set.Document,
-                Author = set.Author,
-                Node = fleet.NodeByRaftId(origin.Proposer)?.Name ?? "",
-                SetUnixMs = origin.TimeUnixMs,
-            },
-        });
+            Version = fleet.LastDocumentVersion + 1,
+            Text = set.Document,
+            Author = set.Author,
+            Node = fleet.NodeByRaftId(origin.Proposer)?.Name ?? "",
+            SetUnixMs = origin.TimeUnixMs,
+        };
+        return Transition.Accepted(VpnRevisions.NeedRollout(fleet) || fleet.VpnRollout.Document is not null
+            ? fleet with { VpnRollout = fleet.VpnRollout with { QueuedDocument = document, LastVersion = document.Version } }
+            : fleet with { Vpn = document });
     }
 
     /// <summary>A node tells how its service uses the document.</summary>
@@ -50,7 +51,7 @@ internal static class VpnCommands
             return Transition.Refused(fleet, "The node is not registered.");
         }
 
-        if (report.Version > fleet.Vpn.Version || !FleetRules.IsText(report.Refusal))
+        if (report.Version > fleet.LastDocumentVersion || !FleetRules.IsText(report.Refusal))
         {
             return Transition.Refused(fleet, "The fleet has no such document, or the reason is too long or not on one line.");
         }

@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Vpn;
@@ -12,6 +13,8 @@ internal sealed class VpnStatePart : IStatePart
         snapshot.Vpn = fleet.Vpn.ToRecord();
         snapshot.DocumentUses.AddRange(fleet.DocumentUses.Select(use => use.Value.ToRecord(use.Key)));
         snapshot.Engine = fleet.Engine.ToRecord();
+        snapshot.VpnRollout = fleet.VpnRollout.ToRecord();
+        snapshot.RestartDrains.AddRange(fleet.RestartDrains);
     }
 
     /// <inheritdoc/>
@@ -23,6 +26,8 @@ internal sealed class VpnStatePart : IStatePart
                 snapshot.DocumentUses.Select(use => KeyValuePair.Create(use.Node, DocumentUse.From(use)))
             ),
             Engine = FleetEngine.From(snapshot.Engine),
+            VpnRollout = VpnRollout.From(snapshot.VpnRollout),
+            RestartDrains = FleetData.Empty.RestartDrains.Union(snapshot.RestartDrains),
         };
 
     /// <inheritdoc/>
@@ -31,5 +36,7 @@ internal sealed class VpnStatePart : IStatePart
         {
             DocumentUses = fleet.DocumentUses.Remove(node.Name),
             Engine = fleet.Engine with { Offers = fleet.Engine.Offers.Remove(node.Name) },
+            VpnRollout = fleet.VpnRollout with { Steps = fleet.VpnRollout.Steps.Remove(node.Name) },
+            RestartDrains = fleet.RestartDrains.Remove(node.Name),
         };
 }

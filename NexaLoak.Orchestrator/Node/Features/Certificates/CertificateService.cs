@@ -6,6 +6,7 @@ using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Secrets;
+using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Providers.Certificates;
 using NexaLoak.Orchestrator.Providers.Dns;
 
@@ -21,6 +22,9 @@ internal sealed class CertificateService(
     private const string Author = "the fleet";
     private static readonly TimeSpan Early = TimeSpan.FromDays(30);
 
+    // A rollback leaves the old certificate due. Authorities issue only a few for the same names in a week.
+    private static readonly TimeSpan DelayAfterRollback = TimeSpan.FromDays(1);
+
     /// <summary>Whom the fleet asks; <c>null</c> when the certificate is the operator's business, or this server can't read it.</summary>
     public CertificateAccount? Account => CertificateAccount.Parse(secrets.Read(SecretNames.Acme));
 
@@ -30,11 +34,16 @@ internal sealed class CertificateService(
         .. state.View.Fleet.Names.Served.Where(name => name.EndsWith($".{self.Zone}", StringComparison.Ordinal) && name != self.Domain && !IsBelow(name, self.Domain)).Prepend(self.Domain).SelectMany(name => (string[])[name, $"*.{name}"]),
     ];
 
+    private bool WasJustRolledBack =>
+        state.View.Fleet.VpnRollout.Rollback is { } rollback
+        && rollback.Inputs.Contains(SecretNames.DomainTls)
+        && (time.GetUtcNow() - Timestamp.Of(rollback.TimeUnixMs)).Duration() < DelayAfterRollback;
+
     // The one with the asterisk covers it.
     private static bool IsBelow(string name, string domain) => name[(name.IndexOf('.', StringComparison.Ordinal) + 1)..] == domain;
 
     /// <summary>Whether the fleet has to see to another certificate now.</summary>
-    public bool IsDue => Account is not null && (IsKnownOutside(state.View.Fleet) || Read() is not { } certificate || !Covers(certificate) || certificate.NotAfter.ToUniversalTime() - time.GetUtcNow().UtcDateTime < Early);
+    public bool IsDue => Account is not null && !WasJustRolledBack && (IsKnownOutside(state.View.Fleet) || Read() is not { } certificate || !Covers(certificate) || certificate.NotAfter.ToUniversalTime() - time.GetUtcNow().UtcDateTime < Early);
 
     /// <summary>Has a certificate made from now on, and a first one at once.</summary>
     /// <exception cref="OperatorException">There is none.</exception>
@@ -118,7 +127,7 @@ internal sealed class CertificateService(
     {
         try
         {
-            return secrets.Read(SecretNames.DomainTls) is { Length: > 0 } pem ? X509Certificate2.CreateFromPem(pem) : null;
+            return secrets.Read(RevisionSecrets.Latest(state.View.Fleet, SecretNames.DomainTls)) is { Length: > 0 } pem ? X509Certificate2.CreateFromPem(pem) : null;
         }
         catch (CryptographicException)
         {
@@ -131,6 +140,6 @@ internal sealed class CertificateService(
     private static string[] NamesOf(X509Certificate2 certificate) => [.. certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().SelectMany(names => names.EnumerateDnsNames())];
 
     // Every server has the key, so whoever has taken one has it too.
-    private static bool IsKnownOutside(FleetData fleet) => fleet.Secrets.Secrets.GetValueOrDefault(SecretNames.DomainTls) is { } secret
+    private static bool IsKnownOutside(FleetData fleet) => fleet.Secrets.Secrets.GetValueOrDefault(RevisionSecrets.Latest(fleet, SecretNames.DomainTls)) is { } secret
         && fleet.Membership.Seizures.Values.Any((Seizure seizure) => secret.SetUnixMs < seizure.TimeUnixMs);
 }

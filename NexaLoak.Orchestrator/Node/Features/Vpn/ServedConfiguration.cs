@@ -2,6 +2,7 @@ using System.Text.Json;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 
 namespace NexaLoak.Orchestrator.Features.Vpn;
 
@@ -12,7 +13,10 @@ namespace NexaLoak.Orchestrator.Features.Vpn;
 internal sealed class ServedConfiguration(FleetState state, VpnReporter reporter, IServiceHost? host = null)
 {
     /// <summary>Why the service does not run by the newest document; empty when it does.</summary>
-    public string Refusal => reporter.Report.DocumentError;
+    public string Refusal =>
+        reporter.Report.DocumentError is { Length: > 0 } error ? error
+        : state.View.Fleet.VpnRollout.Rollback is { } rollback && rollback.Inputs.Contains(VpnRevisions.ConfigInput) ? rollback.Cause
+        : "";
 
     /// <summary>The service's configuration without its secrets.</summary>
     /// <exception cref="OperatorException">There is none, or it can't be read.</exception>

@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
@@ -30,6 +31,9 @@ internal sealed partial class VpnConfigController(
     /// <inheritdoc/>
     protected override Trigger Trigger => Trigger.Continuous;
 
+    // The networks that the running configuration blocks.
+    private string InsideFile => Path.Combine(site.DataDirectory, "vpn-blocked");
+
     /// <inheritdoc/>
     protected override async Task ReconcileAsync(CancellationToken cancellationToken)
     {
@@ -53,22 +57,26 @@ internal sealed partial class VpnConfigController(
 
     private async Task FollowAsync(CancellationToken cancellationToken)
     {
+        await users.FollowAsync(state.View.Fleet.Users, cancellationToken);
         FleetData fleet = state.View.Fleet;
-        await users.FollowAsync(fleet.Users, cancellationToken);
         WantedService wanted = Wanted(fleet);
         if (wanted.Version == 0 || _taken.Covers(wanted))
         {
+            // After a rollback, the failure of the candidate no longer matters.
+            trial.ForgetFailure();
+            reporter.OnRefused("");
+            reporter.Attempt = new ConfigAttempt(wanted.Version, wanted.Certificate);
             await WaitForOtherAsync(wanted, cancellationToken);
+            return;
         }
-        else if (wanted.Version == _taken.Version && !await HasSettledAsync(wanted, cancellationToken))
+
+        bool isNewRevision = wanted.Version != _taken.Version || wanted.Certificate != _taken.Certificate;
+        if (!isNewRevision && !await HasSettledAsync(wanted, cancellationToken))
         {
             return;
         }
-        else if (configurator.Inside(fleet) is var inside && await TryTakeAsync(fleet.Vpn, inside, cancellationToken))
-        {
-            _taken = wanted with { Inside = inside };
-        }
-        else
+
+        if (!await TryTakeAsync(isNewRevision ? fleet : state.View.Fleet, wanted, cancellationToken))
         {
             await WaitForOtherAsync(wanted, cancellationToken);
         }
@@ -115,7 +123,7 @@ internal sealed partial class VpnConfigController(
         }
     }
 
-    private WantedService Wanted(FleetData fleet) => new(fleet.Vpn.Version, configurator.Needed(fleet), certificate.Content)
+    private WantedService Wanted(FleetData fleet) => new(fleet.DocumentOn(site.Node).Version, configurator.Needed(fleet), certificate.Content)
     {
         Address = configurator.AddressIn(fleet),
         Users = fleet.Users,
@@ -145,31 +153,55 @@ internal sealed partial class VpnConfigController(
         stopping.ThrowIfCancellationRequested();
     }
 
-    private async Task<bool> TryTakeAsync(VpnDocument document, IReadOnlyList<string> inside, CancellationToken stopping)
+    private async Task<bool> TryTakeAsync(FleetData fleet, WantedService wanted, CancellationToken stopping)
     {
+        VpnDocument document = fleet.DocumentOn(site.Node);
         try
         {
-            FleetData fleet = state.View.Fleet;
             OperatorDocument parsed = OperatorDocument.Parse(document.Text, $"version {document.Version} of the document");
+            IReadOnlyList<string> inside = await ChooseInsideAsync(parsed, wanted, fleet, stopping);
             string configuration = configurator.Merge(parsed, inside, fleet);
             string engine = await configurator.TestAsync(configuration, stopping);
-            await trial.RunAsync(configuration, stopping);
+            if (await trial.RunAsync(configuration, stopping) is { } failure)
+            {
+                Refuse(wanted, failure, hasCrashed: true);
+                return false;
+            }
+
             users.LookAnew();
+            PrivateFile.Replace(InsideFile, string.Join('\n', inside));
+            _taken = wanted with { Inside = inside };
             reporter.OnAccepted(document.Version, engine);
+            reporter.Attempt = new ConfigAttempt(wanted.Version, wanted.Certificate);
             LogTaken(document.Version);
             return true;
         }
         catch (Exception error) when (error is OperatorException or IOException or UnauthorizedAccessException)
         {
-            string refusal = $"Version {document.Version} of the document is not in use on {site.Node}: {error.Message}";
-            reporter.OnRefused(refusal);
-            if (refusal != _told)
-            {
-                _told = refusal;
-                LogRefused(document.Version, error.Message);
-            }
-
+            Refuse(wanted, error.Message, hasCrashed: false);
             return false;
+        }
+    }
+
+    // The address of a new exit node is blocked with the next restart of the engine, and must not cause one.
+    private async Task<IReadOnlyList<string>> ChooseInsideAsync(
+        OperatorDocument document, WantedService wanted, FleetData fleet, CancellationToken stopping)
+    {
+        string[] last = File.Exists(InsideFile) ? await File.ReadAllLinesAsync(InsideFile, stopping) : [];
+        return !wanted.Inside.Except(last).Any() && await trial.IsCurrentAsync(configurator.Merge(document, last, fleet), stopping)
+            ? last
+            : configurator.Inside(fleet);
+    }
+
+    private void Refuse(WantedService wanted, string reason, bool hasCrashed)
+    {
+        string refusal = $"Version {wanted.Version} of the document is not in use on {site.Node}: {reason}";
+        reporter.OnRefused(refusal);
+        reporter.Attempt = new ConfigAttempt(wanted.Version, wanted.Certificate) { Error = refusal, HasCrashed = hasCrashed };
+        if (refusal != _told)
+        {
+            _told = refusal;
+            LogRefused(wanted.Version, reason);
         }
     }
 

@@ -1,6 +1,7 @@
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
@@ -29,6 +30,7 @@ internal sealed class VpnModule : IFeatureModule
         routes.MapVpn();
         routes.MapEngines();
         routes.MapServices();
+        routes.MapVpnRollout();
     }
 
     /// <inheritdoc/>

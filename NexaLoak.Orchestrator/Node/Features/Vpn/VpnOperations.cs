@@ -27,7 +27,7 @@ internal static class VpnOperations
         "setVpnTemplate",
         "PUT /vpn/template",
         Scopes.Admin,
-        "Test a VPN config template, and set it for all servers.",
+        "Test a VPN config template, and roll it out to all servers.",
         (request, context) => context.Get<VpnTemplateService>().SetAsync(request.Content, context.Caller.Name, context.Cancellation)
     );
 

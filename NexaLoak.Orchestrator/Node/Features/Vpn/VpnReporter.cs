@@ -26,6 +26,13 @@ internal sealed class VpnReporter(VpnSettings settings) : IVpnReporter
         }
     }
 
+    /// <summary>The last attempt to apply a template and certificate; <c>null</c> before the first.</summary>
+    public ConfigAttempt? Attempt
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>The process runs.</summary>
     public void OnRunning()
     {
@@ -53,7 +60,7 @@ internal sealed class VpnReporter(VpnSettings settings) : IVpnReporter
         }
     }
 
-    /// <summary>The service goes on without the newest document.</summary>
+    /// <summary>The service goes on without the newest document. An empty reason withdraws the refusal.</summary>
     public void OnRefused(string why)
     {
         lock (_gate)

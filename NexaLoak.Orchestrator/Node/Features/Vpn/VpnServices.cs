@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Processes;
 
@@ -33,6 +34,10 @@ internal static class VpnServices
             .AddSingleton<EngineLog>()
             .AddController<EngineSupervisor>()
             .AddController<VpnConfigController>()
+            .AddSingleton<StepChecks>()
+            .AddSingleton<InboundConnections>()
+            .AddController<RestartDrain>()
+            .AddController<VpnStepRunner>()
             .AddController<ServiceSteering>();
     }
 }

@@ -2,6 +2,7 @@ using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.Vpn;
@@ -13,7 +14,7 @@ internal sealed class VpnTemplateService(VpnSettings settings, VpnConfigurator c
 
     /// <summary>The current template.</summary>
     public VpnTemplateResponse Get() =>
-        requests.Fleet.Vpn is { Version: > 0 } template
+        requests.Fleet.LatestDocument is { Version: > 0 } template
             ? new VpnTemplateResponse(template.Version, template.Text, template.Author, Timestamp.Of(template.SetUnixMs))
             : throw OperatorException.NotFound(VpnOperations.NoDocument);
 
@@ -27,8 +28,9 @@ internal sealed class VpnTemplateService(VpnSettings settings, VpnConfigurator c
         // The command is not simulated, so that an exit node, which accepts no commands, can test a template with its engine.
         if (FleetRequests.IsDryRun)
         {
-            bool differs = requests.Fleet.Vpn.Text != text;
-            return new VpnTemplateUpdateResponse(requests.Fleet.Vpn.Version + (differs ? 1UL : 0), differs, engine, warning);
+            bool differs = requests.Fleet.LatestDocument.Text != text;
+            ulong next = differs ? requests.Fleet.LastDocumentVersion + 1 : requests.Fleet.LatestDocument.Version;
+            return new VpnTemplateUpdateResponse(next, differs, engine, warning, RollingOut: differs && VpnRevisions.NeedRollout(requests.Fleet));
         }
 
         if (Placeholders.In(text).Any(name => Placeholders.GroupIn(name) is not null))
@@ -38,9 +40,9 @@ internal sealed class VpnTemplateService(VpnSettings settings, VpnConfigurator c
         }
 
         // A voter that lags may still hold this text when the fleet has another.
-        bool isCurrent = requests.Fleet.Vpn.Text == text && (await updates.ReadAsync(cancellationToken)).Vpn.Text == text;
-        ulong version = isCurrent ? requests.Fleet.Vpn.Version : await ProposeAsync(text, author, cancellationToken);
-        return new VpnTemplateUpdateResponse(version, !isCurrent, engine, warning);
+        bool isCurrent = requests.Fleet.LatestDocument.Text == text && (await updates.ReadAsync(cancellationToken)).LatestDocument.Text == text;
+        ulong version = isCurrent ? requests.Fleet.LatestDocument.Version : await ProposeAsync(text, author, cancellationToken);
+        return new VpnTemplateUpdateResponse(version, !isCurrent, engine, warning, RollingOut: version > requests.Fleet.Vpn.Version);
     }
 
     private async Task<(string? Engine, string? Warning)> TestAsync(OperatorDocument document, CancellationToken cancellationToken)
@@ -56,7 +58,7 @@ internal sealed class VpnTemplateService(VpnSettings settings, VpnConfigurator c
     {
         for (int tries = 1; ; tries++)
         {
-            ulong known = requests.Fleet.Vpn.Version;
+            ulong known = requests.Fleet.LatestDocument.Version;
             try
             {
                 var set = new SetVpnConfiguration
@@ -66,9 +68,9 @@ internal sealed class VpnTemplateService(VpnSettings settings, VpnConfigurator c
                     Replaces = known,
                 };
                 await requests.SendAsync(new Command { SetVpnConfiguration = set }, cancellationToken);
-                return requests.Fleet.Vpn.Version;
+                return requests.Fleet.LatestDocument.Version;
             }
-            catch (OperatorException) when (tries < Tries && requests.Fleet.Vpn.Version != known)
+            catch (OperatorException) when (tries < Tries && requests.Fleet.LatestDocument.Version != known)
             {
                 // A newer version was on its way here.
             }

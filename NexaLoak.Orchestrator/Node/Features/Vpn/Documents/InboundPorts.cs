@@ -10,13 +10,17 @@ internal static class InboundPorts
     /// <summary>A further line for the operator; empty when an inbound has the port. It is no error: a proxy may listen there.</summary>
     /// <param name="root">The config, with its placeholders filled in.</param>
     /// <param name="port">The value of <c>vpn.port</c>.</param>
-    public static string WarnUnlessServed(JsonObject root, int port) => root.Items("inbounds")
-        .SelectMany(inbound => $"{inbound?["port"]}".Split(','))
-        .Select(range => range.Split('-'))
-        .Any(ends => Parse(ends[0]) <= port && port <= Parse(ends[^1]))
+    public static string WarnUnlessServed(JsonObject root, int port) => In(root)(port)
         ? ""
         : $"no inbound listens on port {port} (vpn.port). Unless another program does, every server will count as down. "
             + "Give one inbound \"port\": \"${port}\".";
+
+    /// <summary>Tells whether an inbound of the config listens on a port.</summary>
+    public static Func<int, bool> In(JsonObject root)
+    {
+        string[][] ranges = [.. root.Items("inbounds").SelectMany(inbound => $"{inbound?["port"]}".Split(',')).Select(range => range.Split('-'))];
+        return port => ranges.Any(ends => Parse(ends[0]) <= port && port <= Parse(ends[^1]));
+    }
 
     private static int? Parse(string text) => int.TryParse(text, CultureInfo.InvariantCulture, out int port) ? port : null;
 }

@@ -1,8 +1,10 @@
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Fleet.Vpn;
+using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Engines;
@@ -16,7 +18,7 @@ internal static class EngineOperations
         "GET /vpn/engine",
         Scopes.Read,
         "Show the versions of the VPN engine.",
-        (_, context) => ToResponse(context.Fleet.Engine)
+        (_, context) => ToResponse(context.Fleet)
     );
 
     public static readonly ApiOperation<NameRequest, EngineResponse> Pin = new(
@@ -29,7 +31,8 @@ internal static class EngineOperations
     );
 
     /// <summary>Adds the leader's part.</summary>
-    public static IServiceCollection AddEngineRollout(this IServiceCollection services) => services.AddController<EngineRollout>();
+    public static IServiceCollection AddEngineRollout(this IServiceCollection services) =>
+        services.AddController<EngineRollout>().AddController<VpnRolloutController>();
 
     /// <summary>Adds the routes.</summary>
     public static void MapEngines(this IEndpointRouteBuilder routes) => routes.MapOperations(Get, Pin);
@@ -44,19 +47,29 @@ internal static class EngineOperations
                 known.Equals(name, StringComparison.OrdinalIgnoreCase) || known.EndsWith($" {name}", StringComparison.Ordinal)
             )
             ?? throw OperatorException.NotFound(
-                $"No server has {FleetRules.ToText(name)}. Install it first. {EngineText.Describe(ToResponse(engine))}"
+                $"No server has {FleetRules.ToText(name)}. Install it first. {EngineText.Describe(ToResponse(context.Fleet))}"
             );
         await context.SendAsync(new Command { PinEngine = new PinEngine { Name = version } });
-        return ToResponse(context.Fleet.Engine);
+        return ToResponse(context.Fleet);
     }
 
-    private static EngineResponse ToResponse(FleetEngine engine) =>
-        new(
+    private static EngineResponse ToResponse(FleetData fleet)
+    {
+        FleetEngine engine = fleet.Engine;
+        return new EngineResponse(
             engine.Name.NullIfEmpty(),
             engine.Tried.Length == 0
-                ? null
+                ? CanaryOf(fleet.VpnRollout)
                 : new EngineCanary(engine.Tried, engine.Server, Timestamp.Of(engine.SinceUnixMs) + EnginePlanner.Trial),
             [.. engine.Offers.Select(offer => new EngineInstallation(offer.Key, offer.Value, engine.Past.Contains(offer.Value)))],
-            engine.Failure.NullIfEmpty()
+            fleet.VpnRollout.Rollback is { } rollback && rollback.Inputs.Contains(VpnRevisions.EngineInput)
+                ? rollback.Cause
+                : engine.Failure.NullIfEmpty()
         );
+    }
+
+    private static EngineCanary? CanaryOf(VpnRollout rollout) =>
+        rollout.Engine.Length > 0 && rollout.Steps.Keys.Where(rollout.RunsCandidate).ToArray() is [var server]
+            ? new EngineCanary(rollout.Engine, server, Timestamp.Of(rollout.Steps[server].SinceUnixMs) + EnginePlanner.Trial)
+            : null;
 }

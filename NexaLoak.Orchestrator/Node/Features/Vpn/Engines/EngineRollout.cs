@@ -5,7 +5,9 @@ using Raft.Core.Node;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Engines;
 
-/// <summary>While this node leads, has one server try a new version of the engine, and then the others take it.</summary>
+/// <summary>
+/// Records the fleet's first engine version. Until the kinds of VPN rollouts are agreed, it also has one server try each new version.
+/// </summary>
 internal sealed partial class EngineRollout(
     IRaft raft, FleetState state, FleetProposer proposer, TimeProvider time, ILogger<EngineRollout> logger)
     : LeaderController(raft, time, logger)
@@ -19,7 +21,8 @@ internal sealed partial class EngineRollout(
     protected override async Task ReconcileAsync(ulong term, CancellationToken lost)
     {
         FleetData fleet = state.View.Fleet;
-        if (CommandKinds.IsAgreed(fleet, Command.KindOneofCase.PinEngine) && EnginePlanner.Next(fleet, proposer.NowUnixMs) is { } pin)
+        bool isSuperseded = CommandKinds.IsAgreed(fleet, Command.KindOneofCase.StepVpnRollout) && fleet.Engine is { Name.Length: > 0, Tried: "" };
+        if (!isSuperseded && CommandKinds.IsAgreed(fleet, Command.KindOneofCase.PinEngine) && EnginePlanner.Next(fleet, proposer.NowUnixMs) is { } pin)
         {
             await proposer.ProposeAsync(new Command { PinEngine = pin }.BasedOn(fleet), term, lost).ConfigureAwait(false);
             LogPinned(pin.Name, pin.Tried.Length > 0 ? $"{pin.Server} tries {pin.Tried}" : "nobody tries another one");

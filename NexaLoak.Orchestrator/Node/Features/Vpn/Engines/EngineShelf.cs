@@ -13,13 +13,20 @@ internal sealed class EngineShelf(VpnSettings settings, VpnSite site, ChildLaunc
 
     private volatile Engine? _running;
     private volatile Engine? _installed;
-    private (string Failed, string Instead) _detour = ("", "");
+    private volatile Detour? _detour;
 
     /// <summary>What the service was last started with; <c>null</c> before that.</summary>
     public Engine? Running => _running;
 
     /// <summary>What was installed when that was last looked at; <c>null</c> before.</summary>
     public Engine? Installed => _installed;
+
+    /// <summary>Whether the service is being switched to another version, which has yet to stay up.</summary>
+    public bool IsChanging
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
 
     /// <summary>The one to run by.</summary>
     /// <exception cref="OperatorException">There is none, or it can't be used.</exception>
@@ -58,19 +65,23 @@ internal sealed class EngineShelf(VpnSettings settings, VpnSite site, ChildLaunc
     }
 
     /// <summary>A version does not serve on this server: another one does until the fleet wants something else.</summary>
-    public void Avoid(string failed, string instead) => _detour = (failed, instead);
+    public void Avoid(string failed, string instead, string why) => _detour = new Detour(failed, instead, why);
+
+    /// <summary>Why a version is avoided; <c>null</c> if it is not.</summary>
+    public string? FailureOf(string version) => _detour is { } detour && detour.Failed == version ? detour.Why : null;
+
+    /// <summary>Allows another trial of the avoided version, once the fleet wants a different one.</summary>
+    public void ForgetFailureUnless(string wanted) => _detour = _detour?.Failed == wanted ? _detour : null;
 
     // Before this node has heard of the fleet it goes on with what it had.
     private string Wanted()
     {
-        string wanted = state.View.Fleet.Engine.On(site.Node);
-        (string failed, string instead) = _detour;
-        if (failed.Length > 0 && wanted == failed)
+        string wanted = state.View.Fleet.EngineOn(site.Node);
+        if (_detour is { } detour && detour.Failed == wanted)
         {
-            return instead;
+            return detour.Instead;
         }
 
-        _detour = ("", "");
         string last = Path.Combine(site.EngineFolder, LastFile);
         return wanted.Length > 0 || site.EngineFolder.Length == 0 || !File.Exists(last) ? wanted : File.ReadAllText(last);
     }
@@ -93,8 +104,14 @@ internal sealed class EngineShelf(VpnSettings settings, VpnSite site, ChildLaunc
             File.Delete(other);
         }
 
-        PrivateFile.Replace(last, engine.Name);
+        // A restart must not need room on the disk.
+        if (before != engine.Name)
+        {
+            PrivateFile.Replace(last, engine.Name);
+        }
     }
 
     private string FileOf(string name) => Path.Combine(site.EngineFolder, name.Replace(' ', '-'));
+
+    private sealed record Detour(string Failed, string Instead, string Why);
 }

@@ -30,6 +30,8 @@ internal sealed partial class EngineWatch(
             return;
         }
 
+        shelf.ForgetFailureUnless(fleet.EngineOn(site.Node));
+
         // To ask a program for its version costs as much as to start it, so only one that has changed is asked.
         DateTime changed = File.GetLastWriteTimeUtc(File.ResolveLinkTarget(installed.Program, returnFinalTarget: true)?.FullName ?? installed.Program);
         if (changed != _seen)
@@ -41,9 +43,17 @@ internal sealed partial class EngineWatch(
         {
             proposer.TryForward(new Command { OfferEngine = new OfferEngine { Name = installed.Name } });
         }
-        else if (fleet.Engine.On(site.Node) is { Length: > 0 } wanted && wanted != running.Name && await shelf.ChooseAsync(cancellationToken) is var next && next.Name != running.Name)
+        else if (fleet.EngineOn(site.Node) is { Length: > 0 } wanted && wanted != running.Name && await shelf.ChooseAsync(cancellationToken) is var next && next.Name != running.Name)
         {
-            await ChangeAsync(running, next, installed.Name, cancellationToken);
+            shelf.IsChanging = true;
+            try
+            {
+                await ChangeAsync(running, next, installed.Name, cancellationToken);
+            }
+            finally
+            {
+                shelf.IsChanging = false;
+            }
         }
     }
 
@@ -66,9 +76,10 @@ internal sealed partial class EngineWatch(
             why = refusal.Message;
         }
 
-        shelf.Avoid(next.Name, last.Name);
+        string failure = FleetRules.ToText($"{next.Name} does not serve on {site.Node}: {why}");
+        shelf.Avoid(next.Name, last.Name, failure);
         service.Start();
-        proposer.TryForward(new Command { OfferEngine = new OfferEngine { Name = installed, Failure = FleetRules.ToText($"{next.Name} does not serve on {site.Node}: {why}") } });
+        proposer.TryForward(new Command { OfferEngine = new OfferEngine { Name = installed, Failure = failure } });
         LogFailed(why);
     }
 

@@ -17,37 +17,53 @@ internal sealed class ConfigurationTrial(VpnSite site, IServiceHost host, Engine
     // It is not tried again: that would cut the users' connections each time.
     private (string Configuration, string Why) _failed = ("", "");
 
+    /// <summary>Whether the service has this configuration, apart from what it takes without a restart.</summary>
+    public async Task<bool> IsCurrentAsync(string configuration, CancellationToken stopping) =>
+        await ReadAsync(host.File, stopping) is { } current && Core(current) == Core(configuration);
+
+    /// <summary>Allows another trial of the configuration that failed.</summary>
+    public void ForgetFailure() => _failed = ("", "");
+
     /// <summary>Lets the service run by a configuration, and restarts it unless it does already.</summary>
-    /// <exception cref="OperatorException">The service does not stay up with it, and has the last one again.</exception>
-    public async Task RunAsync(string configuration, CancellationToken stopping)
+    /// <returns>Why the engine does not stay up with it, and has the last one again; <c>null</c> on success.</returns>
+    /// <exception cref="OperatorException">The engine was not started, for example because the disk is full. A later try may succeed.</exception>
+    public async Task<string?> RunAsync(string configuration, CancellationToken stopping)
     {
         await GoBackAsync(stopping);
-        string? last = await ReadAsync(host.File, stopping);
-        if (last is not null && Core(last) == Core(configuration))
+        if (await IsCurrentAsync(configuration, stopping))
         {
             service.Start();
-            return;
+            return null;
         }
 
         if (Core(configuration) == _failed.Configuration)
         {
-            throw new OperatorException(_failed.Why);
+            return _failed.Why;
         }
 
+        string? last = await ReadAsync(host.File, stopping);
         if (last is not null)
         {
             PrivateFile.Replace(_last, last);
         }
 
         await host.ConfigureAsync(configuration, stopping);
+        int runs = service.Runs;
         if (await service.TryOutAsync(Probation, stopping) is { } end && last is not null)
         {
-            _failed = (Core(configuration), $"{end} Put that right, and set a document that differs or start the node again.");
+            bool wasStarted = service.Runs != runs;
+            if (wasStarted)
+            {
+                _failed = (Core(configuration), $"{end} Put that right, and set a document that differs or start the node again.");
+            }
+
             await GoBackAsync(stopping);
-            throw new OperatorException(_failed.Why);
+            return wasStarted ? _failed.Why : throw new OperatorException(end);
         }
 
         File.Delete(_last);
+        ForgetFailure();
+        return null;
     }
 
     /// <summary>Goes back to the last configuration if a trial has not come to a good end.</summary>

@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Health;
 using Raft.Core.Node;
@@ -6,7 +7,7 @@ namespace NexaLoak.Orchestrator.Features.Vpn.Running;
 
 /// <summary>Stops and starts this server's VPN service as operators say, from wherever they say it.</summary>
 internal sealed class ServiceSteering(
-    VpnSite site, EngineSupervisor keeper, IRaft raft, FleetState state, TimeProvider time, ILogger<ServiceSteering> logger)
+    VpnSite site, EngineSupervisor keeper, RestartDrain drain, IRaft raft, FleetState state, TimeProvider time, ILogger<ServiceSteering> logger)
     : Controller(time, logger)
 {
     private static readonly TimeSpan Look = TimeSpan.FromSeconds(1);
@@ -17,7 +18,7 @@ internal sealed class ServiceSteering(
     protected override Trigger Trigger => Trigger.OnChange(state, fleet => fleet, Look);
 
     /// <inheritdoc/>
-    protected override Task ReconcileAsync(CancellationToken cancellationToken)
+    protected override async Task ReconcileAsync(CancellationToken cancellationToken)
     {
         FleetData known = state.View.Fleet;
 
@@ -28,12 +29,15 @@ internal sealed class ServiceSteering(
             keeper.Hold(own.IsStopped);
             if (own.Starts > _starts)
             {
+                using RestartDrain.Lease lease = await drain.BeginAsync(RestartDrain.DefaultTimeout, _ => true, cancellationToken);
+
+                // One restart serves all requests that arrived during the drain.
+                own = state.View.Fleet.Services.GetValueOrDefault(site.Node, ServiceVerdict.None);
+                keeper.Hold(own.IsStopped);
                 keeper.Restart();
             }
 
             _starts = own.Starts;
         }
-
-        return Task.CompletedTask;
     }
 }

@@ -1,0 +1,66 @@
+using System.CommandLine;
+using NexaLoak.Orchestrator.Api.Operator;
+using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
+
+namespace NexaLoak.Orchestrator.Commands;
+
+/// <summary><c>nexaloak vpn rollout</c>: shows or ends the rollout of a VPN config, certificate or engine version.</summary>
+internal static class VpnRolloutCommand
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    private static readonly Option<bool> Wait = new("--wait")
+    {
+        Description = "Print the progress until the rollout ends. Exit with 1 if a change was rolled back.",
+    };
+
+    public static Command Build()
+    {
+        var rollout = new Command("rollout", "Show the rollout of a new VPN config, certificate or engine version.")
+        {
+            Wait,
+            LocalNode.Config,
+            LocalNode.Json,
+            End("force", "Apply the pending or rolled-back change on all servers at once, without checks."),
+            End("cancel", "Discard all pending changes, return all servers to the stable revision, and dismiss a rollback."),
+        };
+        rollout.SetAction(ShowAsync);
+        return rollout;
+    }
+
+    private static Command End(string verb, string description)
+    {
+        var command = new Command(verb, description) { LocalNode.Config, LocalNode.Json };
+        command.SetAction((arguments, cancellation) =>
+            LocalNode.AskAsync(arguments, node => node.PostAsync($"vpn/rollout/{verb}", "", cancellation)));
+        return command;
+    }
+
+    private static async Task<int> ShowAsync(ParseResult arguments, CancellationToken cancellationToken)
+    {
+        if (!arguments.GetValue(Wait))
+        {
+            return await LocalNode.AskAsync(arguments, node => node.GetAsync("vpn/rollout", cancellationToken));
+        }
+
+        if (arguments.GetValue(LocalNode.Json))
+        {
+            throw new OperatorException("--wait prints text only. Leave out --json, and use the exit code.");
+        }
+
+        using OperatorClient client = LocalNode.Connect(arguments);
+        for (string last = ""; ; await Task.Delay(Interval, cancellationToken))
+        {
+            string text = await client.GetAsync("vpn/rollout", cancellationToken);
+            if (text != last)
+            {
+                await arguments.InvocationConfiguration.Output.WriteLineAsync(last = text);
+            }
+
+            if (!text.StartsWith(VpnRolloutText.Active, StringComparison.Ordinal))
+            {
+                return text.StartsWith(VpnRolloutText.RolledBack, StringComparison.Ordinal) ? 1 : 0;
+            }
+        }
+    }
+}

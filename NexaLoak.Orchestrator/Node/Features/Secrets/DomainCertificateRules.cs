@@ -1,0 +1,41 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Fleet.Secrets;
+
+namespace NexaLoak.Orchestrator.Features.Secrets;
+
+/// <summary>Refuses a certificate that no client would accept, before any server gets it.</summary>
+internal static class DomainCertificateRules
+{
+    // The issuer's clock may be slightly ahead.
+    private static readonly TimeSpan Tolerance = TimeSpan.FromMinutes(1);
+
+    /// <summary>Returns the PEM text if it holds a valid certificate for the domain, and its key.</summary>
+    /// <exception cref="OperatorException">It does not.</exception>
+    public static string Require(string pem, string domain, DateTimeOffset now)
+    {
+        try
+        {
+            using var certificate = X509Certificate2.CreateFromPem(pem, pem);
+            (DateTimeOffset from, DateTimeOffset until) = (certificate.NotBefore, certificate.NotAfter);
+            string? fault =
+                until <= now ? $"expired at {Words.Moment(until.ToUnixTimeMilliseconds())}"
+                : from > now + Tolerance ? $"is not valid before {Words.Moment(from.ToUnixTimeMilliseconds())}"
+                : !certificate.MatchesHostname(domain) ? "is for another name"
+                : null;
+            return fault is null
+                ? pem
+                : throw OperatorException.Invalid(
+                    $"The certificate {fault}, so {SecretNames.DomainTls} was not changed. Set one that is valid for {domain} now."
+                );
+        }
+        catch (Exception error) when (error is CryptographicException or ArgumentException)
+        {
+            throw OperatorException.Invalid(
+                $"The secret {SecretNames.DomainTls} must hold a certificate and its unencrypted private key, so it was not changed. "
+                    + "Join both PEM files, the domain's certificate first: cat fullchain.pem privkey.pem"
+            );
+        }
+    }
+}

@@ -1,0 +1,13 @@
+namespace NexaLoak.Orchestrator.Features.Vpn;
+
+/// <summary>The outcome of applying a template and a certificate on this server.</summary>
+/// <param name="Version">The template's version.</param>
+/// <param name="Certificate">The certificate with its key.</param>
+internal sealed record ConfigAttempt(ulong Version, string Certificate)
+{
+    /// <summary>Why the engine does not use them; empty if it does.</summary>
+    public string Error { get; init; } = "";
+
+    /// <summary>Whether the engine was started with them and exited. Otherwise an error has affected no user.</summary>
+    public bool HasCrashed { get; init; }
+}

@@ -1,0 +1,38 @@
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
+
+namespace NexaLoak.Orchestrator.Features.Vpn.Rollouts;
+
+/// <summary>One round of a server's checks, and its comparison with an earlier round.</summary>
+/// <param name="PortFailure">Why <c>vpn.port</c> accepts no connection; empty if it does.</param>
+/// <param name="Requests">The results of the end-to-end check.</param>
+internal sealed record CheckResults(string PortFailure, IReadOnlyList<EndToEndResult> Requests)
+{
+    private const string Port = "vpn.port";
+
+    /// <summary>Whether the server serves nobody.</summary>
+    public bool IsBroken => PortFailure.Length > 0 || (Requests.Count > 0 && Requests.All(HasFailed));
+
+    /// <summary>The checks that passed.</summary>
+    public IEnumerable<string> Passed =>
+        Requests.Where(request => !HasFailed(request)).Select(Key).Prepend(Port).Skip(PortFailure.Length > 0 ? 1 : 0).Take(VpnStep.MaxChecks);
+
+    /// <summary>The first check that passed before and fails now; <c>null</c> if there is none.</summary>
+    /// <param name="baseline">The value of <see cref="Passed"/> before the change.</param>
+    public string? FindRegression(IReadOnlyList<string> baseline) =>
+        PortFailure.Length > 0 && baseline.Contains(Port)
+            ? PortFailure
+            : Requests
+                .Where(request => HasFailed(request) && (baseline.Contains(Key(request)) || IsTargetLost(request.Target, baseline)))
+                .Select(request => $"{request.Target} through inbound {request.Inbound}: {request.Failure}")
+                .FirstOrDefault();
+
+    private static bool HasFailed(EndToEndResult request) => request.Failure.Length > 0;
+
+    private static string Key(EndToEndResult request) => FleetRules.ToText($"{request.Target} {request.Inbound}");
+
+    // Covers a change that also renames the inbounds.
+    private bool IsTargetLost(string target, IReadOnlyList<string> baseline) =>
+        baseline.Any(key => key.StartsWith($"{target} ", StringComparison.Ordinal))
+        && Requests.Where(request => request.Target == target).All(HasFailed);
+}

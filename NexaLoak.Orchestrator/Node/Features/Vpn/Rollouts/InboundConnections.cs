@@ -1,0 +1,57 @@
+using System.Globalization;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
+using NexaLoak.Orchestrator.Features.Vpn.Running;
+
+namespace NexaLoak.Orchestrator.Features.Vpn.Rollouts;
+
+/// <summary>Finds the established TCP connections to the engine's inbounds in the kernel's tables.</summary>
+internal sealed partial class InboundConnections(VpnSettings settings, IServiceHost host, TimeProvider time, ILogger<InboundConnections> logger)
+{
+    private const string Established = "01";
+
+    // Longer than a health probe keeps its connection open.
+    private static readonly TimeSpan MinAge = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>Whether a connection stays open for a few seconds. Returns at once if there is none.</summary>
+    public async Task<bool> AnyAsync(CancellationToken cancellationToken)
+    {
+        Func<int, bool> isInbound = await ReadPortsAsync(cancellationToken);
+        HashSet<string> open = [.. Read(isInbound)];
+        for (long began = time.GetTimestamp(); open.Count > 0 && time.GetElapsedTime(began) < MinAge; open.IntersectWith(Read(isInbound)))
+        {
+            await Task.Delay(Interval, time, cancellationToken);
+        }
+
+        return open.Count > 0;
+    }
+
+    // Each row has a number, the local and the remote endpoint as hexadecimal "address:port", and the state.
+    private static IEnumerable<string> Read(Func<int, bool> isInbound) =>
+        ((string[])["/proc/net/tcp", "/proc/net/tcp6"])
+            .Where(File.Exists)
+            .SelectMany(table => File.ReadLines(table).Skip(1))
+            .Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries))
+            .Where(row => row[3] == Established && isInbound(int.Parse(row[1][^4..], NumberStyles.HexNumber, CultureInfo.InvariantCulture)))
+            .Select(row => $"{row[1]} {row[2]}");
+
+    private async Task<Func<int, bool>> ReadPortsAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            string text = File.Exists(host.File) ? await File.ReadAllTextAsync(host.File, cancellationToken) : "{}";
+            var options = new JsonNodeOptions { PropertyNameCaseInsensitive = true };
+            return InboundPorts.In(JsonNode.Parse(text, options, OperatorDocument.Syntax) as JsonObject ?? []);
+        }
+        catch (Exception error) when (error is JsonException or IOException or UnauthorizedAccessException or OperatorException)
+        {
+            LogUnreadable(host.File, error.Message);
+            return port => port == settings.Port;
+        }
+    }
+
+    [LoggerMessage(LogLevel.Warning, "The drain waits only for connections to vpn.port, because {File} cannot be read: {Reason}")]
+    private partial void LogUnreadable(string file, string reason);
+}

@@ -1,0 +1,64 @@
+using NexaLoak.Orchestrator.Api.Pipeline;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Access;
+using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Features.Vpn.Rollouts;
+
+/// <summary>The API for rollouts of the VPN config, its secrets and the engine version.</summary>
+internal static class VpnRolloutOperations
+{
+    public static readonly ApiOperation<EmptyRequest, VpnRolloutResponse> Get = new(
+        VpnOperations.Json,
+        "getVpnRollout",
+        "GET /vpn/rollout",
+        Scopes.Read,
+        "Show the rollout of a VPN config, certificate or engine version.",
+        (_, context) => ToResponse(context.Fleet)
+    );
+
+    public static readonly ApiOperation<EmptyRequest, VpnRolloutResponse> Force = End(
+        "force",
+        "Apply the pending or rolled-back change on all servers at once.",
+        isForced: true
+    );
+
+    public static readonly ApiOperation<EmptyRequest, VpnRolloutResponse> Cancel = End(
+        "cancel",
+        "Discard all pending changes, and dismiss a rollback.",
+        isForced: false
+    );
+
+    /// <summary>Adds the routes.</summary>
+    public static void MapVpnRollout(this IEndpointRouteBuilder routes) => routes.MapOperations(Get, Force, Cancel);
+
+    private static ApiOperation<EmptyRequest, VpnRolloutResponse> End(string verb, string summary, bool isForced) =>
+        new(
+            VpnOperations.Json,
+            $"{verb}VpnRollout",
+            $"POST /vpn/rollout/{verb}",
+            Scopes.Admin,
+            summary,
+            async (_, context) =>
+            {
+                await context.SendAsync(new Command { EndVpnRollout = new EndVpnRollout { IsForced = isForced } });
+                return ToResponse(context.Fleet);
+            }
+        )
+        {
+            Recover = (_, context) => ToResponse(context.Fleet),
+        };
+
+    private static VpnRolloutResponse ToResponse(FleetData fleet)
+    {
+        VpnRollout rollout = fleet.VpnRollout;
+        return new VpnRolloutResponse(
+            (rollout.IsActive ? VpnRevisions.DescribeCandidate(fleet) : VpnRevisions.DescribeQueued(fleet)).NullIfEmpty(),
+            rollout.IsActive ? VpnRolloutFindings.Progress(fleet) : null,
+            rollout.Rollback?.Change,
+            rollout.Rollback?.Cause
+        );
+    }
+}

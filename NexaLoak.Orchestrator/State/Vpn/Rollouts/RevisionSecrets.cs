@@ -1,0 +1,67 @@
+using System.Collections.Immutable;
+using NexaLoak.Orchestrator.Fleet.Secrets;
+
+namespace NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
+
+/// <summary>
+/// The secrets that are inputs of a revision. A pending value is stored among the fleet's secrets under the name plus a suffix, so that
+/// key rotation and backups cover it. No command can name such a secret.
+/// </summary>
+internal static class RevisionSecrets
+{
+    /// <summary>The suffix of a value that waits for the next rollout.</summary>
+    public const string Queued = ".queued";
+
+    /// <summary>The suffix of the candidate's value.</summary>
+    public const string Candidate = ".candidate";
+
+    /// <summary>The suffix of the stable value.</summary>
+    public const string Stable = "";
+
+    // Each secret with the placeholder by which a template uses it. A new row needs a new command kind to be agreed first.
+    private static readonly (string Name, string Placeholder)[] Inputs = [(SecretNames.DomainTls, "${tls}")];
+
+    /// <summary>The name without a suffix, which is authenticated with the value.</summary>
+    public static string BaseName(string name) => name.Split('.')[0];
+
+    /// <summary>Whether the secret has a value that the stable or a pending template uses.</summary>
+    public static bool IsInUse(FleetData fleet, string name) =>
+        fleet.Secrets.Secrets.ContainsKey(name)
+        && Inputs.Any(input =>
+            input.Name == name
+            && new[] { fleet.Vpn, fleet.VpnRollout.IsActive ? fleet.VpnRollout.Document : null, fleet.VpnRollout.QueuedDocument }.Any(
+                document => document?.Text.Contains(input.Placeholder, StringComparison.Ordinal) is true
+            )
+        );
+
+    /// <summary>The names of the secrets that have a value with the suffix.</summary>
+    public static IEnumerable<string> With(FleetData fleet, string suffix) =>
+        Inputs.Select(input => input.Name).Where(name => fleet.Secrets.Secrets.ContainsKey(name + suffix));
+
+    /// <summary>The stored name of the value that a server should use.</summary>
+    public static string On(FleetData fleet, string name, string server) =>
+        fleet.VpnRollout.RunsCandidate(server) && fleet.Secrets.Secrets.ContainsKey(name + Candidate) ? name + Candidate : name;
+
+    /// <summary>The stored name of the value that was set last, unless it was rolled back.</summary>
+    public static string Latest(FleetData fleet, string name) =>
+        fleet.Secrets.Secrets.ContainsKey(name + Queued) ? name + Queued
+        : fleet.VpnRollout.IsActive && fleet.Secrets.Secrets.ContainsKey(name + Candidate) ? name + Candidate
+        : name;
+
+    /// <summary>The name under which a new value is stored. It is queued behind any pending value, which would otherwise replace it.</summary>
+    public static string ForNewValue(FleetData fleet, string name) =>
+        (VpnRevisions.NeedRollout(fleet) && IsInUse(fleet, name)) || Latest(fleet, name) != name ? name + Queued : name;
+
+    /// <summary>Gives all values with one suffix another, or deletes them if <paramref name="to"/> is <c>null</c>.</summary>
+    public static FleetData Move(FleetData fleet, string from, string? to)
+    {
+        foreach (string name in With(fleet, from).ToArray())
+        {
+            ImmutableSortedDictionary<string, SealedSecret> all = fleet.Secrets.Secrets;
+            all = (to is null ? all : all.SetItem(name + to, all[name + from])).Remove(name + from);
+            fleet = fleet with { Secrets = fleet.Secrets with { Version = fleet.Secrets.Version + 1, Secrets = all } };
+        }
+
+        return fleet;
+    }
+}

@@ -1,0 +1,25 @@
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
+
+/// <summary>A change that was rolled back.</summary>
+/// <param name="Inputs">What it changed, as <see cref="VpnRevisions.CandidateInputs"/> names it.</param>
+/// <param name="Change">The same for operators.</param>
+/// <param name="Cause">What failed, and on which server.</param>
+/// <param name="TimeUnixMs">When it was rolled back.</param>
+internal sealed record VpnRollback(IReadOnlyList<string> Inputs, string Change, string Cause, long TimeUnixMs)
+{
+    /// <summary>The snapshot record.</summary>
+    public VpnRollbackRecord ToRecord() =>
+        new()
+        {
+            Inputs = { Inputs },
+            Change = Change,
+            Cause = Cause,
+            TimeUnixMs = TimeUnixMs,
+        };
+
+    /// <summary>The inverse of <see cref="ToRecord"/>.</summary>
+    public static VpnRollback From(VpnRollbackRecord record) =>
+        new(record.Inputs.ToArray(), record.Change, record.Cause, record.TimeUnixMs);
+}

@@ -1,0 +1,92 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Runtime.Versioning;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Features;
+using NexaLoak.Orchestrator.Features.Monitoring.Reporting;
+using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Features.Vpn.Running;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Tests.Orchestrator.State;
+using Raft.Core.Node;
+
+namespace NexaLoak.Tests.Orchestrator.Vpn.Rollouts;
+
+/// <summary>A server's VPN controllers around a fake engine, whose end-to-end check fails while its config has the word "broken".</summary>
+[UnsupportedOSPlatform("windows")]
+internal sealed class RolloutServer : IEndToEndCheck, IDomainCertificate, IAsyncDisposable
+{
+    private readonly Script _engine = new("echo V2Ray 4.34.0");
+    private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
+    private readonly FakeLog _log;
+    private readonly int _id;
+    private readonly TimeProvider _time;
+    private ServiceProvider? _node;
+
+    public RolloutServer(FakeLog log, int id, TimeProvider time)
+    {
+        (_log, _id, _time) = (log, id, time);
+        _listener.Start();
+        Host = new FakeHost(_engine.Folder);
+    }
+
+    public FakeHost Host { get; }
+
+    public IPEndPoint Endpoint => (IPEndPoint)_listener.LocalEndpoint;
+
+    public VpnReporter Reporter => _node!.GetRequiredService<VpnReporter>();
+
+    public string Pem => RolloutLog.CertificateOn(_log.State.View.Fleet, $"n{_id}");
+
+    public Task<IReadOnlyList<EndToEndResult>> RunAsync(CancellationToken cancellationToken)
+    {
+        string failure = Host.Starts[^1].Contains("broken", StringComparison.Ordinal) ? "egress: no answer" : "";
+        return Task.FromResult<IReadOnlyList<EndToEndResult>>([new("users", "http://site.test/", failure)]);
+    }
+
+    /// <summary>Starts or restarts the node. The engine keeps running.</summary>
+    public async Task StartAsync()
+    {
+        await StopAsync();
+        var raft = new FakeRaft(_log, (ulong)_id);
+        raft.Alter(status => status with { IsReady = true, Leader = raft.Id });
+        _node = new ServiceCollection()
+            .AddLogging()
+            .AddVpn(
+                new VpnSettings(Endpoint.Port) { Run = VpnRun.Child, Program = _engine.Program },
+                new VpnSite($"n{_id}", IPAddress.Loopback, _engine.Folder, _engine.Folder, []) { Machine = () => [] }
+            )
+            .AddController<DocumentAnnouncer>()
+            .AddSingleton<IServiceHost>(Host)
+            .AddSingleton<IEndToEndCheck>(this)
+            .AddSingleton<IDomainCertificate>(this)
+            .AddSingleton<IRaft>(raft)
+            .AddSingleton(_log.State)
+            .AddSingleton(_time)
+            .AddSingleton<FleetProposer>()
+            .AddSingleton<ControllerRegistry>()
+            .AddSingleton<OpenSessions>()
+            .AddSingleton<RunningUsers>()
+            .BuildServiceProvider();
+        await Task.WhenAll(_node.GetServices<IHostedService>().Select(service => service.StartAsync(CancellationToken.None)));
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await StopAsync();
+        _listener.Dispose();
+        _engine.Dispose();
+    }
+
+    private async Task StopAsync()
+    {
+        if (_node is not null)
+        {
+            await Task.WhenAll(_node.GetServices<IHostedService>().Select(service => service.StopAsync(CancellationToken.None)));
+            await _node.DisposeAsync();
+        }
+    }
+}

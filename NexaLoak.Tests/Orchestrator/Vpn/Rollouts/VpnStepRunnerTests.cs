@@ -1,0 +1,153 @@
+using System.Net.Sockets;
+using System.Runtime.Versioning;
+using System.Text.Json.Nodes;
+using Microsoft.Extensions.Logging.Abstractions;
+using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
+using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Tests.Orchestrator.State;
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Orchestrator.Vpn.Rollouts;
+
+/// <summary>The controllers of a leader and of its servers together. The leader's clock stands still, so no step times out.</summary>
+[Parallelizable(ParallelScope.All)]
+[FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+[UnsupportedOSPlatform("windows")]
+public sealed class VpnStepRunnerTests
+{
+    private readonly ManualTimeProvider _time = new();
+    private FakeLog _log = null!;
+    private FakeRaft _raft = null!;
+    private RolloutServer[] _servers = [];
+    private VpnRolloutController _leader = null!;
+
+    private FleetData Fleet => _log.State.View.Fleet;
+
+    private string Starts => string.Concat(_servers.Select(server => server.Host.Starts.Count));
+
+    [TearDown]
+    public async Task StopAsync()
+    {
+        await _leader.StopAsync(CancellationToken.None);
+        _leader.Dispose();
+        await Task.WhenAll(_servers.Select(server => server.DisposeAsync().AsTask()));
+    }
+
+    [Test]
+    public async Task A_bad_template_affects_only_the_canary_and_a_good_one_restarts_each_engine_once([Values(1, 3)] int servers)
+    {
+        await ServeAsync(servers);
+        _log.SetDocument(Document("broken"));
+        await UntilAsync(() => Fleet.VpnRollout.Rollback is not null && IsSettled(1), "the canary is rolled back");
+        Assert.That(Starts, Is.EqualTo("311"[..servers]));
+        Assert.That(Fleet.VpnRollout.Rollback!.Cause, Does.StartWith("n1 failed a check").And.EndWith("egress: no answer"));
+
+        _log.SetDocument(Document("good"));
+        await UntilAsync(() => IsSettled(3), "all servers run the good one");
+        Assert.That(Starts, Is.EqualTo("422"[..servers]));
+    }
+
+    [Test]
+    public async Task The_baseline_survives_a_restart_of_the_canarys_node_and_a_new_term()
+    {
+        await ServeAsync(2);
+        _log.SetDocument(Document("broken"));
+        await Eventually.Holds(() => Starts == "21", "the canary runs the candidate");
+        await _servers[0].StartAsync();
+        _raft.Lead(2);
+        await UntilAsync(() => Fleet.VpnRollout.Rollback is not null && IsSettled(1), "the canary is rolled back");
+        Assert.That(_servers[0].Host.Starts[^1], Does.Not.Contain("broken"));
+        Assert.That(_servers[1].Host.Starts, Has.Count.EqualTo(1));
+    }
+
+    [Test]
+    public async Task A_server_whose_disk_was_full_takes_the_certificate_when_it_has_room_again()
+    {
+        await ServeAsync(2);
+        string old = _servers[0].Host.Starts[0];
+        _servers[0].Host.OnStart = configuration => configuration == old ? Task.CompletedTask : throw new IOException("No space left on device");
+        _log.Require(RolloutLog.SetCertificate("new"));
+        await UntilAsync(() => RolloutLog.CertificateOn(Fleet, "n1") == "new" && !Fleet.VpnRollout.IsActive, "the others go on");
+        await UntilAsync(() => _servers[0].Reporter.Report.DocumentError.Contains("No space", StringComparison.Ordinal), "n1 says why");
+
+        _servers[0].Host.OnStart = _ => Task.CompletedTask;
+        await UntilAsync(() => IsSettled(1), "n1 catches up");
+        Assert.That(_servers[0].Host.Starts[^1], Is.Not.EqualTo(old));
+    }
+
+    [Test]
+    public async Task Only_a_server_with_connections_is_drained_and_the_wait_is_bounded([Values] bool isRollout)
+    {
+        await ServeAsync(2);
+        using var user = new TcpClient();
+        await user.ConnectAsync(_servers[0].Endpoint);
+        bool[] wasDrained = new bool[2];
+        foreach (int index in (int[])[0, 1])
+        {
+            // The drain of a plain restart may end while the engine starts, so the log is the witness.
+            _servers[index].Host.OnStart = _ => Task.FromResult(wasDrained[index] = HasAskedForDrain(index + 1));
+            if (!isRollout)
+            {
+                _log.Require(new Command { SteerService = new SteerService { Name = $"n{index + 1}" } });
+            }
+        }
+
+        if (isRollout)
+        {
+            _log.SetDocument(Document("good"));
+        }
+
+        await UntilAsync(() => Starts == "22" && wasDrained[0] && Fleet.RestartDrains.IsEmpty, "both have restarted, and the drain is over");
+        Assert.That(wasDrained[1], Is.False);
+    }
+
+    [Test]
+    public async Task A_node_that_restarts_ends_its_drain_and_leaves_the_engine_running()
+    {
+        await ServeAsync(2);
+        _log.Require(new Command { SetVoters = new SetVoters { RaftIds = { 1, 2 } } });
+        var exit = new RegisterNode { Name = "n3", Address = "203.0.113.3", ServicePort = 443, ApiAddress = "203.0.113.3:8080" };
+        _log.Require(new Command { RegisterNode = exit }, proposer: 3);
+        _log.Require(new Command { DrainForRestart = new DrainForRestart() });
+        await _servers[0].StartAsync();
+        await UntilAsync(() => IsSettled(1) && Fleet.RestartDrains.IsEmpty, "n1 is back");
+        Assert.That(Starts, Is.EqualTo("11"), "an exit node that has joined is no reason for a restart");
+    }
+
+    private static string Document(string mark)
+    {
+        JsonObject document = V2Ray.Document();
+        document["note"] = $"{mark} ${{tls}}";
+        return document.ToString();
+    }
+
+    private bool HasAskedForDrain(int node) =>
+        Enumerable
+            .Range(0, _log.Entries.Count)
+            .Select(index => _log.Entries[index].Command ?? [])
+            .Select(bytes => Command.Parser.ParseFrom(bytes))
+            .Any(command => command.Proposer == (ulong)node && command.DrainForRestart is { IsOver: false });
+
+    private bool IsSettled(ulong version) =>
+        !Fleet.VpnRollout.IsActive
+        && !VpnRevisions.HasQueued(Fleet)
+        && _servers.All(server => server.Reporter.Report is { DocumentError: "" } report && report.DocumentVersion == version);
+
+    private Task UntilAsync(Func<bool> condition, string expectation) => _time.AdvanceUntilAsync(condition, expectation);
+
+    private async Task ServeAsync(int servers)
+    {
+        _log = RolloutLog.Create(servers);
+        _raft = new FakeRaft(_log);
+        _raft.Lead(1);
+        var clock = new ManualTimeProvider();
+        _leader = new VpnRolloutController(_raft, _log.State, new FleetProposer(_raft, clock), clock, NullLogger<VpnRolloutController>.Instance);
+        _log.Require(RolloutLog.SetCertificate("old"));
+        _log.SetDocument(Document("first"));
+        _servers = [.. Enumerable.Range(1, servers).Select(id => new RolloutServer(_log, id, _time))];
+        await Task.WhenAll(_servers.Select(server => server.StartAsync()).Append(_leader.StartAsync(CancellationToken.None)));
+        await UntilAsync(() => Fleet.DocumentUses.Count == servers && IsSettled(1), "all servers run the first template");
+    }
+}
