@@ -18,7 +18,7 @@ internal static class VpnCommand
 
     public static Command Build()
     {
-        var set = new Command("set", "Make a file the configuration of all VPN services of the fleet.") { Document, LocalNode.Config, LocalNode.Json, DryRun };
+        var set = new Command("set", "Roll out a file as the configuration of all VPN services of the fleet.") { Document, LocalNode.Config, LocalNode.Json, DryRun };
         set.SetAction(SetAsync);
         var example = new Command("example", "Print a configuration for 'vpn set': VLESS over TLS for all users, with subscriptions.");
         example.SetAction(arguments => arguments.InvocationConfiguration.Output.WriteLine(ExampleDocument.Text));
@@ -30,8 +30,8 @@ internal static class VpnCommand
             : node.GetAsync("engine/", cancellation)));
         return new Command("vpn", "Set or show the configuration of the fleet's VPN services, and the version of their engine; stop and start them.")
         {
-            example, set, show, engine,
-            Steer("restart", "Start a server's VPN service anew. Whoever is connected there has to connect again."),
+            example, set, show, engine, VpnRolloutCommand.Build(),
+            Steer("restart", "Restart a server's VPN service, after draining it for up to a minute if others can take its users."),
             Steer("stop", "Stop a server's VPN service. Its address leaves the domain."),
             Steer("start", "Start one again that was stopped."),
         };

@@ -14,7 +14,15 @@ internal sealed record VpnTemplateUpdateResponse(
     ulong Version,
     [property: Description("False if the fleet already had this text.")] bool Changed,
     [property: Description("The engine that accepted it. Null if this node does not run its VPN service.")] string? TestedBy,
-    string? Warning
+    string? Warning,
+    [property: Description("Whether it is tested on one server before the others use it. See getVpnRollout.")] bool RollingOut
+);
+
+internal sealed record VpnRolloutResponse(
+    [property: Description("What is being rolled out, or is about to be. Null if nothing is.")] string? Change,
+    [property: Description("How far that rollout is, as text.")] string? Progress,
+    [property: Description("What was rolled back. Null once it is dismissed or corrected.")] string? RolledBack,
+    [property: Description("Why it was rolled back.")] string? Cause
 );
 
 internal sealed record VpnConfigResponse([property: Description("The engine's JSON config, without secrets.")] string Content);
@@ -52,5 +60,6 @@ internal sealed record EngineInstallation(
 [JsonSerializable(typeof(VpnConfigResponse))]
 [JsonSerializable(typeof(VpnStatusResponse))]
 [JsonSerializable(typeof(VpnServiceResponse))]
+[JsonSerializable(typeof(VpnRolloutResponse))]
 [JsonSerializable(typeof(EngineResponse))]
 internal sealed partial class VpnJson : JsonSerializerContext;

@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Mesh.Guests;
+using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Protos;
 using static System.FormattableString;
 
@@ -32,7 +33,7 @@ internal static class Revisions
     private static string? Of(FleetData fleet, Command command) => command.KindCase switch
     {
         // Not the sealed bytes: they change with the state key.
-        Command.KindOneofCase.SetSecret => fleet.Secrets.Secrets.GetValueOrDefault(command.SetSecret.Name) is { } secret
+        Command.KindOneofCase.SetSecret => fleet.Secrets.Secrets.GetValueOrDefault(RevisionSecrets.Latest(fleet, command.SetSecret.Name)) is { } secret
             ? Invariant($"{secret.SetUnixMs} {secret.Author}")
             : Absent,
         Command.KindOneofCase.JudgeBan => fleet.Nodes.GetValueOrDefault(command.JudgeBan.Name) is { } node && fleet.Bans.Of(node) is { } ban

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
+using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 
 namespace NexaLoak.Orchestrator.Sealing;
 
@@ -66,5 +67,5 @@ internal sealed class StateKey(ulong number, byte[] key)
 
     private static string Context(ulong number, string cluster, string server) => FormattableString.Invariant($"state key {number} of {cluster} for {server}");
 
-    private static byte[] Associated(string cluster, string name) => Encoding.UTF8.GetBytes($"{cluster}\0{name}");
+    private static byte[] Associated(string cluster, string name) => Encoding.UTF8.GetBytes($"{cluster}\0{RevisionSecrets.BaseName(name)}");
 }

@@ -47,6 +47,7 @@ internal static class NodeConditions
         : node.Health == NodeHealth.Crashed ? UnassignReason.Crashed
         : IsJudgedDown(fleet, node) ? UnassignReason.ServiceDown
         : fleet.Bans.IsStanding(node) ? UnassignReason.Banned
+        : fleet.IsDrainedForRestart(node.Name) ? UnassignReason.Drained
         : UnassignReason.Unspecified;
 
     private static bool IsServiceDown(FleetData fleet, FleetNode node) =>

@@ -31,6 +31,8 @@ internal static class Extract
                 .AddRange(watched.Where(node => fleet.Services.GetValueOrDefault(node.Name) is { Answers: true })
                     .Select(node => KeyValuePair.Create(node.Name, ServiceVerdict.None with { Answers = true }))),
             Vpn = fleet.Vpn,
+            VpnRollout = fleet.VpnRollout.For(name, watched.Select(node => node.Name)),
+            RestartDrains = fleet.RestartDrains.Intersect([name]),
             DocumentUses = FleetData.Empty.DocumentUses.AddRange(fleet.DocumentUses.Where(use => use.Key == name)),
             Rollout = fleet.Rollout is { } rollout && rollout.Current == name ? rollout : null,
             Ipv6 = FleetData.Empty.Ipv6.AddRange(fleet.Ipv6.Where(server => server.Key == name)),

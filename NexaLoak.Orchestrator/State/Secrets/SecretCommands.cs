@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Secrets;
@@ -20,6 +21,12 @@ internal static class SecretCommands
             return Transition.Refused(fleet, "The fleet has another state key by now. Try again.");
         }
 
+        string stored = RevisionSecrets.ForNewValue(fleet, set.Name);
+        if (set.Sealed.IsEmpty && stored != set.Name)
+        {
+            return Transition.Refused(fleet, $"The VPN config uses {set.Name}, so it was not deleted. First set a config that does not use it.");
+        }
+
         if (set.Sealed.IsEmpty)
         {
             return secrets.Secrets.ContainsKey(set.Name)
@@ -29,7 +36,7 @@ internal static class SecretCommands
 
         return secrets.Secrets.Count >= FleetLimits.Secrets && !secrets.Secrets.ContainsKey(set.Name)
             ? Transition.Refused(fleet, $"The fleet has {FleetLimits.Secrets} secrets, which is the limit.")
-            : Changed(fleet, secrets.Secrets.SetItem(set.Name, new SealedSecret(set.Sealed, set.Author, origin.TimeUnixMs)));
+            : Changed(fleet, secrets.Secrets.SetItem(stored, new SealedSecret(set.Sealed, set.Author, origin.TimeUnixMs)));
     }
 
     /// <summary>The leader replaces the state key, because others are to have it: all secrets change with it, so that two keys are never in use.</summary>

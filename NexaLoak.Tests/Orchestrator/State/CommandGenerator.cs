@@ -54,7 +54,7 @@ internal static class CommandGenerator
         from kind in Gen.OneOf(
             // What takes several steps in the right order comes up more often.
             Begin(), Begin(), Begin(), Complete(), Complete(), Complete(), MembershipCommandGenerator.Leave(), MembershipCommandGenerator.Leave(),
-            GuestCommandGenerator.Guests(), Register(), Report(), Judge(), Domain(), Names(), Names(), Vpn(), Gen.Constant(new Command()), Agree(), ReportServices(), JudgeService(),
+            GuestCommandGenerator.Guests(), Register(), Report(), Judge(), Domain(), Names(), Names(), Vpn(), VpnRolloutCommandGenerator.Rollouts(), Gen.Constant(new Command()), Agree(), ReportServices(), JudgeService(),
             MembershipCommandGenerator.Join(), MembershipCommandGenerator.Leave(), MembershipCommandGenerator.Vote(), MembershipCommandGenerator.Secrets(),
             MembershipCommandGenerator.Upgrade(), Bans(), Bans(), MachineCommandGenerator.Rent(), MachineCommandGenerator.Rent(),
             MachineCommandGenerator.Delete(), ExitReportGenerator.Reports(),

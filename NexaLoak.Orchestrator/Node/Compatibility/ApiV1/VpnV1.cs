@@ -4,6 +4,7 @@ using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 
 namespace NexaLoak.Orchestrator.Compatibility.ApiV1;
@@ -14,9 +15,10 @@ internal static class VpnV1
     public static V1Route[] Routes =>
         [
             new V1Route<ContentRequest, VpnTemplateUpdateResponse>(VpnOperations.SetTemplate, "POST /vpn", (update, _) =>
-                update.Changed
-                    ? $"Version {update.Version} of the document is the fleet's from now on. {DescribeTest(update)}"
-                    : $"The fleet has this document already, as version {update.Version}."
+                !update.Changed ? $"The fleet has this document already, as version {update.Version}."
+                : update.RollingOut
+                    ? $"Rolling out version {update.Version}, one server first: see 'nexaloak vpn rollout --wait'. {DescribeTest(update)}"
+                : $"Version {update.Version} of the document is the fleet's from now on. {DescribeTest(update)}"
             )
             {
                 BodyField = "content",
@@ -39,7 +41,18 @@ internal static class VpnV1
             new V1Route<NameRequest, EngineResponse>(EngineOperations.Pin, "POST /engine/", (engine, _) =>
                 $"All servers that have {engine.Name} run by it from now on."
             ),
-            ServiceRoute(VpnServiceOperations.Restart, "restart", _ => "is started anew. Whoever is connected there connects again."),
+            new V1Route<EmptyRequest, VpnRolloutResponse>(VpnRolloutOperations.Get, "GET /vpn/rollout", (rollout, _) =>
+                VpnRolloutText.Describe(rollout)
+            ),
+            new V1Route<EmptyRequest, VpnRolloutResponse>(VpnRolloutOperations.Force, "POST /vpn/rollout/force", (_, _) =>
+                "All servers apply the change now, without checks."
+            ),
+            new V1Route<EmptyRequest, VpnRolloutResponse>(VpnRolloutOperations.Cancel, "POST /vpn/rollout/cancel", (_, _) =>
+                "All servers run the stable revision, and no change is pending."
+            ),
+            ServiceRoute(VpnServiceOperations.Restart, "restart", _ =>
+                "is started anew. If it has connections and other servers can take its users, it is drained for up to a minute first."
+            ),
             ServiceRoute(VpnServiceOperations.Start, "start", _ => "is started. Its address comes back into the domain once it answers."),
             ServiceRoute(VpnServiceOperations.Stop, "stop", name =>
                 $"is stopped, and its address leaves the domain. 'nexaloak vpn start {name}' ends that."

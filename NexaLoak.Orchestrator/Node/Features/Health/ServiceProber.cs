@@ -66,11 +66,11 @@ internal sealed class ServiceProber(
         {
             if (!_services.TryGetValue(node.Name, out ProbedService? service))
             {
-                _services[node.Name] = new ProbedService(node, fleet.Vpn, options);
+                _services[node.Name] = new ProbedService(node, fleet.DocumentOn(node.Name), options);
             }
-            else if (!service.IsOf(node, fleet.Vpn))
+            else if (!service.IsOf(node, fleet.DocumentOn(node.Name)))
             {
-                _services[node.Name] = service.Renew(node, fleet.Vpn, proposer.NowUnixMs);
+                _services[node.Name] = service.Renew(node, fleet.DocumentOn(node.Name), proposer.NowUnixMs);
             }
         }
     }
@@ -92,7 +92,7 @@ internal sealed class ServiceProber(
     private void Report(FleetData fleet)
     {
         IEnumerable<ProbedService> current = _services.Values.Where(
-            service => fleet.Nodes.TryGetValue(service.Node, out FleetNode? node) && service.IsOf(node, fleet.Vpn));
+            service => fleet.Nodes.TryGetValue(service.Node, out FleetNode? node) && service.IsOf(node, fleet.DocumentOn(node.Name)));
         if (fleet.NodeByRaftId(raft.Id.Value) is { } self && ServiceNews.Of(fleet, self.Name, raft.Status.Term, current) is { } news)
         {
             proposer.TryForward(news);

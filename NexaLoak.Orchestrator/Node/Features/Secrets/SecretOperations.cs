@@ -1,9 +1,9 @@
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
+using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Fleet.Secrets;
+using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Providers.Dns;
 
 namespace NexaLoak.Orchestrator.Features.Secrets;
@@ -57,7 +57,7 @@ internal static class SecretOperations
             throw OperatorException.Invalid("'value' is empty, so the secret was not changed. To remove a secret, use DELETE.");
         }
 
-        string value = Normalize(request.Name, request.Value);
+        string value = Normalize(request.Name, request.Value, context);
         await context.Get<IFleetSecrets>().SetAsync(request.Name, value, context.Caller.Name, context.Cancellation);
         return Describe(request.Name, context);
     }
@@ -69,13 +69,13 @@ internal static class SecretOperations
     }
 
     private static SecretResponse Describe(string name, RequestContext context) =>
-        context.Fleet.Secrets.Secrets.GetValueOrDefault(name) is { } secret
+        context.Fleet.Secrets.Secrets.GetValueOrDefault(RevisionSecrets.Latest(context.Fleet, name)) is { } secret
             ? ToResponse(name, secret)
             : new SecretResponse(name, Timestamp.Of(context.NowUnixMs), context.Caller.Name);
 
     private static SecretResponse ToResponse(string name, SealedSecret secret) => new(name, Timestamp.Of(secret.SetUnixMs), secret.Author);
 
-    private static string Normalize(string name, string text) =>
+    private static string Normalize(string name, string text, RequestContext context) =>
         name switch
         {
             _ when text.Length == 0 => text,
@@ -83,24 +83,7 @@ internal static class SecretOperations
                 ?? throw OperatorException.Invalid(
                     $"The secret {name} must be one API token and nothing else, so it was not changed. Copy only the token from Cloudflare."
                 ),
-            SecretNames.DomainTls => RequireCertificateWithKey(text),
+            SecretNames.DomainTls => DomainCertificateRules.Require(text, context.Get<NodeDescription>().Domain, Timestamp.Of(context.NowUnixMs)),
             _ => text,
         };
-
-    // Every server would serve with it at once, so a wrong one would end TLS for all users.
-    private static string RequireCertificateWithKey(string pem)
-    {
-        try
-        {
-            X509Certificate2.CreateFromPem(pem, pem).Dispose();
-            return pem;
-        }
-        catch (Exception error) when (error is CryptographicException or ArgumentException)
-        {
-            throw OperatorException.Invalid(
-                $"The secret {SecretNames.DomainTls} must hold a certificate and its unencrypted private key, so it was not changed. "
-                    + "Join both PEM files, the domain's certificate first: cat fullchain.pem privkey.pem"
-            );
-        }
-    }
 }

@@ -4,6 +4,7 @@ using Google.Protobuf;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Secrets;
+using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Sealing;
 
 namespace NexaLoak.Orchestrator.Features.Secrets;
@@ -14,7 +15,10 @@ internal sealed class SecretStore(FleetState state, SealKey sealKey, NodeDescrip
     private StateKey? _key;
 
     /// <inheritdoc/>
-    public string Pem => Read(SecretNames.DomainTls) ?? "";
+    public string Pem => PemOn(state.View.Fleet, self.Name);
+
+    /// <inheritdoc/>
+    public string PemOn(FleetData fleet, string server) => Read(fleet.Secrets, RevisionSecrets.On(fleet, SecretNames.DomainTls, server)) ?? "";
 
     /// <summary>The state key; <c>null</c> while this server has no box that it can open.</summary>
     public StateKey? KeyIn(FleetSecrets secrets)
@@ -44,9 +48,10 @@ internal sealed class SecretStore(FleetState state, SealKey sealKey, NodeDescrip
     }
 
     /// <summary>A secret; <c>null</c> when there is none, or this server can't read it.</summary>
-    public string? Read(string name)
+    public string? Read(string name) => Read(state.View.Fleet.Secrets, name);
+
+    private string? Read(FleetSecrets secrets, string name)
     {
-        FleetSecrets secrets = state.View.Fleet.Secrets;
         return secrets.Secrets.TryGetValue(name, out SealedSecret? secret) && KeyIn(secrets) is { } key
             ? Encoding.UTF8.GetString(key.Unseal(secret.Sealed.Span, self.Cluster, name))
             : null;

@@ -17,10 +17,11 @@ internal sealed class ServerWays(VpnConfigurator configurator, NodeDescription s
     public IReadOnlyList<ClientServer> Into(IEnumerable<OrderedServer> servers, FleetData fleet, FleetUser user)
     {
         OperatorDocument document = OperatorDocument.Parse(fleet.Vpn.Text, "the document");
+        OperatorDocument candidate = fleet.VpnRollout is { IsActive: true, Document: { } next } ? OperatorDocument.Parse(next.Text, "the document") : document;
         return
         [
             .. servers.SelectMany(server => Into(
-                server, ClientServer.In(configurator.Fill(document, server.Node), user, server.Node.Address, self.Domain, TitleOf(server.Node)), fleet.Ipv6.GetValueOrDefault(server.Node.Name))),
+                server, ClientServer.In(configurator.Fill(fleet.VpnRollout.RunsCandidate(server.Node.Name) ? candidate : document, server.Node), user, server.Node.Address, self.Domain, TitleOf(server.Node)), fleet.Ipv6.GetValueOrDefault(server.Node.Name))),
         ];
     }
 

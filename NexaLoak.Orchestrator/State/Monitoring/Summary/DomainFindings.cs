@@ -21,6 +21,7 @@ internal static class DomainFindings
 
         // The domain never names them.
         healthy.RemoveAll(server => fleet.Nodes[server.Name].IsBehindNat);
+        healthy.RemoveAll(server => fleet.IsDrainedForRestart(server.Name));
         List<ServerSummary> noted = [.. healthy.Where(server => fleet.Names.Notes.ContainsKey(server.Address))];
         List<ServerSummary> waiting = fleet.Published.Count >= view.MostPublished ? [] : [.. healthy.Where(server => !server.IsPublished).Except(noted)];
         if (noted.Count > 0)

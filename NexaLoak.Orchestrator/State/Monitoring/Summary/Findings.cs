@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
+using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
@@ -42,6 +43,7 @@ internal static class Findings
     [
         .. DomainFindings.Of(fleet, view, servers), .. BanFindings.Of(fleet, view.NowUnixMs), .. RelayFindings.Of(fleet, view.NowUnixMs), .. MachineFindings.Of(fleet, view), .. MembershipFindings.Of(fleet, view), .. UpgradeFindings.Of(fleet),
         .. MeshReview.Of(fleet), .. OldVersions(fleet, view), .. ControllerFindings.Of(fleet, view),
+        .. VpnRolloutFindings.Of(fleet),
     ];
 
     /// <summary>What the asked node complains about.</summary>

@@ -112,6 +112,7 @@ internal static class ServerReview
             _ when NodeConditions.Of(fleet, node) == NodeCondition.ServiceDown => "its VPN service is down",
             _ when fleet.Bans.IsStanding(node) => $"banned: {fleet.Bans.Of(node)!.Describe()}",
             _ when fleet.Machines.IsTested(node.Name) => MachineReview.Describe(fleet.Machines.Of(node.Name)!),
+            _ when fleet.IsDrainedForRestart(node.Name) => "drained for a restart of its VPN engine",
             { Health: NodeHealth.Unknown } => "not judged yet",
             { IsBehindNat: true } => RelayFindings.Through(fleet, node) is { Length: > 0 } entries ? $"behind NAT, and reached through {entries}" : "behind NAT, and nobody leads there",
             _ when fleet.Names.Notes.TryGetValue(node.Address, out string? note) => note,

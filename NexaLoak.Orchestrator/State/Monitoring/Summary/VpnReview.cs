@@ -9,7 +9,7 @@ internal static class VpnReview
     public static string Lag(FleetData fleet, string node) => fleet.DocumentUses.GetValueOrDefault(node) switch
     {
         null => "",
-        var use when use.Version == fleet.Vpn.Version => "",
+        var use when use.Version == fleet.Vpn.Version || fleet.VpnRollout.RunsCandidate(node) => "",
         { Version: 0 } => $"runs without version {fleet.Vpn.Version} of the VPN document",
         var use => $"runs by version {use.Version} of the VPN document, not by version {fleet.Vpn.Version}",
     };

@@ -11,6 +11,7 @@ using NexaLoak.Orchestrator.Features.Provisioning;
 using NexaLoak.Orchestrator.Features.Traffic;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Protos;
@@ -104,6 +105,9 @@ internal sealed class ProvisioningTour : ITour
         yield return new(VpnOperations.GetTemplate) { Contains = "freedom" };
         yield return new(VpnOperations.GetConfig, Error: Conflict);
         yield return new(VpnOperations.GetStatus);
+        yield return new(VpnRolloutOperations.Get) { Contains = "\"change\":null" };
+        yield return new(VpnRolloutOperations.Force, Error: Conflict);
+        yield return new(VpnRolloutOperations.Cancel);
         yield return new(VpnServiceOperations.Stop, Server) { Contains = "\"stopped\":true" };
         yield return new(VpnServiceOperations.Start, Server);
         yield return new(VpnServiceOperations.Restart, Server);

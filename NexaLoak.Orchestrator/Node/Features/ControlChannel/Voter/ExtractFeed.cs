@@ -37,7 +37,7 @@ internal sealed class ExtractFeed(string server, IRaft raft, IDomainCertificate 
             KeepsDocument = true,
             Leader = status.Leader.Value,
             Term = status.Term,
-            DomainTls = certificate.Pem,
+            DomainTls = certificate.PemOn(fleet, server),
             Certificate = self.SummonedUnixMs != 0 ? fleet.Membership.Admissions[server].Certificate : "",
         };
         news.Voters.AddRange(fleet.ReachableVoters
