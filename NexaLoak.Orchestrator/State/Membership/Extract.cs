@@ -30,6 +30,7 @@ internal static class Extract
                 .AddRange(fleet.Services.Where(service => service.Key == name))
                 .AddRange(watched.Where(node => fleet.Services.GetValueOrDefault(node.Name) is { Answers: true })
                     .Select(node => KeyValuePair.Create(node.Name, ServiceVerdict.None with { Answers = true }))),
+            Checks = FleetData.Empty.Checks.AddRange(fleet.Checks.Where(server => server.Key == name)),
             Vpn = fleet.Vpn,
             VpnRollout = fleet.VpnRollout.For(name, watched.Select(node => node.Name)),
             RestartDrains = fleet.RestartDrains.Intersect([name]),
