@@ -24,10 +24,22 @@ public sealed class RolloutTests : FleetFixture
     }
 
     [Test]
+    public async Task An_untrusted_certificate_is_rolled_back()
+    {
+        string[] before = await SerialsAsync();
+        await N1.WriteAsync("own.pem", TestCertificates.Create(TestCertificates.Domain));
+        await N1.RunAsync("nexaloak secrets set domain-tls --file own.pem");
+        Assert.That((await N1.TryAsync("nexaloak vpn rollout --wait")).Output, Does.Contain("Rolled back the new secret domain-tls"));
+        await N1.RunAsync("nexaloak vpn rollout cancel");
+        await FirstFleet.AssertServesAsync(World, Subscription, FirstFleet.Servers);
+        Assert.That(await SerialsAsync(), Is.EqualTo(before));
+    }
+
+    [Test]
     public Task A_blackhole_outbound_is_rolled_back() =>
         AssertRolledBackAsync(
             config => config["outbounds"]!.AsArray().Insert(0, new JsonObject { ["tag"] = "block", ["protocol"] = "blackhole" }),
-            "through inbound users"
+            "(inbound users)"
         );
 
     [Test]

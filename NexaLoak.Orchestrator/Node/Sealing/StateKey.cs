@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Security.Cryptography;
 using System.Text;
-using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 
 namespace NexaLoak.Orchestrator.Sealing;
 
@@ -67,5 +66,6 @@ internal sealed class StateKey(ulong number, byte[] key)
 
     private static string Context(ulong number, string cluster, string server) => FormattableString.Invariant($"state key {number} of {cluster} for {server}");
 
-    private static byte[] Associated(string cluster, string name) => Encoding.UTF8.GetBytes($"{cluster}\0{RevisionSecrets.BaseName(name)}");
+    // A rollout renames a sealed value by its suffix, such as ".candidate", so only the part before the dot is authenticated.
+    private static byte[] Associated(string cluster, string name) => Encoding.UTF8.GetBytes($"{cluster}\0{name.Split('.')[0]}");
 }

@@ -57,6 +57,9 @@ internal sealed class FakeRaft : IRaft
     /// <summary>Drops what is forwarded, as a network may.</summary>
     public bool LosesForwarded { get; set; }
 
+    /// <summary>Whether a read barrier passes although another node leads.</summary>
+    public bool ReadsAsFollower { get; init; }
+
     public int Forwarded => Volatile.Read(ref _forwarded);
 
     public int Barriers => Volatile.Read(ref _barriers);
@@ -136,7 +139,7 @@ internal sealed class FakeRaft : IRaft
     public ValueTask ReadBarrierAsync(ReadConsistency consistency, CancellationToken cancellationToken = default)
     {
         OnBarrier();
-        if (_log.Leader != this)
+        if (_log.Leader != this && !ReadsAsFollower)
         {
             throw new NotLeaderException(NodeId.None);
         }

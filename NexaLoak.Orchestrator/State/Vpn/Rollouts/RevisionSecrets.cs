@@ -21,9 +21,6 @@ internal static class RevisionSecrets
     // Each secret with the placeholder by which a template uses it. A new row needs a new command kind to be agreed first.
     private static readonly (string Name, string Placeholder)[] Inputs = [(SecretNames.DomainTls, "${tls}")];
 
-    /// <summary>The name without a suffix, which is authenticated with the value.</summary>
-    public static string BaseName(string name) => name.Split('.')[0];
-
     /// <summary>Whether the secret has a value that the stable or a pending template uses.</summary>
     public static bool IsInUse(FleetData fleet, string name) =>
         fleet.Secrets.Secrets.ContainsKey(name)

@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
+using NexaLoak.Orchestrator.Fleet.Health;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Vpn.Rollouts;
@@ -17,6 +18,8 @@ public sealed class CheckResultsTests
     [TestCase("port a1+", "port b1-", true)]
     [TestCase("port a1+", "port a1+ b1-", false)]
     [TestCase("port a1+", "port", false)]
+    [TestCase("port ac- at+", "port ac- at+", false)]
+    [TestCase("port ac+ at+", "port ac+ at-", true)]
     public void Only_a_check_that_passed_before_can_regress(string before, string after, bool isRegression) =>
         Assert.That(Parse(after).FindRegression([.. Parse(before).Passed]) is not null, Is.EqualTo(isRegression));
 
@@ -24,12 +27,23 @@ public sealed class CheckResultsTests
     [TestCase("port a1- a2+", false)]
     [TestCase("port a1- a2-", true)]
     [TestCase("a1+", true)]
+    [TestCase("port ac+ at+ a1-", true)]
+    [TestCase("port ac- at+ a1+", true)]
+    [TestCase("port ac+ at- a1+", false)]
     public void A_server_is_broken_if_it_serves_nobody(string round, bool isBroken) =>
         Assert.That(Parse(round).IsBroken, Is.EqualTo(isBroken));
+
+    private static string Target(char sign) =>
+        sign switch
+        {
+            'c' => CheckResult.Certificate,
+            't' => CheckResult.Trust,
+            _ => $"http://site{sign}.test/",
+        };
 
     private static CheckResults Parse(string round) =>
         new(
             round.StartsWith("port", StringComparison.Ordinal) ? "" : "closed",
-            [.. round.Split(' ').Except(["port"]).Select(one => new EndToEndResult(one[..1], one[1..2], one[2] == '+' ? "" : "failed"))]
+            [.. round.Split(' ').Except(["port"]).Select(one => new EndToEndResult(one[..1], Target(one[1]), one[2] == '+' ? "" : "failed"))]
         );
 }

@@ -51,7 +51,7 @@ internal sealed class RolloutServer : IEndToEndCheck, IDomainCertificate, IAsync
     public async Task StartAsync()
     {
         await StopAsync();
-        var raft = new FakeRaft(_log, (ulong)_id);
+        var raft = new FakeRaft(_log, (ulong)_id) { ReadsAsFollower = true };
         raft.Alter(status => status with { IsReady = true, Leader = raft.Id });
         _node = new ServiceCollection()
             .AddLogging()

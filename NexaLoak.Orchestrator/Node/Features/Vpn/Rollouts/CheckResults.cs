@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Rollouts;
@@ -11,7 +12,10 @@ internal sealed record CheckResults(string PortFailure, IReadOnlyList<EndToEndRe
     private const string Port = "vpn.port";
 
     /// <summary>Whether the server serves nobody.</summary>
-    public bool IsBroken => PortFailure.Length > 0 || (Requests.Count > 0 && Requests.All(HasFailed));
+    public bool IsBroken =>
+        PortFailure.Length > 0
+        || AllFail(target => target.Contains("://", StringComparison.Ordinal))
+        || AllFail(target => target == CheckResult.Certificate);
 
     /// <summary>The checks that passed.</summary>
     public IEnumerable<string> Passed =>
@@ -24,15 +28,17 @@ internal sealed record CheckResults(string PortFailure, IReadOnlyList<EndToEndRe
             ? PortFailure
             : Requests
                 .Where(request => HasFailed(request) && (baseline.Contains(Key(request)) || IsTargetLost(request.Target, baseline)))
-                .Select(request => $"{request.Target} through inbound {request.Inbound}: {request.Failure}")
+                .Select(request => request.Failure)
                 .FirstOrDefault();
 
     private static bool HasFailed(EndToEndResult request) => request.Failure.Length > 0;
 
-    private static string Key(EndToEndResult request) => FleetRules.ToText($"{request.Target} {request.Inbound}");
+    private static string Key(EndToEndResult request) => FleetRules.ToText($"{request.Target} | {request.Inbound}");
 
     // Covers a change that also renames the inbounds.
     private bool IsTargetLost(string target, IReadOnlyList<string> baseline) =>
-        baseline.Any(key => key.StartsWith($"{target} ", StringComparison.Ordinal))
-        && Requests.Where(request => request.Target == target).All(HasFailed);
+        baseline.Any(key => key.StartsWith($"{target} | ", StringComparison.Ordinal)) && AllFail(other => other == target);
+
+    private bool AllFail(Func<string, bool> isTarget) =>
+        Requests.Where(request => isTarget(request.Target)).ToList() is { Count: > 0 } results && results.TrueForAll(HasFailed);
 }
