@@ -31,8 +31,9 @@ internal static class VpnRolloutCommand
     private static Command End(string verb, string description)
     {
         var command = new Command(verb, description) { LocalNode.Config, LocalNode.Json };
-        command.SetAction((arguments, cancellation) =>
-            LocalNode.AskAsync(arguments, node => node.PostAsync($"vpn/rollout/{verb}", "", cancellation)));
+        command.SetAction(
+            (arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.PostAsync($"vpn/rollout/{verb}", "", cancellation))
+        );
         return command;
     }
 

@@ -33,7 +33,8 @@ internal static class Revisions
     private static string? Of(FleetData fleet, Command command) => command.KindCase switch
     {
         // Not the sealed bytes: they change with the state key.
-        Command.KindOneofCase.SetSecret => fleet.Secrets.Secrets.GetValueOrDefault(RevisionSecrets.Latest(fleet, command.SetSecret.Name)) is { } secret
+        Command.KindOneofCase.SetSecret =>
+            fleet.Secrets.Secrets.GetValueOrDefault(RevisionSecrets.Latest(fleet, command.SetSecret.Name)) is { } secret
             ? Invariant($"{secret.SetUnixMs} {secret.Author}")
             : Absent,
         Command.KindOneofCase.JudgeBan => fleet.Nodes.GetValueOrDefault(command.JudgeBan.Name) is { } node && fleet.Bans.Of(node) is { } ban

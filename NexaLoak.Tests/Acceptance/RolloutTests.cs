@@ -61,13 +61,19 @@ public sealed class RolloutTests : FleetFixture
             FirstFleet.Servers.Select(async name =>
             {
                 string address = (await World.ServerAsync(name)).Address;
-                return await World.RunAsync("sh", "-c", $"openssl s_client -connect {address}:443 </dev/null | openssl x509 -noout -serial");
+                return await World.RunAsync(
+                    "sh",
+                    "-c",
+                    $"openssl s_client -connect {address}:443 </dev/null | openssl x509 -noout -serial"
+                );
             })
         );
 
     private async Task AssertRolledBackAsync(Action<JsonNode> spoil, string cause)
     {
-        await using VpnClient first = await ConnectAsync("n1"), second = await ConnectAsync("n2"), third = await ConnectAsync("n3");
+        await using VpnClient first = await ConnectAsync("n1"),
+            second = await ConnectAsync("n2"),
+            third = await ConnectAsync("n3");
         await using HostProcess canary = await first.StartDownloadAsync(),
             other = await second.StartDownloadAsync(),
             another = await third.StartDownloadAsync();

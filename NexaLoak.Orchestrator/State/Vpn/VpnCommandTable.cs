@@ -66,5 +66,8 @@ internal static class VpnCommandTable
     private static Transition AfterVpnChange(FleetData before, Transition transition) =>
         before.Nodes.Keys.All(server => transition.Fleet.DocumentOn(server) == before.DocumentOn(server))
             ? transition
-            : transition with { Fleet = ServiceCommands.ForgetAnswers(transition.Fleet) };
+            : transition with
+            {
+                Fleet = ServiceCommands.ForgetAnswers(transition.Fleet),
+            };
 }

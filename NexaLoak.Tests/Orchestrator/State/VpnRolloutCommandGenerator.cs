@@ -15,7 +15,15 @@ internal static class VpnRolloutCommandGenerator
         from text in Gen.Elements("", "V5", "two\nlines")
         select kind switch
         {
-            0 => new Command { ReportVpnStep = new ReportVpnStep { Number = number, Phase = (VpnStepPhase)choice, Baseline = { text } } },
+            0 => new Command
+            {
+                ReportVpnStep = new ReportVpnStep
+                {
+                    Number = number,
+                    Phase = (VpnStepPhase)choice,
+                    Baseline = { text },
+                },
+            },
             1 => new Command { EndVpnRollout = new EndVpnRollout { IsForced = number == 0 } },
             2 => new Command { DrainForRestart = new DrainForRestart { IsOver = number == 0 } },
             _ => new Command

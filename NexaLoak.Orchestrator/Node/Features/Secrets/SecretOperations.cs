@@ -83,7 +83,11 @@ internal static class SecretOperations
                 ?? throw OperatorException.Invalid(
                     $"The secret {name} must be one API token and nothing else, so it was not changed. Copy only the token from Cloudflare."
                 ),
-            SecretNames.DomainTls => DomainCertificateRules.Require(text, context.Get<NodeDescription>().Domain, Timestamp.Of(context.NowUnixMs)),
+            SecretNames.DomainTls => DomainCertificateRules.Require(
+                text,
+                context.Get<NodeDescription>().Domain,
+                Timestamp.Of(context.NowUnixMs)
+            ),
             _ => text,
         };
 }

@@ -30,7 +30,13 @@ internal sealed class VpnTemplateService(VpnSettings settings, VpnConfigurator c
         {
             bool differs = requests.Fleet.LatestDocument.Text != text;
             ulong next = differs ? requests.Fleet.LastDocumentVersion + 1 : requests.Fleet.LatestDocument.Version;
-            return new VpnTemplateUpdateResponse(next, differs, engine, warning, RollingOut: differs && VpnRevisions.NeedRollout(requests.Fleet));
+            return new VpnTemplateUpdateResponse(
+                next,
+                differs,
+                engine,
+                warning,
+                RollingOut: differs && VpnRevisions.NeedRollout(requests.Fleet)
+            );
         }
 
         if (Placeholders.In(text).Any(name => Placeholders.GroupIn(name) is not null))
@@ -40,7 +46,8 @@ internal sealed class VpnTemplateService(VpnSettings settings, VpnConfigurator c
         }
 
         // A voter that lags may still hold this text when the fleet has another.
-        bool isCurrent = requests.Fleet.LatestDocument.Text == text && (await updates.ReadAsync(cancellationToken)).LatestDocument.Text == text;
+        bool isCurrent =
+            requests.Fleet.LatestDocument.Text == text && (await updates.ReadAsync(cancellationToken)).LatestDocument.Text == text;
         ulong version = isCurrent ? requests.Fleet.LatestDocument.Version : await ProposeAsync(text, author, cancellationToken);
         return new VpnTemplateUpdateResponse(version, !isCurrent, engine, warning, RollingOut: version > requests.Fleet.Vpn.Version);
     }

@@ -45,7 +45,7 @@ internal static class RevisionSecrets
         : fleet.VpnRollout.IsActive && fleet.Secrets.Secrets.ContainsKey(name + Candidate) ? name + Candidate
         : name;
 
-    /// <summary>The name under which a new value is stored. It is queued behind any pending value, which would otherwise replace it.</summary>
+    /// <summary>The stored name of a new value. It is queued behind any pending one, which would otherwise replace it.</summary>
     public static string ForNewValue(FleetData fleet, string name) =>
         (VpnRevisions.NeedRollout(fleet) && IsInUse(fleet, name)) || Latest(fleet, name) != name ? name + Queued : name;
 

@@ -23,7 +23,12 @@ internal static class VpnRevisions
 
     /// <summary>What the candidate changes: <see cref="ConfigInput"/>, <see cref="EngineInput"/> and names of secrets.</summary>
     public static string[] CandidateInputs(FleetData fleet) =>
-        Name(fleet, RevisionSecrets.Candidate, fleet.VpnRollout.Document is null ? "" : ConfigInput, fleet.VpnRollout.Engine.Length == 0 ? "" : EngineInput);
+        Name(
+            fleet,
+            RevisionSecrets.Candidate,
+            fleet.VpnRollout.Document is null ? "" : ConfigInput,
+            fleet.VpnRollout.Engine.Length == 0 ? "" : EngineInput
+        );
 
     /// <summary>The candidate for operators; empty if there is none.</summary>
     public static string DescribeCandidate(FleetData fleet) =>
@@ -83,13 +88,19 @@ internal static class VpnRevisions
     {
         FleetData next = fleet.VpnRollout.Engine.Length > 0 ? Discard(fleet) : fleet;
         return next.VpnRollout.Rollback?.Inputs.Contains(EngineInput) is true
-            ? next with { VpnRollout = next.VpnRollout with { Rollback = null } }
+            ? next with
+            {
+                VpnRollout = next.VpnRollout with { Rollback = null },
+            }
             : next;
     }
 
     private static string Describe(FleetData fleet, string suffix, VpnDocument? document, string engine) =>
-        string.Join(" and ", Name(fleet, suffix, document is null ? "" : $"version {document.Version} of the VPN config", engine)
-            .Select(name => fleet.Secrets.Secrets.ContainsKey(name + suffix) ? $"the new secret {name}" : name));
+        string.Join(
+            " and ",
+            Name(fleet, suffix, document is null ? "" : $"version {document.Version} of the VPN config", engine)
+                .Select(name => fleet.Secrets.Secrets.ContainsKey(name + suffix) ? $"the new secret {name}" : name)
+        );
 
     private static string[] Name(FleetData fleet, string suffix, string document, string engine) =>
         [.. RevisionSecrets.With(fleet, suffix).Prepend(document).Append(engine).Where(name => name.Length > 0)];

@@ -26,10 +26,16 @@ internal static class VpnRolloutCommands
         FleetData? next = step.Action switch
         {
             VpnRolloutAction.Begin when VpnRevisions.HasQueued(fleet) == (step.Engine.Length == 0) => Begin(fleet, step.Engine, now),
-            VpnRolloutAction.Select when !hasFailed && !step.Servers.Any(rollout.Steps.ContainsKey) =>
-                step.Servers.Aggregate(fleet, (data, server) => Select(data, server, now)),
-            VpnRolloutAction.Skip when !hasFailed && step.Servers is [var server] && rollout.Steps.ContainsKey(server) =>
-                Skip(fleet, server, step.Cause, now),
+            VpnRolloutAction.Select when !hasFailed && !step.Servers.Any(rollout.Steps.ContainsKey) => step.Servers.Aggregate(
+                fleet,
+                (data, server) => Select(data, server, now)
+            ),
+            VpnRolloutAction.Skip when !hasFailed && step.Servers is [var server] && rollout.Steps.ContainsKey(server) => Skip(
+                fleet,
+                server,
+                step.Cause,
+                now
+            ),
             VpnRolloutAction.Commit when !hasFailed && !rollout.Steps.Values.Any(one => one.IsOpen) => VpnRevisions.Commit(fleet, now),
             VpnRolloutAction.RollBack => VpnRevisions.RollBack(fleet, step.Cause, now),
             VpnRolloutAction.Postpone when !hasFailed && rollout.Engine.Length > 0 => VpnRevisions.Discard(fleet),
@@ -86,15 +92,29 @@ internal static class VpnRolloutCommands
     {
         FleetData next = VpnRevisions.Dequeue(fleet);
         VpnRollout rollout = next.VpnRollout;
-        return next with { VpnRollout = rollout with { Number = rollout.Number + 1, IsActive = true, SinceUnixMs = nowUnixMs, Engine = engine } };
+        return next with
+        {
+            VpnRollout = rollout with { Number = rollout.Number + 1, IsActive = true, SinceUnixMs = nowUnixMs, Engine = engine },
+        };
     }
 
     private static FleetData Select(FleetData fleet, string server, long nowUnixMs) =>
-        With(fleet, server, new VpnStep(VpnStepPhase.Selected, nowUnixMs) { WasServing = fleet.Services.GetValueOrDefault(server) is not { IsDown: true } });
+        With(
+            fleet,
+            server,
+            new VpnStep(VpnStepPhase.Selected, nowUnixMs) { WasServing = fleet.Services.GetValueOrDefault(server) is not { IsDown: true } }
+        );
 
     private static FleetData Skip(FleetData fleet, string server, string cause, long nowUnixMs) =>
-        With(fleet, server, new VpnStep(fleet.VpnRollout.RunsCandidate(server) ? VpnStepPhase.Lost : VpnStepPhase.Skipped, nowUnixMs) { Cause = cause });
+        With(
+            fleet,
+            server,
+            new VpnStep(fleet.VpnRollout.RunsCandidate(server) ? VpnStepPhase.Lost : VpnStepPhase.Skipped, nowUnixMs) { Cause = cause }
+        );
 
     private static FleetData With(FleetData fleet, string server, VpnStep step) =>
-        fleet with { VpnRollout = fleet.VpnRollout with { Steps = fleet.VpnRollout.Steps.SetItem(server, step) } };
+        fleet with
+        {
+            VpnRollout = fleet.VpnRollout with { Steps = fleet.VpnRollout.Steps.SetItem(server, step) },
+        };
 }

@@ -46,7 +46,9 @@ internal static class VpnRolloutFindings
     /// <summary>What an operator can do about the last rollback.</summary>
     public static string Remedy(FleetData fleet) =>
         "Correct the change, or dismiss this with 'nexaloak vpn rollout cancel'."
-        + (fleet.VpnRollout.IsActive || VpnRevisions.CandidateInputs(fleet).Length == 0
-            ? ""
-            : " If the check is wrong, run 'nexaloak vpn rollout force'.");
+        + (
+            fleet.VpnRollout.IsActive || VpnRevisions.CandidateInputs(fleet).Length == 0
+                ? ""
+                : " If the check is wrong, run 'nexaloak vpn rollout force'."
+        );
 }

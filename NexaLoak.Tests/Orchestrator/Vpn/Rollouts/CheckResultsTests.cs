@@ -44,6 +44,11 @@ public sealed class CheckResultsTests
     private static CheckResults Parse(string round) =>
         new(
             round.StartsWith("port", StringComparison.Ordinal) ? "" : "closed",
-            [.. round.Split(' ').Except(["port"]).Select(one => new EndToEndResult(one[..1], Target(one[1]), one[2] == '+' ? "" : "failed"))]
+            [
+                .. round
+                    .Split(' ')
+                    .Except(["port"])
+                    .Select(one => new EndToEndResult(one[..1], Target(one[1]), one[2] == '+' ? "" : "failed")),
+            ]
         );
 }

@@ -19,7 +19,14 @@ internal static class RolloutLog
         log.Require(agreement ?? FleetBuilder.Agree());
         var listing = new DomainListing();
         listing.Published.AddRange(
-            Enumerable.Range(1, servers).Select(node => new PublishedRecord { Address = FleetBuilder.Address(node), Node = $"n{node}", Term = 1 })
+            Enumerable
+                .Range(1, servers)
+                .Select(node => new PublishedRecord
+                {
+                    Address = FleetBuilder.Address(node),
+                    Node = $"n{node}",
+                    Term = 1,
+                })
         );
         log.Require(new Command { ReportDomain = new ReportDomain { Listing = listing } });
         return log;
@@ -30,11 +37,17 @@ internal static class RolloutLog
 
     public static void SetDocument(this FakeLog log, string text) =>
         log.Require(
-            new Command { SetVpnConfiguration = new SetVpnConfiguration { Document = text, Replaces = log.State.View.Fleet.LatestDocument.Version } }
+            new Command
+            {
+                SetVpnConfiguration = new SetVpnConfiguration { Document = text, Replaces = log.State.View.Fleet.LatestDocument.Version },
+            }
         );
 
     public static Command SetCertificate(string text) =>
-        new() { SetSecret = new SetSecret { Name = SecretNames.DomainTls, Sealed = ByteString.CopyFromUtf8(text) } };
+        new()
+        {
+            SetSecret = new SetSecret { Name = SecretNames.DomainTls, Sealed = ByteString.CopyFromUtf8(text) },
+        };
 
     public static string CertificateOn(FleetData fleet, string server) =>
         fleet.Secrets.Secrets.GetValueOrDefault(RevisionSecrets.On(fleet, SecretNames.DomainTls, server))?.Sealed.ToStringUtf8() ?? "";

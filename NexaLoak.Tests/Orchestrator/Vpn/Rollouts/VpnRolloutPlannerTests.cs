@@ -34,7 +34,10 @@ public sealed class VpnRolloutPlannerTests
         Assert.That(Versions, Is.EqualTo("111"));
         _log.SetDocument("two ${tls}");
         _log.Require(RolloutLog.SetCertificate("new"));
-        Assert.That((Versions, RolloutLog.CertificateOn(Fleet, "n3"), Fleet.VpnRollout.ToRecord()), Is.EqualTo(("222", "new", (VpnRolloutRecord?)null)));
+        Assert.That(
+            (Versions, RolloutLog.CertificateOn(Fleet, "n3"), Fleet.VpnRollout.ToRecord()),
+            Is.EqualTo(("222", "new", (VpnRolloutRecord?)null))
+        );
     }
 
     [Test]
@@ -241,8 +244,18 @@ public sealed class VpnRolloutPlannerTests
         var replace = new ReplaceStateKey
         {
             Replaces = Fleet.Secrets.Version,
-            Boxes = { new KeyBoxRecord { Node = "n1", Box = ByteString.CopyFromUtf8("box") } },
-            Secrets = { Fleet.Secrets.Secrets.Select(one => new SecretRecord { Name = one.Key, Sealed = ByteString.CopyFromUtf8($"{one.Value.Sealed.ToStringUtf8()}2") }) },
+            Boxes =
+            {
+                new KeyBoxRecord { Node = "n1", Box = ByteString.CopyFromUtf8("box") },
+            },
+            Secrets =
+            {
+                Fleet.Secrets.Secrets.Select(one => new SecretRecord
+                {
+                    Name = one.Key,
+                    Sealed = ByteString.CopyFromUtf8($"{one.Value.Sealed.ToStringUtf8()}2"),
+                }),
+            },
         };
         _log.Require(new Command { ReplaceStateKey = replace });
         PassAll();
@@ -264,7 +277,11 @@ public sealed class VpnRolloutPlannerTests
         _log.Require(Drain(), proposer: 2);
         Assert.That(_log.Send(Drain(), proposer: 3).Accepted, Is.False, "it is the last one");
         _log.Require(FleetBuilder.Judge(2, NodeHealth.Healthy, ControlState.Unreachable));
-        Assert.That(NodeConditions.WhyOut(Fleet, Fleet.Nodes["n2"]), Is.EqualTo(UnassignReason.Unspecified), "it could never end its drain");
+        Assert.That(
+            NodeConditions.WhyOut(Fleet, Fleet.Nodes["n2"]),
+            Is.EqualTo(UnassignReason.Unspecified),
+            "it could never end its drain"
+        );
 
         static Command Drain(bool isOver = false) => new() { DrainForRestart = new DrainForRestart { IsOver = isOver } };
     }
@@ -295,7 +312,16 @@ public sealed class VpnRolloutPlannerTests
 
     private void Report(int node, VpnStepPhase phase, string cause = "", bool isBroken = false) =>
         _log.Require(
-            new Command { ReportVpnStep = new ReportVpnStep { Number = Fleet.VpnRollout.Number, Phase = phase, Cause = cause, IsBroken = isBroken } },
+            new Command
+            {
+                ReportVpnStep = new ReportVpnStep
+                {
+                    Number = Fleet.VpnRollout.Number,
+                    Phase = phase,
+                    Cause = cause,
+                    IsBroken = isBroken,
+                },
+            },
             node
         );
 

@@ -67,7 +67,8 @@ public sealed class VpnStepRunnerTests
     {
         await ServeAsync(2);
         string old = _servers[0].Host.Starts[0];
-        _servers[0].Host.OnStart = configuration => configuration == old ? Task.CompletedTask : throw new IOException("No space left on device");
+        _servers[0].Host.OnStart = configuration =>
+            configuration == old ? Task.CompletedTask : throw new IOException("No space left on device");
         _log.Require(RolloutLog.SetCertificate("new"));
         await UntilAsync(() => RolloutLog.CertificateOn(Fleet, "n1") == "new" && !Fleet.VpnRollout.IsActive, "the others go on");
         await UntilAsync(() => _servers[0].Reporter.Report.DocumentError.Contains("No space", StringComparison.Ordinal), "n1 says why");
@@ -99,7 +100,10 @@ public sealed class VpnStepRunnerTests
             _log.SetDocument(Document("good"));
         }
 
-        await UntilAsync(() => Starts == "22" && wasDrained[0] && Fleet.RestartDrains.IsEmpty, "both have restarted, and the drain is over");
+        await UntilAsync(
+            () => Starts == "22" && wasDrained[0] && Fleet.RestartDrains.IsEmpty,
+            "both have restarted, and the drain is over"
+        );
         Assert.That(wasDrained[1], Is.False);
     }
 
@@ -108,7 +112,13 @@ public sealed class VpnStepRunnerTests
     {
         await ServeAsync(2);
         _log.Require(new Command { SetVoters = new SetVoters { RaftIds = { 1, 2 } } });
-        var exit = new RegisterNode { Name = "n3", Address = "203.0.113.3", ServicePort = 443, ApiAddress = "203.0.113.3:8080" };
+        var exit = new RegisterNode
+        {
+            Name = "n3",
+            Address = "203.0.113.3",
+            ServicePort = 443,
+            ApiAddress = "203.0.113.3:8080",
+        };
         _log.Require(new Command { RegisterNode = exit }, proposer: 3);
         _log.Require(new Command { DrainForRestart = new DrainForRestart() });
         await _servers[0].StartAsync();
@@ -143,7 +153,13 @@ public sealed class VpnStepRunnerTests
         _raft = new FakeRaft(_log);
         _raft.Lead(1);
         var clock = new ManualTimeProvider();
-        _leader = new VpnRolloutController(_raft, _log.State, new FleetProposer(_raft, clock), clock, NullLogger<VpnRolloutController>.Instance);
+        _leader = new VpnRolloutController(
+            _raft,
+            _log.State,
+            new FleetProposer(_raft, clock),
+            clock,
+            NullLogger<VpnRolloutController>.Instance
+        );
         _log.Require(RolloutLog.SetCertificate("old"));
         _log.SetDocument(Document("first"));
         _servers = [.. Enumerable.Range(1, servers).Select(id => new RolloutServer(_log, id, _time))];

@@ -18,7 +18,8 @@ internal static class InboundPorts
     /// <summary>Tells whether an inbound of the config listens on a port.</summary>
     public static Func<int, bool> In(JsonObject root)
     {
-        string[][] ranges = [.. root.Items("inbounds").SelectMany(inbound => $"{inbound?["port"]}".Split(',')).Select(range => range.Split('-'))];
+        string[][] ranges =
+            [.. root.Items("inbounds").SelectMany(inbound => $"{inbound?["port"]}".Split(',')).Select(range => range.Split('-'))];
         return port => ranges.Any(ends => Parse(ends[0]) <= port && port <= Parse(ends[^1]));
     }
 

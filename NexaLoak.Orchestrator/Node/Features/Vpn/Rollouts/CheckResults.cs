@@ -19,7 +19,12 @@ internal sealed record CheckResults(string PortFailure, IReadOnlyList<EndToEndRe
 
     /// <summary>The checks that passed.</summary>
     public IEnumerable<string> Passed =>
-        Requests.Where(request => !HasFailed(request)).Select(Key).Prepend(Port).Skip(PortFailure.Length > 0 ? 1 : 0).Take(VpnStep.MaxChecks);
+        Requests
+            .Where(request => !HasFailed(request))
+            .Select(Key)
+            .Prepend(Port)
+            .Skip(PortFailure.Length > 0 ? 1 : 0)
+            .Take(VpnStep.MaxChecks);
 
     /// <summary>The first check that passed before and fails now; <c>null</c> if there is none.</summary>
     /// <param name="baseline">The value of <see cref="Passed"/> before the change.</param>

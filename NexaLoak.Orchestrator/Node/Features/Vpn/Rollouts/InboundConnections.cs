@@ -7,7 +7,12 @@ using NexaLoak.Orchestrator.Features.Vpn.Running;
 namespace NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 
 /// <summary>Finds the established TCP connections to the engine's inbounds in the kernel's tables.</summary>
-internal sealed partial class InboundConnections(VpnSettings settings, IServiceHost host, TimeProvider time, ILogger<InboundConnections> logger)
+internal sealed partial class InboundConnections(
+    VpnSettings settings,
+    IServiceHost host,
+    TimeProvider time,
+    ILogger<InboundConnections> logger
+)
 {
     private const string Established = "01";
 

@@ -35,21 +35,11 @@ internal static class VpnRolloutOperations
     public static void MapVpnRollout(this IEndpointRouteBuilder routes) => routes.MapOperations(Get, Force, Cancel);
 
     private static ApiOperation<EmptyRequest, VpnRolloutResponse> End(string verb, string summary, bool isForced) =>
-        new(
-            VpnOperations.Json,
-            $"{verb}VpnRollout",
-            $"POST /vpn/rollout/{verb}",
-            Scopes.Admin,
-            summary,
-            async (_, context) =>
-            {
-                await context.SendAsync(new Command { EndVpnRollout = new EndVpnRollout { IsForced = isForced } });
-                return ToResponse(context.Fleet);
-            }
-        )
+        new(VpnOperations.Json, $"{verb}VpnRollout", $"POST /vpn/rollout/{verb}", Scopes.Admin, summary, async (_, context) =>
         {
-            Recover = (_, context) => ToResponse(context.Fleet),
-        };
+            await context.SendAsync(new Command { EndVpnRollout = new EndVpnRollout { IsForced = isForced } });
+            return ToResponse(context.Fleet);
+        }) { Recover = (_, context) => ToResponse(context.Fleet) };
 
     private static VpnRolloutResponse ToResponse(FleetData fleet)
     {

@@ -53,7 +53,11 @@ internal static class VpnRolloutPlanner
                 return RollBack(step.Cause);
             }
 
-            if (step is { Phase: VpnStepPhase.Passed, WasServing: true, IsRepair: false } && IsAvailable(fleet, server) && IsDown(fleet, server))
+            if (
+                step is { Phase: VpnStepPhase.Passed, WasServing: true, IsRepair: false }
+                && IsAvailable(fleet, server)
+                && IsDown(fleet, server)
+            )
             {
                 return RollBack($"The VPN service of {server} went down after the change.");
             }
@@ -75,7 +79,12 @@ internal static class VpnRolloutPlanner
                 : null;
             if (cause is not null)
             {
-                return new StepVpnRollout { Action = VpnRolloutAction.Skip, Servers = { server }, Cause = cause };
+                return new StepVpnRollout
+                {
+                    Action = VpnRolloutAction.Skip,
+                    Servers = { server },
+                    Cause = cause,
+                };
             }
         }
 
@@ -86,7 +95,10 @@ internal static class VpnRolloutPlanner
     {
         VpnRollout rollout = fleet.VpnRollout;
         string[] passed = In(rollout, VpnStepPhase.Passed);
-        if (rollout.Steps.Values.Any(step => step.IsOpen) || (IsEngineTrial(rollout) && passed is [var canary] && ageOf(canary) < EnginePlanner.Trial))
+        if (
+            rollout.Steps.Values.Any(step => step.IsOpen)
+            || (IsEngineTrial(rollout) && passed is [var canary] && ageOf(canary) < EnginePlanner.Trial)
+        )
         {
             return null;
         }
@@ -108,7 +120,8 @@ internal static class VpnRolloutPlanner
         }
 
         // An untested change must not reach servers that still serve when they are heard again.
-        bool needsCanary = passed.Length == 0 && waiting.Any(server => !IsStopped(fleet, server) && fleet.Nodes[server].Health != NodeHealth.Crashed);
+        bool needsCanary =
+            passed.Length == 0 && waiting.Any(server => !IsStopped(fleet, server) && fleet.Nodes[server].Health != NodeHealth.Crashed);
         return passed.Length == 0 && rollout.Engine.Length > 0 ? new StepVpnRollout { Action = VpnRolloutAction.Postpone }
             : needsCanary ? null
             : new StepVpnRollout { Action = VpnRolloutAction.Commit };

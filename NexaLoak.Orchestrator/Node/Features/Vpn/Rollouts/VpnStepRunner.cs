@@ -35,7 +35,9 @@ internal sealed class VpnStepRunner(
 
     /// <inheritdoc/>
     protected override Trigger Trigger =>
-        Trigger.OnChange(state, fleet => fleet.VpnRollout, Interval).When(state, fleet => fleet.VpnRollout.Steps.GetValueOrDefault(site.Node) is { IsOpen: true });
+        Trigger
+            .OnChange(state, fleet => fleet.VpnRollout, Interval)
+            .When(state, fleet => fleet.VpnRollout.Steps.GetValueOrDefault(site.Node) is { IsOpen: true });
 
     /// <inheritdoc/>
     protected override async Task ReconcileAsync(CancellationToken cancellationToken)
@@ -66,7 +68,12 @@ internal sealed class VpnStepRunner(
             fleet => !before.IsBroken && IsIn(fleet, rollout.Number, VpnStepPhase.Selected),
             cancellationToken
         );
-        var ready = new ReportVpnStep { Phase = VpnStepPhase.Testing, Baseline = { before.Passed }, IsBroken = before.IsBroken };
+        var ready = new ReportVpnStep
+        {
+            Phase = VpnStepPhase.Testing,
+            Baseline = { before.Passed },
+            IsBroken = before.IsBroken,
+        };
         await ReportAsync(rollout.Number, VpnStepPhase.Selected, ready, cancellationToken);
         await TestAsync(rollout.Number, cancellationToken);
     }
