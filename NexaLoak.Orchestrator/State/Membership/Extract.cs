@@ -32,6 +32,8 @@ internal static class Extract
                     .Select(node => KeyValuePair.Create(node.Name, ServiceVerdict.None with { Answers = true }))),
             Checks = FleetData.Empty.Checks.AddRange(fleet.Checks.Where(server => server.Key == name)),
             Vpn = fleet.Vpn,
+            VpnRollout = fleet.VpnRollout.For(name, watched.Select(node => node.Name)),
+            RestartDrains = fleet.RestartDrains.Intersect([name]),
             DocumentUses = FleetData.Empty.DocumentUses.AddRange(fleet.DocumentUses.Where(use => use.Key == name)),
             Rollout = fleet.Rollout is { } rollout && rollout.Current == name ? rollout : null,
             Ipv6 = FleetData.Empty.Ipv6.AddRange(fleet.Ipv6.Where(server => server.Key == name)),
