@@ -2,6 +2,7 @@ using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Provisioning;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.Bans;
@@ -76,7 +77,8 @@ internal static class BanJudge
             return "no other server serves.";
         }
 
-        int all = fleet.Nodes.Values.Count(other => other.DrainedUnixMs == 0);
+        int all = ReplacedServers.Remaining(fleet)
+            .Count(other => other.DrainedUnixMs == 0 && fleet.Machines.Of(other.Name) is not { IsComing: true });
         if (left * 2 < all)
         {
             return $"less than half of the {all} servers would be left.";

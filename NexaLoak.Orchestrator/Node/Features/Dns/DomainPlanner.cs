@@ -5,6 +5,7 @@ using NexaLoak.Orchestrator.Fleet.Countries;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
+using NexaLoak.Orchestrator.Fleet.Provisioning;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Providers.Dns;
 
@@ -96,7 +97,9 @@ internal static class DomainPlanner
             return ([], $"Removing {Addresses([.. stale, .. failed])} would leave the domain without a single address that serves.");
         }
 
-        int judged = fleet.Nodes.Values.Count(node => node.Health != NodeHealth.Unknown && node.DrainedUnixMs == 0);
+        // Only servers that the domain could show: the minimum would otherwise be out of reach.
+        int judged = ReplacedServers.Remaining(fleet).Count(node => node is { Health: not NodeHealth.Unknown, DrainedUnixMs: 0, IsBehindNat: false }
+            && fleet.Machines.Of(node.Name) is not { IsComing: true });
         int minimum = Math.Max(1, (int)Math.Ceiling(context.MinPublishedShare * Math.Min(judged, context.MostPublished)));
         int removable = Math.Clamp(kept.Length - stale.Count + assigned - minimum, 0, failed.Count);
 

@@ -1,15 +1,17 @@
 using System.Globalization;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Countries;
+using NexaLoak.Orchestrator.Fleet.Provisioning;
 
 namespace NexaLoak.Orchestrator.Features.Provisioning;
 
 /// <summary>Holds the countries to the least and the most servers that the operator wants there: pure functions.</summary>
 internal static class CountryCount
 {
-    /// <summary>How many servers a country has, or will soon. One that was lost is replaced for that reason, and not missed here too.</summary>
+    /// <summary>How many servers a country has, or will soon. A lost one counts until its successor serves, so that it is not replaced twice.</summary>
     public static int Of(FleetData fleet, string country) =>
-        fleet.Nodes.Values.Count(node => FleetPools.IsIn(node, country) && node.DrainedUnixMs == 0 && !fleet.Machines.IsTested(node.Name))
+        fleet.Nodes.Values.Count(node => FleetPools.IsIn(node, country) && node.DrainedUnixMs == 0 && !fleet.Machines.IsTested(node.Name)
+            && !ReplacedServers.HasSuccessor(fleet, node))
         + fleet.Machines.Machines.Values.Count(machine => machine.IsComing && machine.Replaces.Length == 0 && CountryCodes.Of(machine.Region) == country);
 
     /// <summary>Whether a country has all the servers that it may have.</summary>
