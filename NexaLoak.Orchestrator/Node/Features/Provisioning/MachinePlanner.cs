@@ -85,6 +85,7 @@ internal static class MachinePlanner
         from node in fleet.Nodes.Values
         let since = LostSince(fleet, node)
         where since != 0 && node.DrainedUnixMs == 0 && !IsSucceeded(fleet, node, since)
+        where !ReplacedServers.HasSuccessor(fleet, node)
         let isBanned = node.Health != NodeHealth.Crashed
         where isBanned ? NeedsOther(fleet, plan, node, nowUnixMs) : nowUnixMs - since >= plan.ReplaceAfter.TotalMilliseconds
         where fleet.Machines.Of(node.Name) is not { IsComing: true } || nowUnixMs - since >= SlowStartMs

@@ -1,6 +1,7 @@
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Provisioning;
 using NexaLoak.Orchestrator.Fleet.Upgrades;
 using NexaLoak.Orchestrator.Protos;
 using Raft.Core.Node;
@@ -44,7 +45,7 @@ internal sealed partial class RolloutController(
         FleetNode? next = fleet.Nodes.Values.Where(node => !rollout.IsSettled(node) && IsBack(node))
             .MinBy(node => node.RaftId == leader ? 2 : fleet.Membership.Votes(node) ? 1 : 0);
         return next is not null ? new StepRollout { Next = next.Name }
-            : fleet.Nodes.Values.All(rollout.IsSettled) ? new StepRollout { Done = true }
+            : ReplacedServers.Remaining(fleet).All(rollout.IsSettled) ? new StepRollout { Done = true }
             : null;
     }
 
