@@ -51,7 +51,7 @@ internal static class MembershipCommandGenerator
 
     /// <summary>Who votes.</summary>
     public static Gen<Command> Vote() =>
-        from kind in Gen.Choose(0, 3)
+        from kind in Gen.Choose(0, 4)
         from ids in Gen.Elements<ulong[]>([1], [1, 2], [1, 2, 3], [2, 3, 5], [], [0])
         from name in Server
         from flag in Gen.Elements(true, false)
@@ -59,6 +59,10 @@ internal static class MembershipCommandGenerator
         {
             0 or 1 => new Command { SetVoters = new SetVoters { RaftIds = { ids } } },
             2 => new Command { AdmitNodes = new AdmitNodes { Admissions = { new AdmissionRecord { Node = name, Certificate = "c", Revocation = "r" } } } },
+            3 => new Command
+            {
+                ReportProviderAccess = new() { Checks = { ids.Select(id => new ProviderCheckRecord { Provider = $"{id % 3}", Error = flag ? name : "" }) } },
+            },
             _ => new Command { SummonNode = new SummonNode { Name = name, IsOver = flag } },
         };
 
