@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Fleet.Membership.Leadership;
 using NexaLoak.Orchestrator.Protos;
 using static NexaLoak.Orchestrator.Fleet.CommandDefinition;
 using Kind = NexaLoak.Orchestrator.Protos.Command.KindOneofCase;
@@ -37,5 +38,8 @@ internal static class MembershipCommandTable
             FromVoter(Kind.AdmitNodes, (fleet, command, _) => MembershipCommands.Admit(fleet, command.AdmitNodes)),
             FromLeader(Kind.SummonNode, (fleet, command, origin) => MembershipCommands.Summon(fleet, command.SummonNode, origin)),
             FromVoter(Kind.ConfirmNodes, (fleet, command, _) => MembershipCommands.Confirm(fleet, command.ConfirmNodes)),
+            FromVoter(Kind.ReportProviderAccess, (fleet, command, origin) =>
+                ProviderAccess.Report(fleet, command.ReportProviderAccess, origin)
+            ),
         ];
 }

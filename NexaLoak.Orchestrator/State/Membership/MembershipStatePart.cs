@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Fleet.Membership.Leadership;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Protos;
 
@@ -12,6 +13,7 @@ internal sealed class MembershipStatePart : IStatePart
         snapshot.Nodes.AddRange(fleet.Nodes.Values.Select(Record));
         snapshot.AgreedKinds.AddRange(fleet.AgreedKinds);
         snapshot.Membership = fleet.Membership.ToRecord();
+        snapshot.ProviderAccess.AddRange(fleet.ProviderAccess.ToRecords());
     }
 
     /// <inheritdoc/>
@@ -21,6 +23,14 @@ internal sealed class MembershipStatePart : IStatePart
             Nodes = FleetData.Empty.Nodes.AddRange(snapshot.Nodes.Select(node => KeyValuePair.Create(node.Name, Node(node)))),
             AgreedKinds = [.. snapshot.AgreedKinds],
             Membership = FleetMembership.From(snapshot.Membership),
+            ProviderAccess = ProviderAccess.From(snapshot.ProviderAccess),
+        };
+
+    /// <inheritdoc/>
+    public FleetData RemoveServer(FleetData fleet, FleetNode node, CommandOrigin origin) =>
+        fleet with
+        {
+            ProviderAccess = fleet.ProviderAccess.Without(node),
         };
 
     private static NodeRecord Record(FleetNode node) =>

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging.Abstractions;
+using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Dns;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Providers.Dns;
@@ -20,6 +21,8 @@ internal sealed class ReconcilerHarness : IAsyncDisposable
 
     public FakeLog Log { get; } = new();
 
+    public ProviderErrors Errors { get; } = new();
+
     /// <summary>The name that nodes are configured with, unless a test says otherwise.</summary>
     public ScriptedDomain Domain => At(Name);
 
@@ -38,6 +41,7 @@ internal sealed class ReconcilerHarness : IAsyncDisposable
             new FleetProposer(raft, Time),
             new ScriptedDomains(_names, name),
             new ReconcilerOptions { Cluster = Cluster },
+            Errors,
             Time,
             NullLoggerFactory.Instance);
         _running.Add(RunningWork.Start(reconciler));

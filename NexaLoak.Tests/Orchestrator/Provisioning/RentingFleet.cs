@@ -57,6 +57,10 @@ internal sealed class RentingFleet : IAsyncDisposable
 
     public FakeLog Log { get; } = new();
 
+    public ProviderErrors Errors { get; } = new();
+
+    public CloudProbe Probe { get; private set; } = null!;
+
     public ScriptedCloud Cloud { get; }
 
     public ScriptedServers Servers { get; }
@@ -242,10 +246,10 @@ internal sealed class RentingFleet : IAsyncDisposable
         var locator = new MachineLocator(Log.State, proposer);
         var ledger = new DeletionLedger(Log.State, proposer);
         var orders = new MachineOrders(Log.State, Time);
-        var worker = new MachineWorker(Log.State, proposer, raft, keys, setUp, locator, Time);
-        var sweep = new OrphanSweep(raft, ledger, locator, Time, NullLogger<OrphanSweep>.Instance);
+        var worker = new MachineWorker(Log.State, proposer, raft, keys, setUp, locator, Errors, Time);
+        var sweep = new OrphanSweep(raft, ledger, locator, Errors, Time, NullLogger<OrphanSweep>.Instance);
         _running.Add(RunningWork.Start(new ProvisioningController(
-            raft, Log.State, proposer, plans, keys, worker, orders, sweep, Time, ledger, NullLogger<ProvisioningController>.Instance)));
+            raft, Log.State, proposer, plans, keys, worker, orders, sweep, Time, ledger, Errors, NullLogger<ProvisioningController>.Instance)));
         if (EndsMemberships)
         {
             _running.Add(RunningWork.Start(new DecommissionController(raft, Log.State, proposer, Time, NullLogger<DecommissionController>.Instance)));
@@ -253,6 +257,7 @@ internal sealed class RentingFleet : IAsyncDisposable
 
         raft.Show(Role.Follower, _term);
         var requests = new FleetRequests(Log.State, proposer, Time);
+        Probe = new CloudProbe(plans);
         Deletions = new DeletionService(raft, requests, plans);
         Orders = new OrderService(raft, requests, plans, orders, Time);
         return raft;

@@ -54,6 +54,9 @@ internal sealed class FakeRaft : IRaft
     /// <summary>Called after each command is applied; throws to lose the answer.</summary>
     public Action<Command> OnCommitted { get; set; } = _ => { };
 
+    /// <summary>Carries out a transfer of the leadership; throws to refuse it.</summary>
+    public Action<NodeId> OnTransfer { get; set; } = _ => throw new LeadershipTransferException("There is no other voter to lead.");
+
     /// <summary>Drops what is forwarded, as a network may.</summary>
     public bool LosesForwarded { get; set; }
 
@@ -103,7 +106,10 @@ internal sealed class FakeRaft : IRaft
     }
 
     public ValueTask TransferLeadershipAsync(NodeId target = default, CancellationToken cancellationToken = default)
-        => throw new LeadershipTransferException("There is no other voter to lead.");
+    {
+        OnTransfer(target);
+        return ValueTask.CompletedTask;
+    }
 
     public bool TryForward(ReadOnlyMemory<byte> command)
     {

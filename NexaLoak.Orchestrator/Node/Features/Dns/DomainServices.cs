@@ -7,6 +7,7 @@ internal static class DomainServices
     public static IServiceCollection AddDomain(this IServiceCollection services, string cluster, int mostPublished) => services
         .AddSingleton(new ReconcilerOptions { Cluster = cluster, MostPublished = mostPublished })
         .AddController<DomainAccess>()
+        .AddSingleton<IProviderProbe, DnsProbe>()
         .AddSingleton<DnsNameService>()
         .AddController<NameAnnouncer>()
         .AddController<Reconciler>()

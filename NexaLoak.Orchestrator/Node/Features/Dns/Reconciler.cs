@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Dns;
+using NexaLoak.Orchestrator.Fleet.Membership.Leadership;
 using NexaLoak.Orchestrator.Providers.Dns;
 using Raft.Core.Node;
 
@@ -16,6 +17,7 @@ internal sealed partial class Reconciler : LeaderController
     private readonly FleetProposer _proposer;
     private readonly IServiceDomains _domains;
     private readonly ReconcilerOptions _options;
+    private readonly ProviderErrors _errors;
     private readonly ILoggerFactory _loggers;
     private readonly ILogger<Reconciler> _logger;
     private readonly DomainReporter _reporter;
@@ -27,6 +29,7 @@ internal sealed partial class Reconciler : LeaderController
         FleetProposer proposer,
         IServiceDomains domains,
         ReconcilerOptions options,
+        ProviderErrors errors,
         TimeProvider time,
         ILoggerFactory loggers)
         : base(raft, time, loggers.CreateLogger<Reconciler>())
@@ -35,6 +38,7 @@ internal sealed partial class Reconciler : LeaderController
         _proposer = proposer;
         _domains = domains;
         _options = options;
+        _errors = errors;
         _loggers = loggers;
         _logger = loggers.CreateLogger<Reconciler>();
         _reporter = new DomainReporter(state, proposer);
@@ -72,6 +76,10 @@ internal sealed partial class Reconciler : LeaderController
             if (due.Failure is { } failure)
             {
                 LogFailure(failure, due.Left);
+                if (DnsProbe.MayBeLocal(failure))
+                {
+                    _errors.Report(ProviderCheck.Dns);
+                }
             }
         }
     }

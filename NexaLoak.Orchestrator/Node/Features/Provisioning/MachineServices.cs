@@ -11,6 +11,7 @@ internal static class MachineServices
         .AddSingleton<IServerShells, SshShells>()
         .AddSingleton<CloudDocument>()
         .AddSingleton<CloudPlanReader>()
+        .AddSingleton<IProviderProbe, CloudProbe>()
         .AddSingleton<SetUpKeys>()
         .AddSingleton(all => new SetUpLog(dataDirectory, all.GetRequiredService<TimeProvider>()))
         .AddSingleton(all => new OwnPackage(all.GetRequiredService<PackageShelf>(), dataDirectory, all.GetRequiredService<ChildLauncher>()))

@@ -14,7 +14,8 @@ namespace NexaLoak.Orchestrator.Features.Provisioning;
 /// Brings single rented servers from one stage to the next. Whatever it does may have been done already, by a leader that died before he could say so: so it looks first.
 /// </summary>
 internal sealed class MachineWorker(
-    FleetState state, FleetProposer proposer, IRaft raft, SetUpKeys keys, ServerSetUp setUp, MachineLocator locator, TimeProvider time)
+    FleetState state, FleetProposer proposer, IRaft raft, SetUpKeys keys, ServerSetUp setUp, MachineLocator locator,
+    ProviderErrors errors, TimeProvider time)
 {
     // What fails so often on one server may work on another.
     private const int MostFailures = 3;
@@ -75,6 +76,7 @@ internal sealed class MachineWorker(
         }
         catch (CloudException failure)
         {
+            CloudProbe.Report(errors, machine.Cloud, failure);
             return await OnFailureAsync(machine, failure, term, lost).ConfigureAwait(false);
         }
         catch (CommandRefusedException)

@@ -10,7 +10,7 @@ namespace NexaLoak.Orchestrator.Features.Provisioning;
 /// <see cref="DeletionRules"/> allow it. One call at a time.
 /// </summary>
 internal sealed partial class OrphanSweep(
-    IRaft raft, DeletionLedger ledger, MachineLocator locator, TimeProvider time, ILogger<OrphanSweep> logger)
+    IRaft raft, DeletionLedger ledger, MachineLocator locator, ProviderErrors errors, TimeProvider time, ILogger<OrphanSweep> logger)
 {
     private const long MinIntervalMs = 15_000;
     private const long MaxIntervalMs = 300_000;
@@ -72,6 +72,7 @@ internal sealed partial class OrphanSweep(
         foreach ((ICloud cloud, CloudException failure) in inventory.Failures)
         {
             LogUnable(cloud.Name, failure.Message);
+            CloudProbe.Report(errors, cloud.Name, failure);
         }
 
         foreach (Machine machine in ledger.Fleet.Machines.Machines.Values.Where(machine => machine.IsStanding))

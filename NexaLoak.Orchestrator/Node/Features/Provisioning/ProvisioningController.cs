@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Provisioning;
 using NexaLoak.Orchestrator.Fleet.Secrets;
@@ -12,7 +13,8 @@ namespace NexaLoak.Orchestrator.Features.Provisioning;
 /// <summary>While this node leads, rents the servers that the fleet needs, and gives back those that it does not.</summary>
 internal sealed partial class ProvisioningController(
     IRaft raft, FleetState state, FleetProposer proposer, CloudPlanReader plans, SetUpKeys keys, MachineWorker worker,
-    MachineOrders orders, OrphanSweep sweep, TimeProvider time, DeletionLedger ledger, ILogger<ProvisioningController> logger)
+    MachineOrders orders, OrphanSweep sweep, TimeProvider time, DeletionLedger ledger, ProviderErrors errors,
+    ILogger<ProvisioningController> logger)
     : LeaderController(raft, time, logger)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
@@ -121,7 +123,8 @@ internal sealed partial class ProvisioningController(
                 var remove = new Command { RemoveNode = MachineOrders.Leave(member.Name, wait, proposer.NowUnixMs) };
                 await proposer.ProposeAsync(remove, term, lost).ConfigureAwait(false);
             }
-            else if (await ledger.TryRetireAsync(member, wait, term, lost).ConfigureAwait(false))
+            else if (Spares.CanDoWithout(state.View.Fleet, member, proposer.NowUnixMs)
+                && await ledger.TryRetireAsync(member, wait, term, lost).ConfigureAwait(false))
             {
                 LogSuperseded(member.Name, successor.Name);
             }
@@ -144,7 +147,17 @@ internal sealed partial class ProvisioningController(
                 return;
             }
         }
-        catch (Exception error) when (error is CloudException or OperatorException)
+        catch (CloudException failure)
+        {
+            // The order, which would name the entry, does not exist yet.
+            foreach (ICloud cloud in plan.Clouds)
+            {
+                CloudProbe.Report(errors, cloud.Name, failure);
+            }
+
+            refusal = failure.Message;
+        }
+        catch (OperatorException error)
         {
             refusal = error.Message;
         }

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
-using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.Membership.Voting;
@@ -54,9 +54,8 @@ internal static class VoterPlanner
     private static int Wanted(int able) => able < EnoughForMany ? Math.Min(able, Few) : Many;
 
     private static bool IsSpare(FleetData fleet, FleetNode node, long nowUnixMs, VotingOptions options) =>
-        fleet.Membership.Admissions.ContainsKey(node.Name)
+        Spares.IsEligible(fleet, node, nowUnixMs)
         && !node.Profile.SealKey.IsEmpty
-        && !ServerVersion.IsTooOldFor(node, fleet.AgreedKinds)
         && node is { Health: NodeHealth.Healthy, Control: ControlState.Reachable, DrainedUnixMs: 0 }
         && nowUnixMs - Math.Max(node.HealthSinceUnixMs, node.ControlSinceUnixMs) >= options.ProvenAfter.TotalMilliseconds;
 }

@@ -11,6 +11,9 @@ internal sealed record VotingOptions
     /// <summary>How long a server has to have been well before it may vote.</summary>
     public TimeSpan ProvenAfter { get; init; } = TimeSpan.FromMinutes(1);
 
+    /// <summary>How many spares the status asks for, while the fleet has servers to admit.</summary>
+    public int Spares { get; init; } = Fleet.Membership.Spares.DefaultCount;
+
     /// <summary>How long a server may take to come to vote.</summary>
     public TimeSpan ChangeTimeout { get; init; } = TimeSpan.FromMinutes(3);
 
@@ -23,6 +26,7 @@ internal sealed record VotingOptions
         {
             ReplaceAfter = section.Milliseconds("replaceAfterMs", 1_000, 86_400_000, defaults.ReplaceAfter),
             ProvenAfter = section.Milliseconds("provenAfterMs", 0, 86_400_000, defaults.ProvenAfter),
+            Spares = section.Number("spares", 0, 9, defaults.Spares),
         };
         section.Close();
         return options;

@@ -1,0 +1,46 @@
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Fleet.Membership;
+
+/// <summary>Which exit nodes can take over a vote: pure functions.</summary>
+internal static class Spares
+{
+    /// <summary>How many spares a fleet asks for by default: one for each of two losses before the operator reacts.</summary>
+    public const int DefaultCount = 2;
+
+    /// <summary>Whether the fleet could promote a server, as far as its admission and its version go.</summary>
+    public static bool IsEligible(FleetData fleet, FleetNode node, long nowUnixMs) =>
+        fleet.Membership.Admissions.GetValueOrDefault(node.Name) is { } admission
+        && !(CertificateExpiry.Of(admission.Certificate) <= nowUnixMs)
+        && !ServerVersion.IsTooOldFor(node, fleet.AgreedKinds);
+
+    /// <summary>The admitted exit nodes that are not lost, and stay in the fleet.</summary>
+    public static IEnumerable<FleetNode> Of(FleetData fleet, long nowUnixMs) =>
+        fleet.Nodes.Values.Where(node => IsAvailable(fleet, node) && IsEligible(fleet, node, nowUnixMs));
+
+    /// <summary>The exit nodes that <c>nexaloak admit</c> would turn into spares, the best first.</summary>
+    public static IEnumerable<FleetNode> Candidates(FleetData fleet, long nowUnixMs)
+    {
+        FleetNode[] voters = [.. fleet.Nodes.Values.Where(fleet.Membership.Votes)];
+        return from node in fleet.Nodes.Values
+            where IsAvailable(fleet, node) && !IsEligible(fleet, node, nowUnixMs)
+            where !node.IsBehindNat && !ServerVersion.IsTooOldFor(node, fleet.AgreedKinds)
+            where !fleet.Machines.IsTested(node.Name) && !fleet.Membership.Unconfirmed.Contains(node.Name)
+            orderby fleet.Bans.IsStanding(node), voters.Count(voter => node.Profile.IsNeighbourOf(voter.Profile))
+            select node;
+    }
+
+    /// <summary>Whether a member may be removed automatically: a working voter stays until a spare is free to take its vote.</summary>
+    public static bool CanDoWithout(FleetData fleet, FleetNode member, long nowUnixMs) =>
+        !fleet.Membership.Votes(member)
+        || member.Control != ControlState.Reachable
+        || Of(fleet, nowUnixMs).Count() > fleet.Nodes.Values.Count(node => fleet.Membership.Votes(node) && IsGoing(node));
+
+    private static bool IsGoing(FleetNode voter) => voter.RemovalDueUnixMs != 0 || voter.Control == ControlState.Unreachable;
+
+    private static bool IsAvailable(FleetData fleet, FleetNode node) =>
+        !fleet.Membership.Votes(node)
+        && node is { DrainedUnixMs: 0, Control: not ControlState.Unreachable, Health: not NodeHealth.Crashed };
+}

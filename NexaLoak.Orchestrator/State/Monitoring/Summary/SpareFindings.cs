@@ -1,0 +1,75 @@
+using NexaLoak.Orchestrator.Fleet.Membership;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+
+/// <summary>Finds that the fleet lacks voters or spares, and gives the command that adds them.</summary>
+internal static class SpareFindings
+{
+    private const int FaultTolerantVoters = 3;
+
+    /// <summary>The most urgent shortage, if any. A lack of spares counts only while there is a server to admit.</summary>
+    public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view)
+    {
+        FleetNode[] voters = [.. fleet.Nodes.Values.Where(fleet.Membership.Votes)];
+        FleetNode[] lost =
+        [
+            .. voters.Where(node =>
+                node.Control == ControlState.Unreachable && view.NowUnixMs - node.ControlSinceUnixMs > view.ReplaceAfterMs
+            ),
+        ];
+        int admitted = Spares.Of(fleet, view.NowUnixMs).Count();
+        int missing = Math.Max(0, FaultTolerantVoters - fleet.Membership.Voters.Count);
+        int spares = admitted - missing - lost.Length;
+        FleetNode[] candidates = [.. Spares.Candidates(fleet, view.NowUnixMs)];
+        FleetNode[] chosen = [.. candidates.Take(view.WantedSpares - spares)];
+        if (admitted < missing && chosen.Length > 0)
+        {
+            string verb = voters.Length == 1 ? "votes" : "vote";
+            yield return new Verdict(
+                VerdictLevel.NeedsYou,
+                $"Only {Names(voters)} {verb}: with fewer than {FaultTolerantVoters} the fleet does not outlive the loss of one",
+                0,
+                "The other servers serve, and decide nothing.",
+                $"{Admit(fleet, chosen)}."
+            );
+        }
+        else if (
+            lost.Length > 0
+            && admitted == 0
+            && fleet.Nodes.Values.Any(node => !fleet.Membership.Votes(node) && node.RemovalDueUnixMs == 0)
+        )
+        {
+            yield return new Verdict(
+                VerdictLevel.NeedsYou,
+                $"No server is ready to take the vote of {Names(lost)}",
+                lost.Min(node => node.ControlSinceUnixMs),
+                "",
+                chosen.Length > 0
+                    ? $"{Admit(fleet, chosen)}, or repair {Names(lost)}."
+                    : $"Repair {Names(lost)}, or let another server join and run 'nexaloak admit' for it."
+            );
+        }
+        else if (candidates.Where(node => node.Health == NodeHealth.Healthy).Take(view.WantedSpares - spares).ToArray() is [_, ..] healthy)
+        {
+            yield return new Verdict(
+                VerdictLevel.NeedsYou,
+                spares > 0 ? $"The fleet has only {spares} of {view.WantedSpares} spare voters" : "The fleet has no spare voter",
+                0,
+                "Only an admitted server can take over from a lost voter.",
+                $"{Admit(fleet, healthy)}."
+            );
+        }
+    }
+
+    /// <summary>The instruction to admit servers, without a full stop. It names a live voter: the founders may be gone.</summary>
+    public static string Admit(FleetData fleet, IEnumerable<FleetNode> servers)
+    {
+        FleetNode? voter = fleet.ReachableVoters.FirstOrDefault(node => node is { Control: ControlState.Reachable, RemovalDueUnixMs: 0 });
+        string ask = voter is null ? "" : $" --ask {voter.Profile.FleetAddress}";
+        return $"Run 'nexaloak admit {string.Join(' ', servers.Select(node => node.Name))}{ask}' in the directory that holds ca.key";
+    }
+
+    private static string Names(IEnumerable<FleetNode> nodes) => Words.List([.. nodes.Select(node => node.Name)]);
+}
