@@ -25,6 +25,9 @@ internal sealed record NodeDescription(
     /// <summary>How long a voter may be silent until another server takes its vote.</summary>
     public TimeSpan ReplaceAfter { get; init; } = TimeSpan.FromMinutes(10);
 
+    /// <summary>How many spare voters the status asks for.</summary>
+    public int WantedSpares { get; init; } = Fleet.Membership.Spares.DefaultCount;
+
     /// <summary>Finds names of members that the configuration does not list.</summary>
     public Func<NodeId, string?> FindName { get; init; } = _ => null;
 }

@@ -90,6 +90,7 @@ internal sealed class StatusReader(
             IsExit = node.IsExit,
             MostPublished = node.MostPublished,
             ReplaceAfterMs = (long)node.ReplaceAfter.TotalMilliseconds,
+            WantedSpares = node.WantedSpares,
             Members = Members(status).ToImmutableSortedDictionary(member => member.Value, member => NameOf(member)!),
             NowUnixMs = now,
             StartedUnixMs = now - (long)time.GetElapsedTime(_started).TotalMilliseconds,

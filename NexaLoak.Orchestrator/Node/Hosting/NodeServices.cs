@@ -196,6 +196,7 @@ internal static partial class NodeServices
         IsOpen = configuration.IsApiOpen,
         MostPublished = configuration.Dns.MostServers,
         ReplaceAfter = configuration.Voting.ReplaceAfter,
+        WantedSpares = configuration.Voting.Spares,
     };
 
     // A voter that has lost its vote must still serve its own users, so this does not stop the node.

@@ -8,42 +8,18 @@ namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 /// <summary>Finds what is the matter with who votes, who joins and who leaves.</summary>
 internal static class MembershipFindings
 {
-    private const int Safe = 3;
     private const long RenewalMs = 30L * 86_400_000;
 
     /// <summary>What there is to say.</summary>
     public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view) =>
-        fleet.Membership.Voters.IsEmpty ? [] : [.. Votes(fleet, view), .. Certificates(fleet, view), .. Contests(fleet), .. Seizures(fleet), .. Leaving(fleet), .. Unconfirmed(fleet)];
+        fleet.Membership.Voters.IsEmpty ? [] :
+        [
+            .. ProviderFindings.Of(fleet, view), .. Promotions(fleet), .. Certificates(fleet, view), .. Contests(fleet), .. Seizures(fleet),
+            .. Leaving(fleet), .. Unconfirmed(fleet), .. SpareFindings.Of(fleet, view),
+        ];
 
-    private static IEnumerable<Verdict> Votes(FleetData fleet, NodeView view)
+    private static IEnumerable<Verdict> Promotions(FleetData fleet)
     {
-        FleetNode[] voters = [.. fleet.Nodes.Values.Where(fleet.Membership.Votes)];
-        FleetNode[] others = [.. fleet.Nodes.Values.Where(node => !fleet.Membership.Votes(node) && node.RemovalDueUnixMs == 0)];
-        FleetNode[] there = [.. others.Where(node => node is { Control: not ControlState.Unreachable, Health: not NodeHealth.Crashed })];
-        FleetNode[] ready = [.. there.Where(node => fleet.Membership.Admissions.ContainsKey(node.Name))];
-        FleetNode[] lost = [.. voters.Where(node => node.Control == ControlState.Unreachable && view.NowUnixMs - node.ControlSinceUnixMs > view.ReplaceAfterMs)];
-        string[] candidates = [.. there.Except(ready).Take(Safe).Select(node => node.Name)];
-        if (fleet.Membership.Voters.Count < Safe && candidates.Length > 0 && fleet.Membership.Voters.Count + ready.Length < Safe)
-        {
-            yield return new Verdict(
-                VerdictLevel.NeedsYou,
-                $"Only {Names(voters)} {(voters.Length == 1 ? "votes" : "vote")}: with fewer than {Safe} the fleet does not outlive the loss of one",
-                0,
-                "The other servers serve, and decide nothing.",
-                $"Run 'nexaloak admit {string.Join(' ', candidates)}' where ca.key lies.");
-        }
-        else if (lost.Length > 0 && ready.Length == 0 && others.Length > 0)
-        {
-            yield return new Verdict(
-                VerdictLevel.NeedsYou,
-                $"No server is ready to take the vote of {Names(lost)}",
-                lost.Min(node => node.ControlSinceUnixMs),
-                "",
-                candidates.Length > 0
-                    ? $"Run 'nexaloak admit {candidates[0]}' where ca.key lies, or repair {Names(lost)}."
-                    : $"Repair {Names(lost)}, or let another server join and run 'nexaloak admit' for it.");
-        }
-
         FleetNode[] summoned = [.. fleet.Nodes.Values.Where(node => node.SummonedUnixMs != 0)];
         if (summoned.Length > 0)
         {
@@ -66,18 +42,22 @@ internal static class MembershipFindings
     {
         FleetNode[] late =
         [
-            .. fleet.Nodes.Values.Where(node => fleet.Membership.Votes(node)
-                && node.Profile.CertificateExpiresUnixMs != 0 && node.Profile.CertificateExpiresUnixMs - view.NowUnixMs < RenewalMs),
+            .. fleet.Nodes.Values.Where(fleet.Membership.Votes).Concat(Spares.Of(fleet, view.NowUnixMs))
+                .Where(node => Expiry(node) != 0 && Expiry(node) - view.NowUnixMs < RenewalMs),
         ];
         return late.Length == 0 ? [] :
         [
             new Verdict(
                 VerdictLevel.NeedsYou,
-                $"The certificate of {Names(late)} expires at {Words.Moment(late.Min(node => node.Profile.CertificateExpiresUnixMs), view.NowUnixMs)}",
+                $"The certificate of {Names(late)} expires at {Words.Moment(late.Min(Expiry), view.NowUnixMs)}",
                 0,
                 "Then the other voters refuse it.",
-                $"Run 'nexaloak admit {string.Join(' ', late.Select(node => node.Name))}' where ca.key lies."),
+                $"{SpareFindings.Admit(fleet, late)}."),
         ];
+
+        long Expiry(FleetNode node) => fleet.Membership.Votes(node)
+            ? node.Profile.CertificateExpiresUnixMs
+            : CertificateExpiry.Of(fleet.Membership.Admissions[node.Name].Certificate) ?? 0;
     }
 
     private static IEnumerable<Verdict> Contests(FleetData fleet) =>

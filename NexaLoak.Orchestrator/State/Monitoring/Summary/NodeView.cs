@@ -20,6 +20,9 @@ internal sealed record NodeView
     /// <summary>How long a voter may be silent until another server takes its vote.</summary>
     public long ReplaceAfterMs { get; init; } = 600_000;
 
+    /// <summary>How many spare voters the fleet should have.</summary>
+    public int WantedSpares { get; init; } = Membership.Spares.DefaultCount;
+
     /// <summary>Names of the cluster's members, by Raft id.</summary>
     public required ImmutableSortedDictionary<ulong, string> Members { get; init; }
 
