@@ -2,9 +2,7 @@ using System.CommandLine;
 using System.Diagnostics;
 using System.Net;
 using System.Security.Cryptography;
-using System.Text.Json;
 using Grpc.Core;
-using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Features.ControlChannel.Admitting;
 using NexaLoak.Orchestrator.Protos;
 using Raft.Transport.Grpc.Security;
@@ -35,7 +33,8 @@ internal static class AdmitCommand
 
     private static readonly Option<string?> Ask = new("--ask")
     {
-        Description = "Fleet port of a server that votes, such as 203.0.113.1:7401. By default those in the configurations below the folder are tried.",
+        Description = "Fleet port of a server that votes, such as 203.0.113.1:7401. By default those in the configurations below the folder are tried, "
+            + "then the voters that the fleet publishes in DNS.",
         HelpName = "IP:PORT",
     };
 
@@ -60,21 +59,21 @@ internal static class AdmitCommand
     private static async Task<int> RunAsync(ParseResult arguments, CancellationToken cancellationToken)
     {
         string folder = Path.GetFullPath(arguments.GetRequiredValue(Authority));
-        List<IPEndPoint> voters = arguments.GetValue(Ask) is { } place ? [IPEndPoint.Parse(place)] : FindVoters(folder);
-        if (voters.Count == 0)
+        IAsyncEnumerable<IPEndPoint> voters = arguments.GetValue(Ask) is { } place
+            ? new[] { IPEndPoint.Parse(place) }.ToAsyncEnumerable()
+            : VoterSearch.FindAsync(folder, cancellationToken);
+        string trouble = "", refusal = "";
+        await foreach (IPEndPoint voter in voters)
         {
-            throw new OperatorException($"No configuration below {folder} names a fleet port. Name one with --ask, such as 203.0.113.1:7401.");
-        }
-
-        string trouble = "";
-        foreach (IPEndPoint voter in voters)
-        {
+            bool hasMajority = false;
             try
             {
                 using var admitter = new Admitter(Load(folder), voter);
+                IReadOnlyList<ServerEntry> servers = await admitter.ListAsync(cancellationToken);
+                hasMajority = true;
                 string[] names = arguments.GetValue(Names) ?? [];
                 TextWriter output = arguments.InvocationConfiguration.Output;
-                await AdmitAsync(admitter, names, output, cancellationToken);
+                await AdmitAsync(admitter, servers, names, output, cancellationToken);
                 if (arguments.GetValue(Wait))
                 {
                     await output.WriteLineAsync(await WaitForVotesAsync(admitter, names, cancellationToken));
@@ -82,9 +81,10 @@ internal static class AdmitCommand
 
                 return 0;
             }
-            catch (RpcException refusal) when (refusal.StatusCode is StatusCode.FailedPrecondition)
+            catch (RpcException failure) when (failure.StatusCode is StatusCode.FailedPrecondition)
             {
-                throw new OperatorException(refusal.Status.Detail, refusal);
+                // A voter without a majority may be one that the fleet has replaced.
+                refusal = hasMajority ? throw new OperatorException(failure.Status.Detail, failure) : failure.Status.Detail;
             }
             catch (RpcException failure) when (!cancellationToken.IsCancellationRequested)
             {
@@ -92,12 +92,14 @@ internal static class AdmitCommand
             }
         }
 
-        throw new OperatorException($"{trouble} See to it that nexaloak runs there and that this machine reaches its fleet port, or name another voter with --ask.");
+        throw new OperatorException(refusal.Length > 0 ? refusal
+            : trouble.Length == 0 ? $"No configuration below {folder} names a fleet port. Name one with --ask, such as 203.0.113.1:7401."
+            : $"{trouble} See to it that nexaloak runs there and that this machine reaches its fleet port, or name another voter with --ask.");
     }
 
-    private static async Task AdmitAsync(Admitter admitter, string[] names, TextWriter output, CancellationToken cancellationToken)
+    private static async Task AdmitAsync(
+        Admitter admitter, IReadOnlyList<ServerEntry> servers, string[] names, TextWriter output, CancellationToken cancellationToken)
     {
-        IReadOnlyList<ServerEntry> servers = await admitter.ListAsync(cancellationToken);
         if (names.FirstOrDefault(name => servers.All(server => server.Name != name)) is { } unknown)
         {
             throw new OperatorException($"The fleet has no server {unknown}. It has {string.Join(", ", servers.Select(server => server.Name))}.");
@@ -161,24 +163,5 @@ internal static class AdmitCommand
         {
             throw new OperatorException($"{error.Message} Run the command where ca.key lies, or name that folder with --authority.", error);
         }
-    }
-
-    // What 'init' wrote beside the authority, and what a server has that is used for this too.
-    private static List<IPEndPoint> FindVoters(string folder)
-    {
-        var voters = new List<IPEndPoint>();
-        foreach (string file in Directory.Exists(folder) ? Directory.EnumerateFiles(folder, FleetFolder.ConfigurationFile, SearchOption.AllDirectories) : [])
-        {
-            ConfigurationSource source = ConfigurationSource.Read(file);
-            if (source.Root.TryGetProperty("members", out JsonElement members) && members.ValueKind is JsonValueKind.Array)
-            {
-                voters.AddRange(members.EnumerateArray()
-                    .Select(member => member.ValueKind is JsonValueKind.Object && member.TryGetProperty("fleet", out JsonElement fleet) ? fleet.ToString() : "")
-                    .Select(text => IPEndPoint.TryParse(text, out IPEndPoint? place) ? place : null)
-                    .OfType<IPEndPoint>());
-            }
-        }
-
-        return [.. voters.Distinct()];
     }
 }

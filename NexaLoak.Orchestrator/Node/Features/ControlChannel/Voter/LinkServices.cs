@@ -19,6 +19,7 @@ internal static class LinkServices
             .AddSingleton<PackageDesk>()
             .AddSingleton<SubscriptionRelay>()
             .AddSingleton<LinkService>()
+            .AddController<Admitting.ReplacedVoterController>()
             .AddController<VoterDiscoveryController>();
     }
 }

@@ -6,7 +6,7 @@ using Raft.Core.Node;
 
 namespace NexaLoak.Orchestrator.Features.ControlChannel.Voter;
 
-/// <summary>While this node leads, publishes the voters at the <see cref="MeetingPlace"/>, once exit nodes may need them.</summary>
+/// <summary>While this node leads, publishes the voters at the <see cref="MeetingPlace"/>, once they may differ from the founders.</summary>
 internal sealed partial class VoterDiscoveryController(
     IRaft raft,
     FleetState state,
@@ -31,7 +31,7 @@ internal sealed partial class VoterDiscoveryController(
     protected override async Task ReconcileAsync(ulong term, CancellationToken lost)
     {
         FleetData fleet = state.View.Fleet;
-        string[] texts = fleet.Nodes.Values.All(fleet.Membership.Votes)
+        string[] texts = fleet.Nodes.Values.All(node => fleet.Membership.Votes(node) && node.RaftAddress.Length == 0)
             ? _published
             :
             [
