@@ -5,7 +5,7 @@ using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.ControlChannel;
 
-/// <summary>What somebody finds who takes a server that does not vote: its files and its memory are searched for what it must not know.</summary>
+/// <summary>What somebody finds who takes a server: its files and its memory are searched for what it must not know.</summary>
 [Platform(Include = "Linux", Reason = "The memory of a process is read through /proc.")]
 [Parallelizable]
 [Long]
@@ -47,6 +47,25 @@ public sealed class SeizedServerTests
         Assert.That(Files(fleet.FolderOf(2)).Exists(part => Holds(part, Encoding.ASCII.GetBytes(Planted))), Is.False, "the domain's key lies on the disk");
         List<byte[]> log = Files(Path.Combine(fleet.FolderOf(1), "data", "raft"));
         Assert.That(log.Exists(part => Holds(part, Encoding.ASCII.GetBytes(chat)) || Holds(part, Encoding.ASCII.GetBytes(Planted))), Is.False, "a secret is in clear in a voter's log");
+    }
+
+    [Test]
+    public async Task Neither_a_founder_nor_an_admitted_voter_has_the_CA_key()
+    {
+        await using GrowingFleet fleet = await GrowingFleet.StartAsync();
+        await fleet.AddAsync(2);
+        ProgramResult admitted = await ProgramRun.RunAsync("admit", "n2", "--authority", fleet.Authority, "--wait");
+        Assert.That(admitted.ExitCode, Is.Zero, string.Join('\n', admitted.Errors));
+
+        string file = Path.Combine(fleet.Authority, "ca.key");
+        byte[] key = KeysOf(file).Single().Bytes;
+        Assert.That(Holds(Encoding.ASCII.GetBytes(string.Concat(File.ReadAllLines(file))), key), Is.True, "the search finds the key");
+        byte[] line = Encoding.ASCII.GetBytes(File.ReadAllLines(file)[2]);
+        foreach (int voter in (int[])[1, 2])
+        {
+            List<byte[]> found = [.. Memory(fleet.RunOf(voter).Pid), .. Files(fleet.FolderOf(voter))];
+            Assert.That(found.Exists(part => Holds(part, key) || Holds(part, line)), Is.False, $"n{voter} has the key");
+        }
     }
 
     // The middle of the Base64 text: what PEM and DER have in common is no secret.
