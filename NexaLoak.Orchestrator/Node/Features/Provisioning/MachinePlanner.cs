@@ -88,6 +88,7 @@ internal static class MachinePlanner
         from node in fleet.Nodes.Values
         let since = LostSince(fleet, node)
         where since != 0 && node.DrainedUnixMs == 0 && !IsSucceeded(fleet, node, since)
+        where !ReplacedServers.HasSuccessor(fleet, node)
         let isCrashed = node.Health == NodeHealth.Crashed
         let isBanned = !isCrashed && fleet.Bans.IsStanding(node)
         let waitMs = Math.Max(plan.ReplaceAfter.TotalMilliseconds, isCrashed ? 0 : SelfRepairMs)
