@@ -49,6 +49,9 @@ internal static class ProbeCommands
     public static bool IsSigned(FleetData fleet, ReportProbe report) =>
         fleet.Bans.Probes.GetValueOrDefault(report.Name) is { } probe && probe.HasSigned(report.Round, report.Signature);
 
+    /// <summary>Whether an agent's round is too far in the future to be accepted.</summary>
+    public static bool IsAhead(ulong round, long nowUnixMs) => round > (ulong)(nowUnixMs / 1000) + MostSecondsAhead;
+
     /// <summary>An agent's round, by whichever server it came.</summary>
     public static Transition Report(FleetData fleet, ReportProbe report, CommandOrigin origin)
     {
@@ -63,7 +66,7 @@ internal static class ProbeCommands
         }
 
         // Rounds only count upwards: one from far ahead would silence the probe until then.
-        if (round.Number > (ulong)(origin.TimeUnixMs / 1000) + MostSecondsAhead)
+        if (IsAhead(round.Number, origin.TimeUnixMs))
         {
             return Transition.Refused(fleet, "The probe's clock is ahead of the fleet's by more than an hour.");
         }

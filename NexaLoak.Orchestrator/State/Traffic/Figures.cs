@@ -19,7 +19,8 @@ internal sealed record Figures(int Online, ulong Day, ulong Week, ulong Month)
     public static Figures Of(ServerTraffic server, long nowUnixMs)
     {
         long hour = nowUnixMs / TimeSpan.MillisecondsPerHour;
-        ulong Since(long hours) => server.Up.Since(hour - hours + 1) + server.Down.Since(hour - hours + 1);
+        ServerTraffic present = server.AsOf(nowUnixMs);
+        ulong Since(long hours) => present.Up.Since(hour - hours + 1) + present.Down.Since(hour - hours + 1);
         return new Figures(
             CountOnline(server, nowUnixMs), Since(TimeSpan.HoursPerDay), Since(WeekDays * TimeSpan.HoursPerDay), Since(ServerTraffic.Hours));
     }
@@ -28,5 +29,10 @@ internal sealed record Figures(int Online, ulong Day, ulong Week, ulong Month)
     public static int CountOnline(ServerTraffic server, long nowUnixMs) => new UserTraffic { SeenUnixMs = server.SeenUnixMs }.IsOnline(nowUnixMs) ? (int)server.Users : 0;
 
     /// <summary>How many servers something has befallen in the past thirty days.</summary>
-    public static ulong Count(History history, long nowUnixMs) => history.Since((nowUnixMs / (TimeSpan.MillisecondsPerDay)) - UserTraffic.MostDays + 1);
+    public static ulong Count(History history, long nowUnixMs) =>
+        Days(history, nowUnixMs).Since((nowUnixMs / TimeSpan.MillisecondsPerDay) - UserTraffic.MostDays + 1);
+
+    /// <summary>A daily history as a reader sees it now.</summary>
+    public static History Days(History history, long nowUnixMs) =>
+        history.AsOf(nowUnixMs / TimeSpan.MillisecondsPerDay, UserTraffic.MostDays);
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Traffic;
@@ -23,13 +24,19 @@ internal sealed record FleetTraffic
     /// <summary>Bans of servers by day.</summary>
     public History Bans { get; init; } = History.None;
 
+    /// <summary>
+    /// Whether the rules are active that guard the counts against wrong clocks, lost reports and compromised servers. Until they are,
+    /// commands must have the effect that they have in earlier versions.
+    /// </summary>
+    public static bool IsGuarded(FleetData fleet) => CommandKinds.IsAgreed(fleet, Command.KindOneofCase.CorrectTimes);
+
     /// <summary>What a server gets to know that does not vote: which of its reports have counted.</summary>
     public FleetTraffic OnlyMark(string server) => Servers.GetValueOrDefault(server) is { } own
         ? None with { Servers = None.Servers.Add(server, ServerTraffic.None with { Epoch = own.Epoch, Number = own.Number }) }
         : None;
 
     /// <summary>The same after a server has left. What has passed through it goes on to count.</summary>
-    public FleetTraffic Without(string server)
+    public FleetTraffic Without(string server, long nowUnixMs, bool isGuarded)
     {
         if (!Servers.TryGetValue(server, out ServerTraffic? leaving))
         {
@@ -37,19 +44,28 @@ internal sealed record FleetTraffic
         }
 
         ServerTraffic gone = Servers.GetValueOrDefault(Gone, ServerTraffic.None);
-        return this with
-        {
-            Servers = Servers.Remove(server).SetItem(Gone, gone with { Up = gone.Up.Add(leaving.Up, ServerTraffic.Hours), Down = gone.Down.Add(leaving.Down, ServerTraffic.Hours) }),
-        };
+        gone = gone with { Up = Sum(gone.Up, leaving.Up), Down = Sum(gone.Down, leaving.Down) };
+        return this with { Servers = Servers.Remove(server).SetItem(Gone, gone) };
+
+        History Sum(History first, History second) => isGuarded
+            ? first.Merge(second, nowUnixMs / TimeSpan.MillisecondsPerHour, ServerTraffic.Hours)
+            : first.Add(second, ServerTraffic.Hours);
     }
 
     /// <summary>A server has crashed, or was banned.</summary>
-    public FleetTraffic With(IncidentKind kind, long timeUnixMs) => kind switch
+    public FleetTraffic With(IncidentKind kind, long timeUnixMs, bool isGuarded)
     {
-        IncidentKind.Crashed => this with { Crashes = Crashes.Add(timeUnixMs / TimeSpan.MillisecondsPerDay, 1, UserTraffic.MostDays) },
-        IncidentKind.Banned => this with { Bans = Bans.Add(timeUnixMs / TimeSpan.MillisecondsPerDay, 1, UserTraffic.MostDays) },
-        _ => this,
-    };
+        long day = timeUnixMs / TimeSpan.MillisecondsPerDay;
+        return kind switch
+        {
+            IncidentKind.Crashed => this with { Crashes = Count(Crashes) },
+            IncidentKind.Banned => this with { Bans = Count(Bans) },
+            _ => this,
+        };
+
+        History Count(History history) =>
+            isGuarded ? history.Record(day, 1, day, UserTraffic.MostDays) : history.Add(day, 1, UserTraffic.MostDays);
+    }
 
     /// <summary>What a snapshot holds of it; <c>null</c> for <see cref="None"/>.</summary>
     public TrafficRecord? ToRecord() => Servers.IsEmpty && Users.IsEmpty && Crashes == History.None && Bans == History.None ? null : new TrafficRecord

@@ -11,6 +11,15 @@ internal sealed record History(long Newest, ImmutableArray<ulong> Counts)
     /// <summary>Before the first one.</summary>
     public static History None { get; } = new(0, []);
 
+    /// <summary>
+    /// The counts that a jump in time has moved out of the window, in ascending order. They return with the time, and are dropped only
+    /// when more hours or days have a count than are kept.
+    /// </summary>
+    public ImmutableArray<HistorySlot> Outside { get; init; } = [];
+
+    private IEnumerable<HistorySlot> Slots =>
+        Counts.Select((count, place) => new HistorySlot(Newest - place, count)).Where(slot => slot.Count > 0).Concat(Outside);
+
     /// <summary>Counts more at an hour or day.</summary>
     /// <param name="at">Its number.</param>
     /// <param name="count">How much.</param>
@@ -32,7 +41,39 @@ internal sealed record History(long Newest, ImmutableArray<ulong> Counts)
         }
 
         counts[place] += count;
-        return new History(newest, [.. counts]);
+        return this with { Newest = newest, Counts = [.. counts] };
+    }
+
+    /// <summary>Like <see cref="Add(long, ulong, int)"/>, but a wrong time neither erases counts nor keeps later ones out.</summary>
+    /// <param name="at">The number of the hour or day.</param>
+    /// <param name="count">How much.</param>
+    /// <param name="now">The number of the present hour or day.</param>
+    /// <param name="length">How many are kept.</param>
+    public History Record(long at, ulong count, long now, int length) =>
+        count == 0 ? this
+        : at > Newest ? Of(Slots.Append(new HistorySlot(at, count)), at, length)
+        : Newest > now && at <= Newest - length ? Of(Slots.Append(new HistorySlot(at, count)), now, length)
+        : Add(at, count, length);
+
+    /// <summary>Both together, without erasing either if they are far apart.</summary>
+    public History Merge(History other, long now, int length) => other.Counts.IsEmpty ? this : Of(Slots.Concat(other.Slots), now, length);
+
+    /// <summary>The history as a reader sees it at an hour or day: nothing later, and all that is recent.</summary>
+    public History AsOf(long now, int length) =>
+        Newest > now || Outside.Any(slot => slot.At <= now && slot.At > now - length) ? Of(Slots, now, length) : this;
+
+    /// <summary>Takes back an amount whose hours or days are not known, from the largest counts first.</summary>
+    public History Without(ulong amount, int length)
+    {
+        List<HistorySlot> left = [];
+        foreach (HistorySlot slot in Slots.OrderByDescending(slot => slot.Count))
+        {
+            ulong taken = Math.Min(amount, slot.Count);
+            amount -= taken;
+            left.Add(slot with { Count = slot.Count - taken });
+        }
+
+        return left.Count == 0 ? this : Of(left.Where(slot => slot.Count > 0), Newest, length);
     }
 
     /// <summary>Both together.</summary>
@@ -51,8 +92,48 @@ internal sealed record History(long Newest, ImmutableArray<ulong> Counts)
     }
 
     /// <summary>What a snapshot holds of it; <c>null</c> for <see cref="None"/>.</summary>
-    public HistoryRecord? ToRecord() => Counts.IsEmpty ? null : new HistoryRecord { Newest = Newest, Counts = { Counts } };
+    public HistoryRecord? ToRecord() => Counts.IsEmpty ? null : new HistoryRecord
+    {
+        Newest = Newest,
+        Counts = { Counts },
+        Outside = { Outside.Select(slot => slot.At) },
+        OutsideCounts = { Outside.Select(slot => slot.Count) },
+    };
 
     /// <summary>What <see cref="ToRecord"/> was called on.</summary>
-    public static History From(HistoryRecord? record) => record is null ? None : new History(record.Newest, [.. record.Counts]);
+    public static History From(HistoryRecord? record) => record is null ? None : new History(record.Newest, [.. record.Counts])
+    {
+        Outside = [.. record.Outside.Select((at, place) => new HistorySlot(at, record.OutsideCounts[place]))],
+    };
+
+    // The window ends at the given hour or day. Of the rest, the nearest counts are kept.
+    private static History Of(IEnumerable<HistorySlot> slots, long newest, int length)
+    {
+        ulong[] counts = new ulong[length];
+        (int used, int room) = (1, length);
+        List<HistorySlot> outside = [];
+        foreach (HistorySlot slot in slots.OrderBy(slot => slot.At))
+        {
+            long place = newest - slot.At;
+            if (place >= 0 && place < length)
+            {
+                room -= counts[place] == 0 ? 1 : 0;
+                counts[place] += slot.Count;
+                used = Math.Max(used, (int)place + 1);
+            }
+            else if (outside is [.., var last] && last.At == slot.At)
+            {
+                outside[^1] = last with { Count = last.Count + slot.Count };
+            }
+            else
+            {
+                outside.Add(slot);
+            }
+        }
+
+        return new History(newest, [.. counts.AsSpan(0, used)])
+        {
+            Outside = [.. outside.OrderBy(slot => Math.Abs(newest - slot.At)).Take(room).OrderBy(slot => slot.At)],
+        };
+    }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
@@ -11,9 +12,10 @@ internal static class TrafficCommands
     /// <summary>Users that one report names at most, each hour for itself.</summary>
     public const int MostUsers = 5_000;
 
-    private const int MostParts = 1_000;
+    /// <summary>Hours that one report names at most.</summary>
+    public const int MostParts = 1_000;
 
-    /// <summary>A server tells what has passed. One report after the other counts, and each once.</summary>
+    /// <summary>A server tells what has passed. Each report counts once.</summary>
     public static Transition Report(FleetData fleet, ReportTraffic report, CommandOrigin origin)
     {
         if (fleet.NodeByRaftId(origin.Proposer) is not { } node)
@@ -21,8 +23,9 @@ internal static class TrafficCommands
             return Transition.Refused(fleet, $"No node with Raft id {origin.Proposer} is registered.");
         }
 
+        bool isGuarded = FleetTraffic.IsGuarded(fleet);
         ServerTraffic server = fleet.Traffic.Servers.GetValueOrDefault(node.Name, ServerTraffic.None);
-        if (!server.IsNext(report.Epoch, report.Number))
+        if (!(isGuarded ? server.IsNew(report.Epoch, report.Number) : server.IsNext(report.Epoch, report.Number)))
         {
             return Transition.Refused(fleet, "The report has counted already, or one before it has not.");
         }
@@ -33,25 +36,50 @@ internal static class TrafficCommands
             return Transition.Refused(fleet, "The report names too many users or hours, or not what each of them has sent and received.");
         }
 
-        // A clock that is ahead would push out all that the others count.
-        long now = origin.TimeUnixMs / TimeSpan.MillisecondsPerHour;
+        if (isGuarded && SeizedTraffic.IsSeized(fleet, node))
+        {
+            return Transition.Refused(fleet, $"{node.Name} was removed as compromised.");
+        }
+
+        // A rejected report uses up its number, or the server would repeat it and nothing after it would count.
+        server = server with { Epoch = report.Epoch, Number = report.Number };
+        if ((isGuarded ? TrafficBudget.Spend(node, server, report, origin.TimeUnixMs) : 0) is not { } budget)
+        {
+            server = server with { RejectedUnixMs = origin.TimeUnixMs };
+            FleetTraffic traffic = fleet.Traffic with { Servers = fleet.Traffic.Servers.SetItem(node.Name, server) };
+            return Transition.Accepted(fleet with { Traffic = traffic });
+        }
+
+        return Transition.Accepted(Count(fleet, node, server with { BudgetFromUnixMs = budget }, report, origin.TimeUnixMs));
+    }
+
+    private static FleetData Count(FleetData fleet, FleetNode node, ServerTraffic server, ReportTraffic report, long nowUnixMs)
+    {
+        long now = nowUnixMs / TimeSpan.MillisecondsPerHour;
         ImmutableSortedDictionary<ulong, UserTraffic>.Builder users = fleet.Traffic.Users.ToBuilder();
         Dictionary<ulong, FleetUser> known = fleet.Users.Users.Values.ToDictionary(user => user.Number);
         var named = new HashSet<ulong>();
         bool activates = CommandKinds.IsAgreed(fleet, Command.KindOneofCase.PatchUser);
+        bool isGuarded = FleetTraffic.IsGuarded(fleet);
         foreach (TrafficPart part in report.Parts)
         {
+            // A clock that is ahead would push out all that the others count.
             long hour = Math.Min(part.Hour, now);
-            server = server with { Up = server.Up.Add(hour, part.Up, ServerTraffic.Hours), Down = server.Down.Add(hour, part.Down, ServerTraffic.Hours) };
+            server = server with { Up = Add(server.Up, hour, part.Up), Down = Add(server.Down, hour, part.Down) };
             ulong number = 0;
             for (int i = 0; i < part.Users.Count; i++)
             {
                 number += part.Users[i];
                 if (known.TryGetValue(number, out FleetUser? user))
                 {
-                    users[number] = Count(users.GetValueOrDefault(number, UserTraffic.None), user, hour, part.UsersUp[i], part.UsersDown[i], origin.TimeUnixMs);
+                    var passed = new UsageShare(node.RaftId, part.UsersUp[i], part.UsersDown[i]);
+                    UserTraffic counted = users.GetValueOrDefault(number, UserTraffic.None);
+                    counted = hour == now ? counted with { SeenUnixMs = nowUnixMs } : counted;
+                    users[number] = isGuarded
+                        ? Count(counted, user, hour, passed, nowUnixMs)
+                        : CountUnguarded(counted, user, hour, passed, nowUnixMs);
                     named.Add(number);
-                    known[number] = activates && (part.UsersUp[i] > 0 || part.UsersDown[i] > 0) ? user.Activated(origin.TimeUnixMs) : user;
+                    known[number] = activates && (passed.Up > 0 || passed.Down > 0) ? user.Activated(nowUnixMs) : user;
                 }
             }
         }
@@ -59,34 +87,51 @@ internal static class TrafficCommands
         FleetTraffic traffic = fleet.Traffic with
         {
             Users = users.ToImmutable(),
-            Servers = fleet.Traffic.Servers.SetItem(node.Name, server with { Epoch = report.Epoch, Number = report.Number, Users = (uint)named.Count, SeenUnixMs = origin.TimeUnixMs }),
+            Servers = fleet.Traffic.Servers.SetItem(node.Name, server with { Users = (uint)named.Count, SeenUnixMs = nowUnixMs }),
         };
         KeyValuePair<string, FleetUser>[] judged =
         [
-            .. named.Select(number => Quota.Judge(known[number], traffic, origin.TimeUnixMs))
+            .. named.Select(number => Quota.Judge(known[number], traffic, nowUnixMs))
                 .Where(user => user != fleet.Users.Users[user.Name]).Select(user => KeyValuePair.Create(user.Name, user)),
         ];
-        return Transition.Accepted(fleet with
+        return fleet with
         {
             Traffic = traffic,
             Pools = fleet.Pools.Arrived(node.Name, named),
             Users = judged.Length == 0 ? fleet.Users : fleet.Users with { Users = fleet.Users.Users.SetItems(judged) },
-        });
+        };
+
+        History Add(History history, long hour, ulong count) =>
+            isGuarded ? history.Record(hour, count, now, ServerTraffic.Hours) : history.Add(hour, count, ServerTraffic.Hours);
     }
 
-    private static UserTraffic Count(UserTraffic before, FleetUser user, long hour, ulong up, ulong down, long nowUnixMs)
+    private static UserTraffic Count(UserTraffic before, FleetUser user, long hour, UsageShare passed, long nowUnixMs)
+    {
+        long today = nowUnixMs / TimeSpan.MillisecondsPerDay;
+        UserTraffic counted = before with
+        {
+            Days = before.Days.Record(hour / TimeSpan.HoursPerDay, passed.Up + passed.Down, today, UserTraffic.MostDays),
+        };
+
+        // Traffic from before a reset does not count. A reset in the future comes from a wrong clock, and must not stop the counting.
+        long endUnixMs = Math.Min(nowUnixMs, ((hour + 1) * TimeSpan.MillisecondsPerHour) - 1);
+        long period = Quota.PeriodAt(user, endUnixMs);
+        return endUnixMs < user.CountedFromUnixMs && user.CountedFromUnixMs <= nowUnixMs
+            ? counted
+            : counted.Add(period, isPresent: period == Quota.PeriodAt(user, nowUnixMs), passed);
+    }
+
+    private static UserTraffic CountUnguarded(UserTraffic before, FleetUser user, long hour, UsageShare passed, long nowUnixMs)
     {
         long period = Quota.PeriodAt(user, nowUnixMs);
-        UserTraffic counted = before.PeriodUnixMs == period ? before : before with { PeriodUnixMs = period, Up = 0, Down = 0 };
+        Usage usage = before.In(period) ?? new Usage(period, 0, 0);
 
         // What a server tells that was cut off for long may belong to a period that is over.
         bool isOfPeriod = (hour + 1) * TimeSpan.MillisecondsPerHour > period;
-        return counted with
+        return before with
         {
-            SeenUnixMs = hour == nowUnixMs / TimeSpan.MillisecondsPerHour ? nowUnixMs : before.SeenUnixMs,
-            Up = counted.Up + (isOfPeriod ? up : 0),
-            Down = counted.Down + (isOfPeriod ? down : 0),
-            Days = counted.Days.Add(hour / TimeSpan.HoursPerDay, up + down, UserTraffic.MostDays),
+            Latest = isOfPeriod ? usage with { Up = usage.Up + passed.Up, Down = usage.Down + passed.Down } : usage,
+            Days = before.Days.Add(hour / TimeSpan.HoursPerDay, passed.Up + passed.Down, UserTraffic.MostDays),
         };
     }
 }

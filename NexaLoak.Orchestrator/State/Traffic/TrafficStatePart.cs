@@ -16,6 +16,6 @@ internal sealed class TrafficStatePart : IStatePart
     public FleetData RemoveServer(FleetData fleet, FleetNode node, CommandOrigin origin) =>
         fleet with
         {
-            Traffic = fleet.Traffic.Without(node.Name),
+            Traffic = fleet.Traffic.Without(node.Name, origin.TimeUnixMs, FleetTraffic.IsGuarded(fleet)),
         };
 }

@@ -16,27 +16,69 @@ internal sealed record UserTraffic
     /// <summary>When a server last told of anything, in milliseconds since 1970-01-01 UTC.</summary>
     public long SeenUnixMs { get; init; }
 
-    /// <summary>Since when the two counts below go on.</summary>
-    public long PeriodUnixMs { get; init; }
+    /// <summary>The usage of the period that was counted in last.</summary>
+    public Usage Latest { get; init; } = Usage.None;
 
-    /// <summary>Bytes sent in the period.</summary>
-    public ulong Up { get; init; }
-
-    /// <summary>Bytes received in the period.</summary>
-    public ulong Down { get; init; }
+    /// <summary>That of the period which was counted in before, so that nothing is lost if the time turns out to be wrong.</summary>
+    public Usage? Other { get; init; }
 
     /// <summary>Both together, by day.</summary>
     public History Days { get; init; } = History.None;
 
     /// <summary>Whether the user is connected and does something.</summary>
-    public bool IsOnline(long nowUnixMs) => SeenUnixMs != 0 && nowUnixMs - SeenUnixMs < OnlineMs;
+    public bool IsOnline(long nowUnixMs) => SeenUnixMs != 0 && Math.Abs(nowUnixMs - SeenUnixMs) < OnlineMs;
+
+    /// <summary>The usage of a period; <c>null</c> if nothing was counted in it.</summary>
+    public Usage? In(long periodUnixMs) =>
+        Latest.PeriodUnixMs == periodUnixMs ? Latest
+        : Other?.PeriodUnixMs == periodUnixMs ? Other
+        : null;
+
+    /// <summary>Counts a server's report in a period.</summary>
+    /// <param name="periodUnixMs">The period in which the traffic passed.</param>
+    /// <param name="isPresent">Whether that is the present one. A late report displaces no later period.</param>
+    /// <param name="report">The server, and what it reported.</param>
+    public UserTraffic Add(long periodUnixMs, bool isPresent, UsageShare report)
+    {
+        Usage usage = (In(periodUnixMs) ?? new Usage(periodUnixMs, 0, 0)).Add(report.Server, report.Up, report.Down);
+        Usage? displaced = Latest.Up + Latest.Down > 0 ? Latest : null;
+        return Latest.PeriodUnixMs == periodUnixMs ? this with { Latest = usage }
+            : isPresent || periodUnixMs > Latest.PeriodUnixMs ? this with { Latest = usage, Other = displaced }
+            : Other?.PeriodUnixMs == periodUnixMs ? this with { Other = usage }
+            : this;
+    }
+
+    /// <summary>The traffic without a server's shares.</summary>
+    public UserTraffic Without(ulong server)
+    {
+        (UsageShare? latest, UsageShare? other) = (Latest.ShareOf(server), Other?.ShareOf(server));
+        ulong bytes = (latest?.Up + latest?.Down ?? 0) + (other?.Up + other?.Down ?? 0);
+        return bytes == 0
+            ? this
+            : this with { Latest = Latest.Without(server), Other = Other?.Without(server), Days = Days.Without(bytes, MostDays) };
+    }
 
     /// <summary>What a snapshot holds of it.</summary>
-    public UserTrafficRecord ToRecord(ulong user) => new() { User = user, SeenUnixMs = SeenUnixMs, PeriodUnixMs = PeriodUnixMs, Up = Up, Down = Down, Days = Days.ToRecord() };
+    public UserTrafficRecord ToRecord(ulong user) => new()
+    {
+        User = user,
+        SeenUnixMs = SeenUnixMs,
+        PeriodUnixMs = Latest.PeriodUnixMs,
+        Up = Latest.Up,
+        Down = Latest.Down,
+        Days = Days.ToRecord(),
+        Shares = { Latest.ShareRecords() },
+        Other = Other is null
+            ? null
+            : new UsageRecord { PeriodUnixMs = Other.PeriodUnixMs, Up = Other.Up, Down = Other.Down, Shares = { Other.ShareRecords() } },
+    };
 
     /// <summary>What <see cref="ToRecord"/> was called on.</summary>
     public static UserTraffic From(UserTrafficRecord record) => new()
     {
-        SeenUnixMs = record.SeenUnixMs, PeriodUnixMs = record.PeriodUnixMs, Up = record.Up, Down = record.Down, Days = History.From(record.Days),
+        SeenUnixMs = record.SeenUnixMs,
+        Latest = Usage.From(record.PeriodUnixMs, record.Up, record.Down, record.Shares),
+        Other = record.Other is { } other ? Usage.From(other.PeriodUnixMs, other.Up, other.Down, other.Shares) : null,
+        Days = History.From(record.Days),
     };
 }

@@ -79,7 +79,7 @@ public sealed class TrafficSumTests
 
             way.ForEach(late => Deliver(state, late));
             UserTraffic counted = state.View.Fleet.Traffic.Users.GetValueOrDefault(1UL, UserTraffic.None);
-            return counted.Up + counted.Down == sum && counted.Days.Since(0) == sum;
+            return counted.Latest.Up + counted.Latest.Down == sum && counted.Days.Since(0) == sum;
         }).Check(Config.QuickThrowOnFailure.WithMaxTest(300).WithEndSize(100).WithReplay(21, 7));
 
     [Test]
@@ -95,7 +95,7 @@ public sealed class TrafficSumTests
         older.Add(Hour, [(1, 10, 0)]);
         Deliver(state, (0, older.Next(Counted(state, 0))!));
 
-        Assert.That(state.View.Fleet.Traffic.Users[1].Up, Is.EqualTo(11));
+        Assert.That(state.View.Fleet.Traffic.Users[1].Latest.Up, Is.EqualTo(11));
     }
 
     [Test]
@@ -116,7 +116,7 @@ public sealed class TrafficSumTests
             Deliver(state, (0, again));
         }
 
-        Assert.That(state.View.Fleet.Traffic.Users[1].Up, Is.EqualTo(11));
+        Assert.That(state.View.Fleet.Traffic.Users[1].Latest.Up, Is.EqualTo(11));
     }
 
     [Test]
@@ -140,14 +140,15 @@ public sealed class TrafficSumTests
     }
 
     [Test]
-    public void What_has_passed_through_a_server_that_has_left_goes_on_to_count()
+    public void What_has_passed_through_a_server_that_has_left_goes_on_to_count([Values] bool isGuarded)
     {
         History one = History.None.Add(100, 1, 10).Add(95, 2, 10).Add(80, 4, 10);
         FleetTraffic traffic = FleetTraffic.None with { Servers = FleetTraffic.None.Servers.Add("a", ServerTraffic.None with { Up = one }).Add("b", ServerTraffic.None with { Down = one }) };
 
         Assert.That(one.Counts, Is.EqualTo([1UL, 0UL, 0UL, 0UL, 0UL, 2UL]));
         Assert.That(one.Add(107, 8, 10).Counts, Is.EqualTo([8UL, 0UL, 0UL, 0UL, 0UL, 0UL, 0UL, 1UL, 0UL, 0UL]));
-        Assert.That(traffic.Without("a").Without("b").Servers.Values.Single() is var gone && gone.Up.Since(0) == 3 && gone.Down.Since(0) == 3, Is.True);
+        FleetTraffic left = traffic.Without("a", 100 * 3_600_000, isGuarded).Without("b", 100 * 3_600_000, isGuarded);
+        Assert.That(left.Servers.Values.Single() is var gone && gone.Up.Since(0) == 3 && gone.Down.Since(0) == 3, Is.True);
     }
 
     private static ServerTraffic Counted(FleetState state, int server) => state.View.Fleet.Traffic.Servers.GetValueOrDefault($"n{server + 1}", ServerTraffic.None);

@@ -11,8 +11,8 @@ using Raft.Core.Node;
 namespace NexaLoak.Orchestrator.Features.Bans;
 
 /// <summary>
-/// While this node leads, has the observers look at the servers round by round, and replicates what they found. Rounds are numbered by the time, so that one which two
-/// leaders tell of counts once.
+/// While this node leads, has the observers look at the servers round by round, and replicates what they found.
+/// Rounds are paced by the monotonic clock, and numbered after the observer's last one, so neither a wrong clock nor another interval stops them.
 /// </summary>
 internal sealed partial class ReachRounds(
     IRaft raft, FleetState state, FleetProposer proposer, ObservationPlanReader plan, ConnectionSource connections,
@@ -25,7 +25,7 @@ internal sealed partial class ReachRounds(
     private readonly ConcurrentDictionary<string, bool> _silent = new(StringComparer.Ordinal);
 
     // One task per source, so that a slow source does not delay the others.
-    private readonly Dictionary<string, (ulong Round, Task Looking)> _running = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (TimeSpan Begun, Task Looking)> _running = new(StringComparer.Ordinal);
 
     /// <inheritdoc/>
     protected override Trigger Trigger => Trigger.Every(Interval);
@@ -35,14 +35,16 @@ internal sealed partial class ReachRounds(
     {
         ObservationPlan now = plan.Current;
         await ForgetOthersAsync(now, term, lost).ConfigureAwait(false);
-        ulong round = (ulong)(proposer.NowUnixMs / (long)now.Every.TotalMilliseconds);
+        TimeSpan uptime = Time.GetElapsedTime(0);
         foreach (IReachSource source in now.Sources.Append(connections))
         {
-            (ulong last, Task looking) = _running.GetValueOrDefault(source.Name, (Round: 0UL, Looking: Task.CompletedTask));
-            if (looking.IsCompleted && last < round && CommandKinds.IsAgreed(state.View.Fleet, Command.KindOneofCase.ReportReach))
+            bool isDue = _running.TryGetValue(source.Name, out (TimeSpan Begun, Task Looking) last)
+                ? last.Looking.IsCompleted && last.Begun.Ticks / now.Every.Ticks < uptime.Ticks / now.Every.Ticks
+                : !HasJustReported(source, now.Every);
+            if (isDue && CommandKinds.IsAgreed(state.View.Fleet, Command.KindOneofCase.ReportReach))
             {
-                await looking.ConfigureAwait(false);
-                _running[source.Name] = (round, LookAsync(source, round, term, lost));
+                await (last.Looking ?? Task.CompletedTask).ConfigureAwait(false);
+                _running[source.Name] = (uptime, LookAsync(source, term, lost));
             }
         }
     }
@@ -54,6 +56,11 @@ internal sealed partial class ReachRounds(
         _running.Clear();
     }
 
+    // A new leader waits for the rest of the interval, so that a series of elections does not count as several rounds.
+    private bool HasJustReported(IReachSource source, TimeSpan every) => state.View.Fleet.Bans.Observers.Any(observer =>
+        (observer.Key == source.Name || observer.Key.StartsWith($"{source.Name}/", StringComparison.Ordinal))
+        && Math.Abs(proposer.NowUnixMs - observer.Value.SeenUnixMs) < every.TotalMilliseconds);
+
     private async Task ForgetOthersAsync(ObservationPlan now, ulong term, CancellationToken lost)
     {
         FleetData fleet = state.View.Fleet;
@@ -64,7 +71,7 @@ internal sealed partial class ReachRounds(
         }
     }
 
-    private async Task LookAsync(IReachSource source, ulong number, ulong term, CancellationToken lost)
+    private async Task LookAsync(IReachSource source, ulong term, CancellationToken lost)
     {
         string page = port.IsTls ? state.View.Fleet.Bans.Page : "";
 
@@ -89,7 +96,7 @@ internal sealed partial class ReachRounds(
                 Source = source.Kind,
                 Network = round.Network,
                 Country = round.Country,
-                Round = number,
+                Round = (known?.Round ?? 0) + 1,
                 ReachesSome = round.IsPartial || round.Sights.Any(sight => sight.Reach == ReachClass.Ok),
                 Sights = { round.Sights.Where(sight => IsNews(known, sight)) },
             };

@@ -73,6 +73,12 @@ internal sealed class TrafficBook
                 Save();
             }
 
+            if (counted.Epoch == _epoch && counted.Number > _number)
+            {
+                // An old copy of the same book. Reports with the numbers in between would pass for counted.
+                _number = counted.Number;
+            }
+
             if (_sent is null && _open.Count > 0)
             {
                 _sent = Renumber(new ReportTraffic { Parts = { Take() } });
@@ -93,7 +99,7 @@ internal sealed class TrafficBook
     private IEnumerable<TrafficPart> Take()
     {
         int room = TrafficCommands.MostUsers;
-        while (room > 0 && _open.Count > 0)
+        for (int parts = 0; parts < TrafficCommands.MostParts && room > 0 && _open.Count > 0; parts++)
         {
             (uint hour, TrafficHour open) = _open.First();
             yield return open.Take(hour, ref room);

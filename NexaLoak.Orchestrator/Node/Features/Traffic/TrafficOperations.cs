@@ -39,7 +39,10 @@ internal static class TrafficOperations
             request,
             fleet.Users.Users.Values.Where(user => fleet.Traffic.Users.ContainsKey(user.Number)),
             user => user.Name,
-            user => new UserTrafficResponse(user.Name, ToSeries(fleet.Traffic.Users[user.Number].Days, TimeSpan.MillisecondsPerDay))
+            user => new UserTrafficResponse(
+                user.Name,
+                ToSeries(Figures.Days(fleet.Traffic.Users[user.Number].Days, context.NowUnixMs), TimeSpan.MillisecondsPerDay)
+            )
         );
     }
 
@@ -52,8 +55,8 @@ internal static class TrafficOperations
                 .. traffic.Servers.Select(server => new ServerTrafficHistory(
                     server.Key.NullIfEmpty(),
                     ToTotals(Figures.Of(server.Value, nowUnixMs)),
-                    ToSeries(server.Value.Up, TimeSpan.MillisecondsPerHour),
-                    ToSeries(server.Value.Down, TimeSpan.MillisecondsPerHour)
+                    ToSeries(server.Value.AsOf(nowUnixMs).Up, TimeSpan.MillisecondsPerHour),
+                    ToSeries(server.Value.AsOf(nowUnixMs).Down, TimeSpan.MillisecondsPerHour)
                 )),
             ]
         );

@@ -37,13 +37,13 @@ internal static class TrafficText
         ["servers"] = new JsonArray([.. fleet.Traffic.Servers.Select(server => (JsonNode)new JsonObject
         {
             ["name"] = server.Key.Length == 0 ? null : server.Key,
-            ["sent"] = Counts(server.Value.Up, TimeSpan.MillisecondsPerHour),
-            ["received"] = Counts(server.Value.Down, TimeSpan.MillisecondsPerHour),
+            ["sent"] = Counts(server.Value.AsOf(nowUnixMs).Up, TimeSpan.MillisecondsPerHour),
+            ["received"] = Counts(server.Value.AsOf(nowUnixMs).Down, TimeSpan.MillisecondsPerHour),
         })]),
         ["users"] = new JsonArray([.. fleet.Users.Users.Values.Where(user => fleet.Traffic.Users.ContainsKey(user.Number)).Select(user => (JsonNode)new JsonObject
         {
             ["name"] = user.Name,
-            ["days"] = Counts(fleet.Traffic.Users[user.Number].Days, TimeSpan.MillisecondsPerDay),
+            ["days"] = Counts(Figures.Days(fleet.Traffic.Users[user.Number].Days, nowUnixMs), TimeSpan.MillisecondsPerDay),
         })]),
     };
 

@@ -14,6 +14,7 @@ internal sealed partial class RunningUsers(VpnSettings settings, VpnSite site, I
     private const int AtOnce = 64;
 
     private FleetUsers? _done;
+    private long _doneAtUnixMs;
     private long _doneUntilUnixMs;
     private string _told = "";
 
@@ -24,7 +25,8 @@ internal sealed partial class RunningUsers(VpnSettings settings, VpnSite site, I
     public async Task FollowAsync(FleetUsers users, CancellationToken stopping)
     {
         long now = time.GetUtcNow().ToUnixTimeMilliseconds();
-        if (site.UsersSocket.Length == 0 || !File.Exists(host.File) || (ReferenceEquals(users, _done) && now < _doneUntilUnixMs))
+        bool isCurrent = ReferenceEquals(users, _done) && now >= _doneAtUnixMs && now < _doneUntilUnixMs;
+        if (site.UsersSocket.Length == 0 || !File.Exists(host.File) || isCurrent)
         {
             return;
         }
@@ -40,7 +42,7 @@ internal sealed partial class RunningUsers(VpnSettings settings, VpnSite site, I
                 await ChangeAsync(changes, UserLists.Write(root, served), stopping);
             }
 
-            (_done, _doneUntilUnixMs) = (users, users.NextChange(now));
+            (_done, _doneAtUnixMs, _doneUntilUnixMs) = (users, now, users.NextChange(now));
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException or InvalidOperationException or OperatorException)
         {

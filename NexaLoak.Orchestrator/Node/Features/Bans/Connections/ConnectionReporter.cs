@@ -30,7 +30,8 @@ internal sealed partial class ConnectionReporter(
     {
         try
         {
-            _census.Add(TcpTable.Read(port).Where(connection => !IsLedHere(connection.Remote.Address)), proposer.NowUnixMs);
+            long uptimeMs = (long)Time.GetElapsedTime(0).TotalMilliseconds;
+            _census.Add(TcpTable.Read(port).Where(connection => !IsLedHere(connection.Remote.Address)), uptimeMs);
             _isUnable = false;
         }
         catch (Exception error) when (error is Win32Exception or InvalidDataException)

@@ -1,0 +1,14 @@
+using NexaLoak.Orchestrator.Hosting;
+
+namespace NexaLoak.Orchestrator.Features.Clock;
+
+/// <summary>One time for the whole fleet.</summary>
+internal sealed class ClockModule : IFeatureModule
+{
+    /// <inheritdoc/>
+    public void AddServices(NodeBuilder node)
+    {
+        node.OnEveryNode(services => services.AddController<ClockSynchronizer>());
+        node.OnVoters(services => services.AddController<TimeCorrector>());
+    }
+}
