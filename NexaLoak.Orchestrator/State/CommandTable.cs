@@ -2,6 +2,7 @@ using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Fleet.Alerts;
 using NexaLoak.Orchestrator.Fleet.Announcements;
 using NexaLoak.Orchestrator.Fleet.Bans;
+using NexaLoak.Orchestrator.Fleet.Clock;
 using NexaLoak.Orchestrator.Fleet.Countries;
 using NexaLoak.Orchestrator.Fleet.Dns;
 using NexaLoak.Orchestrator.Fleet.Dns.Operations;
@@ -31,6 +32,7 @@ internal static class CommandTable
         AlertCommandTable.Rows,
         AnnouncementCommandTable.Rows,
         BanCommandTable.Rows,
+        ClockCommandTable.Rows,
         DomainCommandTable.Rows,
         HealthCommandTable.Rows,
         MachineCommandTable.Rows,

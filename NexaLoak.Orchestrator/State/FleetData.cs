@@ -145,7 +145,7 @@ internal sealed partial record FleetData
         {
             Incidents = incidents.Count > FleetLimits.Incidents ? incidents.RemoveAt(0) : incidents,
             IncidentsSeen = number,
-            Traffic = CommandKinds.IsAgreed(this, Command.KindOneofCase.ReportTraffic) ? Traffic.With(kind, timeUnixMs) : Traffic,
+            Traffic = CommandKinds.IsAgreed(this, Command.KindOneofCase.ReportTraffic) ? Traffic.With(kind, timeUnixMs, FleetTraffic.IsGuarded(this)) : Traffic,
         };
     }
 }

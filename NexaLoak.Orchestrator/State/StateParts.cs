@@ -2,6 +2,7 @@ using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Fleet.Alerts;
 using NexaLoak.Orchestrator.Fleet.Announcements;
 using NexaLoak.Orchestrator.Fleet.Bans;
+using NexaLoak.Orchestrator.Fleet.Clock;
 using NexaLoak.Orchestrator.Fleet.Countries;
 using NexaLoak.Orchestrator.Fleet.Dns;
 using NexaLoak.Orchestrator.Fleet.Health;
@@ -28,6 +29,7 @@ internal static class StateParts
         new AlertsStatePart(),
         new AnnouncementsStatePart(),
         new BansStatePart(),
+        new ClockStatePart(),
         new CountriesStatePart(),
         new DnsStatePart(),
         new HealthStatePart(),

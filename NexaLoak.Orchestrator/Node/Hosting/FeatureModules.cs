@@ -5,6 +5,7 @@ using NexaLoak.Orchestrator.Features.Announcements;
 using NexaLoak.Orchestrator.Features.Backups;
 using NexaLoak.Orchestrator.Features.Bans;
 using NexaLoak.Orchestrator.Features.Certificates;
+using NexaLoak.Orchestrator.Features.Clock;
 using NexaLoak.Orchestrator.Features.ControlChannel;
 using NexaLoak.Orchestrator.Features.Countries;
 using NexaLoak.Orchestrator.Features.Dns;
@@ -36,6 +37,7 @@ internal static class FeatureModules
         new BackupsModule(),
         new BansModule(),
         new CertificatesModule(),
+        new ClockModule(),
         new CompatibilityModule(),
         new ControlChannelModule(),
         new CountriesModule(),

@@ -29,12 +29,13 @@ internal static partial class NodeServices
     private static readonly TimeSpan ShutdownTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>Builds the node for its current role. Nothing is opened yet.</summary>
-    public static WebApplication Build(NodeConfiguration configuration, Standing standing, LogFormat logFormat)
+    public static WebApplication Build(NodeConfiguration configuration, Standing standing, LogFormat logFormat, TimeProvider? system = null)
     {
         // An empty builder: nothing but the configuration file decides how a node behaves, not even an environment variable.
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         var node = new NodeBuilder(configuration, standing.Votes);
-        var log = new RecentLog(TimeProvider.System);
+        var clock = new FleetClock(system ?? TimeProvider.System);
+        var log = new RecentLog(clock);
         NodeLogging.Configure(builder.Logging, logFormat, configuration.LogLevel);
         builder.Logging.AddProvider(log);
 
@@ -44,7 +45,7 @@ internal static partial class NodeServices
             AddRaft(builder.Services, configuration);
         }
 
-        AddRuntime(builder.Services.AddSingleton(standing).AddSingleton(log), configuration, node.IsVoter);
+        AddRuntime(builder.Services.AddSingleton(standing).AddSingleton(log).AddFleetClock(clock), configuration, node.IsVoter);
         foreach (IFeatureModule module in FeatureModules.All)
         {
             module.AddServices(node);
@@ -109,7 +110,6 @@ internal static partial class NodeServices
 
     private static void AddRuntime(IServiceCollection services, NodeConfiguration configuration, bool isVoter) => services
         .AddSingleton(configuration)
-        .AddSingleton(TimeProvider.System)
         .AddRoutingCore()
         .AddSystemdNews()
         .Configure<HostOptions>(options => options.ShutdownTimeout = ShutdownTimeout)

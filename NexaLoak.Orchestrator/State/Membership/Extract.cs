@@ -37,6 +37,7 @@ internal static class Extract
             Machines = Rented(fleet.Machines.Of(name)),
             Users = fleet.Users.Nameless,
             Devices = fleet.Devices.OnlyRefused,
+            ClockSkews = FleetData.Empty.ClockSkews.AddRange(fleet.ClockSkews.Where(skew => skew.Key == name)),
             Traffic = fleet.Traffic.OnlyMark(name),
             Engine = FleetEngine.None with { Name = fleet.Engine.On(name), Offers = FleetEngine.None.Offers.AddRange(fleet.Engine.Offers.Where(offer => offer.Key == name)) },
             Relays = fleet.Relays.Of(name),

@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Membership;
@@ -51,7 +52,7 @@ internal static class LeaveCommands
             RemovalDueUnixMs = node.RemovalDueUnixMs == 0 ? due : Math.Min(due, node.RemovalDueUnixMs),
         };
         FleetData next = fleet with { Nodes = fleet.Nodes.SetItem(node.Name, leaving) };
-        return Transition.Accepted(remove.IsSeized ? LockOut(next, node, origin) : next);
+        return Transition.Accepted(remove.IsSeized ? SeizedTraffic.Undo(LockOut(next, node, origin), node, origin.TimeUnixMs) : next);
     }
 
     /// <summary>The leader ends a server's membership: nobody knows its key from now on, and a certificate that it had is revoked.</summary>

@@ -35,6 +35,7 @@ internal static class UserCommands
         }
 
         ImmutableSortedDictionary<string, FleetUser>.Builder users = fleet.Users.Users.ToBuilder();
+        FleetData next = fleet;
         ulong given = fleet.Users.NumbersGiven;
         Dictionary<string, string> owners = users.Values.ToDictionary(user => user.Id, user => user.Name, StringComparer.Ordinal);
         foreach (UserRecord record in save.Users)
@@ -70,12 +71,13 @@ internal static class UserCommands
                 AddedUnixMs = known?.AddedUnixMs ?? origin.TimeUnixMs,
                 CountedFromUnixMs = record.CountedFromUnixMs != 0 ? record.CountedFromUnixMs : known?.CountedFromUnixMs ?? origin.TimeUnixMs,
             };
-            users[record.Name] = Quota.Judge(user, fleet.Traffic, origin.TimeUnixMs);
+            (next, user) = Quota.CarryOver(next, known, user, origin.TimeUnixMs);
+            users[record.Name] = Quota.Judge(user, next.Traffic, origin.TimeUnixMs);
         }
 
         return users.Count > MostUsers
             ? Transition.Refused(fleet, $"A fleet has at most {MostUsers} users.")
-            : Follow(fleet, new FleetUsers { Users = users.ToImmutable(), NumbersGiven = given });
+            : Follow(next, new FleetUsers { Users = users.ToImmutable(), NumbersGiven = given });
     }
 
     /// <summary>An operator changes some fields of a user.</summary>

@@ -22,10 +22,12 @@ internal sealed class EmbeddedFleet : IAsyncDisposable
     private readonly NodeConfiguration[] _configurations;
     private readonly WebApplication?[] _nodes;
     private readonly List<ApiClient> _clients = [];
+    private readonly IReadOnlyList<TimeProvider>? _clocks;
     private string _adminToken = "";
 
-    private EmbeddedFleet(CloudflareEmulator cloud, int voters)
+    private EmbeddedFleet(CloudflareEmulator cloud, int voters, IReadOnlyList<TimeProvider>? clocks)
     {
+        _clocks = clocks;
         Cloudflare = cloud;
         Files = new FleetFiles(plan => Alone.Reaching(cloud, plan) with { Nodes = [.. plan.Nodes.Take(voters)] });
         _nodes = new WebApplication?[voters];
@@ -57,11 +59,14 @@ internal sealed class EmbeddedFleet : IAsyncDisposable
 
     public WebApplication Node => _nodes.First(node => node is not null)!;
 
-    public static async Task<EmbeddedFleet> StartAsync(int voters = 1)
+    public IServiceProvider ServicesOf(int voter) => _nodes[voter]!.Services;
+
+    public static async Task<EmbeddedFleet> StartAsync(int voters = 1, IReadOnlyList<TimeProvider>? clocks = null)
     {
         var fleet = new EmbeddedFleet(
             await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, CancellationToken.None),
-            voters
+            voters,
+            clocks
         );
         try
         {
@@ -106,7 +111,7 @@ internal sealed class EmbeddedFleet : IAsyncDisposable
         NodeConfiguration configuration = _configurations[voter];
         Directory.CreateDirectory(configuration.DataDirectory);
         var standing = new Standing(configuration.DataDirectory, isFounder: true, configuration.Tls.Certificate);
-        WebApplication node = NodeServices.Build(configuration, standing, LogFormat.Json);
+        WebApplication node = NodeServices.Build(configuration, standing, LogFormat.Json, _clocks?[voter]);
         _nodes[voter] = node;
         NodeServices.Map(node);
         OperatorSocket.Clear(OperatorSocket.PathIn(configuration.DataDirectory));

@@ -13,19 +13,21 @@ internal sealed class HostedNode : IAsyncDisposable
 {
     private readonly WebApplication _app;
 
-    public HostedNode(string config)
+    public HostedNode(string config, TimeProvider? clock = null)
     {
         Configuration = NodeConfigurationReader.Read(config);
         Directory.CreateDirectory(Configuration.DataDirectory);
         Directory.CreateDirectory(Configuration.RuntimeDirectory);
         var standing = new Standing(Configuration.DataDirectory, !Configuration.Self.IsJoined, Configuration.Tls.Certificate);
-        NodeServices.Map(_app = NodeServices.Build(Configuration, standing, LogFormat.Text));
+        NodeServices.Map(_app = NodeServices.Build(Configuration, standing, LogFormat.Text, clock));
         Controllers = [.. _app.Services.GetServices<IHostedService>().OfType<Controller>()];
     }
 
     public NodeConfiguration Configuration { get; }
 
     public IReadOnlyList<Controller> Controllers { get; }
+
+    public IServiceProvider Services => _app.Services;
 
     public NodeStatus Status => _app.Services.GetRequiredService<StatusReader>().Read();
 

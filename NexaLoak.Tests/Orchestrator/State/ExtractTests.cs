@@ -68,6 +68,7 @@ public sealed class ExtractTests
         Relays = fleet.Relays.Of(name) with { Made = 7 },
         Mesh = OthersMesh(fleet.Mesh, fleet.Nodes[name].RaftId),
         Vitals = FleetData.Empty.Vitals,
+        ClockSkews = fleet.ClockSkews.RemoveRange(fleet.ClockSkews.Keys.Where(node => node != name)),
 
         // Whoever has links to all has to know where they are.
         Ipv6 = fleet.Mesh.IsOn ? fleet.Ipv6 : fleet.Ipv6.RemoveRange(fleet.Ipv6.Keys.Where(node => node != name)),

@@ -10,7 +10,9 @@ internal static class UserCommandGenerator
     private static readonly Gen<string> Name = Gen.Elements("anna", "Анна", " anna", "", "two\nlines", "bob");
 
     /// <summary>Users that are added, changed and removed, and come and go.</summary>
-    public static Gen<Command> Users() => Gen.OneOf(Save(), Save(), Patch(), Remove(), Report(), Traffic());
+    public static Gen<Command> Users() => Gen.OneOf(Save(), Save(), Patch(), Remove(), Report(), Traffic(), Correct());
+
+    private static Gen<Command> Correct() => Gen.Constant(new Command { CorrectTimes = new CorrectTimes() });
 
     private static Gen<Command> Remove() => Name.Select(name => new Command { RemoveUsers = new RemoveUsers { Names = { name } } });
 

@@ -58,7 +58,11 @@ internal sealed partial class BackupController(
         string name = maker.NameNow();
         byte[] backup = maker.Make(plan);
         PrivateFile.Replace(Path.Combine(Folder, name), backup);
-        foreach (string old in Directory.GetFiles(Folder, Pattern).OrderDescending(StringComparer.Ordinal).Skip(plan.Kept))
+
+        // The file system uses the system clock, and an earlier backup may be named after a time in the future.
+        File.SetLastWriteTimeUtc(Path.Combine(Folder, name), Time.GetUtcNow().UtcDateTime);
+        IEnumerable<string> earlier = Directory.GetFiles(Folder, Pattern).Where(file => Path.GetFileName(file) != name);
+        foreach (string old in earlier.OrderDescending(StringComparer.Ordinal).Skip(plan.Kept - 1))
         {
             File.Delete(old);
         }
@@ -67,7 +71,10 @@ internal sealed partial class BackupController(
         return name;
     }
 
-    private DateTimeOffset Newest() => Directory.Exists(Folder) ? Directory.GetFiles(Folder, Pattern).Select(file => new DateTimeOffset(File.GetLastWriteTimeUtc(file))).DefaultIfEmpty().Max() : default;
+    private DateTimeOffset Newest() => Directory.Exists(Folder)
+        ? Directory.GetFiles(Folder, Pattern).Select(file => new DateTimeOffset(File.GetLastWriteTimeUtc(file)))
+            .Where(written => written <= Time.GetUtcNow() + Interval).DefaultIfEmpty().Max()
+        : default;
 
     private async Task UploadAsync(Uri place, byte[] backup, CancellationToken cancellationToken)
     {

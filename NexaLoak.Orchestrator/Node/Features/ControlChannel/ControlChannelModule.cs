@@ -31,6 +31,7 @@ internal sealed class ControlChannelModule : IFeatureModule
     private static void AddCommon(IServiceCollection services, NodeConfiguration configuration) =>
         services
             .AddSingleton(new MeetingPlace(configuration.Tls.Authority, configuration.Dns.Zone, configuration.Dns.Resolver))
+            .AddSingleton<IVoterClocks, VoterClocks>()
             .AddSingleton<IPackageSource, PackageFetcher>();
 
     private static void AddVoter(IServiceCollection services, NodeConfiguration configuration) =>

@@ -13,6 +13,9 @@ namespace NexaLoak.Orchestrator.Features.ControlChannel;
 /// <param name="voters">Tells where the voters are.</param>
 internal sealed class VoterCalls(string authorityFile, string keyFile, string revocationFile, Func<IEnumerable<IPEndPoint>> voters)
 {
+    /// <summary>Where the voters are.</summary>
+    public IEnumerable<IPEndPoint> Voters => voters();
+
     /// <summary>Asks.</summary>
     /// <param name="what">What is asked for, for the message: "The package".</param>
     /// <param name="ask">The call.</param>

@@ -42,6 +42,7 @@ internal static class Findings
     [
         .. DomainFindings.Of(fleet, view, servers), .. BanFindings.Of(fleet, view.NowUnixMs), .. RelayFindings.Of(fleet, view.NowUnixMs), .. MachineFindings.Of(fleet, view), .. MembershipFindings.Of(fleet, view), .. UpgradeFindings.Of(fleet),
         .. MeshReview.Of(fleet), .. OldVersions(fleet, view), .. ControllerFindings.Of(fleet, view),
+        .. ClockFindings.Of(fleet), .. TrafficFindings.Of(fleet, view.NowUnixMs),
     ];
 
     /// <summary>What the asked node complains about.</summary>

@@ -1,11 +1,12 @@
 using System.Security.Cryptography.X509Certificates;
 using Grpc.Core;
+using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.ControlChannel.Voter;
 
 /// <summary>What a voter answers on its fleet port.</summary>
-internal sealed class LinkService(JoinDesk joining, SessionHost sessions, AdmissionDesk admissions, PackageDesk packages, SubscriptionRelay subscriptions, LogService logs, IHostApplicationLifetime lifetime) : FleetLink.FleetLinkBase
+internal sealed class LinkService(JoinDesk joining, SessionHost sessions, AdmissionDesk admissions, PackageDesk packages, SubscriptionRelay subscriptions, LogService logs, FleetClock clock, IHostApplicationLifetime lifetime) : FleetLink.FleetLinkBase
 {
     /// <inheritdoc/>
     public override Task<HelloReply> Hello(HelloRequest request, ServerCallContext context) => Task.FromResult(joining.Introduce());
@@ -38,6 +39,10 @@ internal sealed class LinkService(JoinDesk joining, SessionHost sessions, Admiss
 
     /// <inheritdoc/>
     public override Task<ReadLogReply> ReadLog(ReadLogRequest request, ServerCallContext context) => AnswerAsync(() => Task.FromResult(logs.ShowTo(LinkKey.Of(Caller(context)))));
+
+    /// <inheritdoc/>
+    public override Task<ReadClockReply> ReadClock(ReadClockRequest request, ServerCallContext context) =>
+        Task.FromResult(VoterClocks.Answer(clock));
 
     /// <inheritdoc/>
     public override Task<ListServersReply> ListServers(ListServersRequest request, ServerCallContext context) =>
