@@ -46,6 +46,7 @@ internal static class Findings
         .. MeshReview.Of(fleet), .. OldVersions(fleet, view), .. ControllerFindings.Of(fleet, view),
         .. CheckFindings.Of(fleet, view.NowUnixMs, servers),
         .. VpnRolloutFindings.Of(fleet),
+        .. ClockFindings.Of(fleet), .. TrafficFindings.Of(fleet, view.NowUnixMs),
     ];
 
     /// <summary>What the asked node complains about.</summary>
