@@ -27,15 +27,18 @@ internal sealed class ChildLauncher : IDisposable
     }
 
     /// <summary>Starts a program; its pid is the pid of the program itself.</summary>
+    /// <param name="name">What it is called in messages.</param>
+    /// <param name="command">Its command line.</param>
+    /// <param name="environment">Variables to set in addition to this process's.</param>
     /// <exception cref="OperatorException">It can't be started.</exception>
-    public Task<ChildProcess> StartAsync(string name, IReadOnlyList<string> command)
+    public Task<ChildProcess> StartAsync(string name, IReadOnlyList<string> command, IDictionary<string, string>? environment = null)
     {
         var started = new TaskCompletionSource<ChildProcess>(TaskCreationOptions.RunContinuationsAsynchronously);
         _starts.Add(() =>
         {
             try
             {
-                started.SetResult(new ChildProcess(name, Start(Guarded ? [.. Guard, .. command] : command)));
+                started.SetResult(new ChildProcess(name, Start(Guarded ? [.. Guard, .. command] : command, environment)));
             }
             catch (Exception error) when (error is System.ComponentModel.Win32Exception or InvalidOperationException)
             {
@@ -54,7 +57,7 @@ internal sealed class ChildLauncher : IDisposable
         _starts.Dispose();
     }
 
-    private static Process Start(IReadOnlyList<string> command)
+    private static Process Start(IReadOnlyList<string> command, IDictionary<string, string>? environment)
     {
         var start = new ProcessStartInfo(command[0], command.Skip(1))
         {
@@ -62,6 +65,10 @@ internal sealed class ChildLauncher : IDisposable
             RedirectStandardOutput = true,
             RedirectStandardError = true,
         };
+        foreach ((string variable, string value) in environment ?? new Dictionary<string, string>())
+        {
+            start.Environment[variable] = value;
+        }
 
         // One that is killed would leave what a debugger needs of it.
         start.Environment["DOTNET_EnableDiagnostics"] = "0";

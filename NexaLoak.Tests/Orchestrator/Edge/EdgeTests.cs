@@ -5,9 +5,11 @@ using System.Net.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator.Demo.Processes;
 using NexaLoak.Orchestrator.Features.Edge;
+using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Orchestrator.State;
+using NexaLoak.Tests.Orchestrator.Vpn;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Edge;
@@ -86,6 +88,72 @@ public sealed class EdgeTests
             }
 
             return reached.Count > before;
+        }
+    }
+
+    [Test]
+    public async Task The_next_node_adopts_the_proxy_and_its_table_unless_the_settings_have_changed()
+    {
+        if (!File.Exists(Program))
+        {
+            Assert.Ignore("haproxy is not installed");
+        }
+
+        var settings = new EdgeSettings(new IPEndPoint(IPAddress.Loopback, Alone.FreePort()), Program, 10_000);
+        int port = Alone.FreePort();
+        var log = new FakeLog();
+        log.Send(FleetBuilder.Agree());
+        Array.ForEach([1, 2, 3], number => Add(log, number, port, country: number == 2 ? "nl" : "de"));
+        log.Send(new Command { SavePool = new SavePool { Country = "de", Name = "de.vpn.example.com" } });
+        await using var scratch = new ScratchFolder();
+        await using var dataPlane = new LocalDataPlane();
+        using var launcher = new ChildLauncher();
+        var socket = new EdgeSocket(Path.Combine(scratch.Path, "edge.sock"));
+        EdgeTable first = EdgeTable.Empty.Follow(log.State.View.Fleet);
+        int pid = await RunNodeAsync(settings, log.State, first);
+
+        string record = Path.Combine(scratch.Path, "haproxy.pid");
+        File.Delete(record);
+        using (EdgeSupervisor replaying = Supervisor(settings, new FleetState(), new FakeRaft(new FakeLog())))
+        {
+            await replaying.StartAsync(CancellationToken.None);
+            await Eventually.Holds(() => File.Exists(record), "a node without a leader adopts it");
+            Assert.That(await HasTableAsync(first), Is.True);
+            await replaying.StopAsync(CancellationToken.None);
+        }
+
+        Assert.That(await HasTableAsync(first), Is.True, "an empty state removes no server");
+        log.Send(new Command { DrainNode = new DrainNode { Name = "n1" } });
+        Assert.That(await RunNodeAsync(settings, log.State, first.Follow(log.State.View.Fleet)), Is.EqualTo(pid));
+        Assert.That(
+            await RunNodeAsync(settings with { MostPerClient = 5 }, log.State, EdgeTable.Empty.Follow(log.State.View.Fleet)),
+            Is.Not.EqualTo(pid));
+
+        EdgeSupervisor Supervisor(EdgeSettings edge, FleetState state, FakeRaft? raft = null) =>
+            new(edge, scratch.Path, launcher, state, TimeProvider.System, NullLogger<EdgeSupervisor>.Instance, dataPlane.Client, raft);
+
+        async Task<int> RunNodeAsync(EdgeSettings edge, FleetState state, EdgeTable expected)
+        {
+            using EdgeSupervisor supervisor = Supervisor(edge, state);
+            await supervisor.StartAsync(CancellationToken.None);
+            await Eventually.HoldsAsync(() => HasTableAsync(expected), "HAProxy has the table");
+            await supervisor.StopAsync(CancellationToken.None);
+            return (await dataPlane.Client.DescribeAsync(DataPlaneClient.EdgeProxy)).Pid;
+        }
+
+        async Task<bool> HasTableAsync(EdgeTable expected)
+        {
+            try
+            {
+                EdgeTable? table = EdgeTableReader.Parse(
+                    await socket.AskAsync("show servers state", CancellationToken.None),
+                    await socket.AskAsync($"show map {Path.Combine(scratch.Path, "countries.map")}", CancellationToken.None));
+                return table is not null && table.Places.SequenceEqual(expected.Places) && table.Names.SequenceEqual(expected.Names);
+            }
+            catch (Exception error) when (error is SocketException or IOException)
+            {
+                return false;
+            }
         }
     }
 

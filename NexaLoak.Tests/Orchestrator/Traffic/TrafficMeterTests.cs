@@ -54,6 +54,27 @@ public sealed class TrafficMeterTests
         Assert.That(hadEnded, Is.EqualTo([true]));
     }
 
+    [Test]
+    public async Task The_next_node_counts_each_byte_of_an_adopted_engine_once()
+    {
+        using var folder = new TempDirectory();
+        VpnSite site = SiteIn(folder);
+        var counter = new EngineCount { Name = Sent, Value = 100 };
+        await using WebApplication engine = await ListenAsync(site, counter);
+        var book = new TrafficBook([], 1, _ => { });
+        ByteString saved = ByteString.Empty;
+
+        foreach (long total in (long[])[100, 130, 130, 175])
+        {
+            counter.Value = total;
+            using var meter = new TrafficMeter(site, book, new ManualTimeProvider());
+            await meter.ResumeAsync(saved, reading => Task.FromResult(saved = reading));
+            await meter.ReadAsync(CancellationToken.None);
+        }
+
+        Assert.That(book.Next(ServerTraffic.None)!.Parts.Sum(part => (long)part.Up), Is.EqualTo(175));
+    }
+
     private static VpnSite SiteIn(TempDirectory folder) => new("n1", IPAddress.Loopback, folder.Path, folder.Path, []) { UsersSocket = Path.Combine(folder.Path, "api.sock") };
 
     private static Task<WebApplication> ListenAsync(VpnSite site, EngineCount counter) =>

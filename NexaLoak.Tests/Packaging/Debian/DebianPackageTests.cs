@@ -31,6 +31,8 @@ public sealed class DebianPackageTests
                 "./usr/lib/systemd/system/nexaloak.service",
                 "./usr/lib/systemd/system/nexaloak-address.path",
                 "./usr/lib/systemd/system/nexaloak-address.service",
+                "./usr/lib/systemd/system/nexaloak-data-plane.service",
+                "./usr/lib/systemd/system/nexaloak-data-plane.socket",
                 "./usr/lib/systemd/system/nexaloak-network.path",
                 "./usr/lib/systemd/system/nexaloak-network.service",
                 "./usr/lib/systemd/system/nexaloak-upgrade.path",

@@ -1,3 +1,7 @@
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Processes;
+using Raft.Core.Node;
+
 namespace NexaLoak.Orchestrator.Features.Edge;
 
 /// <summary>A server that leads users on to all others.</summary>
@@ -8,5 +12,13 @@ internal static class EdgeServices
     /// <param name="settings">What the operator wants; <c>null</c> for a server that is no front door.</param>
     /// <param name="folder">Where HAProxy's files are written.</param>
     public static IServiceCollection AddEdge(this IServiceCollection services, EdgeSettings? settings, string folder) => settings is null ? services : services
-        .AddController(all => ActivatorUtilities.CreateInstance<EdgeSupervisor>(all, settings, folder));
+        .AddController(all => new EdgeSupervisor(
+            settings,
+            folder,
+            all.GetRequiredService<ChildLauncher>(),
+            all.GetRequiredService<FleetState>(),
+            all.GetRequiredService<TimeProvider>(),
+            all.GetRequiredService<ILogger<EdgeSupervisor>>(),
+            all.GetRequiredService<DataPlaneLocator>().Client,
+            all.GetRequiredService<IRaft>()));
 }

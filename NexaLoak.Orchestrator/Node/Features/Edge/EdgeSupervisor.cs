@@ -1,25 +1,31 @@
 using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Text;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Processes;
+using Raft.Core.Node;
 
 namespace NexaLoak.Orchestrator.Features.Edge;
 
-/// <summary>Runs HAProxy as the front door, and lets it follow the fleet.</summary>
+/// <summary>Runs HAProxy as the front door, and lets it follow the fleet. In the data plane it outlives the node.</summary>
 internal sealed partial class EdgeSupervisor(
     EdgeSettings settings,
     string folder,
     ChildLauncher launcher,
     FleetState state,
     TimeProvider time,
-    ILogger<EdgeSupervisor> logger
+    ILogger<EdgeSupervisor> logger,
+    DataPlaneClient? dataPlane = null,
+    IRaft? raft = null
 ) : Controller(time, logger)
 {
     private static readonly TimeSpan Again = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan AdoptionTimeout = TimeSpan.FromSeconds(20);
 
     private readonly string _map = Path.Combine(folder, "countries.map");
     private readonly ChildRecord _record = new(Path.Combine(folder, "haproxy.pid"));
-    private ChildProcess? _process;
+    private ProxyProcess? _process;
 
     // What HAProxy was told. Null when that is unknown, after a failed command: only a restart makes it known again.
     private EdgeTable? _table;
@@ -36,7 +42,9 @@ internal sealed partial class EdgeSupervisor(
     /// <inheritdoc/>
     protected override async Task ReconcileAsync(CancellationToken cancellationToken)
     {
-        EdgeTable table = _process is { Exited.IsCompleted: false } && _table is not null ? _table : await RestartAsync(cancellationToken);
+        EdgeTable table = _process is { Exited.IsCompleted: false } && _table is not null
+            ? _table
+            : await AdoptAsync(cancellationToken) ?? await RestartAsync(cancellationToken);
         EdgeTable next = table.Follow(state.View.Fleet);
         foreach (string command in table.CommandsTo(next, _map))
         {
@@ -52,7 +60,46 @@ internal sealed partial class EdgeSupervisor(
     }
 
     /// <inheritdoc/>
-    protected override Task ShutDownAsync() => StopProcessAsync();
+    protected override Task ShutDownAsync() => dataPlane is null ? StopProcessAsync() : Task.CompletedTask;
+
+    private string Configuration() => EdgeConfiguration.Write(settings, Path.Combine(folder, "edge.sock"), _map);
+
+    private string Label() => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{settings.Program}\n{Configuration()}")));
+
+    /// <returns>The table of a HAProxy that an earlier node has left with the same settings; <c>null</c> if there is none.</returns>
+    private async Task<EdgeTable?> AdoptAsync(CancellationToken cancellationToken)
+    {
+        if (dataPlane is null || _process is not null
+            || await dataPlane.DescribeAsync(DataPlaneClient.EdgeProxy) is not { IsRunning: true } running
+            || running.Label != Label() || await ReadTableAsync(cancellationToken) is not { } table)
+        {
+            return null;
+        }
+
+        Watch(ProxyProcess.Of(dataPlane, running.Pid, Stopping));
+        LogAdopted();
+
+        // Until then the state is older than HAProxy's table, and may have no servers at all.
+        await (raft?.WhenReadyAsync(cancellationToken) ?? Task.CompletedTask);
+        return _table = table;
+    }
+
+    private async Task<EdgeTable?> ReadTableAsync(CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(AdoptionTimeout, Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            return EdgeTableReader.Parse(
+                await Socket.AskAsync("show servers state", either.Token), await Socket.AskAsync($"show map {_map}", either.Token));
+        }
+        catch (Exception error) when (error is SocketException or IOException or OperationCanceledException)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            LogNotAdopted(error.Message);
+            return null;
+        }
+    }
 
     private async Task<EdgeTable> RestartAsync(CancellationToken cancellationToken)
     {
@@ -60,11 +107,12 @@ internal sealed partial class EdgeSupervisor(
         PrivateFile.CreateFolder(folder);
         string file = Path.Combine(folder, "haproxy.cfg");
         await File.WriteAllTextAsync(_map, "", cancellationToken);
-        await File.WriteAllTextAsync(file, EdgeConfiguration.Write(settings, Path.Combine(folder, "edge.sock"), _map), cancellationToken);
+        await File.WriteAllTextAsync(file, Configuration(), cancellationToken);
         await _record.EndAsync(cancellationToken);
-        ChildProcess process = _process = await launcher.StartAsync("HAProxy", [settings.Program, "-db", "-f", file]);
-        _record.Write(process.Pid);
-        _ = WatchAsync(FailOnExitAsync(process), Stopping);
+        string[] command = [settings.Program, "-db", "-f", file];
+        Watch(dataPlane is null
+            ? ProxyProcess.Of(await launcher.StartAsync("HAProxy", command))
+            : ProxyProcess.Of(dataPlane, await dataPlane.StartAsync(DataPlaneClient.EdgeProxy, command, Label()), Stopping));
         while (!await AnswersAsync(cancellationToken))
         {
             await Task.Delay(Again, Time, cancellationToken);
@@ -74,12 +122,19 @@ internal sealed partial class EdgeSupervisor(
         return _table = EdgeTable.Empty;
     }
 
-    private async Task FailOnExitAsync(ChildProcess process)
+    private void Watch(ProxyProcess process)
     {
-        await process.Exited;
+        _process = process;
+        _record.Write(process.Pid);
+        _ = WatchAsync(FailOnExitAsync(process), Stopping);
+    }
+
+    private async Task FailOnExitAsync(ProxyProcess process)
+    {
+        string lastLine = await process.Exited;
         if (Volatile.Read(ref _process) == process)
         {
-            throw new OperatorException($"HAProxy has exited: {new ProgramOutcome(false, process.LastLines).LastLine}");
+            throw new OperatorException($"HAProxy has exited: {lastLine}");
         }
     }
 
@@ -88,7 +143,7 @@ internal sealed partial class EdgeSupervisor(
         _table = null;
         if (Interlocked.Exchange(ref _process, null) is { } process)
         {
-            await process.DisposeAsync();
+            await process.StopAsync();
         }
     }
 
@@ -106,4 +161,10 @@ internal sealed partial class EdgeSupervisor(
 
     [LoggerMessage(LogLevel.Information, "The front door is open at {Place}.")]
     private partial void LogOpen(string place);
+
+    [LoggerMessage(LogLevel.Information, "Adopted the running HAProxy.")]
+    private partial void LogAdopted();
+
+    [LoggerMessage(LogLevel.Warning, "The running HAProxy does not answer, and is restarted: {Reason}")]
+    private partial void LogNotAdopted(string reason);
 }

@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;
 using NexaLoak.Orchestrator.Features.Vpn;
@@ -17,12 +18,19 @@ internal sealed class TrafficMeter(VpnSite site, TrafficBook book, TimeProvider 
 
     // Null until an engine of this process is to be read: what one that an earlier process left behind has counted, that process has read.
     private Dictionary<string, long>? _last;
+    private Func<ByteString, Task>? _saveReading;
 
     /// <summary>The last engine has ended, and the next one is about to start.</summary>
-    public async Task BeginAsync()
+    public Task BeginAsync() => ResumeAsync(ByteString.Empty, saveReading: null);
+
+    /// <summary>Counts from a saved reading on, for an engine that may outlive this process.</summary>
+    /// <param name="reading">What was last passed to <paramref name="saveReading"/> for this engine; empty for a new one.</param>
+    /// <param name="saveReading">Stores a reading for as long as the engine runs.</param>
+    public async Task ResumeAsync(ByteString reading, Func<ByteString, Task>? saveReading)
     {
+        Dictionary<string, long> last = Index(QueryStatsResponse.Parser.ParseFrom(reading));
         await _turn.WaitAsync();
-        _last = new Dictionary<string, long>(StringComparer.Ordinal);
+        (_last, _saveReading) = (last, saveReading);
         _turn.Release();
     }
 
@@ -35,6 +43,9 @@ internal sealed class TrafficMeter(VpnSite site, TrafficBook book, TimeProvider 
 
     /// <inheritdoc/>
     public void Dispose() => _turn.Dispose();
+
+    private static Dictionary<string, long> Index(QueryStatsResponse reading) =>
+        reading.Stat.ToDictionary(count => count.Name, count => count.Value, StringComparer.Ordinal);
 
     private async Task<bool> ReadAsync(IAsyncDisposable? ending, CancellationToken cancellationToken)
     {
@@ -52,7 +63,14 @@ internal sealed class TrafficMeter(VpnSite site, TrafficBook book, TimeProvider 
                 return false;
             }
 
-            Take(answer, _last);
+            // Before the book: a crash between the two then loses one reading, and never charges users twice for it.
+            Dictionary<string, long> last = _last;
+            if (ending is null && _saveReading is { } save && answer.Stat.Any(count => count.Value != last.GetValueOrDefault(count.Name)))
+            {
+                await save(answer.ToByteString());
+            }
+
+            Take(answer, last);
             return true;
         }
         finally
@@ -88,11 +106,9 @@ internal sealed class TrafficMeter(VpnSite site, TrafficBook book, TimeProvider 
 
     private void Take(QueryStatsResponse answer, Dictionary<string, long> last)
     {
-        var now = new Dictionary<string, long>(StringComparer.Ordinal);
         var passed = new Dictionary<ulong, (ulong Up, ulong Down)>();
         foreach (EngineCount count in answer.Stat)
         {
-            now[count.Name] = count.Value;
             long more = count.Value - last.GetValueOrDefault(count.Name);
 
             // user>>>NAME>>>traffic>>>uplink
@@ -105,7 +121,7 @@ internal sealed class TrafficMeter(VpnSite site, TrafficBook book, TimeProvider 
         }
 
         // If the book can't be saved, it knows this all the same.
-        _last = now;
+        _last = Index(answer);
         book.Add((uint)(time.GetUtcNow().ToUnixTimeMilliseconds() / TimeSpan.MillisecondsPerHour), [.. passed.Select(user => (user.Key, user.Value.Up, user.Value.Down))]);
     }
 }

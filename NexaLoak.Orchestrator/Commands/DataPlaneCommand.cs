@@ -1,0 +1,33 @@
+using System.CommandLine;
+using System.Net.Sockets;
+using NexaLoak.Orchestrator.Features.Vpn.Running;
+using NexaLoak.Orchestrator.Hosting;
+using NexaLoak.Orchestrator.Processes;
+
+namespace NexaLoak.Orchestrator.Commands;
+
+/// <summary><c>nexaloak data-plane</c>: the process of the data plane's unit, which gets its listening socket as standard input.</summary>
+internal static class DataPlaneCommand
+{
+    public static Command Build()
+    {
+        var command = new Command("data-plane", "Run the VPN engine and HAProxy for the node. Only systemd starts this.") { Hidden = true };
+        command.SetAction(RunAsync);
+        return command;
+    }
+
+    private static async Task<int> RunAsync(ParseResult arguments, CancellationToken cancellationToken)
+    {
+        if (new FileInfo("/proc/self/fd/0").LinkTarget?.StartsWith("socket:", StringComparison.Ordinal) != true)
+        {
+            throw new OperatorException($"Only {DataPlaneClient.Unit} runs this command, and the node starts that unit when it needs it.");
+        }
+
+        // systemd goes on listening after this process has exited, so the socket must not be shut down.
+        using var listener = new Socket(new SafeSocketHandle(0, ownsHandle: false));
+        using ILoggerFactory loggers = LoggerFactory.Create(logging => NodeLogging.Configure(logging, LogFormat.Text));
+        using var launcher = new ChildLauncher();
+        await new DataPlaneServer(launcher, TimeProvider.System, loggers).RunAsync(listener, cancellationToken);
+        return 0;
+    }
+}

@@ -1,0 +1,63 @@
+using System.Net;
+using Google.Protobuf;
+using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Processes;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Features.Vpn.Running;
+
+/// <summary>One run of a program in the <see cref="DataPlaneServer"/>, with what a later node needs to know about it.</summary>
+internal sealed class DataPlaneProgram : IAsyncDisposable
+{
+    private readonly ChildProcess _process;
+    private readonly EngineLog _log;
+    private readonly ChildConnections _connections;
+    private readonly string _label;
+
+    public DataPlaneProgram(ChildProcess process, string label, EngineLog log, TimeProvider time)
+    {
+        (_process, _label, _log) = (process, label, log);
+        _connections = new ChildConnections(process, time);
+        process.Said += log.Write;
+    }
+
+    /// <summary>Completes when it has exited.</summary>
+    public Task Exited => _process.Exited;
+
+    /// <summary>What the node has stored with it.</summary>
+    public ByteString Note { get; set; } = ByteString.Empty;
+
+    /// <summary>Its state.</summary>
+    public async Task<DataPlaneReply> DescribeAsync()
+    {
+        bool isRunning = !Exited.IsCompleted;
+        return new DataPlaneReply
+        {
+            Pid = _process.Pid,
+            IsRunning = isRunning,
+            ExitCode = isRunning ? 0 : await _process.Exited,
+            LastLine = new ProgramOutcome(false, _log.Diagnostics(_process.LastLines)).LastLine,
+            Label = _label,
+            Note = Note,
+        };
+    }
+
+    /// <summary>The open connections of the fleet's users.</summary>
+    public DataPlaneReply ListConnections()
+    {
+        var reply = new DataPlaneReply();
+        foreach ((IPEndPoint client, string label) in _connections.Find((_, _) => true))
+        {
+            reply.Connections[client.ToString()] = label;
+        }
+
+        return reply;
+    }
+
+    /// <summary>Ends the connections of these clients.</summary>
+    public DataPlaneReply EndConnections(IEnumerable<string> clients) =>
+        new() { EndedConnections = _connections.Disconnect(clients.Select(client => IPEndPoint.Parse(client))) };
+
+    /// <summary>Kills it.</summary>
+    public ValueTask DisposeAsync() => _process.DisposeAsync();
+}

@@ -1,0 +1,139 @@
+using System.Collections;
+using System.Net.Sockets;
+using Google.Protobuf;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Processes;
+
+/// <summary>
+/// Controls programs in the data plane, a systemd unit that outlives the node. All methods throw <see cref="OperatorException"/> if the
+/// data plane refuses or does not answer. Thread-safe.
+/// </summary>
+/// <param name="path">The data plane's Unix socket. Connecting to it starts the unit.</param>
+internal sealed class DataPlaneClient(string path)
+{
+    /// <summary>The unit's name.</summary>
+    public const string Unit = "nexaloak-data-plane.service";
+
+    /// <summary>The name under which the VPN engine runs.</summary>
+    public const string Engine = "engine";
+
+    /// <summary>The name under which HAProxy runs.</summary>
+    public const string EdgeProxy = "haproxy";
+
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>Checks that this process may connect.</summary>
+    public void RequireAccess() => Connect().Dispose();
+
+    /// <summary>The state, label and note of a program.</summary>
+    public Task<DataPlaneReply> DescribeAsync(string program) =>
+        SendAsync(new DataPlaneRequest { Action = DataPlaneAction.Describe, Program = program });
+
+    /// <summary>Starts a program with this process's environment, in place of the one with that name, and returns its process ID.</summary>
+    /// <param name="program">Its name.</param>
+    /// <param name="command">Its command line.</param>
+    /// <param name="label">What <see cref="DescribeAsync"/> returns to a later node.</param>
+    /// <param name="engineConfiguration">For an engine, its configuration file.</param>
+    public async Task<int> StartAsync(string program, IReadOnlyList<string> command, string label, string engineConfiguration = "")
+    {
+        var request = new DataPlaneRequest
+        {
+            Action = DataPlaneAction.Start,
+            Program = program,
+            Command = { command },
+            Label = label,
+            EngineConfiguration = engineConfiguration,
+        };
+        foreach (DictionaryEntry variable in Environment.GetEnvironmentVariables())
+        {
+            request.Environment[(string)variable.Key] = (string?)variable.Value ?? "";
+        }
+
+        return (await SendAsync(request)).Pid;
+    }
+
+    /// <summary>Kills a program if it runs, and waits for its exit.</summary>
+    public Task StopAsync(string program) => SendAsync(new DataPlaneRequest { Action = DataPlaneAction.Stop, Program = program });
+
+    /// <summary>Stores bytes in memory for as long as this run of the program lasts.</summary>
+    public Task SaveNoteAsync(string program, ByteString note) =>
+        SendAsync(new DataPlaneRequest { Action = DataPlaneAction.SaveNote, Program = program, Note = note });
+
+    /// <summary>Completes when a program has exited. The reply's process ID is 0 if the data plane has exited with it.</summary>
+    public async Task<DataPlaneReply> WaitForExitAsync(string program, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            try
+            {
+                return await ExchangeAsync(new DataPlaneRequest { Action = DataPlaneAction.Wait, Program = program }, cancellationToken);
+            }
+            catch (IOException)
+            {
+                // A lost connection does not prove an exit. The next one reaches either the same data plane or a new, empty one.
+                await Task.Delay(RetryDelay, cancellationToken);
+            }
+        }
+    }
+
+    /// <summary>Sends a request, and blocks until the reply arrives.</summary>
+    public DataPlaneReply Send(DataPlaneRequest request)
+    {
+        try
+        {
+            using NetworkStream stream = Connect();
+            stream.Write(DataPlaneFrames.Encode(request));
+            return Parse(DataPlaneFrames.Read(stream));
+        }
+        catch (IOException error)
+        {
+            throw NoAnswer(error);
+        }
+    }
+
+    private static DataPlaneReply Parse(byte[] message) => DataPlaneReply.Parser.ParseFrom(message) is var reply && reply.Error.Length == 0
+        ? reply
+        : throw new OperatorException(reply.Error);
+
+    private static OperatorException NoAnswer(Exception error) =>
+        new($"{Unit} does not answer: {error.Message.TrimEnd('.')}. See 'journalctl -u {Unit}'.", error);
+
+    // Callers cannot cancel: they would not know whether the request has taken effect.
+    private async Task<DataPlaneReply> SendAsync(DataPlaneRequest request)
+    {
+        using var timeout = new CancellationTokenSource(RequestTimeout);
+        try
+        {
+            return await ExchangeAsync(request, timeout.Token);
+        }
+        catch (Exception error) when (error is IOException or OperationCanceledException)
+        {
+            throw NoAnswer(error);
+        }
+    }
+
+    private async Task<DataPlaneReply> ExchangeAsync(DataPlaneRequest request, CancellationToken cancellationToken)
+    {
+        await using NetworkStream stream = Connect();
+        await stream.WriteAsync(DataPlaneFrames.Encode(request), cancellationToken);
+        return Parse(await DataPlaneFrames.ReadAsync(stream, cancellationToken));
+    }
+
+    private NetworkStream Connect()
+    {
+        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        try
+        {
+            socket.SendTimeout = socket.ReceiveTimeout = (int)RequestTimeout.TotalMilliseconds;
+            socket.Connect(new UnixDomainSocketEndPoint(path));
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch (SocketException error)
+        {
+            socket.Dispose();
+            throw NoAnswer(error);
+        }
+    }
+}
