@@ -66,6 +66,7 @@ internal static class CommandLine
         InitCommand.Build(),
         InstallCommand.Build(),
         ServeCommand.Build(),
+        DataPlaneCommand.Build(),
         JoinTokenCommand.Build(),
         JoinCommand.Build(),
         AdmitCommand.Build(),

@@ -4,6 +4,7 @@ using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.ControlChannel.Exit;
 using NexaLoak.Orchestrator.Features.Dns;
+using NexaLoak.Orchestrator.Features.Vpn.Running;
 using Raft.Core.Node;
 using Raft.Core.Storage;
 using Raft.Storage.Faster;
@@ -34,9 +35,11 @@ internal static partial class NodeHost
         await using (app.ConfigureAwait(false))
         {
             string socket = OperatorSocket.PathIn(configuration.DataDirectory);
-            string page = NodeServices.PageSocketOf(configuration, standing.Votes);
+            string page = NodeServices.PageSocketOf(configuration);
             OperatorSocket.Clear(socket);
             OperatorSocket.Clear(page);
+            var dataPlane = app.Services.GetRequiredService<DataPlaneHandover>();
+            await dataPlane.TakeOverAsync(runsEdgeProxy: standing.Votes && configuration.Edge is not null);
             if (await TryStartAsync(app))
             {
                 OperatorSocket.Close(socket);
@@ -49,6 +52,7 @@ internal static partial class NodeHost
             {
                 // Nobody who finds the machine later shall learn who its users were.
                 Array.ForEach(Directory.GetFiles(configuration.RuntimeDirectory), File.Delete);
+                await dataPlane.StopAllAsync();
             }
         }
     }

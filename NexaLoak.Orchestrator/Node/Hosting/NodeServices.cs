@@ -70,8 +70,7 @@ internal static partial class NodeServices
     };
 
     /// <summary>The path of the socket that serves the observers' page.</summary>
-    public static string PageSocketOf(NodeConfiguration configuration, bool isVoter) =>
-        PageSocket.PathIn(configuration.PrivateDirectory(isVoter));
+    public static string PageSocketOf(NodeConfiguration configuration) => PageSocket.PathIn(configuration.DataDirectory);
 
     /// <summary>Adds the middleware and the routes of the node's role. This opens the services that they need.</summary>
     /// <exception cref="CertificateException">The node's certificate can't be used.</exception>
@@ -130,7 +129,7 @@ internal static partial class NodeServices
             kestrel.ListenOperator(socket);
         }
 
-        string page = PageSocketOf(configuration, isVoter);
+        string page = PageSocketOf(configuration);
         if (configuration.Vpn.Run is not VpnRun.Elsewhere && OperatorSocket.Fits(page))
         {
             kestrel.ListenPage(page);

@@ -1,12 +1,13 @@
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
+using Raft.Core.Node;
 
 namespace NexaLoak.Orchestrator.Features.Users;
 
 /// <summary>Tells the fleet from where those users are connected to this server for whom that matters, and ends the connections that the fleet refuses.</summary>
 internal sealed class DeviceWatch(
-    OpenSessions sessions, FleetState state, FleetProposer proposer, TimeProvider time, ILogger<DeviceWatch> logger)
+    OpenSessions sessions, IRaft raft, FleetState state, FleetProposer proposer, TimeProvider time, ILogger<DeviceWatch> logger)
     : Controller(time, logger)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
@@ -18,6 +19,7 @@ internal sealed class DeviceWatch(
     private FleetUsers? _users;
     private HashSet<ulong> _watched = [];
     private long? _fullReportAt;
+    private bool _hasCaughtUp;
 
     /// <inheritdoc/>
     protected override Trigger Trigger => Trigger.Every(Interval).WhenAgreed(state, Command.KindOneofCase.ReportDevices);
@@ -25,6 +27,8 @@ internal sealed class DeviceWatch(
     /// <inheritdoc/>
     protected override Task ReconcileAsync(CancellationToken cancellationToken)
     {
+        // A node that replays its log would disconnect devices that were refused long ago.
+        _hasCaughtUp |= raft.Status.IsReady;
         FleetData fleet = state.View.Fleet;
         if (!ReferenceEquals(_users, fleet.Users))
         {
@@ -40,7 +44,7 @@ internal sealed class DeviceWatch(
         }
 
         Report(present, isAnew);
-        if (!fleet.Devices.Refused.IsEmpty)
+        if (_hasCaughtUp && !fleet.Devices.Refused.IsEmpty)
         {
             sessions.End((user, device) => fleet.Devices.Refused.Contains((user, device)));
         }

@@ -9,6 +9,7 @@ using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
+using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Processes;
@@ -16,7 +17,9 @@ using NexaLoak.Orchestrator.Processes;
 namespace NexaLoak.Orchestrator.Features.Vpn;
 
 /// <summary>Makes the configuration of this server's service out of the fleet's document, and asks the engine what it thinks of it.</summary>
-internal sealed class VpnConfigurator(VpnSettings settings, VpnSite site, ChildLauncher launcher, EngineShelf engines, CertificateFile certificate, TimeProvider time)
+internal sealed class VpnConfigurator(
+    VpnSettings settings, VpnSite site, ChildLauncher launcher, EngineShelf engines, CertificateFile certificate, TimeProvider time,
+    AdoptedConfiguration? adopted = null)
 {
     private const int MostFileBytes = 64 << 10;
     private const int SiteDigits = 16;
@@ -39,7 +42,11 @@ internal sealed class VpnConfigurator(VpnSettings settings, VpnSite site, ChildL
     /// <param name="inside">The networks that users don't reach.</param>
     /// <param name="fleet">What the fleet knows: where the observers' page is, and which address this server has.</param>
     /// <exception cref="OperatorException">A file that the document names can't be read.</exception>
-    public string Merge(OperatorDocument document, IReadOnlyList<string> inside, FleetData fleet)
+    public string Merge(OperatorDocument document, IReadOnlyList<string> inside, FleetData fleet) =>
+        adopted?.TryKeep(inside, Needed(fleet), Inside([], []), blocked => Build(document, blocked, fleet))
+        ?? Build(document, inside, fleet);
+
+    private string Build(OperatorDocument document, IReadOnlyList<string> inside, FleetData fleet)
     {
         JsonObject root = Fill(document, fleet);
         UserSeat.SetApart(root);
@@ -139,5 +146,5 @@ internal sealed class VpnConfigurator(VpnSettings settings, VpnSite site, ChildL
         }
     }
 
-    private string Site() => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(site.DataDirectory)))[..SiteDigits];
+    private string Site() => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(site.StateDirectory)))[..SiteDigits];
 }

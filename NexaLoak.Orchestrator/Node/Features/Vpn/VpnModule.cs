@@ -47,18 +47,19 @@ internal sealed class VpnModule : IFeatureModule
         )
         {
             RuntimeDirectory = configuration.RuntimeDirectory,
-            Page = NodeServices.PageSocketOf(configuration, isVoter),
+            StateDirectory = configuration.DataDirectory,
+            Page = NodeServices.PageSocketOf(configuration),
             IsExit = !isVoter,
-            UsersSocket = EngineSocket(configuration, isVoter, "users.sock"),
-            GateSocket = EngineSocket(configuration, isVoter, "gate.sock"),
+            UsersSocket = EngineSocket(configuration, "users.sock"),
+            GateSocket = EngineSocket(configuration, "gate.sock"),
             TrafficFile = Path.Combine(configuration.DataDirectory, "traffic"),
             EngineFolder = configuration.Vpn.Run is VpnRun.Child ? Path.Combine(configuration.DataDirectory, "engines") : "",
         };
 
-    // A socket between the node and an engine that runs as its child process; empty if there is none.
-    private static string EngineSocket(NodeConfiguration configuration, bool isVoter, string name)
+    // A socket between the node and an engine that runs as its child process; empty if there is none. A role change must not move it.
+    private static string EngineSocket(NodeConfiguration configuration, string name)
     {
-        string socket = Path.Combine(configuration.PrivateDirectory(isVoter), name);
+        string socket = Path.Combine(configuration.DataDirectory, name);
         return configuration.Vpn.Run is VpnRun.Child && OperatorSocket.Fits(socket) ? socket : "";
     }
 }

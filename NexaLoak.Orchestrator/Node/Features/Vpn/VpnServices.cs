@@ -14,6 +14,9 @@ internal static class VpnServices
         services.AddSingleton(settings)
             .AddSingleton(site)
             .AddSingleton<ChildLauncher>()
+            .AddSingleton<DataPlaneLocator>()
+            .AddSingleton<DataPlaneHandover>()
+            .AddSingleton<AdoptedConfiguration>()
             .AddSingleton<EngineShelf>()
             .AddSingleton<IVpnEngine>(all => all.GetRequiredService<EngineShelf>())
             .AddSingleton<CertificateFile>()
@@ -25,7 +28,9 @@ internal static class VpnServices
             .AddSingleton<ServedConfiguration>();
         return settings.Run is VpnRun.Elsewhere ? services : services
             .AddSingleton<IServiceHost>(all => settings.Run is VpnRun.Child
-                ? ActivatorUtilities.CreateInstance<ChildHost>(all)
+                ? all.GetRequiredService<DataPlaneLocator>().Client is { } dataPlane
+                    ? ActivatorUtilities.CreateInstance<DataPlaneHost>(all, dataPlane)
+                    : ActivatorUtilities.CreateInstance<ChildHost>(all)
                 : new UnitHost(
                     settings, all.GetRequiredService<ChildLauncher>(), all.GetRequiredService<TimeProvider>(),
                     all.GetRequiredService<ILogger<UnitHost>>(), requests: UnitHost.PackageRequests))

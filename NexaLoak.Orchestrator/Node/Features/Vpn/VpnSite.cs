@@ -14,6 +14,9 @@ internal sealed record VpnSite(string Node, IPAddress Address, string Folder, st
     /// <summary>Folder in the machine's memory, for what must not outlive it.</summary>
     public string RuntimeDirectory { get; init; } = DataDirectory;
 
+    /// <summary>The node's directory on disk. Unlike <see cref="DataDirectory"/>, it is the same for a voter and an exit node.</summary>
+    public string StateDirectory { get; init; } = DataDirectory;
+
     /// <summary>The Unix socket on which the node serves the observers' page.</summary>
     public string Page { get; init; } = "";
 

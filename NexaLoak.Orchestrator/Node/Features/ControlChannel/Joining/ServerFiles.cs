@@ -24,7 +24,7 @@ internal sealed class ServerFiles(string folder, ChildLauncher launcher, NodeUni
         if (Array.Find(traces, Path.Exists) is { } trace)
         {
             string reset = unit is not null && data == PackageLayout.DataDirectory
-                ? $"run 'systemctl stop nexaloak && rm -rf {folder} {data} {PackageLayout.RuntimeDirectory}' here"
+                ? $"run 'systemctl stop nexaloak nexaloak-data-plane && rm -rf {folder} {data} {PackageLayout.RuntimeDirectory}' here"
                 : $"stop the node here and delete its files in {folder} and {data}";
             throw new OperatorException(
                 $"{trace} is there already: this server belongs to a fleet, or did. "

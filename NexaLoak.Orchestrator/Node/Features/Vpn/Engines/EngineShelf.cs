@@ -57,6 +57,9 @@ internal sealed class EngineShelf(VpnSettings settings, VpnSite site, ChildLaunc
         return _running = engine;
     }
 
+    /// <summary>The service runs by this engine since before the node started.</summary>
+    public void Adopt(Engine engine) => _running = engine;
+
     /// <summary>A version does not serve on this server: another one does until the fleet wants something else.</summary>
     public void Avoid(string failed, string instead) => _detour = (failed, instead);
 

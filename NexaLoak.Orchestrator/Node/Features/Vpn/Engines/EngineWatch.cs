@@ -2,13 +2,14 @@ using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Protos;
+using Raft.Core.Node;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Engines;
 
 /// <summary>Tells the fleet which version of the engine is installed here, and changes to the one that the fleet wants.</summary>
 internal sealed partial class EngineWatch(
     VpnSite site, EngineShelf shelf, VpnConfigurator configurator, IServiceHost host, EngineSupervisor service, FleetState state,
-    FleetProposer proposer, TimeProvider time, ILogger<EngineWatch> logger)
+    IRaft raft, FleetProposer proposer, TimeProvider time, ILogger<EngineWatch> logger)
     : Controller(time, logger)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
@@ -24,6 +25,12 @@ internal sealed partial class EngineWatch(
     /// <inheritdoc/>
     protected override async Task ReconcileAsync(CancellationToken cancellationToken)
     {
+        // A node that replays its log would see versions that the fleet has left behind.
+        if (!raft.Status.IsReady)
+        {
+            return;
+        }
+
         FleetData fleet = state.View.Fleet;
         if (shelf is not { Running: { } running, Installed: { } installed } || !CommandKinds.IsAgreed(fleet, Command.KindOneofCase.PinEngine))
         {
