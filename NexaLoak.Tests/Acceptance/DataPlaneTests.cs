@@ -53,11 +53,13 @@ public sealed class DataPlaneTests
         HostProcess bob = Track(await (await ConnectAsync(await AddUserAsync("bob"), _n2)).StartDownloadAsync());
         await OnAllAsync("systemctl restart nexaloak");
         await AssertResumedAsync("a restart", carol);
-        await OnAllAsync("""
+        await OnAllAsync(
+            """
             pid=$(systemctl show -P MainPID nexaloak)
             kill -9 $pid
             until systemctl is-active nexaloak && [ $(systemctl show -P MainPID nexaloak) != $pid ]; do sleep 0.5; done
-            """);
+            """
+        );
         await AssertResumedAsync("kill -9", carol);
 
         await AssertDisconnectsAsync(bob);
@@ -81,8 +83,11 @@ public sealed class DataPlaneTests
         Server[] servers = await Task.WhenAll(FirstFleet.Servers.Select(_world.ServerAsync));
         (_n1, _n2, _n3) = (servers[0], servers[1], servers[2]);
         await Task.WhenAll(ReleasedPackaging.InstallAsync(_n1, "v2ray", "haproxy"), _n2.InstallAsync("v2ray"), _n3.InstallAsync("v2ray"));
-        await Task.WhenAll(Servers.Select(server => server.WriteAsync(
-            "/etc/systemd/system/nexaloak-upgrade.service.d/quick.conf", "[Service]\nEnvironment=NEXALOAK_STEADY=3\n")));
+        await Task.WhenAll(
+            Servers.Select(server =>
+                server.WriteAsync("/etc/systemd/system/nexaloak-upgrade.service.d/quick.conf", "[Service]\nEnvironment=NEXALOAK_STEADY=3\n")
+            )
+        );
         await OnAllAsync("systemctl daemon-reload; systemctl disable --now v2ray");
         VpnClient alice = Track(await SingleVoter.SetUpAsync(_world));
         foreach (Server exit in (Server[])[_n2, _n3])
@@ -91,11 +96,13 @@ public sealed class DataPlaneTests
         }
 
         _world.Report("the first upgrade moves the engine into the data plane");
-        await _n1.RunAsync($$"""
+        await _n1.RunAsync(
+            $$"""
             config=/etc/nexaloak/nexaloak.json
             sed -i '0,/{/s//{ "edge": { "listen": "{{_n1.Address}}:{{EdgePort}}" },/' $config
             dpkg -i nexaloak_*.deb
-            """);
+            """
+        );
         Assert.That(await alice.LoadPageAsync(), Is.EqualTo(_n1.Address));
         await _n1.WaitAsync($"grep nexaloak-data-plane.service /proc/{EnginePid}/cgroup");
         await _world.WaitForDnsAsync(FirstFleet.Servers);
@@ -106,15 +113,18 @@ public sealed class DataPlaneTests
         foreach (Server server in Servers)
         {
             await server.WaitAsync(
-                "journalctl _SYSTEMD_INVOCATION_ID=$(systemctl show -P InvocationID nexaloak) | grep 'VPN service has version'");
+                "journalctl _SYSTEMD_INVOCATION_ID=$(systemctl show -P InvocationID nexaloak) | grep 'VPN service has version'"
+            );
             await _n1.WaitAsync(
-                $"curl -fsS -A v2rayNG --resolve {World.Domain}:443:{server.Address} https://{World.Domain}/{link.UserInfo}");
+                $"curl -fsS -A v2rayNG --resolve {World.Domain}:443:{server.Address} https://{World.Domain}/{link.UserInfo}"
+            );
         }
 
         int[] received = [.. _downloads.Select(download => download.Output.Length)];
         await Eventually.Holds(
             () => _downloads.Index().All(one => one.Item.HasExited || one.Item.Output.Length > received[one.Index]),
-            "each download continues or ends");
+            "each download continues or ends"
+        );
         Assert.That(_downloads.Count(download => download.HasExited), Is.Zero, $"downloads cut by {after}");
         _world.Report($"0 of {_downloads.Count} downloads were cut after {after}");
     }
@@ -147,8 +157,11 @@ public sealed class DataPlaneTests
         Assert.That(counted, Is.LessThanOrEqualTo(most), "no byte is counted twice");
         _world.Report($"{counted} bytes are counted: at least {received}, at most {most}");
 
-        async Task<long> ReadAsync() => long.Parse(
-            await _n1.WaitAsync($"nexaloak users show {user} --json | jq -e '.. | .receivedBytes? // empty'"), CultureInfo.InvariantCulture);
+        async Task<long> ReadAsync() =>
+            long.Parse(
+                await _n1.WaitAsync($"nexaloak users show {user} --json | jq -e '.. | .receivedBytes? // empty'"),
+                CultureInfo.InvariantCulture
+            );
     }
 
     private async Task AssertEnginesStopAsync(VpnClient[] clients)
@@ -184,8 +197,13 @@ public sealed class DataPlaneTests
     private async Task<Uri> AddUserAsync(string name) =>
         new(Regex.Match(await _n1.WaitAsync($"nexaloak users add {name}"), @"vless://\S+").Value);
 
-    private async Task<VpnClient> ConnectAsync(Uri link, Server server, int port = 443) => Track(await VpnClient.ConnectAsync(
-        _world, new Uri($"vless://{link.UserInfo}@{server.Address}:{port}?type=tcp&security=tls&encryption=none&sni={World.Domain}")));
+    private async Task<VpnClient> ConnectAsync(Uri link, Server server, int port = 443) =>
+        Track(
+            await VpnClient.ConnectAsync(
+                _world,
+                new Uri($"vless://{link.UserInfo}@{server.Address}:{port}?type=tcp&security=tls&encryption=none&sni={World.Domain}")
+            )
+        );
 
     private Task<string[]> OnAllAsync(string script) => Task.WhenAll(Servers.Select(server => server.RunAsync(script)));
 

@@ -59,7 +59,14 @@ internal sealed class DataPlaneClient(string path)
 
     /// <summary>Stores bytes in memory for as long as this run of the program lasts.</summary>
     public Task SaveNoteAsync(string program, ByteString note) =>
-        SendAsync(new DataPlaneRequest { Action = DataPlaneAction.SaveNote, Program = program, Note = note });
+        SendAsync(
+            new DataPlaneRequest
+            {
+                Action = DataPlaneAction.SaveNote,
+                Program = program,
+                Note = note,
+            }
+        );
 
     /// <summary>Completes when a program has exited. The reply's process ID is 0 if the data plane has exited with it.</summary>
     public async Task<DataPlaneReply> WaitForExitAsync(string program, CancellationToken cancellationToken)
@@ -93,9 +100,8 @@ internal sealed class DataPlaneClient(string path)
         }
     }
 
-    private static DataPlaneReply Parse(byte[] message) => DataPlaneReply.Parser.ParseFrom(message) is var reply && reply.Error.Length == 0
-        ? reply
-        : throw new OperatorException(reply.Error);
+    private static DataPlaneReply Parse(byte[] message) =>
+        DataPlaneReply.Parser.ParseFrom(message) is var reply && reply.Error.Length == 0 ? reply : throw new OperatorException(reply.Error);
 
     private static OperatorException NoAnswer(Exception error) =>
         new($"{Unit} does not answer: {error.Message.TrimEnd('.')}. See 'journalctl -u {Unit}'.", error);

@@ -38,7 +38,8 @@ internal static class DataPlaneFrames
         return body;
     }
 
-    private static byte[] Allocate(byte[] head) => BinaryPrimitives.ReadInt32BigEndian(head) is >= 0 and <= MaxLength and var length
-        ? new byte[length]
-        : throw new IOException("The message has an invalid length.");
+    private static byte[] Allocate(byte[] head) =>
+        BinaryPrimitives.ReadInt32BigEndian(head) is >= 0 and <= MaxLength and var length
+            ? new byte[length]
+            : throw new IOException("The message has an invalid length.");
 }

@@ -11,20 +11,39 @@ internal static class DropIns
     // Prefixes of keys that grant no access. The node passes its environment on.
     private static readonly string[] Harmless =
     [
-        "CPU", "Environment", "Exec", "IO", "Limit", "LogLevel", "LogRate", "Memory", "Nice", "OOM", "Restart", "Standard", "Syslog",
-        "Tasks", "Timeout", "Watchdog",
+        "CPU",
+        "Environment",
+        "Exec",
+        "IO",
+        "Limit",
+        "LogLevel",
+        "LogRate",
+        "Memory",
+        "Nice",
+        "OOM",
+        "Restart",
+        "Standard",
+        "Syslog",
+        "Tasks",
+        "Timeout",
+        "Watchdog",
     ];
 
     /// <summary>The lines of all drop-ins of a unit.</summary>
     public static IReadOnlyList<string> Read(string unit) =>
-    [
-        .. Directories.Select(directory => Path.Combine(directory, $"{unit}.d")).Where(Directory.Exists)
-            .SelectMany(directory => Directory.GetFiles(directory, "*.conf")).SelectMany(File.ReadAllLines),
-    ];
+        [
+            .. Directories
+                .Select(directory => Path.Combine(directory, $"{unit}.d"))
+                .Where(Directory.Exists)
+                .SelectMany(directory => Directory.GetFiles(directory, "*.conf"))
+                .SelectMany(File.ReadAllLines),
+        ];
 
     /// <summary>The key of a setting that may grant the node access and that the data plane lacks; <c>null</c> if there is none.</summary>
     public static string? FindMissing(IEnumerable<string> node, IEnumerable<string> dataPlane) =>
-        ServiceSettings(node).Except(ServiceSettings(dataPlane)).Select(setting => setting.Split('=')[0])
+        ServiceSettings(node)
+            .Except(ServiceSettings(dataPlane))
+            .Select(setting => setting.Split('=')[0])
             .FirstOrDefault(key => !Harmless.Any(prefix => key.StartsWith(prefix, StringComparison.Ordinal)));
 
     private static IEnumerable<string> ServiceSettings(IEnumerable<string> lines)

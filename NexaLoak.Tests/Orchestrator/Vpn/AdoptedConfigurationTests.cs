@@ -10,7 +10,9 @@ namespace NexaLoak.Tests.Orchestrator.Vpn;
 [TestFixture(false)]
 public sealed class AdoptedConfigurationTests(bool isXray)
 {
-    private const string Own = "192.0.2.1/32", Joined = "192.0.2.2/32", Later = "192.0.2.3/32";
+    private const string Own = "192.0.2.1/32",
+        Joined = "192.0.2.2/32",
+        Later = "192.0.2.3/32";
 
     private AdoptedConfiguration _adopted = null!;
 

@@ -25,14 +25,16 @@ public sealed class DataPlaneHostTests : IAsyncDisposable
     private const string AccessLine = "2026/01/02 03:04:05 192.0.2.7:4000 accepted tcp:example.com:443 email: nexaloak-user-7-0a1b2c3d";
 
     // When told to, it writes far more than a pipe holds, or fails.
-    private readonly Script _engine = new($"""
+    private readonly Script _engine = new(
+        $"""
         [ "$1" != -version ] || exec echo V2Ray 4.34.0
         until [ -e "$folder/flood" ] || [ -e "$folder/fail" ]; do sleep 0.1; done
         if [ -e "$folder/fail" ]; then echo out of luck; echo '{AccessLine}'; exit 3; fi
         yes '{AccessLine}' | head -n 20000
         touch "$folder/flooded"
         exec sleep 600
-        """);
+        """
+    );
 
     private readonly LocalDataPlane _dataPlane = new();
     private readonly ChildLauncher _launcher = new();
@@ -102,7 +104,10 @@ public sealed class DataPlaneHostTests : IAsyncDisposable
         await using DataPlaneHost next = Host();
         await next.AdoptAsync();
         await ProgramOutcome.OfAsync(
-            _launcher, ["/bin/sh", "-c", $"kill -STOP {pid.ToString(CultureInfo.InvariantCulture)}"], CancellationToken.None);
+            _launcher,
+            ["/bin/sh", "-c", $"kill -STOP {pid.ToString(CultureInfo.InvariantCulture)}"],
+            CancellationToken.None
+        );
 
         await next.StartAsync(CancellationToken.None);
         Assert.That(Directory.Exists($"/proc/{pid}"), Is.False);
@@ -131,7 +136,15 @@ public sealed class DataPlaneHostTests : IAsyncDisposable
     public async Task Bad_requests_leave_the_engine_running()
     {
         int pid = await LeaveEngineAsync();
-        foreach (byte[] garbage in (byte[][])[[], [0xFF, 0xFF, 0xFF, 0xFF], [0, 0, 0, 9, 1], [0, 0, 0, 1, 0xFF]])
+        foreach (
+            byte[] garbage in (byte[][])
+                [
+                    [],
+                    [0xFF, 0xFF, 0xFF, 0xFF],
+                    [0, 0, 0, 9, 1],
+                    [0, 0, 0, 1, 0xFF],
+                ]
+        )
         {
             using var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
             await socket.ConnectAsync(_dataPlane.EndPoint);
@@ -140,7 +153,12 @@ public sealed class DataPlaneHostTests : IAsyncDisposable
 
         foreach (DataPlaneAction action in (DataPlaneAction[])[(DataPlaneAction)99, DataPlaneAction.Start, DataPlaneAction.EndConnections])
         {
-            var request = new DataPlaneRequest { Action = action, Program = DataPlaneClient.Engine, Clients = { "no address" } };
+            var request = new DataPlaneRequest
+            {
+                Action = action,
+                Program = DataPlaneClient.Engine,
+                Clients = { "no address" },
+            };
             Assert.That(() => _dataPlane.Client.Send(request), Throws.TypeOf<OperatorException>(), action.ToString());
         }
 
@@ -184,6 +202,7 @@ public sealed class DataPlaneHostTests : IAsyncDisposable
             _shelf,
             new OpenSessions(TimeProvider.System, NullLogger<OpenSessions>.Instance),
             new TrafficMeter(site, new TrafficBook([], 1, _ => { }), TimeProvider.System),
-            new AdoptedConfiguration());
+            new AdoptedConfiguration()
+        );
     }
 }

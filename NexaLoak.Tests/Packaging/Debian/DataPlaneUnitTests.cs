@@ -13,11 +13,12 @@ public sealed class DataPlaneUnitTests
         Assert.That(Sandbox(DataPlaneClient.Unit), Is.EqualTo(Sandbox(NodeUnit.Name)));
 
         static string[] Sandbox(string unit) =>
-        [
-            .. File.ReadLines(Path.Combine(DebianPackage.Sources, unit)).SkipWhile(line => line != "User=nexaloak")
-                .TakeWhile(line => line != "[Install]")
-                .Where(line => line is not ("" or ['#', ..]) && !line.StartsWith("Environment=", StringComparison.Ordinal)),
-        ];
+            [
+                .. File.ReadLines(Path.Combine(DebianPackage.Sources, unit))
+                    .SkipWhile(line => line != "User=nexaloak")
+                    .TakeWhile(line => line != "[Install]")
+                    .Where(line => line is not ("" or ['#', ..]) && !line.StartsWith("Environment=", StringComparison.Ordinal)),
+            ];
     }
 
     [TestCase("", "", null)]

@@ -12,17 +12,23 @@ internal sealed class DataPlaneConnections(DataPlaneClient dataPlane) : IEngineC
 {
     /// <inheritdoc/>
     public IReadOnlyList<KeyValuePair<IPEndPoint, string>> Find(Func<string, IPAddress, bool> matches) =>
-    [
-        .. dataPlane.Send(new DataPlaneRequest { Action = DataPlaneAction.ListConnections, Program = DataPlaneClient.Engine }).Connections
-            .Select(connection => KeyValuePair.Create(IPEndPoint.Parse(connection.Key), connection.Value))
-            .Where(connection => matches(connection.Value, connection.Key.Address)),
-    ];
+        [
+            .. dataPlane
+                .Send(new DataPlaneRequest { Action = DataPlaneAction.ListConnections, Program = DataPlaneClient.Engine })
+                .Connections.Select(connection => KeyValuePair.Create(IPEndPoint.Parse(connection.Key), connection.Value))
+                .Where(connection => matches(connection.Value, connection.Key.Address)),
+        ];
 
     /// <inheritdoc/>
-    public int Disconnect(IEnumerable<IPEndPoint> clients) => dataPlane.Send(new DataPlaneRequest
-    {
-        Action = DataPlaneAction.EndConnections,
-        Program = DataPlaneClient.Engine,
-        Clients = { clients.Select(client => client.ToString()) },
-    }).EndedConnections;
+    public int Disconnect(IEnumerable<IPEndPoint> clients) =>
+        dataPlane
+            .Send(
+                new DataPlaneRequest
+                {
+                    Action = DataPlaneAction.EndConnections,
+                    Program = DataPlaneClient.Engine,
+                    Clients = { clients.Select(client => client.ToString()) },
+                }
+            )
+            .EndedConnections;
 }

@@ -19,9 +19,14 @@ internal sealed class AdoptedConfiguration
     /// <summary>The node has adopted an engine that runs by this configuration.</summary>
     public void OnAdopted(string configuration)
     {
-        IReadOnlyList<string>? blocked = UserLists.Read(configuration).Part("routing").Items("rules").OfType<JsonObject>()
+        IReadOnlyList<string>? blocked = UserLists
+            .Read(configuration)
+            .Part("routing")
+            .Items("rules")
+            .OfType<JsonObject>()
             .Where(rule => rule.Text("outboundTag") == GuardedConfiguration.Blocked)
-            .Select(rule => rule.List("ip")).FirstOrDefault(addresses => addresses is not null);
+            .Select(rule => rule.List("ip"))
+            .FirstOrDefault(addresses => addresses is not null);
         lock (_gate)
         {
             _running = blocked is null ? null : (UserLists.Without(configuration), blocked);
@@ -46,7 +51,11 @@ internal sealed class AdoptedConfiguration
     /// <param name="own">Those that must always be blocked, such as this machine's.</param>
     /// <param name="merge">Creates the configuration that blocks the given networks.</param>
     public string? TryKeep(
-        IReadOnlyList<string> wanted, IReadOnlyList<string> required, IReadOnlyList<string> own, Func<IReadOnlyList<string>, string> merge)
+        IReadOnlyList<string> wanted,
+        IReadOnlyList<string> required,
+        IReadOnlyList<string> own,
+        Func<IReadOnlyList<string>, string> merge
+    )
     {
         lock (_gate)
         {

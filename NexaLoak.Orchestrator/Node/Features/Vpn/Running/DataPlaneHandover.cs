@@ -33,7 +33,9 @@ internal sealed partial class DataPlaneHandover(DataPlaneLocator locator, ILogge
                 LogAdopted();
             }
         }
-        catch (Exception error) when (error is OperatorException or IOException or UnauthorizedAccessException)
+#pragma warning disable CA1031 // What is left there outlives every start of the node, so an exception would keep it from ever starting.
+        catch (Exception error)
+#pragma warning restore CA1031
         {
             LogFailed(error.Message);
         }

@@ -13,8 +13,13 @@ namespace NexaLoak.Orchestrator.Features.Vpn.Running;
 
 /// <summary>Runs the engine in the data plane, where it outlives this node, and adopts the engine that an earlier node has left.</summary>
 internal sealed class DataPlaneHost(
-    VpnSite site, DataPlaneClient dataPlane, EngineShelf engines, OpenSessions sessions, TrafficMeter meter, AdoptedConfiguration adopted)
-    : IServiceHost
+    VpnSite site,
+    DataPlaneClient dataPlane,
+    EngineShelf engines,
+    OpenSessions sessions,
+    TrafficMeter meter,
+    AdoptedConfiguration adopted
+) : IServiceHost
 {
     private const string FileName = "vpn.json";
 
