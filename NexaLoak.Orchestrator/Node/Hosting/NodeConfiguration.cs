@@ -46,6 +46,9 @@ internal sealed record NodeConfiguration
     /// <summary>When another server takes over a vote.</summary>
     public VotingOptions Voting { get; init; } = new();
 
+    /// <summary>Whether this node, as a voter, gives a rebooted exit node its state without asking a majority.</summary>
+    public bool BootstrapsExitsWithoutQuorum { get; init; }
+
     /// <summary>What a server that joins has in common with this one.</summary>
     public required JsonObject Shared { get; init; }
 

@@ -49,6 +49,7 @@ internal static class NodeConfigurationReader
             DataDirectory = dataDirectory,
             RuntimeDirectory = root.Text("runtimeDirectory", "").Length > 0 ? root.PathOf("runtimeDirectory") : UsualRuntimeDirectory(dataDirectory),
             Voting = VotingOptions.Read(root.Section("voting", optional: true)),
+            BootstrapsExitsWithoutQuorum = root.Flag("bootstrapExitsWithoutQuorum", fallback: false),
             Shared = SharedSettings.Of(source.Root),
             ApiName = api.Text("name", fallback: ""),
             ApiTls = api.Has("certificate") || api.Has("key") ? new ApiTls(api.ExistingFile("certificate"), api.ExistingFile("key")) : null,

@@ -43,7 +43,8 @@ internal sealed partial class VpnConfigController(
         {
             // Until then the state passes through all the documents that there were.
             Task ready = raft.WhenReadyAsync(cancellationToken);
-            await RestoreCertificateAsync(ready, cancellationToken);
+            Task expiry = new OfflineExpiry(host, users, raft, state, Time).EnforceUntilAsync(ready, cancellationToken);
+            await Task.WhenAll(RestoreCertificateAsync(ready, cancellationToken), expiry);
             await ready;
             _hasCaughtUp = true;
         }
