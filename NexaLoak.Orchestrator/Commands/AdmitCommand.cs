@@ -5,6 +5,7 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using Grpc.Core;
 using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Features.ControlChannel;
 using NexaLoak.Orchestrator.Features.ControlChannel.Admitting;
 using NexaLoak.Orchestrator.Protos;
 using Raft.Transport.Grpc.Security;
@@ -88,7 +89,7 @@ internal static class AdmitCommand
             }
             catch (RpcException failure) when (!cancellationToken.IsCancellationRequested)
             {
-                trouble = $"{voter} can't be asked: {failure.Status.Detail}";
+                trouble = $"{voter} can't be asked: {LinkChannel.Describe(failure)}";
             }
         }
 

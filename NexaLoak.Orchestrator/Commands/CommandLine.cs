@@ -16,7 +16,7 @@ internal static class CommandLine
     /// <returns>0 when all went well, 1 after a failure, 2 when the command line itself is wrong or lacks a consent.</returns>
     public static async Task<int> RunAsync(string[] args)
     {
-        ParseResult parsed = Build().Parse(OtherWords.Translate(args));
+        ParseResult parsed = Build().Parse(args is ["help", .. var topic] ? [.. topic, "--help"] : OtherWords.Translate(args));
         if (parsed.Errors.Count > 0)
         {
             string command = PathOf(parsed.CommandResult.Command);

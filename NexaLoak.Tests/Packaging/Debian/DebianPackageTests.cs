@@ -18,6 +18,7 @@ public sealed class DebianPackageTests
 
         string content = await DebianPackage.RunAsync("dpkg-deb", "--contents", package);
         string[] files = [.. content.Split('\n').Select(line => line.Split(' ')[^1]).Where(path => !path.EndsWith('/'))];
+        string manual = Path.Combine(Repository.Root, "docs");
         Assert.That(files, Is.EquivalentTo(
             [
                 "./usr/bin/nexaloak",
@@ -38,7 +39,8 @@ public sealed class DebianPackageTests
                 "./usr/lib/systemd/system/nexaloak-vpn@.path",
                 "./usr/lib/systemd/system/nexaloak-vpn@.service",
                 "./usr/share/doc/nexaloak/copyright",
-                "./usr/share/doc/nexaloak/installing.md",
+                .. Directory.GetFiles(manual, "*", SearchOption.AllDirectories)
+                    .Select(page => $"./usr/share/doc/nexaloak/{Path.GetRelativePath(manual, page)}"),
             ]));
         Assert.That(content.Split('\n'), Has.All.Contains("root/root"));
         Assert.That(await DebianPackage.RunAsync("dpkg-deb", "-f", package, "Package"), Is.EqualTo("nexaloak"));
