@@ -8,4 +8,7 @@ internal sealed record Subscription(string ContentType, IReadOnlyDictionary<stri
 {
     /// <summary>Status of HTTP.</summary>
     public int Status { get; init; } = 200;
+
+    /// <summary>The number of the user whose working links it holds; 0 for any other answer, which an exit node never repeats.</summary>
+    public ulong ServedUser { get; init; }
 }

@@ -1,11 +1,15 @@
+using System.Net;
+using System.Net.NetworkInformation;
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
+using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator;
+using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Features;
-using NexaLoak.Orchestrator.Features.ControlChannel;
 using NexaLoak.Orchestrator.Features.ControlChannel.Exit;
 using NexaLoak.Orchestrator.Hosting;
+using NexaLoak.Tests.Orchestrator.State;
 using NexaLoak.Tests.Orchestrator.Vpn;
 using NUnit.Framework;
 
@@ -29,9 +33,22 @@ public sealed class RemoteSubscriptionTests
         string id = (await fleet.CommandAsync(1, "users", "add", "anna")).Substring("vless://".Length, 36);
 
         NodeConfiguration exit = NodeConfigurationReader.Read(fleet.FolderOf(2));
-        Subscription? found = await Calls(exit, exit.Tls.Key).FindAsync(new SubscriptionQuery(id), default);
+        var site = new ExitSite("n2", exit.Tls.Authority, exit.Tls.Key, exit.RevocationFile);
+        MemberConfiguration voter = exit.Members.Single(member => member != exit.Self);
+        var voters = new VoterList(fleet.Root, [new KnownVoter(voter.Name, 1, voter.Fleet!)], new AuxiliaryFiles(NullLogger<AuxiliaryFiles>.Instance));
+        using var connections = new VoterConnections(site, voters);
+        Subscription? found = await FindAsync(voters, connections, id);
         Assert.That(Encoding.UTF8.GetString(Convert.FromBase64String(found!.Body)), Does.StartWith($"vless://{id}@{fleet.AddressOf(1)}:"));
-        Assert.That(await Calls(exit, exit.Tls.Key).FindAsync(new SubscriptionQuery(Guid.NewGuid().ToString()), default), Is.Null);
+        Assert.That(found.ServedUser, Is.EqualTo(1));
+        Assert.That(await FindAsync(voters, connections, Guid.NewGuid().ToString()), Is.Null);
+
+        int before = ConnectionsTo(voter.Fleet!);
+        for (int call = 0; call < 10; call++)
+        {
+            await FindAsync(voters, connections, id);
+        }
+
+        Assert.That(ConnectionsTo(voter.Fleet!), Is.LessThan(before + 10), "connections, including closed ones, after ten more calls");
 
         string stranger = Path.Combine(fleet.Root, "stranger.key");
         using (var key = ECDsa.Create(ECCurve.NamedCurves.nistP256))
@@ -39,9 +56,14 @@ public sealed class RemoteSubscriptionTests
             await File.WriteAllTextAsync(stranger, key.ExportPkcs8PrivateKeyPem());
         }
 
-        Assert.That(() => Calls(exit, stranger).FindAsync(new SubscriptionQuery(id), default), Throws.TypeOf<OperatorException>().With.Message.Contains("Only servers of the fleet"));
+        using var others = new VoterConnections(site with { KeyFile = stranger }, voters);
+        Assert.That(() => FindAsync(voters, others, id), Throws.TypeOf<OperatorException>().With.Message.Contains("Only servers of the fleet"));
     }
 
-    private static RemoteSubscriptions Calls(NodeConfiguration exit, string key) =>
-        new(new VoterCalls(exit.Tls.Authority, key, exit.RevocationFile, () => exit.Members.Where(member => member != exit.Self && member.Fleet is not null).Select(member => member.Fleet!)));
+    private static Task<Subscription?> FindAsync(VoterList voters, VoterConnections connections, string token) =>
+        new RemoteSubscriptions(voters, connections, new FakeRaft(new FakeLog()), TimeProvider.System)
+            .FindAsync(new SubscriptionQuery(token), Eventually.Limit, default);
+
+    private static int ConnectionsTo(IPEndPoint voter) =>
+        IPGlobalProperties.GetIPGlobalProperties().GetActiveTcpConnections().Count(one => one.RemoteEndPoint.Equals(voter));
 }

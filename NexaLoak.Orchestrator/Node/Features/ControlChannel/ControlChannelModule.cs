@@ -35,7 +35,12 @@ internal sealed class ControlChannelModule : IFeatureModule
 
     private static void AddVoter(IServiceCollection services, NodeConfiguration configuration) =>
         services
-            .AddLink(new LinkSite(configuration.Tls.Authority, configuration.Vpn.Port))
+            .AddLink(
+                new LinkSite(configuration.Tls.Authority, configuration.Vpn.Port)
+                {
+                    BootstrapsExitsWithoutQuorum = configuration.BootstrapsExitsWithoutQuorum,
+                }
+            )
             .AddSingleton(all => new CommonConfiguration(configuration.Shared, all.GetRequiredService<IRaft>()))
             .AddSingleton(all => CallsTo(() => OtherVoters(all.GetRequiredService<FleetState>(), configuration), configuration));
 
@@ -47,9 +52,11 @@ internal sealed class ControlChannelModule : IFeatureModule
             .Select(member => new KnownVoter(member.Name, member.Id.Value, member.Fleet!));
         services
             .AddSingleton(all => new VoterList(configuration.DataDirectory, configured, all.GetRequiredService<AuxiliaryFiles>()))
+            .AddSingleton(all => new SavedUsers(configuration.RuntimeDirectory, all.GetRequiredService<AuxiliaryFiles>()))
             .AddSessions(site, configuration.Self.Id.Value)
             .AddSingleton(all => CallsTo(() => all.GetRequiredService<VoterList>().Current.Select(voter => voter.Place), configuration))
-            .AddSingleton<ISubscriptions, RemoteSubscriptions>();
+            .AddSingleton<VoterConnections>()
+            .AddSingleton<IVoterSubscriptions, RemoteSubscriptions>();
     }
 
     private static VoterCalls CallsTo(Func<IEnumerable<IPEndPoint>> voters, NodeConfiguration configuration) =>

@@ -3,6 +3,7 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using Grpc.Core;
 using Grpc.Net.Client;
 
 namespace NexaLoak.Orchestrator.Features.ControlChannel;
@@ -40,6 +41,11 @@ internal static class LinkChannel
         // The server name of the handshake comes from here; the connection is made elsewhere.
         return GrpcChannel.ForAddress($"https://{name}", new GrpcChannelOptions { HttpHandler = handler, DisposeHttpClient = true });
     }
+
+    /// <summary>Why a call failed. gRPC's own text names the TLS server name and port 443, which is not the voter's address.</summary>
+    public static string Describe(RpcException error) => error.Status.DebugException?.GetBaseException().Message is { } cause
+        ? cause.EndsWith('.') ? cause : $"{cause}."
+        : error.Status.Detail is { Length: > 0 } detail ? detail : $"{error.StatusCode}.";
 
     private static async ValueTask<Stream> ConnectAsync(IPEndPoint voter, IPAddress? from, CancellationToken cancellationToken)
     {

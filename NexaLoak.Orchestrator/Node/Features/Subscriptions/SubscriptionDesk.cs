@@ -78,7 +78,7 @@ internal sealed class SubscriptionDesk(FleetState state, ServerWays ways, Server
             headers["announce"] = $"base64:{Convert.ToBase64String(Encoding.UTF8.GetBytes(FleetRules.ToText(news[^1], AnnouncementLength)))}";
         }
 
-        return new Subscription(type, headers, body);
+        return new Subscription(type, headers, body) { ServedUser = user.IsServed(now) ? user.Number : 0 };
     }
 
     /// <summary>After how many hours an app looks again: soon while there is a ban, or a way around one that may come back.</summary>

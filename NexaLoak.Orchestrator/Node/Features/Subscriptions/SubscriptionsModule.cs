@@ -11,6 +11,7 @@ internal sealed class SubscriptionsModule : IFeatureModule
     {
         node.OnEveryNode(services => services.AddSingleton<ServerWays>().AddSingleton<ServerAssignment>());
         node.OnVoters(services => services.AddSingleton<ISubscriptions, SubscriptionDesk>());
+        node.OnExitNodes(services => services.AddSingleton(new SubscriptionCache()).AddSingleton<ISubscriptions, ExitSubscriptions>());
         if (node.Configuration.Vpn.Run is not VpnRun.Elsewhere)
         {
             node.OnEveryNode(services => services.AddController<SubscriptionGate>(), StartOrder.SubscriptionListener);

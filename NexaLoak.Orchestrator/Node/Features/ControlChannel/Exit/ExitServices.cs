@@ -13,10 +13,23 @@ internal static class ExitServices
         .AddSingleton<IVoterReferral, VoterReferral>()
         .AddSingleton<IStartupFilter, VoterReferral>()
         .AddSingleton<FleetState>()
-        .AddSingleton(all => new RemoteCluster(
-            raftId, all.GetRequiredService<FleetState>(), all.GetRequiredService<VoterList>(), all.GetRequiredService<TimeProvider>()))
+        .AddSingleton(all => CreateCluster(all, raftId))
         .AddSingleton<IRaft>(all => all.GetRequiredService<RemoteCluster>())
         .AddSingleton<IDomainCertificate>(all => all.GetRequiredService<RemoteCluster>())
         .AddController<SessionController>()
+        .AddController<BootstrapController>()
+        .AddController<SavedUsersController>()
         .AddHostedService<NetworkCleanup>();
+
+    private static RemoteCluster CreateCluster(IServiceProvider all, ulong raftId)
+    {
+        var cluster = new RemoteCluster(
+            raftId, all.GetRequiredService<FleetState>(), all.GetRequiredService<VoterList>(), all.GetRequiredService<TimeProvider>());
+        if (all.GetRequiredService<SavedUsers>().Read() is { } users)
+        {
+            cluster.Resume(users);
+        }
+
+        return cluster;
+    }
 }

@@ -28,6 +28,7 @@ internal sealed class RemoteCluster(ulong raftId, FleetState state, VoterList vo
     private ulong _count;
     private bool _hasExtract;
     private long? _heard;
+    private volatile bool _isBootstrapped;
 
     /// <inheritdoc/>
     public NodeId Id { get; } = new(raftId);
@@ -62,6 +63,21 @@ internal sealed class RemoteCluster(ulong raftId, FleetState state, VoterList vo
         }
     }
 
+    /// <summary>Whether the node knows its users: from a voter, or from its own last run.</summary>
+    public bool HasState
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return _count > 0;
+            }
+        }
+    }
+
+    /// <summary>Whether the state comes from a voter that did not ask a majority. It is good for serving users, and nothing else.</summary>
+    public bool IsBootstrapped => _isBootstrapped;
+
     /// <inheritdoc/>
     public RaftStatus Status
     {
@@ -86,6 +102,35 @@ internal sealed class RemoteCluster(ulong raftId, FleetState state, VoterList vo
                         : new ClusterConfiguration(voters.Current.Select(voter => new NodeId(voter.RaftId))),
                 };
             }
+        }
+    }
+
+    /// <summary>Starts with the users of the node's last run. Must be called before any session.</summary>
+    public void Resume(FleetUsers users)
+    {
+        lock (_gate)
+        {
+            state.Show(new FleetSnapshot { AppliedIndex = ++_count }, users);
+        }
+    }
+
+    /// <summary>Starts with a voter's last known state, unless the node has a state, which may be newer.</summary>
+    /// <returns>Whether it was taken.</returns>
+    public bool TryBootstrap(SessionNews news)
+    {
+        lock (_gate)
+        {
+            if (_count > 0)
+            {
+                return false;
+            }
+
+            // The list of voters and a promotion are taken only from a session. The barrier waits for the lock, and so for the state.
+            _isBootstrapped = true;
+            _news = new SessionNews { DomainTls = news.DomainTls };
+            news.Extract.AppliedIndex = ++_count;
+            state.Show(news.Extract, FleetUsers.From(news.Extract.Users));
+            return true;
         }
     }
 
@@ -148,6 +193,7 @@ internal sealed class RemoteCluster(ulong raftId, FleetState state, VoterList vo
         lock (_gate)
         {
             _hasExtract |= _main == session;
+            _isBootstrapped = false;
         }
     }
 
@@ -168,8 +214,14 @@ internal sealed class RemoteCluster(ulong raftId, FleetState state, VoterList vo
     }
 
     /// <inheritdoc/>
-    public ValueTask ReadBarrierAsync(ReadConsistency consistency, CancellationToken cancellationToken = default) =>
-        consistency != ReadConsistency.Leader && Status.IsReady ? ValueTask.CompletedTask : throw NotHere();
+    /// <remarks>A bootstrapped node passes, so that its VPN service starts, although its status is not ready.</remarks>
+    public ValueTask ReadBarrierAsync(ReadConsistency consistency, CancellationToken cancellationToken = default)
+    {
+        lock (_gate)
+        {
+            return consistency != ReadConsistency.Leader && (_isBootstrapped || Status.IsReady) ? ValueTask.CompletedTask : throw NotHere();
+        }
+    }
 
     /// <inheritdoc/>
     public ValueTask<ProposalResult> ProposeAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken = default) => throw NotHere();

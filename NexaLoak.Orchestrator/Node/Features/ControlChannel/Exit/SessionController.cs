@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Grpc.Core;
 using Grpc.Net.Client;
@@ -77,10 +78,16 @@ internal sealed partial class SessionController(
             _heard = Time.GetTimestamp();
             await FollowAsync();
         }
+
+        voters.Save();
     }
 
     /// <inheritdoc/>
-    protected override Task ShutDownAsync() => Task.WhenAll(_links.Keys.Select(EndAsync));
+    protected override async Task ShutDownAsync()
+    {
+        await Task.WhenAll(_links.Keys.Select(EndAsync));
+        voters.Save();
+    }
 
     private void StopNode()
     {
@@ -134,13 +141,13 @@ internal sealed partial class SessionController(
             {
                 // The authority's file and the revocations of now count for each connection.
                 var authority = LinkAuthority.Read(site.AuthorityFile);
-                using GrpcChannel channel = LinkChannel.Open(voter.Place, authority.Names[0], _own, shown => authority.IsMember(shown, Revocations()));
+                using GrpcChannel channel = LinkChannel.Open(voter.Place, authority.Names[0], _own, shown => authority.IsMember(shown, site.ReadRevocations()));
                 await new VoterSession(cluster, log, Time).RunAsync(channel, stopping);
                 trouble = "it ended the session.";
             }
             catch (Exception error) when (error is RpcException or OperatorException)
             {
-                trouble = (error as RpcException)?.Status.Detail ?? error.Message;
+                trouble = error is RpcException failure ? LinkChannel.Describe(failure) : error.Message;
                 if (error is RpcException { StatusCode: StatusCode.PermissionDenied })
                 {
                     _refusals[voter] = true;
@@ -155,7 +162,7 @@ internal sealed partial class SessionController(
 
             if (trouble != told)
             {
-                LogLost(voter.Name, trouble);
+                LogLost(voter.Name, voter.Place, trouble);
                 told = trouble;
             }
 
@@ -164,20 +171,20 @@ internal sealed partial class SessionController(
         }
     }
 
-    private string Revocations() => File.Exists(site.RevocationFile) ? File.ReadAllText(site.RevocationFile) : "";
-
     // On the disk, because a voter that was locked out shall not be believed after the next start either.
     private void KeepRevocations()
     {
-        string published = string.Join('\n', state.View.Fleet.Membership.Revocations);
-        if (published.Length > 0 && published != Revocations())
+        // A bootstrapped state may lack revocations that the file has.
+        FleetView view = state.View;
+        string published = string.Join('\n', view.Fleet.Membership.Revocations);
+        if (published.Length > 0 && !cluster.IsBootstrapped && view == state.View && published != site.ReadRevocations())
         {
             PrivateFile.Replace(site.RevocationFile, published);
         }
     }
 
-    [LoggerMessage(LogLevel.Warning, "No session with {Voter}: {Reason}")]
-    private partial void LogLost(string voter, string reason);
+    [LoggerMessage(LogLevel.Warning, "No session with {Voter} at {Address}: {Reason}")]
+    private partial void LogLost(string voter, IPEndPoint address, string reason);
 
     [LoggerMessage(LogLevel.Information, "No voter answers that is known here. The fleet's zone names {Voters}.")]
     private partial void LogMet(string voters);

@@ -5,7 +5,9 @@ using NexaLoak.Orchestrator.Protos;
 namespace NexaLoak.Orchestrator.Features.ControlChannel.Voter;
 
 /// <summary>What a voter answers on its fleet port.</summary>
-internal sealed class LinkService(JoinDesk joining, SessionHost sessions, AdmissionDesk admissions, PackageDesk packages, SubscriptionRelay subscriptions, LogService logs, IHostApplicationLifetime lifetime) : FleetLink.FleetLinkBase
+internal sealed class LinkService(
+    JoinDesk joining, SessionHost sessions, BootstrapService bootstrap, AdmissionDesk admissions, PackageDesk packages,
+    SubscriptionRelay subscriptions, LogService logs, IHostApplicationLifetime lifetime) : FleetLink.FleetLinkBase
 {
     /// <inheritdoc/>
     public override Task<HelloReply> Hello(HelloRequest request, ServerCallContext context) => Task.FromResult(joining.Introduce());
@@ -27,6 +29,10 @@ internal sealed class LinkService(JoinDesk joining, SessionHost sessions, Admiss
             // The caller has gone, or this node is about to.
         }
     }
+
+    /// <inheritdoc/>
+    public override Task<SessionNews> Bootstrap(BootstrapRequest request, ServerCallContext context) =>
+        AnswerAsync(() => Task.FromResult(bootstrap.Serve(LinkKey.Of(Caller(context)))));
 
     /// <inheritdoc/>
     public override Task Fetch(FetchRequest request, IServerStreamWriter<PackagePiece> responseStream, ServerCallContext context) =>

@@ -13,6 +13,7 @@ internal static class LinkServices
             .AddSingleton<IJoinTokens, JoinTokens>()
             .AddSingleton<JoinDesk>()
             .AddSingleton<SessionHost>()
+            .AddSingleton<BootstrapService>()
             .AddSingleton<AdmissionDesk>()
             .AddSingleton<LogWishes>()
             .AddSingleton<LogService>()

@@ -2,11 +2,12 @@ using Google.Protobuf;
 using Grpc.Core;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Protos;
+using Raft.Core.Node;
 
 namespace NexaLoak.Orchestrator.Features.ControlChannel.Voter;
 
 /// <summary>Writes subscriptions for servers that don't vote, whose users ask for them there.</summary>
-internal sealed class SubscriptionRelay(ISubscriptions subscriptions, FleetState state)
+internal sealed class SubscriptionRelay(ISubscriptions subscriptions, FleetState state, IRaft raft)
 {
     /// <summary>Answers a server.</summary>
     /// <exception cref="RpcException">The caller does not belong to the fleet.</exception>
@@ -21,13 +22,16 @@ internal sealed class SubscriptionRelay(ISubscriptions subscriptions, FleetState
         {
             Agent = request.Agent, Accept = request.Accept, Host = request.Host, Form = request.Form, Network = request.Network, Country = request.Country,
         };
-        return await subscriptions.FindAsync(query, cancellationToken) is not { } found ? new SubscribeReply() : new SubscribeReply
+        bool isStale = !raft.Status.IsReady;
+        return await subscriptions.FindAsync(query, cancellationToken) is not { } found ? new SubscribeReply { IsStale = isStale } : new SubscribeReply
         {
             IsFound = true,
             ContentType = found.ContentType,
             Headers = { found.Headers.Select(header => new SubscribeHeader { Name = header.Key, Value = header.Value }) },
             Body = found.Body,
             Status = (uint)found.Status,
+            ServedUser = found.ServedUser,
+            IsStale = isStale,
         };
     }
 }

@@ -1,0 +1,25 @@
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Users;
+
+namespace NexaLoak.Orchestrator.Features.Subscriptions;
+
+/// <summary>A subscription that an exit node has served, and what it was based on.</summary>
+/// <param name="Key">Identifies the token and the form.</param>
+/// <param name="Answer">The voter's answer.</param>
+/// <param name="User">The user, as the exit node knew them then.</param>
+/// <param name="ConfigVersion">The version of the VPN config then.</param>
+/// <param name="StoredAt">When it was stored, as a monotonic timestamp.</param>
+internal sealed record CachedSubscription(string Key, Subscription Answer, FleetUser User, ulong ConfigVersion, long StoredAt)
+{
+    /// <summary>An older server list would probably replace a better one that the app has from another server.</summary>
+    public static readonly TimeSpan MaxAge = TimeSpan.FromDays(7);
+
+    /// <summary>Whether the user may still connect, the token still belongs to them, and the links still work: a pure function.</summary>
+    public bool IsValid(FleetData fleet, string token, long nowUnixMs, TimeSpan age) =>
+        age < MaxAge
+        && fleet.Vpn.Version == ConfigVersion
+        && fleet.Users.Users.GetValueOrDefault(User.Name) is { } user
+        && user.IsServed(nowUnixMs)
+        && (user.Id, user.Groups, user.PanelToken) == (User.Id, User.Groups, User.PanelToken)
+        && (token == user.Id || (token == User.LastId ? nowUnixMs < user.LastIdUntilUnixMs : user.HasPanelToken(nowUnixMs)));
+}

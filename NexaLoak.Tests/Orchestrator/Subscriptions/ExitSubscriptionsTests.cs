@@ -1,0 +1,121 @@
+using NexaLoak.Orchestrator;
+using NexaLoak.Orchestrator.Features;
+using NexaLoak.Orchestrator.Features.Subscriptions;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Fleet.Vpn;
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Orchestrator.Subscriptions;
+
+/// <summary>Which subscriptions an exit node repeats while no voter answers.</summary>
+[Parallelizable(ParallelScope.All)]
+[FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
+internal sealed class ExitSubscriptionsTests : IVoterSubscriptions
+{
+    private const long HourMs = 3_600_000;
+
+    private static readonly long Start = new ManualTimeProvider().GetUtcNow().ToUnixTimeMilliseconds();
+    private static readonly FleetUser Anna = new() { Name = "1", Number = 1, Id = "id", PanelToken = "*0" };
+    private static readonly Subscription Links = new("text/plain", new Dictionary<string, string>(), "links") { ServedUser = 1 };
+
+    private readonly ManualTimeProvider _time = new();
+    private readonly FleetState _state = new();
+    private readonly ExitSubscriptions _subscriptions;
+    private Subscription? _answer;
+
+    public ExitSubscriptionsTests() => _subscriptions = new ExitSubscriptions(this, new SubscriptionCache(), _state, _time);
+
+    private static IEnumerable<TestCaseData> Invalid =>
+        [
+            new TestCaseData([null]).SetArgDisplayNames("removed"),
+            new TestCaseData(Anna with { IsOff = true }).SetArgDisplayNames("disabled"),
+            new TestCaseData(Anna with { ExpiresUnixMs = Start }).SetArgDisplayNames("expired"),
+            new TestCaseData(Anna with { UsedUpUntilUnixMs = long.MaxValue }).SetArgDisplayNames("over quota"),
+            new TestCaseData(Anna with { Id = "new", LastId = "id", LastIdUntilUnixMs = long.MaxValue }).SetArgDisplayNames("renewed"),
+            new TestCaseData(Anna with { Groups = "staff" }).SetArgDisplayNames("in another group"),
+        ];
+
+    Task<Subscription?> IVoterSubscriptions.FindAsync(SubscriptionQuery query, TimeSpan timeout, CancellationToken cancellationToken) =>
+        Task.FromResult<Subscription?>(_answer ?? throw new OperatorException("No voter answers."));
+
+    [TestCase("id")]
+    [TestCase("signed-by-another-panel")]
+    public async Task It_repeats_the_same_form_in_any_network_and_asks_the_app_to_come_back_soon(string token)
+    {
+        await ServeOnceAsync(Anna, token);
+
+        Subscription? again = await _subscriptions.FindAsync(new SubscriptionQuery(token) { Network = "other", Agent = "v2rayNG" }, default);
+
+        Assert.That((again!.Body, again.Headers["profile-update-interval"]), Is.EqualTo(("links", "1")));
+        AssertNone(new SubscriptionQuery(token) { Agent = "clash-verge" });
+        AssertNone(new SubscriptionQuery(token) { Form = "assign" });
+        AssertNone(new SubscriptionQuery("another"));
+    }
+
+    [TestCaseSource(nameof(Invalid))]
+    public async Task Not_for_a_user_who_is(FleetUser? changed)
+    {
+        await ServeOnceAsync(Anna, "id");
+        Know(changed);
+        AssertNone(new SubscriptionQuery("id"));
+    }
+
+    [Test]
+    public async Task Not_at_an_old_URL_after_its_grace_period()
+    {
+        await ServeOnceAsync(Anna with { LastId = "old", LastIdUntilUnixMs = Start + HourMs }, "old");
+        Assert.That(await _subscriptions.FindAsync(new SubscriptionQuery("old"), default), Is.Not.Null);
+        _time.Advance(TimeSpan.FromMilliseconds(HourMs));
+        AssertNone(new SubscriptionQuery("old"));
+    }
+
+    [Test]
+    public async Task Not_for_another_VPN_config_and_not_forever()
+    {
+        await ServeOnceAsync(Anna, "id");
+        Know(Anna, configVersion: 2);
+        AssertNone(new SubscriptionQuery("id"));
+
+        await ServeOnceAsync(Anna, "id");
+        _time.Advance(CachedSubscription.MaxAge);
+        AssertNone(new SubscriptionQuery("id"));
+    }
+
+    [Test]
+    public async Task Not_an_answer_without_working_links_nor_the_one_before_it()
+    {
+        await ServeOnceAsync(Anna, "id");
+        await ServeOnceAsync(Anna, "id", Links with { Body = "This account is switched off", ServedUser = 0 });
+        AssertNone(new SubscriptionQuery("id"));
+    }
+
+    [Test]
+    public void The_cache_evicts_what_was_served_longest_ago()
+    {
+        var cache = new SubscriptionCache(maxBytes: 50_000);
+        foreach (string key in (string[])["a", "b", "a", "c"])
+        {
+            cache.Store(new CachedSubscription(key, Links with { Body = new string('x', 10_000) }, Anna, 1, 0));
+        }
+
+        Assert.That(((string[])["a", "b", "c"]).Where(key => cache.Find(key) is not null), Is.EqualTo(["a", "c"]));
+    }
+
+    private async Task ServeOnceAsync(FleetUser user, string token, Subscription? answer = null)
+    {
+        Know(user);
+        _answer = answer ?? Links;
+        Assert.That(await _subscriptions.FindAsync(new SubscriptionQuery(token), default), Is.SameAs(_answer));
+        _answer = null;
+    }
+
+    private void Know(FleetUser? user, ulong configVersion = 1) =>
+        _state.Show(
+            FleetSnapshotCodec.Encode(new FleetView(1, FleetData.Empty with { Vpn = new VpnDocument { Version = configVersion, Text = "{}" } })),
+            user is null ? FleetUsers.None : FleetUsers.None with { Users = FleetUsers.None.Users.Add(user.Name, user) }
+        );
+
+    private void AssertNone(SubscriptionQuery query) =>
+        Assert.That(() => _subscriptions.FindAsync(query, default), Throws.TypeOf<OperatorException>());
+}
