@@ -38,7 +38,10 @@ internal static class DoctorCommand
         {
             foreach ((string check, Finding finding) in findings)
             {
-                await output.WriteLineAsync($"{Word(finding.State),-7}{check.PadRight(NameWidth)}{finding.Text.ReplaceLineEndings(" ")}");
+                foreach (Finding part in finding.Parts.DefaultIfEmpty(finding))
+                {
+                    await output.WriteLineAsync($"{Word(part.State),-7}{check.PadRight(NameWidth)}{part.Text.ReplaceLineEndings(" ")}");
+                }
             }
         }
 

@@ -19,7 +19,8 @@ internal static class StatusCommand
 
     private static readonly Option<Uri?> Api = new("--api")
     {
-        Description = "Address of the node's API, such as 127.0.0.1:7480.",
+        Description = "Address of the node's API, such as 127.0.0.1:7480. Without --api and --config, the environment variable NEXALOAK_API "
+            + "names the node, and NEXALOAK_TOKEN holds its token.",
         HelpName = "URL",
         CustomParser = ParseAddress,
     };

@@ -14,7 +14,7 @@ internal sealed class StatusText(NodeStatus status, DateTimeOffset now, int? wid
     private const int Gap = 2;
 
     // Columns of the table of servers, for ever narrower terminals.
-    private static readonly int[][] Choices = [[0, 1, 2, 3, 4], [0, 1, 2, 4], [0, 2, 4], [0, 2]];
+    private static readonly int[][] Choices = [[0, 1, 2, 3, 4, 5], [0, 1, 2, 4, 5], [0, 2, 4, 5], [0, 2, 5], [0, 2]];
 
     private readonly int _width = width ?? int.MaxValue;
 
@@ -28,6 +28,13 @@ internal sealed class StatusText(NodeStatus status, DateTimeOffset now, int? wid
             return Wrap($"{status.Node} runs version {status.Version}, which does not sum up the fleet. Update it.", 0, 0);
         }
 
+        return status.Problems is { Count: > 1 } problems
+            ? problems.SelectMany((problem, index) => index == 0 ? Problem(problem) : ["", .. Problem(problem)])
+            : Problem(verdict);
+    }
+
+    private IEnumerable<string> Problem(VerdictStatus verdict)
+    {
         string headline = verdict.Level switch
         {
             "needs-you" => $"Needs you: {verdict.Headline}",
@@ -38,7 +45,7 @@ internal sealed class StatusText(NodeStatus status, DateTimeOffset now, int? wid
         [
             .. Wrap(headline, 0, 2),
             .. verdict.Since is { } since ? Wrap($"Since: {Time(since)}, {Age(since)} ago", 0, 7) : [],
-            .. Wrap($"Fleet: {verdict.Doing}", 0, 7),
+            .. verdict.Doing.Length > 0 ? Wrap($"Fleet: {verdict.Doing}", 0, 7) : [],
             .. Wrap($"You:   {verdict.You}", 0, 7),
         ];
     }
@@ -46,7 +53,7 @@ internal sealed class StatusText(NodeStatus status, DateTimeOffset now, int? wid
     // The fewer columns a terminal has, the fewer the table has. What does not fit goes below its server, and no word is ever cut.
     private IEnumerable<string> Servers()
     {
-        List<(string[] Cells, string Why)> rows = [(["node", "address", "state", "since", "published"], "why"), .. Rows()];
+        List<(string[] Cells, string Why)> rows = [(["node", "address", "state", "since", "published", "role"], "why"), .. Rows()];
         int[] shown = Choices.FirstOrDefault(columns => WidthOf(rows, columns) <= _width) ?? Choices[^1];
         bool isWhyBeside = WidthOf(rows, shown) + Gap + rows.Max(row => row.Why.Length) <= _width;
         foreach ((string[] cells, string why) in rows)
@@ -65,11 +72,14 @@ internal sealed class StatusText(NodeStatus status, DateTimeOffset now, int? wid
     }
 
     private IEnumerable<(string[] Cells, string Why)> Rows() => status.Servers is { } servers
-        ? servers.Select(server => (Row(server.Id, server.Address, server.State, server.Since, server.Published), Clean(server.Why)))
-        : status.Nodes.Select(node => (Row(node.Name, node.Address, node.Condition, node.HealthSince, node.Published), ""));
+        ? servers.Select(server => (Row(server.Id, server.Address, server.State, server.Since, server.Published, server.Role), Clean(server.Why)))
+        : status.Nodes.Select(node => (Row(node.Name, node.Address, node.Condition, node.HealthSince, node.Published, null), ""));
 
-    private static string[] Row(string name, string address, string state, DateTimeOffset? since, bool isPublished) =>
-        [Clean(name), address.Length == 0 ? "-" : Clean(address), Clean(state), since is { } time ? Time(time) : "-", isPublished ? "yes" : "no"];
+    private static string[] Row(string name, string address, string state, DateTimeOffset? since, bool isPublished, string? role) =>
+    [
+        Clean(name), address.Length == 0 ? "-" : Clean(address), Clean(state), since is { } time ? Time(time) : "-",
+        isPublished ? "yes" : "no", Clean(role ?? "-"),
+    ];
 
     // The first three lines are those of version 0893640: programs look for them.
     private IEnumerable<string> Details()

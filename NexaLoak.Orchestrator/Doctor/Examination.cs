@@ -1,9 +1,11 @@
+using System.Net;
 using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Doctor.Firewall;
 using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Orchestrator.Doctor;
 
-/// <summary>All checks, one line each.</summary>
+/// <summary>All checks.</summary>
 internal static class Examination
 {
     /// <summary>Looks at everything at once.</summary>
@@ -13,7 +15,7 @@ internal static class Examination
         using var launcher = new ChildLauncher();
         IDoctorCheck[] ofPackage = patient.Configuration.File == PackageLayout.ConfigurationFile
             && await NodeUnit.FindAsync(launcher, cancellationToken) is { } unit
-                ? [new FilesCheck(unit, launcher), new DataDirectoryCheck(), new UnitCheck(unit, launcher)]
+                ? [new FilesCheck(unit, launcher), new DataDirectoryCheck(), new UnitCheck(unit, launcher), new PackageUnitsCheck()]
                 : [];
         IDoctorCheck[] checks =
         [
@@ -25,6 +27,7 @@ internal static class Examination
             new CertificateCheck(time),
             new VpnCheck(time),
             new MemoryCheck(),
+            .. IPAddress.IsLoopback(patient.Configuration.Address) ? [] : (IDoctorCheck[])[new FirewallCheck()],
             .. ofPackage,
         ];
         return await Task.WhenAll(checks.Select(async check => (check.Name, await LookAsync(check, patient, cancellationToken))));

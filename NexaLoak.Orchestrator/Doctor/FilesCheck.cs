@@ -28,7 +28,14 @@ internal sealed class FilesCheck(NodeUnit unit, ChildLauncher launcher) : IDocto
             node.ApiTls?.Certificate, node.ApiTls?.Key, node.Vpn.Program, .. List(node.DataDirectory, recursive: false),
         ];
         string[] unreadable = await FindDeniedAsync("-r", read, cancellationToken);
-        string[] unwritable = await FindDeniedAsync("-w", [node.DataDirectory, log, .. List(log, recursive: true)], cancellationToken);
+
+        // A promotion or a renewal replaces the node's certificate, and requests to root go into subdirectories of the data directory.
+        string?[] written =
+        [
+            node.DataDirectory, node.RuntimeDirectory, Path.GetDirectoryName(node.Tls.Certificate), log, .. List(log, recursive: true),
+            .. List(node.DataDirectory, recursive: false).Where(Directory.Exists),
+        ];
+        string[] unwritable = await FindDeniedAsync("-w", written, cancellationToken);
         string[] denied = [.. Describe("read", unreadable), .. Describe("write", unwritable)];
         return denied.Length == 0
             ? Finding.Ok($"The user {unit.User} can read the configuration and keys, and write the data.")
@@ -37,7 +44,8 @@ internal sealed class FilesCheck(NodeUnit unit, ChildLauncher launcher) : IDocto
     }
 
     private static string[] List(string directory, bool recursive) => Directory.Exists(directory)
-        ? Directory.GetFileSystemEntries(directory, "*", new EnumerationOptions { RecurseSubdirectories = recursive })
+        ? [.. Directory.GetFileSystemEntries(directory, "*", new EnumerationOptions { RecurseSubdirectories = recursive })
+            .Where(path => Path.GetFileName(path) != "lost+found")]
         : [];
 
     private static string[] Describe(string verb, string[] paths) => paths.Length == 0

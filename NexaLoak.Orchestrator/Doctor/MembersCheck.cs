@@ -1,9 +1,12 @@
 using System.Net;
 using System.Net.Sockets;
+using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Features.ControlChannel.Exit;
+using NexaLoak.Orchestrator.Hosting;
 
 namespace NexaLoak.Orchestrator.Doctor;
 
-/// <summary>Looks whether the other servers of the configuration can be reached, by connecting once to each.</summary>
+/// <summary>Connects once to each port of the fleet's current voters that this server needs, and names exit nodes that are not heard.</summary>
 internal sealed class MembersCheck : IDoctorCheck
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
@@ -14,18 +17,48 @@ internal sealed class MembersCheck : IDoctorCheck
     /// <inheritdoc/>
     public async Task<Finding> LookAsync(Patient patient, CancellationToken cancellationToken)
     {
-        // Voters meet at their Raft ports. The others find them at a port of its own.
-        (string Name, IPEndPoint Port)[] others =
+        ServerStatus[]? servers = patient is { Votes: true, Status.Servers: { } all }
+            ? [.. all.Where(server => server.Id != patient.Configuration.Self.Name)]
+            : null;
+        (string Name, IPEndPoint Port)[] ports = [.. servers?.SelectMany(server => PortsOf(server, patient)) ?? Remembered(patient)];
+        ServerStatus[] exits = [.. servers?.Where(server => server.Role == "exit") ?? []];
+        string?[] obstacles = await Task.WhenAll(ports.Select(other => ObstacleAsync(other.Name, other.Port, cancellationToken)));
+        Finding[] problems =
         [
-            .. patient.Configuration.Members.Where(member => member != patient.Configuration.Self)
-                .Select(member => (member.Name, Port: patient.Votes ? member.Raft : member.Fleet))
-                .Where(member => member.Port is not null)
-                .Select(member => (member.Name, member.Port!)),
+            .. obstacles.OfType<string>()
+                .Select(obstacle => Finding.Wrong($"{obstacle}. Start nexaloak there, and let the firewalls of both servers pass that port.")),
+            .. exits.Where(exit => exit.State is "silent" or "crashed")
+                .Select(exit => Finding.Wrong($"The exit node {exit.Id} does not connect to the voters: run 'nexaloak doctor' there.")),
         ];
-        string[] lost = [.. (await Task.WhenAll(others.Select(other => ObstacleAsync(other.Name, other.Port, cancellationToken)))).OfType<string>()];
-        return others.Length == 0 ? Finding.Ok("The configuration names no other server.")
-            : lost.Length == 0 ? Finding.Ok($"{string.Join(", ", others.Select(other => other.Name))} can be reached.")
-            : Finding.Wrong($"{string.Join(", ", lost)}. Start nexaloak there, and let the firewalls of both servers pass that port.");
+        string voters = ports.Length == 0
+            ? "No other voter is known."
+            : $"{string.Join(", ", ports.Select(other => other.Name).Distinct())} can be reached.";
+        string remark = patient.Votes && servers is null ? " The node does not run, so only the members in its configuration were tried."
+            : exits.Length > 0 ? $" The fleet reports no lost contact with its exit nodes ({exits.Length})."
+            : "";
+        return Finding.Combine(problems) ?? Finding.Ok(voters + remark);
+    }
+
+    // Voters meet at their Raft ports, and read each other's logs and packages at their fleet ports.
+    private static IEnumerable<(string, IPEndPoint)> PortsOf(ServerStatus server, Patient patient)
+    {
+        string? raft = server.RaftAddress ?? patient.Configuration.Members.FirstOrDefault(member => member.Name == server.Id)?.Raft.ToString();
+        foreach (string? address in server.Role == "exit" ? [] : (string?[])[raft, server.FleetAddress])
+        {
+            if (IPEndPoint.TryParse(address ?? "", out IPEndPoint? port))
+            {
+                yield return (server.Id, port);
+            }
+        }
+    }
+
+    private static IEnumerable<(string, IPEndPoint)> Remembered(Patient patient)
+    {
+        NodeConfiguration node = patient.Configuration;
+        IEnumerable<MemberConfiguration> others = node.Members.Where(member => member != node.Self);
+        return patient.Votes ? others.Select(member => (member.Name, member.Raft))
+            : VoterList.ReadSaved(node.DataDirectory) is { Count: > 0 } saved ? saved.Select(voter => (voter.Name, voter.Place))
+            : others.Where(member => member.Fleet is not null).Select(member => (member.Name, member.Fleet!));
     }
 
     private static async Task<string?> ObstacleAsync(string name, IPEndPoint port, CancellationToken cancellationToken)

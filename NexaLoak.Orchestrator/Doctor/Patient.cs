@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Hosting;
 
@@ -12,6 +13,9 @@ internal sealed record Patient(NodeConfiguration Configuration, bool Votes, bool
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
+    /// <summary>What it reports; <c>null</c> while it does not run.</summary>
+    public NodeStatus? Status { get; init; }
+
     /// <summary>Finds out whether the node runs.</summary>
     /// <exception cref="OperatorException">Its data can't be read.</exception>
     public static async Task<Patient> MeetAsync(NodeConfiguration configuration, CancellationToken cancellationToken)
@@ -19,7 +23,8 @@ internal sealed record Patient(NodeConfiguration Configuration, bool Votes, bool
         try
         {
             var standing = new Standing(configuration.DataDirectory, !configuration.Self.IsJoined, configuration.Tls.Certificate);
-            return new Patient(configuration, standing.Votes, await IsRunningAsync(configuration, cancellationToken));
+            NodeStatus? status = await ReadStatusAsync(configuration, cancellationToken);
+            return new Patient(configuration, standing.Votes, IsRunning: status is not null) { Status = status };
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -27,18 +32,20 @@ internal sealed record Patient(NodeConfiguration Configuration, bool Votes, bool
         }
     }
 
-    private static async Task<bool> IsRunningAsync(NodeConfiguration configuration, CancellationToken cancellationToken)
+    private static async Task<NodeStatus?> ReadStatusAsync(NodeConfiguration configuration, CancellationToken cancellationToken)
     {
-        using var client = new StatusClient(Patience);
+        // An API with TLS or without open access answers only at the operator's socket without a token.
+        bool isOpen = configuration.ApiTls is null && configuration.IsApiOpen;
+        using var client = new StatusClient(Patience, isOpen ? null : OperatorSocket.PathIn(configuration.DataDirectory));
         try
         {
-            NodeStatus status = await client.GetAsync(new Uri($"http://{configuration.Api}/"), cancellationToken);
-            return status.Cluster == configuration.Cluster && status.Node == configuration.Self.Name;
+            NodeStatus status = await client.GetAsync(new Uri(isOpen ? $"http://{configuration.Api}/" : "http://operator/"), cancellationToken);
+            return status.Cluster == configuration.Cluster && status.Node == configuration.Self.Name ? status : null;
         }
         catch (IOException)
         {
             // Nobody there, or somebody else: the check of the ports tells which.
-            return false;
+            return null;
         }
     }
 }

@@ -124,6 +124,15 @@ public sealed class ServeTests
         Assert.That(result.Errors[0], Does.StartWith("nexaloak: ").And.EndWith("--help'."));
     }
 
+    [Test]
+    public async Task Help_is_a_command_too_and_that_of_status_names_its_environment_variables()
+    {
+        ProgramResult result = await ProgramRun.RunAsync("help", "status");
+
+        Assert.That(result.ExitCode, Is.Zero);
+        Assert.That(string.Join('\n', result.Output), Does.Contain("NEXALOAK_API").And.Contain("NEXALOAK_TOKEN"));
+    }
+
     [TestCase("init")]
     [TestCase("serve")]
     [TestCase("recover")]

@@ -60,6 +60,9 @@ internal sealed record NodeStatus
     /// <summary>Who has to act, and why; <c>null</c> from versions that do not say.</summary>
     public VerdictStatus? Verdict { get; init; }
 
+    /// <summary>The problems that the verdict sums up, the gravest first; <c>null</c> from versions that do not say.</summary>
+    public IReadOnlyList<VerdictStatus>? Problems { get; init; }
+
     /// <summary>How old all this is; <c>null</c> from versions that do not say.</summary>
     public PictureStatus? Picture { get; init; }
 

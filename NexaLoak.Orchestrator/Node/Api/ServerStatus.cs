@@ -15,6 +15,12 @@ internal sealed record ServerStatus
     /// <summary><c>leader</c>, <c>voter</c>, or <c>exit</c> for one without a vote.</summary>
     public required string? Role { get; init; }
 
+    /// <summary>A voter's Raft port and fleet port, as <c>address:port</c>; <c>null</c> for an exit node, and while unknown.</summary>
+    public string? RaftAddress { get; init; }
+
+    /// <inheritdoc cref="RaftAddress"/>
+    public string? FleetAddress { get; init; }
+
     /// <summary><c>unknown</c>, <c>new</c>, <c>healthy</c>, <c>down</c>, <c>silent</c>, <c>crashed</c>, <c>banned</c> or <c>drained</c>.</summary>
     public required string State { get; init; }
 

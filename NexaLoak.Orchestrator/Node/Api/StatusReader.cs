@@ -54,6 +54,7 @@ internal sealed class StatusReader(
             Domain = Domain(view.Fleet, own),
             Operations = [.. view.Fleet.Operations.Values.Select(operation => Operation(operation, DomainOf(view.Fleet, own)))],
             Verdict = Verdict(summary.Verdict),
+            Problems = [.. summary.Problems.Select(Verdict)],
             Picture = new PictureStatus(own.IsFresh, Moment(own.LeaderHeardUnixMs), Moment(FleetSummary.LastChangeUnixMs(view.Fleet))),
             Servers = Servers(view.Fleet, summary, status),
             Failure = status.Failure?.Message,
@@ -142,6 +143,7 @@ internal sealed class StatusReader(
         const double Whole = 1_000;
         FleetNode? node = fleet.Nodes.GetValueOrDefault(server.Name);
         ServerVitals? vitals = fleet.Vitals.GetValueOrDefault(server.Name) is { } told && told.IsFresh(nowUnixMs) ? told : null;
+        string? raftUrl = node is null ? null : status.Configuration.Addresses.GetValueOrDefault(new NodeId(node.RaftId));
         return new ServerStatus
         {
             Id = server.Name,
@@ -150,6 +152,8 @@ internal sealed class StatusReader(
             Role = server.Name == NameOf(status.Leader) ? "leader"
                 : Members(status).Any(member => NameOf(member) == server.Name) ? "voter"
                 : node is not null ? "exit" : null,
+            RaftAddress = raftUrl?.Split("://")[^1].TrimEnd('/'),
+            FleetAddress = raftUrl is null ? null : NullIfEmpty(node!.Profile.FleetAddress),
             State = ServerReview.Word(server.State),
             Since = Moment(server.SinceUnixMs),
             Published = server.IsPublished,

@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
@@ -13,15 +14,30 @@ internal static class ExitReview
     /// <summary>The summary.</summary>
     public static FleetSummary Of(FleetData fleet, NodeView view)
     {
+        ServerSummary? own = fleet.Nodes.TryGetValue(view.Name, out FleetNode? self) ? Own(fleet, view, self) : null;
         List<Verdict> findings =
             [.. Findings.Trouble(view), .. VpnFindings.Of(fleet, view), .. Contact(view), .. ControllerFindings.Of(fleet, view)];
+        findings.AddRange(Service(fleet, view, own));
         Verdict verdict = findings.Count > 0
             ? findings.MaxBy(finding => finding.Level)!
             : new Verdict(
                 VerdictLevel.Well, $"{view.Name} serves, and hears the fleet", view.StartedUnixMs, "It does not vote, and knows of itself only.",
                 $"For the whole fleet, ask {Words.List([.. view.Members.Values])}.");
-        return new FleetSummary(verdict, fleet.Nodes.TryGetValue(view.Name, out FleetNode? self) ? [Own(fleet, view, self)] : []);
+        return new FleetSummary(verdict, own is null ? [] : [own]) { Problems = [.. findings.OrderByDescending(finding => finding.Level)] };
     }
+
+    private static IEnumerable<Verdict> Service(FleetData fleet, NodeView view, ServerSummary? own) => own?.State switch
+    {
+        ServerState.Down when !VpnFindings.AwaitsFirstDocument(fleet, view) =>
+        [
+            new Verdict(
+                VerdictLevel.NeedsYou, $"The VPN service of {view.Name} is down", own.SinceUnixMs, "Its port does not answer the node's own probe.",
+                $"Run 'nexaloak doctor' on {view.Name}."),
+        ],
+        ServerState.New =>
+            [new Verdict(VerdictLevel.Handled, $"The VPN service of {view.Name} is being tested", view.StartedUnixMs, "", Findings.NothingToDo)],
+        _ => [],
+    };
 
     private static IEnumerable<Verdict> Contact(NodeView view)
     {
@@ -36,9 +52,11 @@ internal static class ExitReview
             ? [new Verdict(VerdictLevel.Handled, $"{view.Name} calls the fleet", since, "", "Nothing yet: it takes a few seconds.")]
             : [new Verdict(
                 VerdictLevel.NeedsYou,
-                $"{view.Name} reaches no server that votes",
+                $"{view.Name} reaches no voter that has a majority",
                 since,
-                "It goes on serving as it last heard.",
+                view.Vpn.State is VpnServiceState.Unconfigured
+                    ? "It has had no VPN config since its boot, and serves no user."
+                    : "It keeps the VPN config and the users that it last received.",
                 $"See to it that nexaloak runs on {voters}, and that {view.Name} reaches their fleet ports.")];
     }
 

@@ -13,18 +13,24 @@ internal static class Findings
     // Longer than any election takes, and than a node needs to tell what it knows.
     private const long PatienceMs = 10_000;
 
-    /// <summary>The verdict: as grave as the gravest finding, which stands first.</summary>
-    public static Verdict Sum(FleetData fleet, NodeView view, ImmutableArray<ServerSummary> servers)
+    /// <summary>Every finding, the gravest first.</summary>
+    public static ImmutableArray<Verdict> All(FleetData fleet, NodeView view, ImmutableArray<ServerSummary> servers)
     {
         IEnumerable<Verdict> found = view.IsFresh
             ? [.. ServerFindings.Of(fleet, view, servers), .. Beside(fleet, view, servers)]
             : [WithoutLeader(view)];
-        List<Verdict> findings = [.. Trouble(view).Concat(VpnFindings.Of(fleet, view)).Concat(found).OrderByDescending(finding => finding.Level)];
+        return [.. Trouble(view).Concat(VpnFindings.Of(fleet, view)).Concat(found).OrderByDescending(finding => finding.Level)];
+    }
+
+    /// <summary>The verdict: as grave as the gravest finding, which stands first.</summary>
+    public static Verdict Sum(IReadOnlyList<Verdict> findings, NodeView view, ImmutableArray<ServerSummary> servers)
+    {
         if (findings.Count == 0)
         {
             long since = servers.Max(server => (long?)server.SinceUnixMs) ?? 0;
             int serving = servers.Count(server => server.State == ServerState.Healthy);
-            return new Verdict(VerdictLevel.Well, $"All well: {serving} of {servers.Length} servers serve{Drained(servers)}", since, "Nothing is under way.", NothingToDo);
+            string headline = $"All well: {serving} of {servers.Length} servers serve{Drained(servers)}{FewVoters(view, servers)}";
+            return new Verdict(VerdictLevel.Well, headline, since, "Nothing is under way.", NothingToDo);
         }
 
         List<Verdict> gravest = [.. findings.TakeWhile(finding => finding.Level == findings[0].Level)];
@@ -54,6 +60,12 @@ internal static class Findings
         List<ServerSummary> drained = [.. servers.Where(server => server.State == ServerState.Drained)];
         return drained.Count == 0 ? "" : $"; {ServerFindings.Names(drained)} {ServerFindings.Are(drained)} drained";
     }
+
+    // Admitted servers get their votes only after a while, and until then the fleet does not survive the loss of a voter.
+    private static string FewVoters(NodeView view, ImmutableArray<ServerSummary> servers) =>
+        view.Members.Count is 1 or 2 && servers.Length > view.Members.Count
+            ? $"; only {Words.List([.. view.Members.Values])} {(view.Members.Count == 1 ? "votes" : "vote")}"
+            : "";
 
     private static Verdict WithoutLeader(NodeView view)
     {

@@ -7,6 +7,9 @@ namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 /// <param name="Servers">Every server by name, also members that have never reported.</param>
 internal sealed record FleetSummary(Verdict Verdict, ImmutableArray<ServerSummary> Servers)
 {
+    /// <summary>The findings that the verdict sums up, the gravest first; empty when all is well.</summary>
+    public ImmutableArray<Verdict> Problems { get; init; } = [];
+
     /// <summary>Sums up the state as the node with the given view can: a pure function.</summary>
     public static FleetSummary Of(FleetData fleet, NodeView view)
     {
@@ -16,7 +19,8 @@ internal sealed record FleetSummary(Verdict Verdict, ImmutableArray<ServerSummar
         }
 
         ImmutableArray<ServerSummary> servers = view.IsFresh ? ServerReview.Fresh(fleet, view) : ServerReview.Old(fleet, view);
-        return new FleetSummary(Findings.Sum(fleet, view, servers), servers);
+        ImmutableArray<Verdict> problems = Findings.All(fleet, view, servers);
+        return new FleetSummary(Findings.Sum(problems, view, servers), servers) { Problems = problems };
     }
 
     /// <summary>When anything in the state changed last; 0 for an empty one.</summary>

@@ -18,7 +18,7 @@ internal static class MeshReview
         return $"{connected} of {fleet.Nodes.Count} servers are connected; {ways}";
     }
 
-    /// <summary>Names the servers that can't take part.</summary>
+    /// <summary>Names the servers that can't take part, in one finding for each cause.</summary>
     public static IEnumerable<Verdict> Of(FleetData fleet)
     {
         (string Name, string Trouble)[] without =
@@ -28,11 +28,11 @@ internal static class MeshReview
                where trouble.Length > 0
                select (node.Name, trouble),
         ];
-        if (without.Length > 0)
+        foreach (IGrouping<string, string> cause in without.GroupBy(one => one.Trouble, one => one.Name))
         {
-            string names = Words.List([.. without.Select(one => one.Name)]);
+            string names = Words.List([.. cause]);
             yield return new Verdict(
-                VerdictLevel.NeedsYou, $"{names} {(without.Length == 1 ? "has" : "have")} no part in the mesh", 0, string.Join(' ', without.Select(one => Words.Sentence(one.Trouble)).Distinct()),
+                VerdictLevel.NeedsYou, $"{names} {(cause.Count() == 1 ? "has" : "have")} no part in the mesh", 0, $"{names}: {Words.Sentence(cause.Key)}",
                 $"Put that right on {names}, or do without: 'nexaloak mesh off'.");
         }
     }

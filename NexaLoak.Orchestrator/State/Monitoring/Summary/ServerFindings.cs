@@ -15,8 +15,8 @@ internal static class ServerFindings
         List<ServerSummary> answering = [.. In(ServerState.Down).Where(server => ServerReview.IsServiceBack(fleet, server.Name))];
         return
         [
-            .. Find([.. In(ServerState.Crashed).Except(back).Except(rented)], Crashed),
-            .. Find(rented, Replaced),
+            .. Find([.. In(ServerState.Crashed).Except(back).Except(rented)], crashed => Crashed(fleet, crashed)),
+            .. Find(rented, crashed => Replaced(fleet, crashed)),
             .. Find([.. In(ServerState.Down).Except(answering)], down => Down(fleet, view, down)),
             .. Find(In(ServerState.Silent), silent => Silent(fleet, silent)),
             .. Find(In(ServerState.Unknown), Missing),
@@ -35,25 +35,25 @@ internal static class ServerFindings
 
     private static IEnumerable<Verdict> Find(List<ServerSummary> servers, Func<List<ServerSummary>, Verdict> word) => servers.Count == 0 ? [] : [word(servers)];
 
-    private static Verdict Crashed(List<ServerSummary> servers) => new(
+    private static Verdict Crashed(FleetData fleet, List<ServerSummary> servers) => new(
         VerdictLevel.NeedsYou,
         $"{Names(servers)} {Have(servers)} crashed",
         Since(servers),
-        Whereabouts(servers),
+        Whereabouts(fleet, servers),
         $"Repair {Names(servers)}, or start nexaloak and the VPN service there again.");
 
-    private static Verdict Replaced(List<ServerSummary> servers) => new(
+    private static Verdict Replaced(FleetData fleet, List<ServerSummary> servers) => new(
         VerdictLevel.Handled,
         $"{Names(servers)} {Have(servers)} crashed",
         Since(servers),
-        $"{Whereabouts(servers)} The fleet rents another server if that lasts.",
+        $"{Whereabouts(fleet, servers)} The fleet rents another server if that lasts.",
         Findings.NothingToDo);
 
     private static Verdict Down(FleetData fleet, NodeView view, List<ServerSummary> servers) => new(
         VerdictLevel.NeedsYou,
         $"The VPN service of {Names(servers)} is down",
         Since(servers),
-        Whereabouts(servers),
+        Whereabouts(fleet, servers),
         VpnFindings.AwaitsFirstDocument(fleet, view) ? VpnFindings.SetFirstDocument : $"Start the VPN service of {Names(servers)} again.");
 
     private static Verdict Silent(FleetData fleet, List<ServerSummary> servers)
@@ -64,7 +64,7 @@ internal static class ServerFindings
             VerdictLevel.NeedsYou,
             $"The fleet does not hear {Names(servers)}",
             Since(servers),
-            Whereabouts(servers) + (serving.Count == 0 ? "" : $" The VPN service of {Names(serving)} answers."),
+            Whereabouts(fleet, servers) + (serving.Count == 0 ? "" : $" The VPN service of {Names(serving)} answers."),
             $"Check nexaloak and the network of {Names(servers)}.");
     }
 
@@ -81,12 +81,15 @@ internal static class ServerFindings
         return new Verdict(VerdictLevel.Handled, $"{Names(servers)} {Are(servers)} being tested", Since(servers), $"{domain} {relays}".Trim(), Findings.NothingToDo);
     }
 
-    private static string Whereabouts(List<ServerSummary> servers)
+    private static string Whereabouts(FleetData fleet, List<ServerSummary> servers)
     {
         List<ServerSummary> inside = [.. servers.Where(server => server.IsPublished)];
         List<ServerSummary> outside = [.. servers.Where(server => !server.IsPublished && !server.IsByHand)];
         List<ServerSummary> byHand = [.. servers.Where(server => server.IsByHand)];
-        string left = outside.Count == 0 ? "" : $"{Names(outside)} {Are(outside)} out of the domain: users are sent to the other servers.";
+        bool hasOthers = fleet.Published.Keys.Concat(fleet.Names.Found.Select(found => found.Address))
+            .Any(address => fleet.NodeByAddress(address) is not { } node || NodeConditions.Of(fleet, node) is not (NodeCondition.Crashed or NodeCondition.ServiceDown));
+        string users = hasOthers ? ": users are sent to the other servers" : ", which has no working server for users";
+        string left = outside.Count == 0 ? "" : $"{Names(outside)} {Are(outside)} out of the domain{users}.";
         string stays = inside.Count == 0 ? "" : $"{Names(inside)} {Are(inside)} still in the domain.";
         string shown = byHand.Count == 0 ? "" : $"{Names(byHand)} {Are(byHand)} still in the domain, by somebody else's record.";
         return string.Join(' ', new[] { left, stays, shown }.Where(text => text.Length > 0));

@@ -3,6 +3,7 @@ using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Dns;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
+using NexaLoak.Orchestrator.Fleet.Mesh;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Protos;
@@ -141,6 +142,40 @@ internal sealed class FleetSummaryTests
 
         static string Doing(FleetData fleet) => FleetSummary.Of(fleet, View).Verdict.Doing;
     }
+
+    [Test]
+    public void Each_cause_is_a_problem_of_its_own_that_names_its_servers()
+    {
+        FleetData fleet = Build();
+        foreach ((ulong id, string cause) in new[] { (1ul, "No nft"), (2ul, "No wg"), (3ul, "No nft") })
+        {
+            fleet = fleet with { Mesh = fleet.Mesh with { Members = fleet.Mesh.Members.SetItem(id, MeshMember.Unknown with { Trouble = cause }) } };
+        }
+
+        Assert.That(FleetSummary.Of(fleet, View).Problems.Select(problem => problem.Doing), Is.EqualTo(["n1 and n3: No nft.", "n2: No wg."]));
+    }
+
+    [Test]
+    public void Users_are_sent_to_other_servers_only_if_the_domain_has_any()
+    {
+        FleetData fleet = Without(Build(FleetBuilder.Judge(3, NodeHealth.Crashed, ControlState.Unreachable)), 3);
+
+        Assert.That(FleetSummary.Of(fleet, View).Verdict.Doing, Does.Contain("users are sent to the other servers"));
+        Assert.That(
+            FleetSummary.Of(Without(Without(fleet, 1), 2), View).Verdict.Doing, Does.Contain("no working server").And.Not.Contain("are sent"));
+    }
+
+    [Test]
+    public void All_well_says_so_while_only_one_server_votes() => Assert.That(
+        FleetSummary.Of(Build(), View with { Members = View.Members.Remove(2).Remove(3) }).Verdict.Headline,
+        Is.EqualTo("All well: 3 of 3 servers serve; only n1 votes"));
+
+    [TestCase(ServiceState.Up, "n1 serves, and hears the fleet")]
+    [TestCase(ServiceState.Down, "The VPN service of n1 is down")]
+    [TestCase(ServiceState.Unknown, "The VPN service of n1 is being tested")]
+    public void An_exit_node_says_that_it_serves_only_if_its_own_probe_does(ServiceState seen, string headline) => Assert.That(
+        FleetSummary.Of(Build(), View with { IsExit = true, Sightings = View.Sightings.Add("n1", new ServiceReport(seen, Now)) }).Verdict.Headline,
+        Is.EqualTo(headline));
 
     [Test]
     public void A_new_VPN_document_is_a_change() => Assert.That(

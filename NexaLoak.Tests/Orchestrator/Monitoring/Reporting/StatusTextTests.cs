@@ -46,9 +46,9 @@ internal sealed class StatusTextTests
             "Fleet: It is out.",
             "You:   Repair n2.",
             "",
-            "node  address   state    since                    published  why",
-            "n1    10.0.0.1  healthy  2026-01-02 03:04:05 UTC  yes",
-            $"n2    10.0.0.1  unknown  2026-01-02 03:04:05 UTC  yes        {Why}",
+            "node  address   state    since                    published  role   why",
+            "n1    10.0.0.1  healthy  2026-01-02 03:04:05 UTC  yes        voter",
+            $"n2    10.0.0.1  unknown  2026-01-02 03:04:05 UTC  yes        voter  {Why}",
             "",
             "n1 of cluster c1: follower in term 3, n2 leads",
             "committed 9, applied 9, snapshot at 0, state aaaaaaaaaaaa at 9",
@@ -61,6 +61,26 @@ internal sealed class StatusTextTests
             "up to date: a leader was heard 60 s ago, the fleet's state changed 60 s ago",
         ];
         Assert.That(Lines(Status, null), Is.EqualTo(expected));
+    }
+
+    [Test]
+    public void Each_problem_has_its_own_lines()
+    {
+        NodeStatus status = Status with
+        {
+            Problems =
+            [
+                new VerdictStatus("needs-you", "n2 has crashed", null, "It is out.", "Repair n2."),
+                new VerdictStatus("handled", "n3 is being tested", null, "", "Nothing to do."),
+            ],
+        };
+
+        string[] expected =
+        [
+            "Needs you: n2 has crashed", "Fleet: It is out.", "You:   Repair n2.", "",
+            "Being handled: n3 is being tested", "You:   Nothing to do.", "",
+        ];
+        Assert.That(Lines(status, null).Take(expected.Length), Is.EqualTo(expected));
     }
 
     [Test]
