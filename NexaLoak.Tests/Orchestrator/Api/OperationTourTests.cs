@@ -45,7 +45,16 @@ public sealed class OperationTourTests
 
     // These need WireGuard, HAProxy, an engine or an exit node. Their tours show the refusal.
     private static string[] NeedMoreServers =>
-        ["getMeshPath", "getVpnConfig", "listEdgeBackends", "requestRelays", "sendMeshMessage", "setMeshRoutes", "setPublicAddress"];
+        [
+            "forceVpnRollout",
+            "getMeshPath",
+            "getVpnConfig",
+            "listEdgeBackends",
+            "requestRelays",
+            "sendMeshMessage",
+            "setMeshRoutes",
+            "setPublicAddress",
+        ];
 
     private static async Task<List<string>> RunAsync(EmbeddedFleet fleet, JsonNode document, TourStep step)
     {

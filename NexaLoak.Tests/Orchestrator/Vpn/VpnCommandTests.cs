@@ -1,5 +1,6 @@
 using System.Runtime.Versioning;
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Api;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Vpn;
@@ -67,6 +68,27 @@ internal sealed class VpnCommandTests : VpnNodeTests
         ProgramResult shown = await RunAsync("vpn", "show");
         Assert.That(shown.Output, Has.None.Contains("203.0.113.77").And.Some.Contains("users"));
         Assert.That(shown.Errors, Has.One.StartsWith("nexaloak: Version 2 of the document is not in use on n1: "));
+    }
+
+    [Test]
+    public async Task A_document_with_another_port_is_rolled_back_and_can_be_forced()
+    {
+        using ProgramRun node = await ServeAsync();
+        JsonObject document = V2Ray.Document();
+        await SetAsync(Write(document));
+        using var client = new StatusClient(Eventually.Limit);
+        await Eventually.HoldsAsync(
+            async () => (await client.GetAsync(Files.Api, CancellationToken.None))..Single().DocumentVersion == 1, "it is in use");
+
+        document["inbounds"]![0]!["port"] = Alone.FreePort();
+        Assert.That((await SetAsync(Write(document))).Output, Has.One.StartsWith("Rolling out version 2"));
+        ProgramResult rollout = await RunAsync("vpn", "rollout", "--wait");
+        Assert.That(rollout.ExitCode, Is.EqualTo(1));
+        Assert.That(rollout.Output[^1], Does.StartWith("Rolled back version 2").And.Contain("(vpn.port) accepts no connection"));
+        await Eventually.HoldsAsync(IsServingAsync, "V2Ray listens as before");
+
+        Assert.That((await ProgramRun.RunAsync("vpn", "rollout", "force", "--config", Files.Config)).ExitCode, Is.Zero);
+        await Eventually.Holds(() => node.Output.Count(line => line.Contains("has version 2", StringComparison.Ordinal)) == 2, "it is forced");
     }
 
     [Test]
