@@ -78,7 +78,8 @@ internal sealed class VpnCommandTests : VpnNodeTests
         await SetAsync(Write(document));
         using var client = new StatusClient(Eventually.Limit);
         await Eventually.HoldsAsync(
-            async () => (await client.GetAsync(Files.Api, CancellationToken.None))..Single().DocumentVersion == 1, "it is in use");
+            async () => (await client.GetAsync(Files.Api, CancellationToken.None)).Servers is [{ DocumentVersion: 1 }],
+            "it is in use");
 
         document["inbounds"]![0]!["port"] = Alone.FreePort();
         Assert.That((await SetAsync(Write(document))).Output, Has.One.StartsWith("Rolling out version 2"));

@@ -13,11 +13,48 @@ namespace NexaLoak.Orchestrator.Compatibility.ApiV1;
 internal static class VpnV1
 {
     public static V1Route[] Routes =>
-        [new V1Route<ContentRequest, VpnTemplateUpdateResponse>(VpnOperations.SetTemplate, "POST /vpn", (update, _) => !update.Changed
-                    ? $"The fleet has this document already, as version {update.Version}."
-                : update.RollingOut
-                    ? $"Rolling out version {update.Version}, canary first: see 'nexaloak vpn rollout'. {DescribeTest(update)}"
-                : $"Version {update.Version} of the document is the fleet's from now on. {DescribeTest(update)}") { BodyField = "content", DryRunText = (update, _) => $"The document can be used; nothing was changed. {DescribeTest(update)}" }, new V1Route<EmptyRequest, VpnConfigResponse>(VpnOperations.GetConfig, "GET /vpn", (config, _) => config.Content) { Json = (config, _) => Parse(config.Content) }, new V1Route<EmptyRequest, VpnStatusResponse>(VpnOperations.GetStatus, "GET /vpn/refusal", (status, _) => status.TemplateError ?? ""), new V1Route<EmptyRequest, VpnTemplateResponse>(VpnOperations.GetTemplate, "GET /vpn/document", (template, _) => template.Content) { Json = (template, _) => Parse(template.Content) }, new V1Route<EmptyRequest, EngineResponse>(EngineOperations.Get, "GET /engine/", (engine, _) => EngineText.Describe(engine)), new V1Route<NameRequest, EngineResponse>(EngineOperations.Pin, "POST /engine/", (engine, _) => $"All servers that have {engine.Name} run by it from now on."), new V1Route<EmptyRequest, VpnRolloutResponse>(VpnRolloutOperations.Get, "GET /vpn/rollout", (rollout, _) => VpnRolloutText.Describe(rollout)), new V1Route<EmptyRequest, VpnRolloutResponse>(VpnRolloutOperations.Force, "POST /vpn/rollout/force", (_, _) => "All servers apply the change now, without checks."), new V1Route<EmptyRequest, VpnRolloutResponse>(VpnRolloutOperations.Cancel, "POST /vpn/rollout/cancel", (_, _) => "All servers run the stable revision, and no change is pending."), ServiceRoute(VpnServiceOperations.Restart, "restart", _ => "is started anew. If it has connections and other servers can take its users, it is drained for up to a minute first."), ServiceRoute(VpnServiceOperations.Start, "start", _ => "is started. Its address comes back into the domain once it answers."), ServiceRoute(VpnServiceOperations.Stop, "stop", name => $"is stopped, and its address leaves the domain. 'nexaloak vpn start {name}' ends that.")];
+        [
+            new V1Route<ContentRequest, VpnTemplateUpdateResponse>(VpnOperations.SetTemplate, "POST /vpn", (update, _) =>
+                DescribeUpdate(update)
+            )
+            {
+                BodyField = "content",
+                DryRunText = (update, _) => $"The document can be used; nothing was changed. {DescribeTest(update)}",
+            },
+            new V1Route<EmptyRequest, VpnConfigResponse>(VpnOperations.GetConfig, "GET /vpn", (config, _) => config.Content)
+            {
+                Json = (config, _) => Parse(config.Content),
+            },
+            new V1Route<EmptyRequest, VpnStatusResponse>(VpnOperations.GetStatus, "GET /vpn/refusal", (status, _) =>
+                status.TemplateError ?? ""
+            ),
+            new V1Route<EmptyRequest, VpnTemplateResponse>(VpnOperations.GetTemplate, "GET /vpn/document", (template, _) =>
+                template.Content
+            )
+            {
+                Json = (template, _) => Parse(template.Content),
+            },
+            new V1Route<EmptyRequest, EngineResponse>(EngineOperations.Get, "GET /engine/", (engine, _) => EngineText.Describe(engine)),
+            new V1Route<NameRequest, EngineResponse>(EngineOperations.Pin, "POST /engine/", (engine, _) =>
+                $"All servers that have {engine.Name} run by it from now on."
+            ),
+            new V1Route<EmptyRequest, VpnRolloutResponse>(VpnRolloutOperations.Get, "GET /vpn/rollout", (rollout, _) =>
+                VpnRolloutText.Describe(rollout)
+            ),
+            new V1Route<EmptyRequest, VpnRolloutResponse>(VpnRolloutOperations.Force, "POST /vpn/rollout/force", (_, _) =>
+                "All servers apply the change now, without checks."
+            ),
+            new V1Route<EmptyRequest, VpnRolloutResponse>(VpnRolloutOperations.Cancel, "POST /vpn/rollout/cancel", (_, _) =>
+                "All servers run the stable revision, and no change is pending."
+            ),
+            ServiceRoute(VpnServiceOperations.Restart, "restart", _ =>
+                "is started anew. If it has connections and other servers can take its users, it is drained for up to a minute first."
+            ),
+            ServiceRoute(VpnServiceOperations.Start, "start", _ => "is started. Its address comes back into the domain once it answers."),
+            ServiceRoute(VpnServiceOperations.Stop, "stop", name =>
+                $"is stopped, and its address leaves the domain. 'nexaloak vpn start {name}' ends that."
+            ),
+        ];
 
     private static V1Route<NameRequest, VpnServiceResponse> ServiceRoute(
         ApiOperation<NameRequest, VpnServiceResponse> operation,
@@ -34,6 +71,14 @@ internal static class VpnV1
     }
 
     private static JsonNode Parse(string config) => JsonNode.Parse(HashComments.Blank(config), documentOptions: OperatorDocument.Syntax)!;
+
+    private static string DescribeUpdate(VpnTemplateUpdateResponse update) =>
+        update switch
+        {
+            { Changed: false } => $"The fleet has this document already, as version {update.Version}.",
+            { RollingOut: true } => $"Rolling out version {update.Version}: see 'nexaloak vpn rollout'. {DescribeTest(update)}",
+            _ => $"Version {update.Version} of the document is the fleet's from now on. {DescribeTest(update)}",
+        };
 
     private static string DescribeTest(VpnTemplateUpdateResponse update) =>
         update.TestedBy is null
