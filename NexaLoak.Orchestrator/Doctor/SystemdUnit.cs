@@ -21,6 +21,7 @@ internal sealed record SystemdUnit(string Name, string LoadState, string ActiveS
         string[] lines = block.Split('\n');
         return new(Value("Id"), Value("LoadState"), Value("ActiveState"), Value("SubState"), Value("UnitFileState"), Value("Type"));
 
-        string Value(string name) => Array.Find(lines, line => line.StartsWith($"{name}=", StringComparison.Ordinal))?[(name.Length + 1)..] ?? "";
+        string Value(string name) =>
+            Array.Find(lines, line => line.StartsWith($"{name}=", StringComparison.Ordinal))?[(name.Length + 1)..] ?? "";
     }
 }

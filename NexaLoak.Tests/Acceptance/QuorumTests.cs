@@ -25,7 +25,9 @@ public sealed class QuorumTests
         _world = await World.StartAsync();
         Server[] servers = await Task.WhenAll(All.Select(_world.ServerAsync));
         (_n1, _n2, _n3, _exit) = (servers[0], servers[1], servers[2], servers[3]);
-        await Task.WhenAll(servers.Select(server => server.RunAsync("apt-get install ./nexaloak_*.deb v2ray; systemctl disable --now v2ray")));
+        await Task.WhenAll(
+            servers.Select(server => server.RunAsync("apt-get install ./nexaloak_*.deb v2ray; systemctl disable --now v2ray"))
+        );
         await _n1.RunAsync(
             $"""
             nexaloak init --out fleet --nodes n1={_n1.Address},n2={_n2.Address},n3={_n3.Address} \
@@ -63,10 +65,17 @@ public sealed class QuorumTests
                 add rule inet mine input tcp dport 443 drop'
             """
         );
-        await RepairAsync(_exit, ("systemd", "systemctl enable --now nexaloak-network.path"), ("firewall", "nft insert rule inet mine input"));
+        await RepairAsync(
+            _exit,
+            ("systemd", "systemctl enable --now nexaloak-network.path"),
+            ("firewall", "nft insert rule inet mine input")
+        );
 
         await _n2.RunAsync("apt-get install ufw; ufw allow 22,443,7400/tcp; ufw --force enable");
-        Assert.That((await _n1.TryAsync("nexaloak doctor")).Output, Does.Match($"(?m)^wrong +members +n2 can't be reached at {_n2.Address}:7401"));
+        Assert.That(
+            (await _n1.TryAsync("nexaloak doctor")).Output,
+            Does.Match($"(?m)^wrong +members +n2 can't be reached at {_n2.Address}:7401")
+        );
         await RepairAsync(_n2, ("firewall", "ufw allow 7401/tcp"));
     }
 

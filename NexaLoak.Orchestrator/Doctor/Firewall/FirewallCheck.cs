@@ -25,7 +25,9 @@ internal sealed class FirewallCheck : IDoctorCheck
             else if (nft?.FindBlockingChain(port) is { } chain)
             {
                 string rule = $"nft insert rule {chain} {port.Protocol} dport {port.Number} accept";
-                problems.Add(Finding.Wrong($"nftables blocks {port} ({port.Purpose}): run '{rule}', and add the rule to /etc/nftables.conf."));
+                problems.Add(
+                    Finding.Wrong($"nftables blocks {port} ({port.Purpose}): run '{rule}', and add the rule to /etc/nftables.conf.")
+                );
             }
         }
 

@@ -31,7 +31,9 @@ internal static class NftMatch
         {
             _ when values.Any(value => $"{value}".StartsWith('@')) => null,
             "tcp dport" or "udp dport" or "th dport" => Any(values, value => Covers(value, port.Number)),
-            "meta l4proto" or "ip protocol" => Any(values, value => Is(value, port.Protocol) || Covers(value, port.Protocol == "tcp" ? Tcp : Udp) is true),
+            "meta l4proto" or "ip protocol" => Any(values, value =>
+                Is(value, port.Protocol) || Covers(value, port.Protocol == "tcp" ? Tcp : Udp) is true
+            ),
             "meta nfproto" => Any(values, value => Is(value, "ipv4")),
             "ct state" => Any(values, value => Is(value, "new")),
             "meta iif" or "meta iifname" => Any(values, value => InternalInterfaces.Contains($"{value}") ? false : null),
@@ -54,9 +56,10 @@ internal static class NftMatch
         value switch
         {
             JsonValue one when one.TryGetValue(out int own) => own == number,
-            JsonObject range when range["range"] is JsonArray and [JsonValue low, JsonValue high]
-                && low.TryGetValue(out int first)
-                && high.TryGetValue(out int last) => first <= number && number <= last,
+            JsonObject range
+                when range["range"] is JsonArray and [JsonValue low, JsonValue high]
+                    && low.TryGetValue(out int first)
+                    && high.TryGetValue(out int last) => first <= number && number <= last,
             _ => null,
         };
 }

@@ -33,7 +33,7 @@ internal sealed class NftRuleset
     /// <summary>Whether any chain sees incoming packets.</summary>
     public bool FiltersInput => _inputChains.Length > 0;
 
-    /// <summary>The chain that drops a port, as <c>FAMILY TABLE CHAIN</c>; <c>null</c> for none. A packet has to pass all of them.</summary>
+    /// <summary>The chain that drops a port, as <c>FAMILY TABLE CHAIN</c>; <c>null</c> if every input chain may pass it.</summary>
     public string? FindBlockingChain(RequiredPort port) =>
         _inputChains
             .Where(chain =>

@@ -37,7 +37,8 @@ internal sealed class BootstrapTests
         await Eventually.HoldsAsync(async () => await fleet.StatusAsync(1) is { Nodes.Count: 1 }, "n2 is removed");
         Assert.That(AskAsync, Throws.TypeOf<OperatorException>().With.Message.Contains("does not know the caller"));
 
-        Task<SessionNews> AskAsync() => calls.AskAsync("The state", async link => await link.BootstrapAsync(new BootstrapRequest()), default);
+        Task<SessionNews> AskAsync() =>
+            calls.AskAsync("The state", async link => await link.BootstrapAsync(new BootstrapRequest()), default);
 
         async Task<SessionNews?> TryAskAsync()
         {

@@ -88,7 +88,15 @@ internal sealed class ExitStartTests : IDisposable
     private static FleetUsers Users(string id) =>
         FleetUsers.None with
         {
-            Users = FleetUsers.None.Users.Add("1", new FleetUser { Name = "1", Number = 1, Id = id }),
+            Users = FleetUsers.None.Users.Add(
+                "1",
+                new FleetUser
+                {
+                    Name = "1",
+                    Number = 1,
+                    Id = id,
+                }
+            ),
         };
 
     private static SessionNews News(string id) =>
@@ -96,7 +104,15 @@ internal sealed class ExitStartTests : IDisposable
         {
             Extract = FleetSnapshotCodec.Encode(new FleetView(0, FleetData.Empty with { Users = Users(id) })),
             DomainTls = "tls",
-            Voters = { new VoterPlace { Name = "n1", RaftId = 1, FleetAddress = "127.0.0.1:7401" } },
+            Voters =
+            {
+                new VoterPlace
+                {
+                    Name = "n1",
+                    RaftId = 1,
+                    FleetAddress = "127.0.0.1:7401",
+                },
+            },
         };
 
     private void Take(SessionNews news)

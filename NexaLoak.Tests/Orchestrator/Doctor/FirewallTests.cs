@@ -10,7 +10,12 @@ internal sealed class FirewallTests
 {
     private const string Drop = "policy drop; ct state established,related accept; iif lo accept; meta l4proto { 1, 58 } accept;";
 
-    private static readonly RequiredPort[] Ports = [new(443, "tcp", "the VPN", IsPublic: true), new(7400, "tcp", "Raft"), new(7402, "udp", "the mesh")];
+    private static readonly RequiredPort[] Ports =
+    [
+        new(443, "tcp", "the VPN", IsPublic: true),
+        new(7400, "tcp", "Raft"),
+        new(7402, "udp", "the mesh"),
+    ];
 
     [TestCase("deny", "22/tcp (OpenSSH)  ALLOW IN  Anywhere", "443 7400 7402")]
     [TestCase("deny", "443,7400,7401/tcp  ALLOW IN  Anywhere  # the fleet", "7402")]
@@ -26,7 +31,10 @@ internal sealed class FirewallTests
 
     [Test]
     public void An_inactive_ufw_blocks_nothing() =>
-        Assert.That(FirewallCheck.Evaluate(Ports, isRelay: true, new UfwStatus("Status: inactive\n"), null).State, Is.EqualTo(FindingState.Ok));
+        Assert.That(
+            FirewallCheck.Evaluate(Ports, isRelay: true, new UfwStatus("Status: inactive\n"), null).State,
+            Is.EqualTo(FindingState.Ok)
+        );
 
     [TestCase("Anywhere  ALLOW FWD  Anywhere on nexamesh3", nameof(FindingState.Hint))]
     [TestCase("Anywhere on eth0  ALLOW FWD  Anywhere on eth0", nameof(FindingState.Ok))]
@@ -41,7 +49,11 @@ internal sealed class FirewallTests
     [TestCase(Drop + "ip6 saddr ::/0 accept; icmp type echo-request accept;", "", "443 7400 7402")]
     [TestCase(Drop + "tcp dport @open accept;", "", "7402")]
     [TestCase(Drop + "iifname \"eth0\" jump other;", "tcp dport 443 accept;", "7400 7402")]
-    [TestCase("policy drop; ct state vmap { established : accept, invalid : drop, new : goto other };", "udp dport 7402 accept;", "443 7400")]
+    [TestCase(
+        "policy drop; ct state vmap { established : accept, invalid : drop, new : goto other };",
+        "udp dport 7402 accept;",
+        "443 7400"
+    )]
     [TestCase("tcp dport != 443 reject;", "", "7400")]
     [TestCase("tcp dport 443 limit rate over 10/second drop; ip saddr 198.51.100.7 drop;", "", "")]
     [TestCase("jump other;", "ip saddr 203.0.113.2 tcp dport 7400 return; drop;", "443 7402")]
@@ -62,7 +74,16 @@ internal sealed class FirewallTests
                 chain input { type filter hook input priority 0; {{input}} }
             }
             """;
-        string[] load = ["--map-root-user", "--net", "sh", "-c", """printf '%s\n' "$1" | "$0" -f - && "$0" --json list ruleset""", nft!, rules];
+        string[] load =
+        [
+            "--map-root-user",
+            "--net",
+            "sh",
+            "-c",
+            """printf '%s\n' "$1" | "$0" -f - && "$0" --json list ruleset""",
+            nft!,
+            rules,
+        ];
         var ruleset = new NftRuleset(await CommandOutput.ReadAsync("unshare", load, CancellationToken.None));
 
         Assert.That(

@@ -16,7 +16,13 @@ internal sealed class ExitSubscriptionsTests : IVoterSubscriptions
     private const long HourMs = 3_600_000;
 
     private static readonly long Start = new ManualTimeProvider().GetUtcNow().ToUnixTimeMilliseconds();
-    private static readonly FleetUser Anna = new() { Name = "1", Number = 1, Id = "id", PanelToken = "*0" };
+    private static readonly FleetUser Anna = new()
+    {
+        Name = "1",
+        Number = 1,
+        Id = "id",
+        PanelToken = "*0",
+    };
     private static readonly Subscription Links = new("text/plain", new Dictionary<string, string>(), "links") { ServedUser = 1 };
 
     private readonly ManualTimeProvider _time = new();
@@ -45,7 +51,10 @@ internal sealed class ExitSubscriptionsTests : IVoterSubscriptions
     {
         await ServeOnceAsync(Anna, token);
 
-        Subscription? again = await _subscriptions.FindAsync(new SubscriptionQuery(token) { Network = "other", Agent = "v2rayNG" }, default);
+        Subscription? again = await _subscriptions.FindAsync(
+            new SubscriptionQuery(token) { Network = "other", Agent = "v2rayNG" },
+            default
+        );
 
         Assert.That((again!.Body, again.Headers["profile-update-interval"]), Is.EqualTo(("links", "1")));
         AssertNone(new SubscriptionQuery(token) { Agent = "clash-verge" });
@@ -112,7 +121,15 @@ internal sealed class ExitSubscriptionsTests : IVoterSubscriptions
 
     private void Know(FleetUser? user, ulong configVersion = 1) =>
         _state.Show(
-            FleetSnapshotCodec.Encode(new FleetView(1, FleetData.Empty with { Vpn = new VpnDocument { Version = configVersion, Text = "{}" } })),
+            FleetSnapshotCodec.Encode(
+                new FleetView(
+                    1,
+                    FleetData.Empty with
+                    {
+                        Vpn = new VpnDocument { Version = configVersion, Text = "{}" },
+                    }
+                )
+            ),
             user is null ? FleetUsers.None : FleetUsers.None with { Users = FleetUsers.None.Users.Add(user.Name, user) }
         );
 

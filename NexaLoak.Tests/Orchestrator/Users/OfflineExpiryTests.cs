@@ -10,8 +10,19 @@ internal sealed class OfflineExpiryTests
 {
     private const long Deadline = 1_000;
 
-    private static readonly FleetUser Anna = new() { Name = "anna", Number = 1, Id = "a" };
-    private static readonly FleetUser Bob = new() { Name = "bob", Number = 2, Id = "b", ExpiresUnixMs = Deadline };
+    private static readonly FleetUser Anna = new()
+    {
+        Name = "anna",
+        Number = 1,
+        Id = "a",
+    };
+    private static readonly FleetUser Bob = new()
+    {
+        Name = "bob",
+        Number = 2,
+        Id = "b",
+        ExpiresUnixMs = Deadline,
+    };
 
     [Test]
     public void A_user_leaves_at_the_expiry_date_and_not_before()
@@ -39,7 +50,11 @@ internal sealed class OfflineExpiryTests
     public void A_node_that_knows_no_users_removes_none() => Assert.That(Remaining([], inEngine: [Anna, Bob], Deadline), Is.Null);
 
     private static string[]? Remaining(FleetUser[] known, FleetUser[] inEngine, long now) =>
-        OfflineExpiry.Remaining(Of(known), Of(inEngine).Served(0).Keys.ToHashSet(), now)?.Served(now).Values.Select(one => one.Id).ToArray();
+        OfflineExpiry
+            .Remaining(Of(known), Of(inEngine).Served(0).Keys.ToHashSet(), now)
+            ?.Served(now)
+            .Values.Select(one => one.Id)
+            .ToArray();
 
     private static FleetUsers Of(FleetUser[] users) =>
         FleetUsers.None with

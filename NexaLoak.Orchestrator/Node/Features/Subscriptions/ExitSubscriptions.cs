@@ -30,7 +30,10 @@ internal sealed class ExitSubscriptions(IVoterSubscriptions voters, Subscription
         }
 
         // An exit node knows its users by number.
-        if (answer is not null && before.Users.Users.GetValueOrDefault(answer.ServedUser.ToString(CultureInfo.InvariantCulture)) is { } user)
+        if (
+            answer is not null
+            && before.Users.Users.GetValueOrDefault(answer.ServedUser.ToString(CultureInfo.InvariantCulture)) is { } user
+        )
         {
             cache.Store(new CachedSubscription(key, answer, user, before.Vpn.Version, time.GetTimestamp()));
         }

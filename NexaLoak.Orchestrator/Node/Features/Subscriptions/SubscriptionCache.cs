@@ -51,5 +51,8 @@ internal sealed class SubscriptionCache(long maxBytes = 16 << 20)
 
     private static long SizeOf(CachedSubscription entry) =>
         EntryOverheadBytes
-        + (sizeof(char) * (entry.Key.Length + entry.Answer.Body.Length + entry.Answer.Headers.Sum(one => one.Key.Length + one.Value.Length)));
+        + (
+            sizeof(char)
+            * (entry.Key.Length + entry.Answer.Body.Length + entry.Answer.Headers.Sum(one => one.Key.Length + one.Value.Length))
+        );
 }

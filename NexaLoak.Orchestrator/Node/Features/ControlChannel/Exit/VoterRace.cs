@@ -70,7 +70,9 @@ internal sealed class VoterRace(TimeProvider time)
         cancellationToken.ThrowIfCancellationRequested();
         if (finished.Where(attempt => attempt.Reply is not null).MinBy(attempt => attempt.Reply!.IsStale ? 1 : 0) is not { } best)
         {
-            IEnumerable<string> errors = order.Select(voter => $"{voter}: {finished.Find(one => one.Voter == voter)?.Error ?? "timed out."}");
+            IEnumerable<string> errors = order.Select(voter =>
+                $"{voter}: {finished.Find(one => one.Voter == voter)?.Error ?? "timed out."}"
+            );
             throw new OperatorException($"No voter answers. {string.Join(' ', errors)}".TrimEnd());
         }
 
