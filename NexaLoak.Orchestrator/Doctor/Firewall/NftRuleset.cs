@@ -108,7 +108,7 @@ internal sealed class NftRuleset
                     break;
                 default:
                     // Such as a rate limit, or an extension of iptables.
-                    matches &= null;
+                    matches = matches is false ? false : null;
                     break;
             }
         }
