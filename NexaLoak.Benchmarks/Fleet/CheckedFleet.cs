@@ -34,7 +34,11 @@ internal sealed class CheckedFleet : IAsyncDisposable
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, _targetPort));
         _target = builder.Build();
-        _target.Run(_ => Task.FromResult(Interlocked.Increment(ref _requests)));
+        _target.Run(_ =>
+        {
+            Interlocked.Increment(ref _requests);
+            return Task.CompletedTask;
+        });
     }
 
     /// <summary>How many checks have reached the target.</summary>

@@ -34,6 +34,11 @@ public sealed class DataPlaneTests
         {
             await process.DisposeAsync();
         }
+
+        if (_world is not null)
+        {
+            await _world.DisposeAsync();
+        }
     }
 
     [Test]
@@ -79,7 +84,7 @@ public sealed class DataPlaneTests
 
     private async Task SetUpFleetAsync()
     {
-        _world = Track(await World.StartAsync());
+        _world = await World.StartAsync();
         Server[] servers = await Task.WhenAll(FirstFleet.Servers.Select(_world.ServerAsync));
         (_n1, _n2, _n3) = (servers[0], servers[1], servers[2]);
         await Task.WhenAll(ReleasedPackaging.InstallAsync(_n1, "v2ray", "haproxy"), _n2.InstallAsync("v2ray"), _n3.InstallAsync("v2ray"));

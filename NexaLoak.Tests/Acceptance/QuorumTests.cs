@@ -54,7 +54,6 @@ public sealed class QuorumTests
     }
 
     [Test]
-    [Order(1)]
     public async Task Doctor_names_stopped_units_and_blocked_ports_and_its_remedies_work()
     {
         Assert.That(await _n1.WaitAsync("nexaloak status"), Does.Match(@"(?m)^n4 .* exit\b").And.Match(@"(?m)^n[123] .* leader\b"));
@@ -80,7 +79,7 @@ public sealed class QuorumTests
     }
 
     [Test]
-    [Order(2)]
+    [DependsOnTest(nameof(Doctor_names_stopped_units_and_blocked_ports_and_its_remedies_work))]
     public async Task An_exit_node_serves_new_users_past_a_voter_that_is_cut_off_from_the_others()
     {
         // The exit node gets to prefer n1, which then keeps answering at its fleet port but hears nothing new.
@@ -102,7 +101,7 @@ public sealed class QuorumTests
     }
 
     [Test]
-    [Order(3)]
+    [DependsOnTest(nameof(An_exit_node_serves_new_users_past_a_voter_that_is_cut_off_from_the_others))]
     public async Task Without_a_quorum_valid_users_are_served_and_expired_ones_are_not()
     {
         await _world.WaitForDnsAsync(All);

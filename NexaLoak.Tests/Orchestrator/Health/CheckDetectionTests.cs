@@ -101,7 +101,7 @@ internal sealed class CheckDetectionTests
         Assert.That(Out, Is.Empty, "the others have not finished a round yet");
 
         await _time.AdvanceUntilAsync(() => Out is ["n4"], "it leaves");
-        Assert.That(Findings.Sum(Fleet, View, ServerReview.Fresh(Fleet, View)).Headline, Does.Contain("n4 fails the egress check"));
+        Assert.That(Findings.All(Fleet, View, ServerReview.Fresh(Fleet, View))[0].Headline, Does.Contain("n4 fails the egress check"));
         Assert.That(Alerts, Does.Contain("n4 fails a check: egress: no data comes back from first.test (inbound users)."));
         Assert.That(Extract.For(Fleet, "n4").Checks.Keys, Is.EqualTo(["n4"]));
 

@@ -36,7 +36,7 @@ internal sealed class VoterCalls(string authorityFile, string keyFile, string re
             {
                 using GrpcChannel channel = LinkChannel.Open(voter, authority.Names[0], own, shown => authority.IsMember(shown, revocations));
                 T answer = await ask(new FleetLink.FleetLinkClient(channel));
-                _answeredLast = voter;
+                _answeredLast = only is null ? voter : _answeredLast;
                 return answer;
             }
             catch (RpcException error) when (!cancellationToken.IsCancellationRequested)

@@ -28,9 +28,11 @@ internal sealed class VpnConfigurator(
     public IReadOnlyList<string> Inside(FleetData fleet) => Inside(fleet.Nodes.Values, fleet.Ipv6.Values);
 
     /// <summary>
-    /// Those for which a service that runs is started again. That a server has joined which does not vote is no reason: it would cut the users of all the others.
+    /// Those for which a service that runs is started again. That a server has joined or got a vote is no reason: it would cut the users
+    /// of all the others.
     /// </summary>
-    public IReadOnlyList<string> Needed(FleetData fleet) => Inside(site.IsExit ? [] : fleet.Nodes.Values.Where(fleet.Membership.Votes), []);
+    public IReadOnlyList<string> Needed(FleetData fleet) =>
+        Inside(site.IsExit ? [] : fleet.Nodes.Values.Where(node => fleet.Membership.Votes(node) && node.RaftAddress.Length == 0), []);
 
     /// <summary>The address of this server: its configuration's, unless the fleet has rented another one for it.</summary>
     public string AddressIn(FleetData fleet) =>

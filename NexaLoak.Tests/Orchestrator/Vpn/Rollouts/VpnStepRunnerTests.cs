@@ -15,7 +15,7 @@ namespace NexaLoak.Tests.Orchestrator.Vpn.Rollouts;
 [Parallelizable(ParallelScope.All)]
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 [UnsupportedOSPlatform("windows")]
-public sealed class VpnStepRunnerTests
+public sealed class VpnStepRunnerTests : IDisposable
 {
     private readonly ManualTimeProvider _time = new();
     private FakeLog _log = null!;
@@ -27,11 +27,12 @@ public sealed class VpnStepRunnerTests
 
     private string Starts => string.Concat(_servers.Select(server => server.Host.Starts.Count));
 
+    public void Dispose() => _leader.Dispose();
+
     [TearDown]
     public async Task StopAsync()
     {
         await _leader.StopAsync(CancellationToken.None);
-        _leader.Dispose();
         await Task.WhenAll(_servers.Select(server => server.DisposeAsync().AsTask()));
     }
 

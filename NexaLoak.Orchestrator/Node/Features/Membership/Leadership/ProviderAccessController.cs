@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership.Leadership;
-using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Protos;
 using Raft.Core.Node;
 

@@ -37,7 +37,8 @@ internal sealed partial class VpnRolloutController(
         await proposer.ProposeAsync(new Command { StepVpnRollout = step }, term, lost).ConfigureAwait(false);
         string change = VpnRevisions.DescribeCandidate(step.Action is VpnRolloutAction.Begin ? state.View.Fleet : fleet);
         LogLevel level = step.Cause.Length > 0 ? LogLevel.Warning : LogLevel.Information;
-        LogStep(level, change, $"{step.Action} {(step.Cause.Length > 0 ? $"({step.Cause})" : string.Join(", ", step.Servers))}".TrimEnd());
+        string action = $"{step.Action} {(step.Cause.Length > 0 ? $"({step.Cause})" : string.Join(", ", step.Servers))}".TrimEnd();
+        LogStep(level, change, action);
     }
 
     /// <inheritdoc/>
