@@ -24,7 +24,7 @@ public sealed partial class DryRunTests
         "alerts", "alerts/test", "certificate", "clouds", "clouds/delete", "clouds/forget", "clouds/keep", "confirm", "dns/cdn",
         "dns/retire", "engine", "log-in", "mesh/guests", "mesh/guests/{name}", "mesh/guests/{name}/gate", "mesh/manage", "mesh/messages",
         "mesh/table", "observers", "probes/{name}", "relays/disconnect", "relays/wish", "secrets/{name}", "servers/{name}/remove",
-        "servers/{name}/speed", "snapshot/schedule", "tokens/{name}", "upgrade/finish", "users/import",
+        "servers/{name}/speed", "snapshot/schedule", "tokens/{name}", "upgrade/finish", "users/import", "vpn/rollout/force",
     ];
 
     private ApiNode _node = null!;

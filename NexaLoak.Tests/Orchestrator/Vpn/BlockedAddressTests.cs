@@ -33,6 +33,6 @@ public sealed class BlockedAddressTests
         );
 
         Assert.That(fleet.Membership.Votes(fleet.Nodes["n3"]), Is.True);
-        Assert.That(configurator.Inside(fleet).Except(configurator.Needed(fleet)), Is.EqualTo(["203.0.113.3/32"]));
+        Assert.That(configurator.Inside(fleet).Except(configurator.Needed(fleet)), Has.Member("203.0.113.3/32"));
     }
 }

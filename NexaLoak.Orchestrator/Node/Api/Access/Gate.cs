@@ -6,16 +6,24 @@ using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
+using Raft.Core.Node;
 
 namespace NexaLoak.Orchestrator.Api.Access;
 
 /// <summary>
 /// Lets requests in: those of root through the operator's socket, and those with a token. Whoever is refused learns why he is, and nothing else. Thread-safe.
 /// </summary>
-internal sealed class Gate(NodeDescription node, FleetState state, FloodGuard floods, TimeProvider time)
+internal sealed class Gate(NodeDescription node, FleetState state, IRaft raft, FloodGuard floods, TimeProvider time)
 {
+    private const string Unverified =
+        "This server has no leader, so it cannot verify the token. Ask another voter, or run the command on this server as root.";
+
     private const int StrangersPerSecond = 5;
     private const int StrangersAtOnce = 50;
+
+    // A read waits for an election, and a write as long as it would for a leader.
+    private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(15);
 
     /// <summary>Handles a request of a route that says whom it lets in.</summary>
     public Task HandleAsync(HttpContext context, Admission admission, RequestDelegate next)
@@ -72,7 +80,26 @@ internal sealed class Gate(NodeDescription node, FleetState state, FloodGuard fl
             ? RefuseAsync(context, ApiError.Forbidden, $"The token needs the scope {string.Join(" or ", ScopeWords.Of(needed))}.")
             : context.Request.ContentLength > admission.MaxRequestBodySize
                 ? RefuseAsync(context, ApiError.TooLarge, $"The request is too large. The limit is {admission.MaxRequestBodySize} bytes.")
-            : AdmitAsync(context, caller, next);
+            : needed.HasFlag(Scopes.Read) || raft.Status.IsReady ? AdmitAsync(context, caller, next)
+            : AdmitWhenCurrentAsync(context, name, hash, isRead, () => AdmitAsync(context, caller, next));
+    }
+
+    // A voter without a leader may have missed the token's removal. Only the scope read works meanwhile, to diagnose the outage.
+    private async Task AdmitWhenCurrentAsync(HttpContext context, string name, ByteString hash, bool isRead, Func<Task> admit)
+    {
+        using var timeout = new CancellationTokenSource(isRead ? ReadTimeout : WriteTimeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, context.RequestAborted);
+        try
+        {
+            await raft.WhenReadyAsync(either.Token);
+        }
+        catch (Exception error) when (error is OperationCanceledException or RaftStoppedException)
+        {
+            await RefuseAsync(context, ApiError.NoLeader, isRead ? Unverified : FleetRequests.NoLeader);
+            return;
+        }
+
+        await (state.View.Fleet.Access.Tokens.GetValueOrDefault(name)?.Hash == hash ? admit() : RefuseStrangerAsync(context));
     }
 
     private static Task AdmitAsync(HttpContext context, Principal caller, RequestDelegate next)
