@@ -110,7 +110,7 @@ internal sealed class RemoteCluster(ulong raftId, FleetState state, VoterList vo
     {
         lock (_gate)
         {
-            state.Show(new FleetSnapshot { AppliedIndex = ++_count }, users);
+            state.Show(FleetSnapshotCodec.Encode(new FleetView(++_count, FleetData.Empty)), users);
         }
     }
 
