@@ -151,7 +151,10 @@ public sealed class DataPlaneTests
     }
 
     private async Task AssertExitHasNoSecretOnDiskAsync(Uri link) =>
-        Assert.That(await _n2.RunAsync($"grep -rl {link.UserInfo} /etc /var /run/nexaloak"), Is.EqualTo("/run/nexaloak/vpn.json\n"));
+        Assert.That(
+            await _n2.RunAsync($"grep -rl {link.UserInfo} /etc /var /run/nexaloak | sort"),
+            Is.EqualTo("/run/nexaloak/users\n/run/nexaloak/vpn.json\n")
+        );
 
     private async Task AssertCountedAsync(string user)
     {

@@ -7,12 +7,15 @@ namespace NexaLoak.Tests.Acceptance;
 internal static class Poll
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(4);
-    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(400);
+
+    // Each attempt starts several processes, so long waits at a short interval would take the CPU from the servers.
+    private static readonly TimeSpan FirstInterval = TimeSpan.FromMilliseconds(400);
+    private static readonly TimeSpan MaxInterval = TimeSpan.FromMilliseconds(1600);
 
     public static async Task<T> UntilAsync<T>(Func<Task<T>> attempt, Func<T, bool> isDone, string what)
     {
         long began = Stopwatch.GetTimestamp();
-        while (true)
+        for (TimeSpan interval = FirstInterval; ; interval = interval < MaxInterval ? interval * 2 : interval)
         {
             T result = await attempt();
             if (isDone(result))
@@ -21,7 +24,7 @@ internal static class Poll
             }
 
             Assert.That(Stopwatch.GetElapsedTime(began), Is.LessThan(Limit), $"Timed out waiting for: {what}\nLast result: {result}");
-            await Task.Delay(Interval);
+            await Task.Delay(interval);
         }
     }
 

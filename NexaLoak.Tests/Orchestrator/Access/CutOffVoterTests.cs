@@ -1,12 +1,10 @@
-using Microsoft.Extensions.DependencyInjection;
 using NexaLoak.Tests.Orchestrator.Api;
 using NUnit.Framework;
-using Raft.Core.Node;
 
 namespace NexaLoak.Tests.Orchestrator.Access;
 
 /// <summary>What a token gets from a voter that may have missed its removal.</summary>
-[Slow]
+[Long]
 public sealed class CutOffVoterTests
 {
     [Test]
@@ -14,12 +12,10 @@ public sealed class CutOffVoterTests
     {
         await using EmbeddedFleet fleet = await EmbeddedFleet.StartAsync(voters: 2);
         ApiClient client = fleet.Connect(0, await fleet.CreateTokenAsync("shop", "admin"));
-        IRaft raft = fleet.ServicesOf(0).GetRequiredService<IRaft>();
         await Eventually.HoldsAsync(async () => (await client.V2Async("GET", "users")).Status == 200, "the voter knows the token");
 
         await fleet.StopNodeAsync(1);
-        await Eventually.Holds(() => !raft.Status.IsReady, "the voter has lost its majority");
-        Assert.That((await client.V2Async("GET", "users")).Outcome, Is.EqualTo("503 no_leader"));
+        await Eventually.HoldsAsync(async () => (await client.V2Async("GET", "users")).Outcome == "503 no_leader", "the token is refused");
         Assert.That((await client.V2Async("GET", "status")).Outcome, Is.EqualTo("200"));
 
         await fleet.StartNodeAsync(1);

@@ -18,7 +18,6 @@ namespace NexaLoak.Tests.Orchestrator.Clock;
 
 /// <summary>Real nodes whose system clocks are wrong.</summary>
 [Platform(Include = "Linux", Reason = "Each server needs an address of 127.0.0.0/8 to itself.")]
-[NonParallelizable] // Its nodes turn on the Raft metrics of the whole process, which tests of allocations would notice.
 [Slow]
 internal sealed class ClockFleetTests
 {

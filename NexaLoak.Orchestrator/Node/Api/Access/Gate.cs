@@ -21,9 +21,8 @@ internal sealed class Gate(NodeDescription node, FleetState state, IRaft raft, F
     private const int StrangersPerSecond = 5;
     private const int StrangersAtOnce = 50;
 
-    // A read waits for an election, and a write as long as it would for a leader.
-    private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan MaxStaleness = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan LeaderTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Handles a request of a route that says whom it lets in.</summary>
     public Task HandleAsync(HttpContext context, Admission admission, RequestDelegate next)
@@ -80,14 +79,16 @@ internal sealed class Gate(NodeDescription node, FleetState state, IRaft raft, F
             ? RefuseAsync(context, ApiError.Forbidden, $"The token needs the scope {string.Join(" or ", ScopeWords.Of(needed))}.")
             : context.Request.ContentLength > admission.MaxRequestBodySize
                 ? RefuseAsync(context, ApiError.TooLarge, $"The request is too large. The limit is {admission.MaxRequestBodySize} bytes.")
-            : needed.HasFlag(Scopes.Read) || raft.Status.IsReady ? AdmitAsync(context, caller, next)
-            : AdmitWhenCurrentAsync(context, name, hash, isRead, () => AdmitAsync(context, caller, next));
+            : !isRead || needed.HasFlag(Scopes.Read) || IsCurrent() ? AdmitAsync(context, caller, next)
+            : AdmitWhenCurrentAsync(context, name, hash, () => AdmitAsync(context, caller, next));
     }
 
+    private bool IsCurrent() => raft.Status is var status && (status.IsReady || status.SinceLeaderContact < MaxStaleness);
+
     // A voter without a leader may have missed the token's removal. Only the scope read works meanwhile, to diagnose the outage.
-    private async Task AdmitWhenCurrentAsync(HttpContext context, string name, ByteString hash, bool isRead, Func<Task> admit)
+    private async Task AdmitWhenCurrentAsync(HttpContext context, string name, ByteString hash, Func<Task> admit)
     {
-        using var timeout = new CancellationTokenSource(isRead ? ReadTimeout : WriteTimeout, time);
+        using var timeout = new CancellationTokenSource(LeaderTimeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, context.RequestAborted);
         try
         {
@@ -95,7 +96,7 @@ internal sealed class Gate(NodeDescription node, FleetState state, IRaft raft, F
         }
         catch (Exception error) when (error is OperationCanceledException or RaftStoppedException)
         {
-            await RefuseAsync(context, ApiError.NoLeader, isRead ? Unverified : FleetRequests.NoLeader);
+            await RefuseAsync(context, ApiError.NoLeader, Unverified);
             return;
         }
 
