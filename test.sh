@@ -6,7 +6,8 @@
 #   ./test.sh --quick       only what needs no processes, fleets or disks of its own; two minutes
 #   ./test.sh --long        only the scenarios of half a minute and more
 #   ./test.sh --acceptance  only the native package and the manual on Debian servers; as root. NEXALOAK_PACKAGE names a prebuilt package
-#   ./test.sh --all         everything
+#   ./test.sh --all         all of the above
+#   ./test.sh --faults      a separate campaign on such servers: failed health checks, bad changes, no quorum, lost founders
 set -euo pipefail
 [ -z "${NEXALOAK_PACKAGE:-}" ] || NEXALOAK_PACKAGE="$(realpath -m "$NEXALOAK_PACKAGE")"
 cd "$(dirname "$0")"
@@ -23,7 +24,8 @@ case "$mode" in
     --quick) filter+="&TestCategory!=Long&TestCategory!=Slow" left="tests with processes, fleets, disks or builds: ./test.sh; $long" ;;
     --long) filter+="&TestCategory=Long" left="all others: ./test.sh --all" ;;
     --acceptance) left="all others: ./test.sh --all" ;;
-    --all) left="" ;;
+    --all) left="the fault campaign: ./test.sh --faults" ;;
+    --faults) left="all others: ./test.sh --all" ;;
     *) sed -n 's/^#   //p' test.sh >&2; exit 2 ;;
 esac
 
@@ -113,10 +115,11 @@ prepare_acceptance() {
     preparation=$!
 }
 
+# run_acceptance_tests [FILTER WORKERS]
 run_acceptance_tests() {
     phase_name="$preparing"
     [ -z "$preparation" ] || wait "$preparation"
-    NEXALOAK_PACKAGE="$package" run_tests acceptance 1800 "TestCategory=Acceptance" $(($(nproc) + 6))
+    NEXALOAK_PACKAGE="$package" run_tests acceptance 1800 "${1:-TestCategory=Acceptance&TestCategory!=Faults}" "${2:-$(($(nproc) + 6))}"
 }
 
 # More workers than there are processors: many tests wait for a fleet more than they compute.
@@ -147,12 +150,13 @@ preparing="preparing the Debian image and the native package" preparation="" pac
 results="$(mktemp -d)"
 trap finish EXIT
 
-[ "$mode" = --quick ] || [ "$mode" = --acceptance ] || install_test_programs
+[ "$mode" = --quick ] || [ "$mode" = --acceptance ] || [ "$mode" = --faults ] || install_test_programs
 # The compiler ends before it gains from .NET's profiling, which only slows it down.
 phase "restoring and building" 1800 flock -o . env DOTNET_TieredPGO=0 dotnet build NexaLoak.sln -c Release -v quiet
 
 case "$mode" in
     --acceptance) prepare_acceptance 2700 0; run_acceptance_tests ;;
+    --faults) prepare_acceptance 2700 0; run_acceptance_tests TestCategory=Faults "$(nproc)" ;;
     # The native build uses the CPU time that the regular tests leave.
     --all) prepare_acceptance 4500 19; run_regular_tests; run_acceptance_tests ;;
     *) run_regular_tests ;;

@@ -5,6 +5,7 @@ using NUnit.Framework;
 namespace NexaLoak.Tests.Acceptance;
 
 /// <summary>Servers whose VPN port answers, but that do not serve their users. Each fault is made on a follower.</summary>
+[FaultCampaign]
 public sealed class HealthCheckTests : FleetFixture
 {
     private const string EnginePid = "ss -Hltnp 'sport = :443' | grep -o 'pid=[0-9]*' | cut -d= -f2 | sed -n 1p";

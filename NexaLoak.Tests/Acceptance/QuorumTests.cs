@@ -8,6 +8,7 @@ namespace NexaLoak.Tests.Acceptance;
 
 /// <summary>What users get, and what the operator is told, while parts of a fleet of three voters and an exit node fail.</summary>
 [Acceptance]
+[FaultCampaign]
 public sealed class QuorumTests
 {
     private static readonly string[] All = ["n1", "n2", "n3", "n4"];

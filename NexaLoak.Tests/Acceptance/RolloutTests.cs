@@ -7,6 +7,7 @@ using NUnit.Framework;
 namespace NexaLoak.Tests.Acceptance;
 
 /// <summary>Changes of the VPN config and the certificate in a fleet whose users are downloading.</summary>
+[FaultCampaign]
 public sealed class RolloutTests : FleetFixture
 {
     [Test]

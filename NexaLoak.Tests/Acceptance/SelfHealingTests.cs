@@ -4,6 +4,7 @@ namespace NexaLoak.Tests.Acceptance;
 
 /// <summary>A fleet of three founders and three spares outlives all its founders, with no command from the operator.</summary>
 [Acceptance]
+[FaultCampaign]
 public sealed class SelfHealingTests
 {
     private const string CloudNetwork = "198.18.";
