@@ -159,8 +159,11 @@ public sealed class DataPlaneTests
     private async Task AssertCountedAsync(string user)
     {
         long received = _downloads.Sum(download => download.Output.Length);
-        long most = received + (_downloads.Count * MaxOverheadBytes);
+        HostProcess[] downloads = [.. _downloads];
         await EndDownloadsAsync();
+
+        // The downloads continue until their processes have ended, which takes a while on a loaded machine.
+        long most = downloads.Sum(download => download.Output.Length + MaxOverheadBytes);
         long counted = await Poll.UntilAsync(ReadAsync, bytes => bytes >= received, $"{received} bytes are counted");
         Assert.That(counted, Is.LessThanOrEqualTo(most), "no byte is counted twice");
         _world.Report($"{counted} bytes are counted: at least {received}, at most {most}");
