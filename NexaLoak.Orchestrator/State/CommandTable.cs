@@ -15,6 +15,7 @@ using NexaLoak.Orchestrator.Fleet.Monitoring.Vitals;
 using NexaLoak.Orchestrator.Fleet.Provisioning;
 using NexaLoak.Orchestrator.Fleet.Relays;
 using NexaLoak.Orchestrator.Fleet.Secrets;
+using NexaLoak.Orchestrator.Fleet.Subscriptions;
 using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Fleet.Upgrades;
 using NexaLoak.Orchestrator.Fleet.Users;
@@ -35,6 +36,7 @@ internal static class CommandTable
         ClockCommandTable.Rows,
         DomainCommandTable.Rows,
         HealthCommandTable.Rows,
+        ImportCommandTable.Rows,
         MachineCommandTable.Rows,
         MembershipCommandTable.Rows,
         MeshCommandTable.Rows,
@@ -43,6 +45,7 @@ internal static class CommandTable
         PoolCommandTable.Rows,
         RelayCommandTable.Rows,
         SecretCommandTable.Rows,
+        SubscriptionCommandTable.Rows,
         TrafficCommandTable.Rows,
         UpgradeCommandTable.Rows,
         UserCommandTable.Rows,

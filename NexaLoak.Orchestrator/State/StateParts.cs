@@ -12,6 +12,7 @@ using NexaLoak.Orchestrator.Fleet.Monitoring;
 using NexaLoak.Orchestrator.Fleet.Provisioning;
 using NexaLoak.Orchestrator.Fleet.Relays;
 using NexaLoak.Orchestrator.Fleet.Secrets;
+using NexaLoak.Orchestrator.Fleet.Subscriptions;
 using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Fleet.Upgrades;
 using NexaLoak.Orchestrator.Fleet.Users;
@@ -39,6 +40,7 @@ internal static class StateParts
         new ProvisioningStatePart(),
         new RelaysStatePart(),
         new SecretsStatePart(),
+        new SubscriptionsStatePart(),
         new TrafficStatePart(),
         new UpgradesStatePart(),
         new UsersStatePart(),

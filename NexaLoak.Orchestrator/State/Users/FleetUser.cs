@@ -59,6 +59,18 @@ internal sealed record FleetUser
     /// <summary>Days of a period; 0 for one that never ends.</summary>
     public uint ResetDays { get; init; }
 
+    /// <summary>The day of each month, 1 to 31 in UTC, on which the usage is reset; 0 for none.</summary>
+    public uint ResetDayOfMonth { get; init; }
+
+    /// <summary>The credential for VMess; empty if it is <see cref="Id"/>.</summary>
+    public string VmessId { get; init; } = "";
+
+    /// <summary>The credential for Trojan; empty if it is <see cref="Id"/>.</summary>
+    public string TrojanPassword { get; init; } = "";
+
+    /// <summary>The credential for Shadowsocks; empty if it is <see cref="Id"/>.</summary>
+    public string ShadowsocksPassword { get; init; } = "";
+
     /// <summary>What the user had taken of it when the fleet took over from another panel.</summary>
     public ulong UsedBytes { get; init; }
 
@@ -117,6 +129,10 @@ internal sealed record FleetUser
         HoldMs = HoldMs,
         QuotaBytes = QuotaBytes,
         ResetDays = ResetDays,
+        ResetDayOfMonth = ResetDayOfMonth,
+        VmessId = VmessId,
+        TrojanPassword = TrojanPassword,
+        ShadowsocksPassword = ShadowsocksPassword,
         UsedBytes = UsedBytes,
         PanelToken = PanelToken,
         CountedFromUnixMs = CountedFromUnixMs,
@@ -142,6 +158,10 @@ internal sealed record FleetUser
         HoldMs = record.HoldMs,
         QuotaBytes = record.QuotaBytes,
         ResetDays = record.ResetDays,
+        ResetDayOfMonth = record.ResetDayOfMonth,
+        VmessId = record.VmessId,
+        TrojanPassword = record.TrojanPassword,
+        ShadowsocksPassword = record.ShadowsocksPassword,
         UsedBytes = record.UsedBytes,
         PanelToken = record.PanelToken,
         CountedFromUnixMs = record.CountedFromUnixMs,

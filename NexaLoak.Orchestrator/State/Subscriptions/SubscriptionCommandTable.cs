@@ -1,0 +1,8 @@
+namespace NexaLoak.Orchestrator.Fleet.Subscriptions;
+
+/// <summary>The rows of the <see cref="CommandTable"/> for subscriptions.</summary>
+internal static class SubscriptionCommandTable
+{
+    /// <summary>One row for each kind of command.</summary>
+    public static CommandDefinition[] Rows => [];
+}

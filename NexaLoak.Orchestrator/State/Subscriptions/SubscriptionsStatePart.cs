@@ -1,0 +1,13 @@
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Fleet.Subscriptions;
+
+/// <summary>This feature's part of the replicated state.</summary>
+internal sealed class SubscriptionsStatePart : IStatePart
+{
+    /// <inheritdoc/>
+    public void Encode(FleetData fleet, FleetSnapshot snapshot) { }
+
+    /// <inheritdoc/>
+    public FleetData Decode(FleetData fleet, FleetSnapshot snapshot) => fleet;
+}

@@ -1,0 +1,8 @@
+namespace NexaLoak.Orchestrator.Fleet.Users;
+
+/// <summary>The rows of the <see cref="CommandTable"/> for imports.</summary>
+internal static class ImportCommandTable
+{
+    /// <summary>One row for each kind of command.</summary>
+    public static CommandDefinition[] Rows => [];
+}
