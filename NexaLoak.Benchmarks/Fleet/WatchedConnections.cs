@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Bans.Connections;
 
 namespace NexaLoak.Benchmarks.Fleet;

@@ -1,4 +1,5 @@
 using System.Net;
+using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Bans;
 using NexaLoak.Orchestrator.Features.Bans.Connections;
 using NexaLoak.Orchestrator.Protos;

@@ -1,5 +1,6 @@
 using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
+using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Users;
 using NUnit.Framework;
 

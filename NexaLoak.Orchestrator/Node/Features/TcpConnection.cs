@@ -1,6 +1,6 @@
 using System.Net;
 
-namespace NexaLoak.Orchestrator.Features.Bans.Connections;
+namespace NexaLoak.Orchestrator.Features;
 
 /// <summary>One connection of a user, as the kernel sees it.</summary>
 /// <param name="Remote">The user's end. It never leaves this server.</param>

@@ -4,7 +4,7 @@ using System.Net;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
-namespace NexaLoak.Orchestrator.Features.Users;
+namespace NexaLoak.Orchestrator.Features;
 
 /// <summary>The open TCP connections of the engine's process. Who has started a process may borrow its sockets, and end the connection for both.</summary>
 internal static partial class EngineSockets

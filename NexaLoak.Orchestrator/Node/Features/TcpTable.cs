@@ -5,7 +5,7 @@ using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
-namespace NexaLoak.Orchestrator.Features.Bans.Connections;
+namespace NexaLoak.Orchestrator.Features;
 
 /// <summary>Asks Linux for the connections of one port, by netlink's <c>sock_diag</c>: what <c>ss</c> shows, without a process and for thousands at once.</summary>
 internal static partial class TcpTable
