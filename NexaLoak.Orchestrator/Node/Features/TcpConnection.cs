@@ -14,6 +14,9 @@ internal readonly record struct TcpConnection(IPEndPoint Remote)
     /// <summary>Whether the user's first packet has come, and the server's answer is not confirmed.</summary>
     public bool IsHalfOpen { get; init; }
 
+    /// <summary>Identifies the socket; 0 while it is half open.</summary>
+    public ulong Inode { get; init; }
+
     /// <summary>How many times in a row the waiting time for a confirmation has been doubled.</summary>
     public byte Backoff { get; init; }
 

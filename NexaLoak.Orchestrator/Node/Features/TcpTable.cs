@@ -26,12 +26,14 @@ internal static partial class TcpTable
     private const ushort TcpInfo = 2;
     private const int Established = 1;
     private const int SynReceived = 3;
+    private const int InodeAt = 68;
     private const int BackoffAt = 4;
     private const int UnackedAt = 24;
     private const int LastAckReceivedAt = 56;
     private const int BytesAckedAt = 120;
 
-    private const int BufferBytes = 256 << 10;
+    // The kernel sends a dump in parts of at most this size.
+    private const int BufferBytes = 32 << 10;
 
     /// <summary>The connections that users have to a port of this server.</summary>
     /// <exception cref="Win32Exception">The kernel does not tell.</exception>
@@ -108,6 +110,7 @@ internal static partial class TcpTable
             ? new TcpConnection(remote) { IsHalfOpen = message[1] == SynReceived }
             : new TcpConnection(remote)
             {
+                Inode = BinaryPrimitives.ReadUInt32LittleEndian(message[InodeAt..]),
                 Backoff = info[BackoffAt],
                 Unconfirmed = BinaryPrimitives.ReadUInt32LittleEndian(info[UnackedAt..]),
                 SilentMs = BinaryPrimitives.ReadUInt32LittleEndian(info[LastAckReceivedAt..]),

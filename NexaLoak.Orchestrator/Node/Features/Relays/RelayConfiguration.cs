@@ -15,6 +15,7 @@ internal static class RelayConfiguration
     private const string Join = "join";
     private const string Outside = "outside";
     private const string Here = "here";
+    private const int KeepAliveSeconds = 15;
 
     // Only the two ends ever speak of it.
     private const string Name = "relay.invalid";
@@ -104,7 +105,16 @@ internal static class RelayConfiguration
                     ["settings"] = isXray ? new JsonObject { ["finalRules"] = new JsonArray(new JsonObject { ["action"] = "allow" }) } : [],
                 }),
         };
-        if (!isXray)
+        if (isXray)
+        {
+            // A keepalive reveals that the relay has closed the tunnel. Xray's default interval is 45 s; V2Ray's is 15 s.
+            root["outbounds"]![1]!["streamSettings"]!["sockopt"] = new JsonObject
+            {
+                ["tcpKeepAliveIdle"] = KeepAliveSeconds,
+                ["tcpKeepAliveInterval"] = KeepAliveSeconds,
+            };
+        }
+        else
         {
             root["reverse"] = new JsonObject { ["bridges"] = new JsonArray(new JsonObject { ["tag"] = Back, ["domain"] = Name }) };
             rules.Insert(0, new JsonObject { ["type"] = "field", ["inboundTag"] = new JsonArray(Back), ["domain"] = new JsonArray($"full:{Name}"), ["outboundTag"] = Join });

@@ -25,6 +25,7 @@ internal sealed partial class ReverseRelaySupervisor(
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(1);
 
     private readonly Dictionary<Relay, (CancellationTokenSource End, Task Run)> _ends = [];
+    private readonly TunnelWatch _tunnels = new(time, logger);
 
     /// <inheritdoc/>
     protected override Trigger Trigger => Trigger.OnChange(state, fleet => fleet.Relays);
@@ -95,6 +96,11 @@ internal sealed partial class ReverseRelaySupervisor(
                 await using ChildProcess process = await launcher.StartAsync("The relay", command);
                 record.Write(process.Pid);
                 LogRunning(relay.Entry, relay.Exit);
+                if (isEntry)
+                {
+                    await _tunnels.RunAsync(relay, process, end);
+                }
+
                 await process.Exited.WaitAsync(end);
                 throw new OperatorException(new ProgramOutcome(false, process.LastLines).LastLine);
             }
