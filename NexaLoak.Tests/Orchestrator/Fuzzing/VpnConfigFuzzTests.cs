@@ -64,6 +64,16 @@ public sealed class VpnConfigFuzzTests
         Assert.That(Fuzzer.Check(Options.Insert(1, part), input => Use(fleet, voter, input)), Is.False);
     }
 
+    [Test]
+    public void The_files_of_a_new_config_are_limited([Values("/ws", "${domain}", ": \"web")] string place, [Values(2, 3, 30)] int count)
+    {
+        using var fleet = new FuzzFleet();
+        using var voter = new FuzzVoter(fleet);
+        string files = string.Concat(Enumerable.Repeat("${file:large}", count));
+        string config = Options.Replace("?ed=2048", "", StringComparison.Ordinal).Replace(place, place + files, StringComparison.Ordinal);
+        Assert.That(Fuzzer.Check(config, input => Use(fleet, voter, input)), Is.EqualTo(count <= 2));
+    }
+
     [TestCase("\"log\":", "\"nexaloak-user-1\": {\"a\": 1}, \"log\":", true)]
     [TestCase("/ws?", "/nexaloak-users-here-x?", true)]
     [TestCase("\"address\": \"10.0.0.53\"", "\"nexaloakUsers\": [{}]", false)]
@@ -116,6 +126,7 @@ public sealed class VpnConfigFuzzTests
     {
         string text = Encoding.UTF8.GetString(input);
         OperatorDocument document = OperatorDocument.ParseNew(text, "the VPN config");
+        voter.Configurator.RequireSmallFiles(document);
         fleet.Reset(state => state with { Vpn = state.Vpn with { Text = text } });
         FleetData state = fleet.Fleet;
         _ = (PrivateValues.Strip(text), document.Uses(Placeholders.Reality), document.With(Placeholders.Reality, "KEY"));

@@ -24,6 +24,7 @@ internal sealed class VpnConfigurator(
     AdoptedConfiguration? adopted = null, IRealityKey? reality = null)
 {
     private const int MostFileBytes = 64 << 10;
+    private const int MaxIncludedLength = 128 << 10;
     private const int SiteDigits = 16;
     private const string FileRemedy = ", readable by the node's user, on every server. The node looks for it every 30 s.";
 
@@ -122,6 +123,22 @@ internal sealed class VpnConfigurator(
             _ => Value(name),
         });
         return root;
+    }
+
+    /// <summary>Limits what a new config includes, because it is copied for each server of a subscription.</summary>
+    /// <exception cref="OperatorException">Its files are too large together, or one can't be read.</exception>
+    public void RequireSmallFiles(OperatorDocument document)
+    {
+        int left = MaxIncludedLength;
+        foreach (string name in Placeholders.In(document.ToJson().ToJsonString()))
+        {
+            if (Placeholders.IsContentOfFile($"${{{name}}}") && (left -= Value(name).Length) < 0)
+            {
+                throw OperatorException.Invalid(
+                    $"The VPN config includes more than {MaxIncludedLength >> 10} KiB of files. "
+                        + "Use ${file:NAME} less often, or give the engine a path such as ${folder}/NAME.");
+            }
+        }
     }
 
     /// <summary>Has the engine test a configuration.</summary>

@@ -94,6 +94,7 @@ internal sealed class VpnTemplateService(
 
     private async Task<VpnTemplateUpdateResponse> TestAsync(OperatorDocument document, CancellationToken cancellationToken)
     {
+        configurator.RequireSmallFiles(document);
         FleetData fleet = requests.Fleet;
         EngineKind kind = configurator.Engines.NextKind;
         string config = OperatorException.Validate(() => configurator.Merge(document, configurator.Inside(fleet), fleet, kind));
