@@ -12,13 +12,14 @@ internal sealed class TimelineChart
     private const int Left = 150;
     private const int Width = 1_200;
     private const int RowHeight = 16;
-    private const int MaxTicks = 12;
+    private const int MaxTicks = 24;
     private const double LetterWidth = 6;
     private const string Good = "#8fd19e";
     private const string Bad = "#d1242f";
     private const string Fault = "#f6c177";
     private const string Published = "#9ec5fe";
 
+    private static readonly int[] TickSeconds = [5, 10, 15, 30, 60, 120, 300, 600, 1_200];
     private static readonly CultureInfo Culture = CultureInfo.InvariantCulture;
 
     private readonly StringBuilder _body = new();
@@ -56,13 +57,19 @@ internal sealed class TimelineChart
         PageProbe[] probes = [.. history.Probes.Where(probe => probe.Server == server)];
         HashSet<string> endpoints = [.. probes.Select(probe => probe.Endpoint)];
         DrawFaults($"{server} faults", history.Faults.Where(fault => fault.Server == server));
+        Period[] outages = [.. Timeline.Outages(probes).Where(outage => outage.Seconds >= 1)];
         DrawBars(Timeline.While(probes, _ => true), Good, "serves");
-        DrawBars(Timeline.Outages(probes).Where(outage => outage.Seconds >= 1), Bad, "loads no page");
+        DrawBars(outages, Bad, "loads no page");
+        DrawBars(outages.Select(outage => UntilNextPage(outage, probes)), Bad, "no page has arrived yet");
         DrawBars(history.Deletions.Where(one => one.Server == server).Select(one => new Period(one.At, _seconds)), "#d0d7de", "deleted");
         EndRow($"{server} pages");
         DrawBars(Timeline.While(history.Dns, answer => answer.Endpoints.Any(endpoints.Contains)), Published, "in DNS");
         EndRow($"{server} in DNS");
     }
+
+    // An outage ends at the start of its last failed probe. The server is known to serve only once a later page has arrived.
+    private static Period UntilNextPage(Period outage, PageProbe[] probes) =>
+        new(outage.To, probes.Where(probe => probe.IsLoaded && probe.At >= outage.To).Min(probe => (double?)probe.At + probe.Seconds) ?? outage.To);
 
     // Faults that overlap get separate rows.
     private void DrawFaults(string label, IEnumerable<FaultPeriod> faults)
@@ -103,8 +110,9 @@ internal sealed class TimelineChart
     private string Finish(string title)
     {
         DrawText(8, 16, title);
-        DrawText(8, 32, "Orange: a fault or an operator action. Green: pages load. Red: no page. Blue: published in DNS.");
-        int step = 30 * (int)Math.Ceiling(_seconds / MaxTicks / 30);
+        DrawText(8, 32, "Orange: a fault or an operator action. Green: pages load. Red: no page. Blue: published in DNS. "
+ + "Gray: deleted, or the judge stalled. Point at a bar for its details and times.");
+        int step = TickSeconds.FirstOrDefault(seconds => _seconds / seconds <= MaxTicks, TickSeconds[^1]);
         for (int second = 0; second <= _seconds; second += step)
         {
             _body.Append(Culture, $"<path d='M{X(second):0.#} 44V{_y + 4}' stroke='#000' stroke-opacity='0.15'/>\n");

@@ -46,7 +46,7 @@ internal sealed record ChaosEvent(
         {
             text.Append(
                 culture,
-                $"\n  {one.Client}: {one.Percent} % available, {one.Pages} pages, longest wait {one.LongestWaitSeconds} s"
+                $"\n  {one.Client}: {one.Percent} % available, {Plural.Of(one.Pages, "page")}, longest wait {one.LongestWaitSeconds} s"
             );
         }
 

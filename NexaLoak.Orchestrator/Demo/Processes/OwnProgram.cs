@@ -20,7 +20,7 @@ internal static class OwnProgram
         string assembly = Path.Combine(Path.GetFullPath(folder), Assembly);
         string program = Path.ChangeExtension(assembly, null);
         return File.Exists(assembly) ? ["dotnet", assembly]
-            : File.Exists(program) ? [program]
+            : File.Exists(program) ? [RequireExecutable(program)]
             : throw new OperatorException(
                 $"{folder} has no build of nexaloak. Specify a directory with the nexaloak binary, or with {Assembly}.");
     }
@@ -44,4 +44,9 @@ internal static class OwnProgram
             File.Copy(file, target);
         }
     }
+
+    private static string RequireExecutable(string program) =>
+        OperatingSystem.IsWindows() || File.GetUnixFileMode(program).HasFlag(UnixFileMode.UserExecute)
+            ? program
+            : throw new OperatorException($"{program} is not executable. Run: chmod +x {program}");
 }

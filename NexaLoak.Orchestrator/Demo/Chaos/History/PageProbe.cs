@@ -5,4 +5,7 @@ internal sealed record PageProbe(double At, string Network, string Server, strin
 {
     /// <summary>Whether the endpoint accepted the connection, and then let the page time out.</summary>
     public bool HasHung { get; init; }
+
+    /// <summary>How long the request took.</summary>
+    public double Seconds { get; init; }
 }

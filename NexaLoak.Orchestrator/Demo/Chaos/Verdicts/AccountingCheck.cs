@@ -18,16 +18,16 @@ internal static class AccountingCheck
         List<string> violations = [];
         if (final.BilledServers != final.ManagedServers)
         {
-            violations.Add($"the provider bills {final.BilledServers} servers, and the fleet knows {final.ManagedServers}");
+            violations.Add($"the provider bills {Plural.Of(final.BilledServers, "server")}, and the fleet knows {final.ManagedServers}");
         }
 
         // A replacement starts before the old server is deleted, also at the limit.
         if (final.PeakServers > final.MaxServers + 1)
         {
-            violations.Add($"the provider billed {final.PeakServers} servers at once, and the limit is {final.MaxServers} plus one");
+            violations.Add($"the provider billed {Plural.Of(final.PeakServers, "server")} at once, and the limit is {final.MaxServers} plus one");
         }
 
-        return new ChaosVerdict("bill-matches", $"{final.BilledServers} servers at the end, {final.PeakServers} at most", violations);
+        return new ChaosVerdict("bill-matches", $"{Plural.Of(final.BilledServers, "server")} at the end, {final.PeakServers} at most", violations);
     }
 
     /// <summary>The fleet counted every loaded page, except for the documented losses, and no more than was requested.</summary>

@@ -46,7 +46,7 @@ internal static class ChangeCheck
 
         return new ChaosVerdict(
             "no-acknowledged-change-lost",
-            $"{acknowledged} acknowledged changes, {unknown} with unknown outcome, {reads} reads",
+            $"{Plural.Of(acknowledged, "acknowledged change")}, {unknown} with unknown outcome, {Plural.Of(reads, "read")}",
             violations
         );
     }

@@ -28,7 +28,7 @@ internal static class HealthCheck
             Compare(dead, claim => claim.IsFleetHealthy, "the fleet", $"{endpoint.Key} was in DNS and");
         }
 
-        return new ChaosVerdict("no-wrong-healthy", $"{history.Claims.Count} status reads; {worst}", violations);
+        return new ChaosVerdict("no-wrong-healthy", $"{Plural.Of(history.Claims.Count, "status read")}; {worst}", violations);
 
         void Compare(List<Period> outages, Func<HealthClaim, bool> claims, string subject, string witness)
         {

@@ -1,6 +1,7 @@
 using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Demo;
 using NexaLoak.Orchestrator.Demo.Chaos;
+using NexaLoak.Orchestrator.Demo.Processes;
 using NexaLoak.Orchestrator.Demo.Scenarios;
 using NexaLoak.Tests.Orchestrator.Commands;
 using NexaLoak.Tests.Transport;
@@ -29,6 +30,16 @@ public sealed class ChaosCommandTests
         );
 
         Assert.That(first, Is.EqualTo(error));
+    }
+
+    [Test]
+    [Platform("Linux")]
+    public void A_build_that_is_not_executable_is_refused()
+    {
+        using var folder = new TemporaryFolder();
+        File.WriteAllText(folder.File("nexaloak"), "");
+
+        Assert.That(() => OwnProgram.In(folder.FullName), Throws.Exception.With.Message.Contains("is not executable. Run: chmod +x"));
     }
 
     [Test]

@@ -238,6 +238,7 @@ public sealed class ChaosVerdictTests
                         "kill: 100.0 s from second 50",
                         "drain 409 <b> & 'c': 10.0 s from second 60",
                         "loads no page: 98.0 s from second 50",
+                        "no page has arrived yet: 2.0 s from second 148",
                         "waits: 10.0 s from second 50",
                     ]
             )
