@@ -25,20 +25,12 @@ internal static class DeviceCommands
         }
 
         FleetDevices devices = report.IsFirst ? fleet.Devices.Without(node.Name) : fleet.Devices;
-        Dictionary<ulong, FleetUser> users = fleet.Users.Users.Values.Where(user => user.IsWatched).ToDictionary(user => user.Number);
-        var begun = new List<KeyValuePair<string, FleetUser>>();
-        foreach (UserDevices reported in report.Users)
-        {
-            FleetUser? user = users.GetValueOrDefault(reported.User);
-            devices = devices.With(node.Name, reported.User, user is { Devices: > 0 } ? reported.Devices : []);
-            if (user is { HoldMs: > 0 } && reported.Devices.Count > 0)
-            {
-                begun.Add(KeyValuePair.Create(user.Name, user.Activated(origin.TimeUnixMs)));
-            }
-        }
+        devices = devices.With(node.Name, report.Users.Select(user => (user.User, Find(user) is { Devices: > 0 } ? user.Devices : (IList<uint>)[])));
+        FleetUsers users = fleet.Users.Set(
+            report.Users.Where(user => user.Devices.Count > 0).Select(Find).OfType<FleetUser>().Select(user => user.Activated(origin.TimeUnixMs)));
+        IEnumerable<ulong> changed = devices.Devices.ChangesSince(fleet.Devices.Devices).Select(device => device.Key.User);
+        return Transition.Accepted(fleet with { Users = users, Devices = devices.Judge(users, changed) });
 
-        // Whoever follows the users looks at them only when they are others.
-        FleetUsers after = begun.Count == 0 ? fleet.Users : fleet.Users with { Users = fleet.Users.Users.SetItems(begun) };
-        return Transition.Accepted(fleet with { Users = after, Devices = devices.Judge(after) });
+        FleetUser? Find(UserDevices reported) => fleet.Users.ByNumber.GetValueOrDefault(reported.User);
     }
 }

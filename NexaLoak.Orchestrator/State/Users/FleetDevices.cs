@@ -13,7 +13,7 @@ internal sealed record FleetDevices
     public static FleetDevices None { get; } = new();
 
     /// <summary>The devices, by number of the user and by what is known of the address.</summary>
-    public ImmutableSortedDictionary<(ulong User, uint Device), Device> Devices { get; init; } = ImmutableSortedDictionary<(ulong, uint), Device>.Empty;
+    public PagedMap<(ulong User, uint Device), Device> Devices { get; init; } = new();
 
     /// <summary>The number of the newest one.</summary>
     public ulong Count { get; init; }
@@ -24,40 +24,55 @@ internal sealed record FleetDevices
     /// <summary>What servers get to know that don't vote.</summary>
     public FleetDevices OnlyRefused => Refused.IsEmpty ? None : new FleetDevices { Refused = Refused };
 
-    /// <summary>A user is connected to a server from these addresses, and from no others.</summary>
-    public FleetDevices With(string server, ulong user, IEnumerable<uint> devices)
+    /// <summary>How many of a user's devices are connected and not refused.</summary>
+    public int CountOf(ulong user) => Of(user).Count(device => !Refused.Contains(device.Key));
+
+    /// <summary>Each user is connected to a server from these addresses, and from no others.</summary>
+    public FleetDevices With(string server, IEnumerable<(ulong User, IList<uint> Devices)> users)
     {
-        uint[] present = [.. devices.Distinct()];
-        FleetDevices next = Remove(device => device.User == user && !present.Contains(device.Device), server);
-        foreach (uint device in present)
+        PagedMap<(ulong User, uint Device), Device>.Editor devices = Devices.Edit();
+        ImmutableSortedSet<string> onlyHere = [server];
+        (FleetDevices basis, ulong count) = (this, Count);
+        HashSet<ulong> seen = [];
+        foreach ((ulong user, IList<uint> present) in users)
         {
-            Device known = next.Devices.GetValueOrDefault((user, device)) ?? new Device(next.Count + 1, []);
-            next = next with { Devices = next.Devices.SetItem((user, device), known with { Servers = known.Servers.Add(server) }), Count = Math.Max(next.Count, known.Number) };
+            // A second entry for a user builds on the first.
+            basis = seen.Add(user) ? basis : this with { Devices = devices.Commit() };
+            Disconnect(devices, basis.Of(user).Where(device => !present.Contains(device.Key.Device)), server);
+            foreach (uint device in present.Distinct())
+            {
+                Device? known = basis.Devices.GetValueOrDefault((user, device));
+                devices.Set((user, device), known is null ? new Device(++count, onlyHere) : known with { Servers = known.Servers.Add(server) });
+            }
         }
 
-        return next;
+        return this with { Devices = devices.Commit(), Count = count };
     }
 
     /// <summary>Nobody is connected to a server any more.</summary>
-    public FleetDevices Without(string server) => Remove(static _ => true, server);
-
-    /// <summary>Decides anew whose connections are ended.</summary>
-    public FleetDevices Judge(FleetUsers users)
+    public FleetDevices Without(string server)
     {
-        if (Devices.IsEmpty)
+        PagedMap<(ulong User, uint Device), Device>.Editor devices = Devices.Edit();
+        Disconnect(devices, Devices, server);
+        return this with { Devices = devices.Commit() };
+    }
+
+    /// <summary>Decides anew for all users whose connections are ended.</summary>
+    public FleetDevices Judge(FleetUsers users) => (this with { Refused = [] }).Judge(users, Devices.Keys.Select(device => device.User));
+
+    /// <summary>Decides it for the users with these numbers only, whose devices or limits have changed.</summary>
+    public FleetDevices Judge(FleetUsers users, IEnumerable<ulong> numbers)
+    {
+        ImmutableSortedSet<(ulong User, uint Device)> refused = Refused;
+        foreach (ulong number in numbers.Distinct())
         {
-            return this with { Refused = [] };
+            (ulong, uint)[] excess = users.ByNumber.GetValueOrDefault(number) is { Devices: > 0 } user
+                ? [.. Of(number).OrderByDescending(device => device.Value.Number).Skip((int)user.Devices).Select(device => device.Key)]
+                : [];
+            refused = refused.Except(RefusedOf(number).Except(excess)).Union(excess);
         }
 
-        Dictionary<ulong, uint> limits = users.Users.Values.Where(user => user.Devices > 0).ToDictionary(user => user.Number, user => user.Devices);
-        return this with
-        {
-            Refused =
-            [
-                .. Devices.GroupBy(device => device.Key.User).Where(user => limits.ContainsKey(user.Key))
-                    .SelectMany(user => user.OrderByDescending(device => device.Value.Number).Skip((int)limits[user.Key]).Select(device => device.Key)),
-            ],
-        };
+        return refused == Refused ? this : this with { Refused = refused };
     }
 
     /// <summary>What a snapshot holds of it; <c>null</c> for <see cref="None"/>.</summary>
@@ -79,10 +94,10 @@ internal sealed record FleetDevices
         Refused = [.. record.Refused.SelectMany(user => user.Devices.Select(device => (user.User, device)))],
     };
 
-    private FleetDevices Remove(Func<(ulong User, uint Device), bool> isMeant, string server)
+    private static void Disconnect(
+        PagedMap<(ulong User, uint Device), Device>.Editor devices, IEnumerable<KeyValuePair<(ulong User, uint Device), Device>> gone, string server)
     {
-        ImmutableSortedDictionary<(ulong User, uint Device), Device>.Builder devices = Devices.ToBuilder();
-        foreach (((ulong, uint) key, Device device) in Devices.Where(device => isMeant(device.Key) && device.Value.Servers.Contains(server)))
+        foreach (((ulong, uint) key, Device device) in gone.Where(device => device.Value.Servers.Contains(server)))
         {
             if (device.Servers.Count == 1)
             {
@@ -90,10 +105,20 @@ internal sealed record FleetDevices
             }
             else
             {
-                devices[key] = device with { Servers = device.Servers.Remove(server) };
+                devices.Set(key, device with { Servers = device.Servers.Remove(server) });
             }
         }
+    }
 
-        return this with { Devices = devices.ToImmutable() };
+    private IEnumerable<KeyValuePair<(ulong User, uint Device), Device>> Of(ulong user) =>
+        Devices.From((user, 0)).TakeWhile(device => device.Key.User == user);
+
+    private IEnumerable<(ulong, uint)> RefusedOf(ulong user)
+    {
+        int found = Refused.IndexOf((user, 0));
+        for (int i = found >= 0 ? found : ~found; i < Refused.Count && Refused[i].User == user; i++)
+        {
+            yield return Refused[i];
+        }
     }
 }

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
@@ -18,11 +17,36 @@ internal sealed record FleetUsers
     // Every server that does not vote gets the same, each time that it hears something new.
     private static readonly ConditionalWeakTable<FleetUsers, FleetUsers> WithoutNames = [];
 
+    private readonly UserIndex _names = new(user => [Hash(UserNames.Fold(user.Name))]);
+    private readonly UserIndex _credentials = new(user => [.. CredentialsOf(user).Select(Hash)]);
+    private readonly UserIndex _deadlines = new(user =>
+        Array.FindAll([user.ExpiresUnixMs, user.LastIdUntilUnixMs, user.UsedUpUntilUnixMs], time => time != 0));
+    private readonly int _signed;
+
     /// <summary>Before the first one.</summary>
     public static FleetUsers None { get; } = new();
 
-    /// <summary>The users by name.</summary>
-    public ImmutableSortedDictionary<string, FleetUser> Users { get; init; } = ImmutableSortedDictionary.Create<string, FleetUser>(StringComparer.Ordinal);
+    /// <summary>The users by name. Setting it updates the indexes for the users that differ.</summary>
+    public PagedMap<string, FleetUser> Users
+    {
+        get;
+        init
+        {
+            (FleetUser? Before, FleetUser? After)[] changes = [.. value.ChangesSince(field).Select(user => (user.Before, user.After))];
+            field = value;
+            ByNumber = ByNumber
+                .RemoveRange(changes.Where(user => user.Before is { } old && old.Number != user.After?.Number).Select(user => user.Before!.Number))
+                .SetItems(changes.Select(user => user.After).OfType<FleetUser>().Select(user => KeyValuePair.Create(user.Number, user)));
+            (_names, _credentials, _deadlines) = (_names.After(changes), _credentials.After(changes), _deadlines.After(changes));
+            _signed += changes.Count(user => user.After?.HasSignedTokens == true) - changes.Count(user => user.Before?.HasSignedTokens == true);
+        }
+    } = new(StringComparer.Ordinal);
+
+    /// <summary>The users by number.</summary>
+    public PagedMap<ulong, FleetUser> ByNumber { get; private init; } = new();
+
+    /// <summary>Whether any user has subscription URLs that another panel signed.</summary>
+    public bool HasSignedTokens => _signed > 0;
 
     /// <summary>The highest number that a user may have had. A restore raises it.</summary>
     public ulong NumbersGiven { get; init; }
@@ -36,6 +60,31 @@ internal sealed record FleetUsers
             return KeyValuePair.Create(number, user with { Name = number, Note = "", AddedUnixMs = 0, QuotaBytes = 0, ResetDays = 0, UsedBytes = 0, CountedFromUnixMs = 0 });
         })),
     });
+
+    /// <summary>Adds or replaces users by name; the same instance if nothing changes. A batch is cheaper than single calls.</summary>
+    public FleetUsers Set(params IEnumerable<FleetUser> users) => With(Users.SetItems(users.Select(user => KeyValuePair.Create(user.Name, user))));
+
+    /// <summary>Removes users by name; the same instance if there are none of them.</summary>
+    public FleetUsers Remove(params IEnumerable<string> names) => With(Users.RemoveRange(names));
+
+    /// <summary>The users whose name is the same after <see cref="UserNames.Fold"/>, by number.</summary>
+    public IEnumerable<FleetUser> Named(string name)
+    {
+        string folded = UserNames.Fold(name);
+        return Candidates(_names, folded).Where(user => UserNames.Fold(user.Name) == folded);
+    }
+
+    /// <summary>The users who have this text as a current or previous UUID, token or protocol credential, by number.</summary>
+    public IEnumerable<FleetUser> OwnersOf(string credential) =>
+        Candidates(_credentials, credential).Where(user => CredentialsOf(user).Contains(credential));
+
+    /// <summary>The users who differ from another version, by number. Users that both versions share cost almost nothing.</summary>
+    public IEnumerable<(FleetUser? Before, FleetUser? After)> ChangesSince(FleetUsers known) =>
+        ByNumber.ChangesSince(known.ByNumber).Select(user => (user.Before, user.After));
+
+    /// <summary>The users whose expiry, grace period or quota block ends after one time, and no later than another.</summary>
+    public IEnumerable<FleetUser> DueBetween(long afterUnixMs, long untilUnixMs) =>
+        _deadlines.From(afterUnixMs + 1).TakeWhile(due => due.Key <= untilUnixMs).Select(due => due.User).Distinct().Select(user => ByNumber[user]);
 
     /// <summary>Whom the services let in, by the names that the engines know them by. Another UUID has another name, and so have other groups.</summary>
     public IReadOnlyDictionary<string, ServedUser> Served(long nowUnixMs)
@@ -60,15 +109,14 @@ internal sealed record FleetUsers
 
     /// <summary>The user whose subscription has or recently had this token, here or in another panel; <c>null</c> for none.</summary>
     public FleetUser? Find(string token, long nowUnixMs) => token.Length == 0 ? null
-        : Users.Values.FirstOrDefault(user => user.SubscriptionToken == token
+        : OwnersOf(token).OrderBy(user => user.Name, StringComparer.Ordinal).FirstOrDefault(user => user.SubscriptionToken == token
             || (user.LastSubscriptionToken == token && nowUnixMs < user.LastIdUntilUnixMs)
             || (user.PanelToken == token && !user.HasSignedTokens && user.HasPanelToken(nowUnixMs)));
 
     /// <summary>When <see cref="Served"/> changes next by itself; <see cref="long.MaxValue"/> for never.</summary>
-    public long NextChange(long nowUnixMs) => Users.Values.SelectMany(user => (long[])[user.ExpiresUnixMs, user.LastIdUntilUnixMs, user.UsedUpUntilUnixMs]).Where(time => time > nowUnixMs)
-        .DefaultIfEmpty(long.MaxValue).Min();
+    public long NextChange(long nowUnixMs) => _deadlines.From(nowUnixMs + 1).Select(due => due.Key).FirstOrDefault(long.MaxValue);
 
-    /// <summary>What <see cref="With"/> needs to make these users of others.</summary>
+    /// <summary>What <see cref="With(UsersChange)"/> needs to make these users of others.</summary>
     public UsersChange ChangeSince(FleetUsers known) => new()
     {
         Saved = { Users.Values.Where(user => known.Users.GetValueOrDefault(user.Name) != user).Select(user => user.ToRecord()) },
@@ -92,6 +140,24 @@ internal sealed record FleetUsers
         NumbersGiven = record.NumbersGiven,
         Users = None.Users.AddRange(record.Users.Select(user => KeyValuePair.Create(user.Name, FleetUser.From(user)))),
     };
+
+    // Differs between processes, which no result shows: the users of one hash are in order of their numbers.
+    private static long Hash(string text) => text.GetHashCode(StringComparison.Ordinal);
+
+    private static string[] CredentialsOf(FleetUser user) => Array.FindAll(
+        [
+            user.Id, user.LastId, user.Token, user.LastToken, user.HasSignedTokens ? "" : user.PanelToken,
+            user.VmessId, user.TrojanPassword, user.ShadowsocksPassword,
+        ],
+        text => text.Length > 0);
+
+    private IEnumerable<FleetUser> Candidates(UserIndex index, string text)
+    {
+        long hash = Hash(text);
+        return index.From(hash).TakeWhile(entry => entry.Key == hash).Select(entry => ByNumber[entry.User]);
+    }
+
+    private FleetUsers With(PagedMap<string, FleetUser> users) => users == Users ? this : this with { Users = users };
 
     private static string LabelOf(FleetUser user, string id) =>
         string.Create(CultureInfo.InvariantCulture, $"{LabelPrefix}{user.Number}-{Convert.ToHexStringLower(SHA256.HashData(Encoding.ASCII.GetBytes(id + user.Groups)))[..DigestDigits]}");
