@@ -3,9 +3,8 @@ using System.Text.Json.Serialization;
 
 namespace NexaLoak.Orchestrator.Contracts;
 
-/// <summary>The fields of a user that a caller can set.</summary>
-internal sealed record UserRequest(
-    string Name,
+/// <summary>The fields that a caller can set for one user or for many.</summary>
+internal abstract record UserSettings(
     [property: Description("When access ends. Null for never. Sending it, even as null, ends an on-hold period.")]
         DateTimeOffset? ExpiresAt = null,
     [property: Description("Duration of access, counted from the first connection. Null for none.")] double? HoldSeconds = null,
@@ -15,15 +14,75 @@ internal sealed record UserRequest(
     [property: Description("Maximum number of addresses connected at once. Null or 0 for unlimited.")] uint? MaxDevices = null,
     IReadOnlyList<string>? Groups = null,
     [property: Description("At most 512 characters. Null for an empty note.")] string? Note = null
-) : PatchRequest;
+) : PatchRequest
+{
+    [Description("Resets the usage on this day of each month, 1 to 31 in UTC. It replaces resetDays, and the reverse. Null or 0 for none.")]
+    public uint? ResetDayOfMonth { get; init; }
+
+    [Description("Instead of expiresAt, text such as '30 days', '+30d', '2027-01-31' or 'never'.")]
+    public string? ExpiresText { get; init; }
+
+    [Description("Whether the duration in expiresText counts from the first connection.")]
+    public bool? OnHold { get; init; }
+
+    [Description("Instead of quotaBytes, text such as '1,5GB', '+10GB' or 'unlimited'.")]
+    public string? QuotaText { get; init; }
+
+    [Description("Instead of resetDays or resetDayOfMonth, text such as '30d', 'monthly', 'monthly:15' or 'never'.")]
+    public string? ResetText { get; init; }
+}
+
+/// <summary>The settings and the credentials of one user.</summary>
+internal sealed record UserRequest(
+    string Name,
+    DateTimeOffset? ExpiresAt = null,
+    double? HoldSeconds = null,
+    bool? Enabled = null,
+    ulong? QuotaBytes = null,
+    uint? ResetDays = null,
+    uint? MaxDevices = null,
+    IReadOnlyList<string>? Groups = null,
+    string? Note = null
+) : UserSettings(ExpiresAt, HoldSeconds, Enabled, QuotaBytes, ResetDays, MaxDevices, Groups, Note)
+{
+    [Sensitive, Description("The credential in the user's links. A new user gets a random one by default.")]
+    public string? Uuid { get; init; }
+
+    [Sensitive, Description("A separate UUID for VMess. Null to use uuid.")]
+    public string? VmessId { get; init; }
+
+    [Sensitive, Description("A separate password for Trojan. Null to use uuid.")]
+    public string? TrojanPassword { get; init; }
+
+    [Sensitive, Description("A separate password for Shadowsocks. Null to use uuid.")]
+    public string? ShadowsocksPassword { get; init; }
+}
 
 internal sealed record ListUsersRequest(
     [property: OneOf("active", "disabled", "expired", "quota_exceeded", "on_hold")] string? State = null,
     string? Group = null,
-    [property: Description("Text in the name or the note, in any case.")] string? Search = null,
+    [property: Description("Text in the name or the note, or a UUID, password, link or subscription URL.")] string? Search = null,
     int? Limit = null,
     string? Cursor = null
-) : PageRequest(Limit, Cursor);
+) : PageRequest(Limit, Cursor)
+{
+    [Description("Whether the user had traffic in the last 90 seconds.")]
+    public bool? Online { get; init; }
+
+    [Description("Only users who will expire within this many days.")]
+    public double? ExpiringDays { get; init; }
+
+    [Description("Only users who were neither seen nor added in this many days.")]
+    public double? InactiveDays { get; init; }
+
+    [OneOf("name", "created", "expires", "usage", "quota", "lastSeen"), Description("The default is name. Unlimited sorts highest.")]
+    public string? Sort { get; init; }
+
+    public bool? Descending { get; init; }
+
+    [Description("Number of users to skip, instead of a cursor.")]
+    public int? Offset { get; init; }
+}
 
 internal sealed record RenewUserRequest(
     string Name,
@@ -65,6 +124,21 @@ internal sealed record UserResponse(
 
     [Description("Subscription URLs, then connection URIs. Null in lists, and empty in a dry run.")]
     public IReadOnlyList<string>? Links { get; init; }
+
+    [Description("Whether the user had traffic in the last 90 seconds.")]
+    public bool Online { get; init; }
+
+    [Description("The day of each month, in UTC, on which the usage is reset.")]
+    public uint? ResetDayOfMonth { get; init; }
+
+    [Description("Null if VMess uses uuid, and in a dry run.")]
+    public string? VmessId { get; init; }
+
+    [Description("Null if Trojan uses uuid, and in a dry run.")]
+    public string? TrojanPassword { get; init; }
+
+    [Description("Null if Shadowsocks uses uuid, and in a dry run.")]
+    public string? ShadowsocksPassword { get; init; }
 }
 
 internal sealed record UserImportResponse(
@@ -79,6 +153,10 @@ internal sealed record UserImportResponse(
 [JsonSerializable(typeof(ListUsersRequest))]
 [JsonSerializable(typeof(UserRequest))]
 [JsonSerializable(typeof(RenewUserRequest))]
+[JsonSerializable(typeof(ExtendUserRequest))]
+[JsonSerializable(typeof(BulkUsersRequest))]
+[JsonSerializable(typeof(BulkUsersResponse))]
+[JsonSerializable(typeof(UserUsageResponse))]
 [JsonSerializable(typeof(Page<UserResponse>))]
 [JsonSerializable(typeof(RemovedResponse))]
 [JsonSerializable(typeof(UserImportResponse))]

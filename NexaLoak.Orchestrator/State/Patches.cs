@@ -41,6 +41,7 @@ internal static class Patches
         user.Groups = patch.HasGroups ? patch.Groups : user.Groups;
         user.QuotaBytes = patch.HasQuotaBytes ? patch.QuotaBytes : user.QuotaBytes;
         user.ResetDays = patch.HasResetDays ? patch.ResetDays : user.ResetDays;
+        user.ResetDayOfMonth = patch.HasResetDays ? 0 : user.ResetDayOfMonth;
         if (patch.ResetsUsage)
         {
             (user.CountedFromUnixMs, user.UsedBytes) = (nowUnixMs, 0);
@@ -57,6 +58,7 @@ internal static class Patches
 
             // The old token ends with the old UUID, also when no RenewUser brings a new one.
             (user.LastToken, user.Token) = (patch.GraceDays == 0 ? "" : user.Token, "");
+            (user.VmessId, user.TrojanPassword, user.ShadowsocksPassword) = ("", "", "");
             user.Id = patch.NewId;
         }
 

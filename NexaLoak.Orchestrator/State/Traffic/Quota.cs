@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet.Users;
 
 namespace NexaLoak.Orchestrator.Fleet.Traffic;
@@ -8,9 +9,20 @@ internal static class Quota
     /// <summary>When the period began that a moment lies in.</summary>
     public static long PeriodAt(FleetUser user, long unixMs)
     {
+        if (user.ResetDayOfMonth > 0)
+        {
+            return Math.Max(user.CountedFromUnixMs, MonthlyPeriod(user.ResetDayOfMonth, unixMs).Start);
+        }
+
         long length = user.ResetDays * TimeSpan.MillisecondsPerDay;
         return length == 0 || unixMs < user.CountedFromUnixMs ? user.CountedFromUnixMs : unixMs - ((unixMs - user.CountedFromUnixMs) % length);
     }
+
+    /// <summary>When the present period ends; 0 for never.</summary>
+    public static long NextReset(FleetUser user, long nowUnixMs) =>
+        user.ResetDayOfMonth > 0 ? MonthlyPeriod(user.ResetDayOfMonth, Math.Max(nowUnixMs, user.CountedFromUnixMs)).End
+        : user.ResetDays > 0 ? PeriodAt(user, nowUnixMs) + (user.ResetDays * TimeSpan.MillisecondsPerDay)
+        : 0;
 
     /// <summary>What the user has sent and received in the present period. What another panel has counted is received.</summary>
     public static (ulong Up, ulong Down) Used(FleetUser user, FleetTraffic traffic, long nowUnixMs)
@@ -25,52 +37,61 @@ internal static class Quota
     {
         (ulong up, ulong down) = Used(user, traffic, nowUnixMs);
         long until = user.QuotaBytes == 0 || up + down < user.QuotaBytes ? 0
-            : user.ResetDays == 0 ? long.MaxValue
-            : PeriodAt(user, nowUnixMs) + (user.ResetDays * TimeSpan.MillisecondsPerDay);
+            : NextReset(user, nowUnixMs) is > 0 and var reset ? reset
+            : long.MaxValue;
         return until == user.UsedUpUntilUnixMs ? user : user with { UsedUpUntilUnixMs = until };
     }
 
     /// <summary>Judges all users again; returns the same instance if that changes nothing for any of them.</summary>
     public static FleetData Review(FleetData fleet, long nowUnixMs)
     {
-        List<KeyValuePair<string, FleetUser>> changed = [];
+        List<FleetUser> changed = [];
         foreach (FleetUser user in fleet.Users.Users.Values.Where(user => user.QuotaBytes > 0))
         {
             FleetUser judged = Judge(user, fleet.Traffic, nowUnixMs);
             if (!ReferenceEquals(judged, user) && (user.IsUsedUp(nowUnixMs) || judged.IsUsedUp(nowUnixMs)))
             {
-                changed.Add(KeyValuePair.Create(user.Name, judged));
+                changed.Add(judged);
             }
         }
 
-        return changed.Count == 0 ? fleet : fleet with { Users = fleet.Users with { Users = fleet.Users.Users.SetItems(changed) } };
+        return changed.Count == 0 ? fleet : fleet with { Users = fleet.Users.Set(changed) };
     }
 
     /// <summary>Moves the present usage into the new period when a user's reset interval changes, which would otherwise reset it.</summary>
-    /// <param name="fleet">The state, whose traffic may differ in the result.</param>
-    /// <param name="before">The user before the change; <c>null</c> for a new one.</param>
+    /// <param name="counted">The user's traffic; <c>null</c> for none.</param>
+    /// <param name="before">The user before the change.</param>
     /// <param name="user">The user after it.</param>
     /// <param name="nowUnixMs">The time of the change.</param>
-    public static (FleetData Fleet, FleetUser User) CarryOver(FleetData fleet, FleetUser? before, FleetUser user, long nowUnixMs)
+    /// <returns>The new traffic, which includes <see cref="FleetUser.UsedBytes"/>; <c>null</c> if nothing has to move.</returns>
+    public static UserTraffic? CarryOver(UserTraffic? counted, FleetUser before, FleetUser user, long nowUnixMs)
     {
-        if (before is null || before.CountedFromUnixMs != user.CountedFromUnixMs || !FleetTraffic.IsGuarded(fleet))
-        {
-            return (fleet, user);
-        }
-
         (long from, long to) = (PeriodAt(before, nowUnixMs), PeriodAt(user, nowUnixMs));
-        if (from == to)
+        if (before.CountedFromUnixMs != user.CountedFromUnixMs || from == to)
         {
-            return (fleet, user);
+            return null;
         }
 
-        (ulong up, ulong down) = Used(before, fleet.Traffic, nowUnixMs);
-        UserTraffic counted = fleet.Traffic.Users.GetValueOrDefault(user.Number, UserTraffic.None);
-        Usage usage = (counted.In(from) ?? Usage.None) with { PeriodUnixMs = to, Up = up, Down = down };
-        FleetTraffic traffic = fleet.Traffic with
+        Usage usage = counted?.In(from) ?? Usage.None;
+        ulong imported = from == before.CountedFromUnixMs ? before.UsedBytes : 0;
+        return (counted ?? UserTraffic.None) with { Latest = usage with { PeriodUnixMs = to, Down = usage.Down + imported }, Other = null };
+    }
+
+    private static (long Start, long End) MonthlyPeriod(uint day, long unixMs)
+    {
+        const int Months = 12;
+        DateTime time = Timestamp.Of(unixMs).UtcDateTime;
+        int present = (time.Year * Months) + time.Month - 1;
+        long reset = ResetIn(present);
+        return reset <= unixMs ? (reset, ResetIn(present + 1)) : (ResetIn(present - 1), reset);
+
+        long ResetIn(int index)
         {
-            Users = fleet.Traffic.Users.SetItem(user.Number, counted with { Latest = usage, Other = null }),
-        };
-        return (fleet with { Traffic = traffic }, user with { UsedBytes = 0 });
+            (int year, int month) = (index / Months, (index % Months) + 1);
+            DateTimeOffset midnight = year > DateTime.MaxValue.Year
+                ? DateTimeOffset.MaxValue
+                : new(year, month, Math.Min((int)day, DateTime.DaysInMonth(year, month)), 0, 0, 0, TimeSpan.Zero);
+            return midnight.ToUnixTimeMilliseconds();
+        }
     }
 }

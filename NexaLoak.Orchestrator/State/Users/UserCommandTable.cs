@@ -14,6 +14,7 @@ internal static class UserCommandTable
             FromVoter(Kind.PatchUser, (fleet, command, origin) => UserCommands.Patch(fleet, command.PatchUser, origin)),
             FromVoter(Kind.RenewUser, (fleet, command, origin) => UserCommands.Renew(fleet, command.RenewUser, origin)),
             FromVoter(Kind.RemoveUsers, (fleet, command, _) => UserCommands.Remove(fleet, command.RemoveUsers)),
+            FromVoter(Kind.ChangeUsers, (fleet, command, origin) => UserChanges.Change(fleet, command.ChangeUsers, origin)),
             FromAnyServer(
                 Kind.ReportDevices,
                 (fleet, command, origin) => DeviceCommands.Report(fleet, command.ReportDevices, origin),

@@ -1,6 +1,5 @@
-using System.Collections.Immutable;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
-using NexaLoak.Orchestrator.Fleet.Traffic;
+using NexaLoak.Orchestrator.Fleet.Users.Input;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Users;
@@ -9,7 +8,7 @@ namespace NexaLoak.Orchestrator.Fleet.Users;
 internal static class UserCommands
 {
     /// <summary>Users that a fleet has at most.</summary>
-    public const int MostUsers = 20_000;
+    public const int MostUsers = 100_000;
 
     /// <summary>Users that one command changes at most.</summary>
     public const int MostAtOnce = 1_000;
@@ -23,6 +22,11 @@ internal static class UserCommands
     /// <summary>The longest time that a user may have from the first connection on: a hundred years.</summary>
     public const long LongestHoldMs = 36_525 * TimeSpan.MillisecondsPerDay;
 
+    private const int MostUsersBeforeUpgrade = 20_000;
+
+    /// <summary>The number of users that all servers of this fleet accept.</summary>
+    public static int MaxUsers(FleetData fleet) => UserAdministration.IsEnabled(fleet) ? MostUsers : MostUsersBeforeUpgrade;
+
     /// <summary>Whether a text can be a user's name: one line, as people type it.</summary>
     public static bool IsName(string text) => text.Length is > 0 and <= NameLength && FleetRules.IsText(text) && text.Trim() == text;
 
@@ -31,21 +35,26 @@ internal static class UserCommands
     {
         // Earlier versions drop the tokens, so until all servers know them this one does too.
         bool hasTokens = CommandKinds.IsAgreed(fleet, Command.KindOneofCase.RenewUser);
-        if (save.Users.Count is 0 or > MostAtOnce || !save.Users.All(user => IsSound(user) && (!hasTokens || HasSoundTokens(user))))
+        bool isEnabled = UserAdministration.IsEnabled(fleet);
+        if (save.Users.Count is 0 or > MostAtOnce
+            || !save.Users.All(user => isEnabled ? IsValid(user) : IsSound(user) && (!hasTokens || HasSoundTokens(user))))
         {
             return Transition.Invalid(fleet, "A user's name, UUID, time or note is malformed, or there are too many.");
         }
 
-        ImmutableSortedDictionary<string, FleetUser>.Builder users = fleet.Users.Users.ToBuilder();
-        FleetData next = fleet;
-        ulong given = fleet.Users.NumbersGiven;
-        Dictionary<string, string> owners = users.Values.ToDictionary(user => user.Id, user => user.Name, StringComparer.Ordinal);
+        var batch = new UserBatch(fleet, origin.TimeUnixMs);
         foreach (UserRecord record in save.Users)
         {
-            FleetUser? known = users.GetValueOrDefault(record.Name);
+            FleetUser? known = batch.Find(record.Name);
+            if (isEnabled && known is null && batch.FindSimilar(record.Name) is { } similar)
+            {
+                return Transition.AlreadyExists(
+                    fleet,
+                    $"The user {similar.Name} already exists, and {record.Name} is another spelling of that name. Choose a different name.");
+            }
 
             // The same command, told twice, finds the user that it has made.
-            if (save.AreNew && known is not null && known.Id != record.Id)
+            if (save.AreNew && known is not null && (known.Id != record.Id || (isEnabled && known.Token != record.Token)))
             {
                 return Transition.AlreadyExists(fleet, $"The user {record.Name} already exists. Change it with 'nexaloak users edit'.");
             }
@@ -56,32 +65,25 @@ internal static class UserCommands
                 continue;
             }
 
-            if (owners.GetValueOrDefault(record.Id, record.Name) is var owner && owner != record.Name)
-            {
-                return Transition.Refused(fleet, $"The UUID of {record.Name} already belongs to {owner}.");
-            }
-
-            if (known is not null)
-            {
-                owners.Remove(known.Id);
-            }
-
-            owners[record.Id] = record.Name;
             FleetUser user = FleetUser.From(record) with
             {
-                Number = known?.Number ?? ++given,
+                Number = known?.Number ?? batch.NextNumber(),
                 Token = hasTokens ? record.Token : "",
                 LastToken = hasTokens ? record.LastToken : "",
                 AddedUnixMs = known?.AddedUnixMs ?? origin.TimeUnixMs,
                 CountedFromUnixMs = record.CountedFromUnixMs != 0 ? record.CountedFromUnixMs : known?.CountedFromUnixMs ?? origin.TimeUnixMs,
             };
-            (next, user) = Quota.CarryOver(next, known, user, origin.TimeUnixMs);
-            users[record.Name] = Quota.Judge(user, next.Traffic, origin.TimeUnixMs);
+            if (batch.Save(known, isEnabled ? user : WithoutNewFields(user)) is { } conflict)
+            {
+                return Transition.Refused(fleet, conflict);
+            }
         }
 
-        return users.Count > MostUsers
-            ? Transition.Refused(fleet, $"A fleet has at most {MostUsers} users.")
-            : Follow(next, new FleetUsers { Users = users.ToImmutable(), NumbersGiven = given });
+        FleetData next = batch.ToState();
+        string remedy = isEnabled ? "Remove some first." : $"Run 'nexaloak upgrade finish' to raise the limit to {MostUsers}.";
+        return next.Users.Users.Count > MaxUsers(fleet)
+            ? Transition.Refused(fleet, $"A fleet has at most {MaxUsers(fleet)} users. {remedy}")
+            : Transition.Accepted(next);
     }
 
     /// <summary>An operator changes some fields of a user.</summary>
@@ -114,15 +116,37 @@ internal static class UserCommands
     /// <summary>An operator removes users. Those that are not there are gone already.</summary>
     public static Transition Remove(FleetData fleet, RemoveUsers remove) => remove.Names.Count is 0 or > MostAtOnce
         ? Transition.Refused(fleet, "There are no users to remove, or too many.")
-        : Follow(
-            fleet with { Traffic = fleet.Traffic with { Users = fleet.Traffic.Users.RemoveRange(remove.Names.Select(name => fleet.Users.Users.GetValueOrDefault(name)?.Number ?? 0)) } },
-            fleet.Users with { Users = fleet.Users.Users.RemoveRange(remove.Names) });
+        : Transition.Accepted(Without(fleet, [.. remove.Names.Select(name => fleet.Users.Users.GetValueOrDefault(name)).OfType<FleetUser>()]));
+
+    /// <summary>The state without these users and their traffic.</summary>
+    public static FleetData Without(FleetData fleet, FleetUser[] removed)
+    {
+        ulong[] numbers = Array.ConvertAll(removed, user => user.Number);
+        FleetUsers users = fleet.Users.Remove(removed.Select(user => user.Name));
+        return fleet with
+        {
+            Users = users,
+            Traffic = fleet.Traffic with { Users = fleet.Traffic.Users.RemoveRange(numbers) },
+            Devices = UserAdministration.IsEnabled(fleet) ? fleet.Devices.Judge(users, numbers) : fleet.Devices.Judge(users),
+        };
+    }
+
+    /// <summary>Whether all fields are well-formed, including those that need <see cref="UserAdministration"/>.</summary>
+    public static bool IsValid(UserRecord user) =>
+        IsSound(user)
+        && HasSoundTokens(user)
+        && user is { ResetDayOfMonth: 0 } or { ResetDayOfMonth: <= ResetSchedule.LastDay, ResetDays: 0 }
+        && (user.VmessId.Length == 0 || IsId(user.VmessId))
+        && FleetRules.IsText(user.TrojanPassword)
+        && FleetRules.IsText(user.ShadowsocksPassword);
 
     /// <summary>Whether a text can be the groups of a user: names in ascending order, with commas between them.</summary>
     public static bool AreGroups(string text) => text.Length == 0 || (text.Length <= FleetLimits.TextLength
         && text.Split(',') is var names && names.All(FleetRules.IsName) && names.SequenceEqual(names.Distinct().Order(StringComparer.Ordinal)));
 
-    private static Transition Follow(FleetData fleet, FleetUsers users) => Transition.Accepted(fleet with { Users = users, Devices = fleet.Devices.Judge(users) });
+    // Earlier versions do not know these fields, and all replicas must store the same.
+    private static FleetUser WithoutNewFields(FleetUser user) =>
+        user with { ResetDayOfMonth = 0, VmessId = "", TrojanPassword = "", ShadowsocksPassword = "" };
 
     private static bool IsSound(UserRecord user) => IsName(user.Name) && IsId(user.Id) && (user.LastId.Length == 0 ? user.LastIdUntilUnixMs == 0 : IsId(user.LastId))
         && FleetRules.IsTime(user.ExpiresUnixMs) && FleetRules.IsTime(user.LastIdUntilUnixMs) && FleetRules.IsTime(user.CountedFromUnixMs) && FleetRules.IsText(user.Note)

@@ -68,6 +68,9 @@ internal static class UserText
             user.MaxDevices is null
                 ? null
                 : string.Create(CultureInfo.InvariantCulture, $"{user.ConnectedDevices} of {user.MaxDevices} devices connected"),
+            user.Online ? "online"
+            : user.LastSeenAt is null ? null
+            : $"last seen {Moment(user.LastSeenAt)}",
         ];
         return $"{user.Name}: {string.Join(", ", parts.OfType<string>())}{(user.Note.Length == 0 ? "" : $" ({user.Note})")}";
     }

@@ -14,12 +14,9 @@ internal static class UsersV1
 
     public static V1Route[] Routes =>
         [
-            new V1Route<ListUsersRequest, Page<UserResponse>>(UserOperations.List, "GET /users/", (page, context) =>
-                page.Total == 0
-                    ? "There are no users. Add one with 'nexaloak users add NAME'."
-                    : string.Join('\n', page.Items.Select(user => UserText.Describe(user, context.NowUnixMs)))
-            )
+            new V1Route<ListUsersRequest, Page<UserResponse>>(UserOperations.List, "GET /users/", UserAdministrationText.List)
             {
+                Query = V1Query.Of(Json.V1ListQuery, query => query.ToRequest()),
                 Json = (page, _) =>
                     new JsonArray([.. page.Items.Select(user => JsonSerializer.SerializeToNode(new V1User(user), Json.V1User))]),
                 JsonType = Json.V1UserArray,
@@ -44,6 +41,26 @@ internal static class UsersV1
             {
                 Query = V1Query.Of(Json.V1UserQuery, query => query.ToRequest()),
                 DryRunText = (user, _) => $"{user.Name} would be updated. {Unchanged}",
+            },
+            new V1Route<ExtendUserRequest, UserResponse>(UserOperations.Extend, "POST /users/extend", (user, context) =>
+                UserAdministrationText.Extended(user, context.NowUnixMs)
+            ),
+            new V1Route<NameRequest, UserUsageResponse>(UserOperations.Usage, "GET /users/usage", (usage, _) =>
+                UserAdministrationText.Usage(usage)
+            ),
+            new V1Route<BulkUsersRequest, BulkUsersResponse>(UserOperations.Bulk, "POST /users/bulk", (result, _) =>
+                UserAdministrationText.Bulk(result)
+            )
+            {
+                // In v1 an absent list or body arrives as an empty one.
+                Query = V1Query.Of(UserOperations.Bulk.RequestType, query => query with
+                {
+                    Names = query.Names is [] ? null : query.Names,
+                    Groups = query.Groups is [] ? null : query.Groups,
+                    Selection = query.Selection?.Trim().NullIfEmpty(),
+                }),
+                BodyField = "selection",
+                DryRunText = (result, _) => $"{UserAdministrationText.Bulk(result)} {Unchanged}",
             },
             new V1Route<RenewUserRequest, UserResponse>(UserOperations.Renew, "POST /users/renew", (user, _) =>
                 UserText.WithWarning(user, UserText.Links(user))

@@ -18,7 +18,10 @@ internal sealed record V1UserQuery(
     [property: Description("Names, separated by commas.")] string? Groups = null,
     [property: Limit("limit", "traffic", "bytes", "total", "volume", "gb"), Description("Bytes per period; 0 for unlimited.")]
         ulong? Quota = null,
-    [property: Limit("period"), Description("Days of a quota period.")] uint? Reset = null
+    [property: Limit("period"), Description("Days of a quota period.")] uint? Reset = null,
+    [property: Description("Instead of expires, text such as '+30d'.")] string? ExpiresText = null,
+    [property: Description("Instead of quota, text such as '+10GB'.")] string? QuotaText = null,
+    [property: Description("Instead of reset, text such as 'monthly:15'.")] string? ResetText = null
 )
 {
     /// <summary>The request with the same meaning.</summary>
@@ -44,9 +47,39 @@ internal sealed record V1UserQuery(
             Note is null ? null : FleetRules.ToText(Note)
         )
         {
+            ExpiresText = ExpiresText,
+            QuotaText = QuotaText,
+            ResetText = ResetText,
             NullFields = Expires == 0 || (Expires is null && Hold == 0) ? [nameof(UserRequest.ExpiresAt)] : [],
         };
     }
+}
+
+/// <summary>The v1 parameters for listing users.</summary>
+internal sealed record V1ListQuery(
+    [property: OneOf("active", "disabled", "expired", "quota_exceeded", "on_hold")] string? State = null,
+    string? Group = null,
+    string? Search = null,
+    bool? Online = null,
+    double? ExpiringDays = null,
+    double? InactiveDays = null,
+    [property: OneOf("name", "created", "expires", "usage", "quota", "lastSeen")] string? Sort = null,
+    bool? Descending = null,
+    [property: Description("Number of users to skip. Without it, the list is not paginated.")] int? Offset = null,
+    [property: Description("With offset, the size of the page: 1 to 1000.")] int? Limit = null
+)
+{
+    /// <summary>The request with the same meaning.</summary>
+    public ListUsersRequest ToRequest() =>
+        new(State, Group, Search, Limit)
+        {
+            Online = Online,
+            ExpiringDays = ExpiringDays,
+            InactiveDays = InactiveDays,
+            Sort = Sort,
+            Descending = Descending,
+            Offset = Offset,
+        };
 }
 
 internal sealed record V1RenewQuery(string Name, int Days);
@@ -73,6 +106,8 @@ internal class V1User
     public uint? ResetDays => _user.ResetDays;
     public string? Seen => UserText.Moment(_user.LastSeenAt);
     public string Note => _user.Note;
+    public uint? ResetDayOfMonth => _user.ResetDayOfMonth;
+    public bool Online => _user.Online;
 }
 
 /// <summary>The same with links.</summary>
@@ -110,6 +145,7 @@ internal sealed class V1UserDetails : V1User
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(V1UserQuery))]
+[JsonSerializable(typeof(V1ListQuery))]
 [JsonSerializable(typeof(V1RenewQuery))]
 [JsonSerializable(typeof(V1User[]))]
 [JsonSerializable(typeof(V1UserDetails))]

@@ -3,6 +3,7 @@ using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
+using static NexaLoak.Orchestrator.Features.Users.Administration.RequestChecks;
 
 namespace NexaLoak.Orchestrator.Features.Users;
 
@@ -13,45 +14,46 @@ internal static class UserMapping
     public static UserResponse ToResponse(FleetUser user, FleetData fleet, long nowUnixMs)
     {
         (ulong up, ulong down) = Quota.Used(user, fleet.Traffic, nowUnixMs);
+        UserTraffic traffic = fleet.Traffic.Users.GetValueOrDefault(user.Number, UserTraffic.None);
         return new UserResponse(
             user.Name,
             user.Id,
-            StateOf(user, nowUnixMs),
+            UserStates.Of(user, nowUnixMs),
             Enabled: !user.IsOff,
             Timestamp.Of(user.AddedUnixMs),
             Timestamp.OrNull(user.ExpiresUnixMs),
             HoldSeconds: user.HoldMs == 0 ? null : (double)user.HoldMs / TimeSpan.MillisecondsPerSecond,
             user.Groups.Split(',', StringSplitOptions.RemoveEmptyEntries),
             MaxDevices: user.Devices == 0 ? null : user.Devices,
-            ConnectedDevices: user.Devices == 0 ? null : CountDevices(user, fleet.Devices),
+            ConnectedDevices: user.Devices == 0 ? null : fleet.Devices.CountOf(user.Number),
             up,
             down,
             QuotaBytes: user.QuotaBytes == 0 ? null : user.QuotaBytes,
             ResetDays: user.ResetDays == 0 ? null : user.ResetDays,
-            ResetsAt: user.ResetDays == 0
-                ? null
-                : Timestamp.Of(Quota.PeriodAt(user, nowUnixMs) + (user.ResetDays * TimeSpan.MillisecondsPerDay)),
-            LastSeenAt: Timestamp.OrNull(fleet.Traffic.Users.GetValueOrDefault(user.Number)?.SeenUnixMs ?? 0),
+            ResetsAt: Timestamp.OrNull(Quota.NextReset(user, nowUnixMs)),
+            LastSeenAt: Timestamp.OrNull(traffic.SeenUnixMs),
             user.Note
-        );
+        )
+        {
+            Online = traffic.IsOnline(nowUnixMs),
+            ResetDayOfMonth = user.ResetDayOfMonth == 0 ? null : user.ResetDayOfMonth,
+        }.WithProtocolCredentials(user);
     }
 
-    /// <summary>The value of the response's <c>state</c>.</summary>
-    public static string StateOf(FleetUser user, long nowUnixMs) =>
-        user switch
+    /// <summary>The response with the separate credentials of a user, or with none.</summary>
+    public static UserResponse WithProtocolCredentials(this UserResponse response, FleetUser? user) =>
+        response with
         {
-            { IsOff: true } => "disabled",
-            _ when user.IsExpired(nowUnixMs) => "expired",
-            _ when user.IsUsedUp(nowUnixMs) => "quota_exceeded",
-            { HoldMs: not 0 } => "on_hold",
-            _ => "active",
+            VmessId = user?.VmessId.NullIfEmpty(),
+            TrojanPassword = user?.TrojanPassword.NullIfEmpty(),
+            ShadowsocksPassword = user?.ShadowsocksPassword.NullIfEmpty(),
         };
 
     /// <summary>The patch for the fields that the request sets or clears.</summary>
     /// <param name="request">The request.</param>
     /// <param name="isOnHold">Whether the user has an on-hold period. Clearing one that does not exist must not clear the expiry.</param>
     /// <exception cref="OperatorException">A value is out of range.</exception>
-    public static PatchUser ToPatch(UserRequest request, bool isOnHold)
+    public static PatchUser ToPatch(UserSettings request, bool isOnHold)
     {
         const long MaxHoldSeconds = UserCommands.LongestHoldMs / TimeSpan.MillisecondsPerSecond;
         Require(request.HoldSeconds is not (< 0 or > MaxHoldSeconds), $"'holdSeconds' must be 0 to {MaxHoldSeconds}.");
@@ -63,7 +65,7 @@ internal static class UserMapping
         Require(!request.Clears(nameof(request.Enabled)), "'enabled' must be true or false.");
         Require(request.Note is not { Length: > FleetLimits.TextLength }, $"'note' must have at most {FleetLimits.TextLength} characters.");
 
-        var patch = new PatchUser { Name = request.Name };
+        var patch = new PatchUser();
         long? hold = request.HoldSeconds is > 0 and { } seconds
             ? Math.Max(1, (long)Math.Round(seconds * TimeSpan.MillisecondsPerSecond))
             : null;
@@ -91,6 +93,10 @@ internal static class UserMapping
     private static string JoinGroups(IEnumerable<string> groups)
     {
         string[] names = [.. groups.Select(name => name.Trim().ToLowerInvariant()).Distinct().Order(StringComparer.Ordinal)];
+        Require(
+            string.Join(',', names).Length <= FleetLimits.TextLength,
+            $"The groups of a user must have at most {FleetLimits.TextLength} characters in all."
+        );
         return names.FirstOrDefault(name => !FleetRules.IsName(name)) is { } wrong
             ? throw OperatorException.Invalid(
                 $"'{FleetRules.ToText(wrong)}' is not a valid group name. "
@@ -98,15 +104,4 @@ internal static class UserMapping
             )
             : string.Join(',', names);
     }
-
-    private static void Require(bool holds, string otherwise)
-    {
-        if (!holds)
-        {
-            throw OperatorException.Invalid(otherwise);
-        }
-    }
-
-    private static int CountDevices(FleetUser user, FleetDevices devices) =>
-        devices.Devices.Keys.Count(device => device.User == user.Number) - devices.Refused.Count(device => device.User == user.Number);
 }

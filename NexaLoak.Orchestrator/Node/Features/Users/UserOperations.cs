@@ -1,8 +1,7 @@
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
-using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Features.Users.Administration;
 using NexaLoak.Orchestrator.Fleet.Access;
-using NexaLoak.Orchestrator.Fleet.Users;
 
 namespace NexaLoak.Orchestrator.Features.Users;
 
@@ -17,8 +16,8 @@ internal static class UserOperations
         "listUsers",
         "GET /users",
         Scopes.Users,
-        "List users by name.",
-        ListUsers
+        "Search, filter and sort users.",
+        UserQueries.List
     );
 
     public static readonly ApiOperation<NameRequest, UserResponse> Get = new(
@@ -51,6 +50,32 @@ internal static class UserOperations
         "Change the given fields of a user. Null clears a field.",
         request => request.Name,
         (users, request, cancellation) => users.UpdateAsync(request, cancellation)
+    );
+
+    public static readonly ApiOperation<ExtendUserRequest, UserResponse> Extend = Change<ExtendUserRequest>(
+        "extendUser",
+        "POST /users/{name}/extend",
+        "Add time or data to an account. What is unlimited stays unlimited.",
+        request => request.Name,
+        (users, request, cancellation) => users.ExtendAsync(request, cancellation)
+    );
+
+    public static readonly ApiOperation<NameRequest, UserUsageResponse> Usage = new(
+        Json,
+        "getUserUsage",
+        "GET /users/{name}/usage",
+        Scopes.Users,
+        "Show a user's traffic by day.",
+        (request, context) => UserQueries.Usage(request.Name, context.Fleet, context.NowUnixMs)
+    );
+
+    public static readonly ApiOperation<BulkUsersRequest, BulkUsersResponse> Bulk = new(
+        Json,
+        "changeUsers",
+        "POST /user-changes",
+        Scopes.Users,
+        "Change or remove many users at once. A dry run is the preview.",
+        BulkChanges.RunAsync
     );
 
     public static readonly ApiOperation<RenewUserRequest, UserResponse> Renew = Change<RenewUserRequest>(
@@ -96,7 +121,7 @@ internal static class UserOperations
 
     /// <summary>Adds the routes.</summary>
     public static void MapUsers(this IEndpointRouteBuilder routes) =>
-        routes.MapOperations(List, Get, Create, Update, Renew, ResetUsage, Delete, Import);
+        routes.MapOperations(List, Get, Create, Update, Extend, Usage, Bulk, Renew, ResetUsage, Delete, Import);
 
     private static ApiOperation<TRequest, UserResponse> Change<TRequest>(
         string id,
@@ -115,17 +140,4 @@ internal static class UserOperations
 
     private static UserResponse WithCredentials(UserResponse user, RequestContext context) =>
         context.Get<UserService>().WithCredentials(user);
-
-    private static Page<UserResponse> ListUsers(ListUsersRequest request, RequestContext context)
-    {
-        (FleetData fleet, long now) = (context.Fleet, context.NowUnixMs);
-        IEnumerable<FleetUser> users =
-            from user in fleet.Users.Users.Values
-            where
-                (request.State is null || UserMapping.StateOf(user, now) == request.State)
-                && user.IsIn(request.Group?.ToLowerInvariant() ?? "")
-            where request.Search is null || $"{user.Name}\n{user.Note}".Contains(request.Search, StringComparison.OrdinalIgnoreCase)
-            select user;
-        return context.Page(request, users, user => user.Name, user => UserMapping.ToResponse(user, fleet, now));
-    }
 }

@@ -2,12 +2,14 @@ using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Subscriptions;
+using NexaLoak.Orchestrator.Features.Users.Administration;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Fleet.Users.Input;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Protos;
 
@@ -31,7 +33,7 @@ internal sealed class UserService(
 
     /// <summary>The user without the UUID and the links.</summary>
     public static UserResponse WithoutCredentials(UserResponse user) =>
-        user with
+        user.WithProtocolCredentials(null) with
         {
             Uuid = null,
             SubscriptionToken = null,
@@ -80,7 +82,7 @@ internal sealed class UserService(
         SubscriptionPort port = FindSubscriptionPort(fleet);
         IEnumerable<string> names = fleet.CommonNames.Where(name => name != self.Domain).Prepend(self.Domain);
         string[] subscriptions = port.Port is null || servers.Length == 0 ? [] : [.. names.Select(name => port.UrlOf(user, name))];
-        return response with
+        return response.WithProtocolCredentials(user) with
         {
             Uuid = user.Id,
             SubscriptionToken = user.SubscriptionToken,
@@ -94,7 +96,8 @@ internal sealed class UserService(
     /// <summary>Adds a user.</summary>
     public async Task<UserResponse> CreateAsync(UserRequest request, CancellationToken cancellationToken)
     {
-        if (!UserCommands.IsName(request.Name))
+        request = request with { Name = UserNames.Clean(request.Name) };
+        if (!UserCommands.IsName(request.Name) || UserNames.Fold(request.Name).Length == 0)
         {
             throw OperatorException.Invalid(
                 $"'{FleetRules.ToText(request.Name)}' is not a valid user name. "
@@ -115,7 +118,16 @@ internal sealed class UserService(
             Id = Guid.NewGuid().ToString(),
             Token = Guid.NewGuid().ToString(),
         };
-        Patches.Apply(added, UserMapping.ToPatch(request, isOnHold: false), NowUnixMs);
+
+        // A new user has no limit to add to, so "+30d" means 30 days.
+        request = request with { ExpiresText = WithoutPlus(request.ExpiresText), QuotaText = WithoutPlus(request.QuotaText) };
+        ChangeUsers change = ChangeMapping.ForUser(request, isOnHold: false, NowUnixMs);
+        if (!FitsPatch(change))
+        {
+            await requests.WaitForAgreementAsync(Command.KindOneofCase.ChangeUsers, cancellationToken);
+        }
+
+        UserChanges.Apply(added, change, NowUnixMs);
         await updates.SendAsync(
             new Command
             {
@@ -129,9 +141,13 @@ internal sealed class UserService(
     /// <summary>Changes the given fields.</summary>
     public Task<UserResponse> UpdateAsync(UserRequest request, CancellationToken cancellationToken)
     {
-        bool isOnHold = requests.Fleet.Users.Users.GetValueOrDefault(request.Name) is { HoldMs: > 0 };
-        return PatchAsync(UserMapping.ToPatch(request, isOnHold), cancellationToken);
+        bool isOnHold = UserLookup.Find(requests.Fleet.Users, request.Name) is { HoldMs: > 0 };
+        return ChangeAsync(request.Name, ChangeMapping.ForUser(request, isOnHold, NowUnixMs), cancellationToken);
     }
+
+    /// <summary>Adds time or data to what the user has when the change commits.</summary>
+    public Task<UserResponse> ExtendAsync(ExtendUserRequest request, CancellationToken cancellationToken) =>
+        ChangeAsync(request.Name, ChangeMapping.ForExtension(request.Days, request.Bytes, request.By), cancellationToken);
 
     /// <summary>Replaces the UUID and the token. During the grace period the old ones work, and lead to the new links.</summary>
     public async Task<UserResponse> RenewAsync(RenewUserRequest request, CancellationToken cancellationToken)
@@ -141,6 +157,7 @@ internal sealed class UserService(
             throw OperatorException.Invalid($"'graceDays' must be 0 to {MaxGraceDays}.");
         }
 
+        request = request with { Name = (await FindAsync(request.Name, cancellationToken)).Name };
         (string id, uint days) = (Guid.NewGuid().ToString(), (uint)request.GraceDays);
         if (!CommandKinds.IsAgreed(requests.Fleet, Command.KindOneofCase.RenewUser))
         {
@@ -167,15 +184,34 @@ internal sealed class UserService(
     }
 
     /// <summary>Starts a new quota period.</summary>
-    public Task<UserResponse> ResetUsageAsync(string name, CancellationToken cancellationToken) =>
-        PatchAsync(new PatchUser { Name = name, ResetsUsage = true }, cancellationToken);
+    public async Task<UserResponse> ResetUsageAsync(string name, CancellationToken cancellationToken) =>
+        await PatchAsync(new PatchUser { Name = (await FindAsync(name, cancellationToken)).Name, ResetsUsage = true }, cancellationToken);
 
     /// <summary>Removes a user.</summary>
     public async Task<RemovedResponse> DeleteAsync(string name, CancellationToken cancellationToken)
     {
         await updates.ReadAsync(cancellationToken);
-        await updates.SendAsync(new Command { RemoveUsers = new RemoveUsers { Names = { Find(name).Name } } }, cancellationToken);
+        name = Find(name).Name;
+        await updates.SendAsync(new Command { RemoveUsers = new RemoveUsers { Names = { name } } }, cancellationToken);
         return new RemovedResponse(name);
+    }
+
+    private static string? WithoutPlus(string? typed) => typed is null ? null : TypedText.AfterPlus(typed) ?? typed;
+
+    // Whether a fleet whose upgrade is unfinished can make the change. Its users have none of the new fields to clear.
+    private static bool FitsPatch(ChangeUsers change) =>
+        change is { AddMs: 0, AddBytes: 0, ResetDayOfMonth: 0, Id: "", VmessId: "", TrojanPassword: "", ShadowsocksPassword: "" };
+
+    private async Task<UserResponse> ChangeAsync(string name, ChangeUsers change, CancellationToken cancellationToken)
+    {
+        change.Patch.Name = (await FindAsync(name, cancellationToken)).Name;
+        if (!UserAdministration.IsEnabled(requests.Fleet) && FitsPatch(change))
+        {
+            return await PatchAsync(change.Patch, cancellationToken);
+        }
+
+        await requests.SendAsync(new Command { ChangeUsers = change }, cancellationToken);
+        return Get(change.Patch.Name);
     }
 
     private async Task<UserResponse> PatchAsync(PatchUser patch, CancellationToken cancellationToken)
@@ -189,6 +225,9 @@ internal sealed class UserService(
         : fleet.Vpn.Version == 0 ? new SubscriptionPort(null, VpnOperations.NoDocument)
         : SubscriptionPort.Of(OperatorDocument.Parse(fleet.Vpn.Text, "the VPN config").ToJson(), settings, site.Address.ToString());
 
-    private FleetUser Find(string name) =>
-        requests.Fleet.Users.Users.GetValueOrDefault(name) ?? throw OperatorException.NotFound(UserCommands.NoUser(name));
+    private FleetUser Find(string name) => UserLookup.Get(requests.Fleet.Users, name);
+
+    // This replica may not have seen the user yet.
+    private async Task<FleetUser> FindAsync(string name, CancellationToken cancellationToken) =>
+        requests.Fleet.Users.Users.GetValueOrDefault(name) ?? UserLookup.Get((await updates.ReadAsync(cancellationToken)).Users, name);
 }

@@ -1,0 +1,71 @@
+using System.ComponentModel;
+
+namespace NexaLoak.Orchestrator.Contracts;
+
+internal sealed record ExtendUserRequest(
+    string Name,
+    [property: Limit("expir", "duration"), Description("Days to add to the expiry or the on-hold period. An expired user counts from now.")]
+        double? Days = null,
+    [property: Limit("quota", "limit", "traffic", "gb"), Description("Bytes to add to the quota.")] ulong? Bytes = null,
+    [property: Description("Instead of days and bytes, text such as '30d', '10GB' or '30d 10GB'.")] string? By = null
+);
+
+/// <summary>One change to the users who match all the given conditions.</summary>
+internal sealed record BulkUsersRequest([property: OneOf("extend", "enable", "disable", "reset", "edit", "delete")] string Action)
+    : UserSettings
+{
+    public IReadOnlyList<string>? Names { get; init; }
+
+    [Description("Must be true if there are neither names nor filters.")]
+    public bool? All { get; init; }
+
+    [OneOf("active", "disabled", "expired", "quota_exceeded", "on_hold")]
+    public string? State { get; init; }
+
+    [Description("A filter, as in listUsers.")]
+    public string? Group { get; init; }
+
+    [Sensitive, Description("A filter, as in listUsers.")]
+    public string? Search { get; init; }
+
+    [Description("A filter, as in listUsers.")]
+    public bool? Online { get; init; }
+
+    [Description("A filter, as in listUsers.")]
+    public double? ExpiringDays { get; init; }
+
+    [Description("A filter, as in listUsers.")]
+    public double? InactiveDays { get; init; }
+
+    [Sensitive, Description("The selection that the dry run returned. No other users change. Required unless there are names.")]
+    public string? Selection { get; init; }
+
+    [Description("For extend, as in extendUser.")]
+    public double? Days { get; init; }
+
+    [Description("For extend, as in extendUser.")]
+    public ulong? Bytes { get; init; }
+
+    [Description("For extend, as in extendUser.")]
+    public string? By { get; init; }
+}
+
+internal sealed record BulkUsersResponse(
+    string Action,
+    [property: Description("Number of selected users.")] int Matched,
+    [property: Description("Number of those on whom the change has an effect.")] int Changed,
+    [property: Description("The first 20 users on whom it has an effect.")] IReadOnlyList<string> Names,
+    [property: Description("Send it with the same request to apply the change. Null except in a dry run.")] string? Selection
+);
+
+internal sealed record UserUsageResponse(
+    string Name,
+    DateTimeOffset? LastSeenAt,
+    ulong TotalBytes,
+    [property: Description("The last 30 days, the oldest first.")] IReadOnlyList<DailyUsage> Days
+);
+
+internal sealed record DailyUsage(
+    [property: Description("The day in UTC, such as 2027-01-31.")] string Date,
+    [property: Description("Upload plus download.")] ulong Bytes
+);

@@ -1,0 +1,57 @@
+using NexaLoak.Orchestrator.Api.Pipeline;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+
+namespace NexaLoak.Orchestrator.Compatibility.ApiV1;
+
+/// <summary>Renders lists, extensions, usage and bulk changes as text.</summary>
+internal static class UserAdministrationText
+{
+    /// <summary>One line per user, and the total if they are only a page.</summary>
+    public static string List(Page<UserResponse> page, RequestContext context)
+    {
+        if (page.Total == 0)
+        {
+            return context.Fleet.Users.Users.IsEmpty ? "There are no users. Add one with 'nexaloak users add NAME'." : "No user matches.";
+        }
+
+        IEnumerable<string> lines = page.Items.Select(user => UserText.Describe(user, context.NowUnixMs));
+        string total = $"This page has {page.Items.Count} of {Plural.Of(page.Total, "user")}.";
+        return string.Join('\n', page.Items.Count == page.Total ? lines : lines.Append(total));
+    }
+
+    /// <summary>The user, and what an extension cannot have changed.</summary>
+    public static string Extended(UserResponse user, long nowUnixMs) =>
+        UserText.Describe(user, nowUnixMs)
+        + (user is { ExpiresAt: null, HoldSeconds: null } ? "\nThe time stays unlimited." : "")
+        + (user.QuotaBytes is null ? "\nThe traffic stays unlimited." : "");
+
+    /// <summary>The total, and a line for each day since the first one with traffic.</summary>
+    public static string Usage(UserUsageResponse usage) =>
+        $"{usage.Name}: {ByteSize.Describe(usage.TotalBytes)} in {usage.Days.Count} days, "
+        + (usage.LastSeenAt is null ? "never seen" : $"last seen {UserText.Moment(usage.LastSeenAt)}")
+        + string.Concat(usage.Days.SkipWhile(day => day.Bytes == 0).Select(day => $"\n{day.Date}  {ByteSize.Describe(day.Bytes),10}"));
+
+    /// <summary>A preview, or the result of a bulk change.</summary>
+    public static string Bulk(BulkUsersResponse result)
+    {
+        string done = result.Action switch
+        {
+            "extend" => "extended",
+            "edit" => "changed",
+            "reset" => "reset to zero usage",
+            "delete" => "removed",
+            var action => $"{action}d",
+        };
+        string verb =
+            result.Selection is not null ? "would be"
+            : result.Changed == 1 ? "was"
+            : "were";
+        (int unnamed, int unchanged) = (result.Changed - result.Names.Count, result.Matched - result.Changed);
+        string reason = result.Action == "extend" ? "unlimited already" : "nothing to change";
+        return $"{Plural.Of(result.Changed, "user")} {verb} {done}"
+            + (result.Changed == 0 ? "" : $": {string.Join(", ", result.Names)}")
+            + (unnamed == 0 ? "." : $" and {unnamed} more.")
+            + (unchanged == 0 ? "" : $" Skipped {Plural.Of(unchanged, "user")}: {reason}.");
+    }
+}

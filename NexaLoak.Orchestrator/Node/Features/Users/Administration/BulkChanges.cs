@@ -1,0 +1,87 @@
+using NexaLoak.Orchestrator.Api.Pipeline;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Protos;
+using static NexaLoak.Orchestrator.Features.Users.Administration.RequestChecks;
+
+namespace NexaLoak.Orchestrator.Features.Users.Administration;
+
+/// <summary>Previews a change to many users, or applies it as one command.</summary>
+internal static class BulkChanges
+{
+    private const int MaxNamesShown = 20;
+
+    /// <summary>Applies the change. A dry run returns the selection with which the caller confirms it.</summary>
+    public static async Task<BulkUsersResponse> RunAsync(BulkUsersRequest request, RequestContext context)
+    {
+        long now = context.NowUnixMs;
+        ChangeUsers change = ToChange(request, now);
+        await context.Get<FleetRequests>().WaitForAgreementAsync(Command.KindOneofCase.ChangeUsers, context.Cancellation);
+        FleetUser[] matched = Select(request, await context.Get<FleetUpdates>().ReadAsync(context.Cancellation), context);
+        FleetUser[] changed = Array.FindAll(matched, user => change.Removes || UserChanges.Apply(user, change, now) != user);
+        change.Selection = UserSelections.Of(changed);
+        if (!context.IsDryRun)
+        {
+            await context.SendAsync(new Command { ChangeUsers = change });
+        }
+
+        string[] names = [.. changed.Take(MaxNamesShown).Select(user => user.Name)];
+        string? selection = context.IsDryRun ? SelectionToken.Write(change.Selection) : null;
+        return new BulkUsersResponse(request.Action, matched.Length, changed.Length, names, selection);
+    }
+
+    private static ChangeUsers ToChange(BulkUsersRequest request, long nowUnixMs)
+    {
+        Require(
+            request.HoldSeconds != 0 && !request.Clears(nameof(request.HoldSeconds)),
+            "To end the on-hold period of several users, set their expiry."
+        );
+        ChangeUsers edit = ChangeMapping.ForSettings(request, isOnHold: false, nowUnixMs);
+        bool hasSettings = !edit.Equals(new ChangeUsers { Patch = new PatchUser() });
+        Require(hasSettings || request.Action != "edit", "There is nothing to change. Give a setting, such as the quota.");
+        Require(!hasSettings || request.Action == "edit", "Settings such as the quota need the action 'edit'.");
+        Require(
+            request is { Action: "extend" } or { Days: null, Bytes: null, By: null },
+            "'days', 'bytes' and 'by' need the action 'extend'."
+        );
+        return request.Action switch
+        {
+            "edit" => edit,
+            "extend" => ChangeMapping.ForExtension(request.Days, request.Bytes, request.By),
+            "enable" or "disable" => new ChangeUsers { Patch = new PatchUser { IsOff = request.Action == "disable" } },
+            "reset" => new ChangeUsers { Patch = new PatchUser { ResetsUsage = true } },
+            "delete" => new ChangeUsers { Removes = true, ExpectedState = request.State ?? "" },
+            _ => throw Unreadable(request.Action, "is not an action. Use extend, enable, disable, reset, edit or delete."),
+        };
+    }
+
+    private static FleetUser[] Select(BulkUsersRequest request, FleetData fleet, RequestContext context)
+    {
+        // An unset variable in a script must not widen the selection.
+        Require(request.Group?.Trim() is not "" && request.Search?.Trim() is not "", "A filter is empty. Give it a value, or leave it out.");
+        var conditions = new ListUsersRequest(request.State, request.Group, request.Search)
+        {
+            Online = request.Online,
+            ExpiringDays = request.ExpiringDays,
+            InactiveDays = request.InactiveDays,
+        };
+        UserFilter filter = UserQueries.Filter(conditions, fleet, context);
+        Require(request.Names is not null || request.All is true || !filter.IsEmpty, "Select the users: give names, a filter, or 'all'.");
+        Require(request.Names is not { Count: > UserCommands.MostUsers }, $"Give at most {UserCommands.MostUsers} names.");
+        Require(
+            request.Names is not null || request.Selection is not null || context.IsDryRun,
+            "A change by filter needs a preview. Send the request with ?dryRun=true, then again with the 'selection' of that response."
+        );
+
+        // A name that has been removed since the preview is no mistake.
+        HashSet<ulong>? previewed = request.Selection is null ? null : [.. SelectionToken.Read(request.Selection).Numbers()];
+        IEnumerable<FleetUser> users =
+            request
+                .Names?.Select(name => previewed is null ? UserLookup.Get(fleet.Users, name) : UserLookup.Find(fleet.Users, name))
+                .OfType<FleetUser>()
+                .DistinctBy(user => user.Number)
+            ?? fleet.Users.Users.Values;
+        return [.. users.Where(user => previewed?.Contains(user.Number) is not false && filter.Matches(user))];
+    }
+}

@@ -1,0 +1,118 @@
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Fleet.Users.Input;
+using NexaLoak.Orchestrator.Protos;
+using static NexaLoak.Orchestrator.Features.Users.Administration.RequestChecks;
+
+namespace NexaLoak.Orchestrator.Features.Users.Administration;
+
+/// <summary>Validates requests, and turns them into changes that do not name their users yet.</summary>
+internal static class ChangeMapping
+{
+    /// <summary>The change for the settings and the credentials of one user.</summary>
+    public static ChangeUsers ForUser(UserRequest request, bool isOnHold, long nowUnixMs)
+    {
+        ChangeUsers change = ForSettings(request, isOnHold, nowUnixMs);
+        request.Uuid.IfGiven(value => change.Id = ReadUuid(value, "uuid"));
+        Given(request.VmessId, nameof(request.VmessId))
+            .IfGiven(value => change.VmessId = value.Length == 0 ? "" : ReadUuid(value, "vmessId"));
+        Given(request.TrojanPassword, nameof(request.TrojanPassword)).IfGiven(value => change.TrojanPassword = value);
+        Given(request.ShadowsocksPassword, nameof(request.ShadowsocksPassword)).IfGiven(value => change.ShadowsocksPassword = value);
+        Require(
+            FleetRules.IsText(change.TrojanPassword) && FleetRules.IsText(change.ShadowsocksPassword),
+            $"A password must be one line of at most {FleetLimits.TextLength} characters."
+        );
+        return change;
+
+        string? Given(string? value, string property) => request.Clears(property) ? "" : value;
+    }
+
+    /// <summary>The change for settings, whether they are numbers or typed text.</summary>
+    public static ChangeUsers ForSettings(UserSettings settings, bool isOnHold, long nowUnixMs)
+    {
+        var change = new ChangeUsers { Patch = UserMapping.ToPatch(settings, isOnHold) };
+        SetExpiry(change, settings, nowUnixMs);
+        SetQuota(change, settings);
+        SetSchedule(change, settings);
+        return change;
+    }
+
+    /// <summary>The change that adds time, data or both.</summary>
+    public static ChangeUsers ForExtension(double? days, ulong? bytes, string? by)
+    {
+        if (by is not null)
+        {
+            Require(days is null && bytes is null, "Give either 'by', or 'days' and 'bytes'.");
+            TypedExtension typed = TypedExtension.Read(by) ?? throw Unreadable(by, TypedExtension.Problem);
+            (days, bytes) = (typed.Time?.TotalDays, typed.Bytes);
+        }
+
+        long ms = DaysToMs(days, "days") ?? 0;
+        Require(ms > 0 || bytes > 0, "There is nothing to add. Give 'days', 'bytes' or both.");
+        return new ChangeUsers { Patch = new PatchUser(), AddMs = ms, AddBytes = bytes ?? 0 };
+    }
+
+    private static void SetExpiry(ChangeUsers change, UserSettings settings, long nowUnixMs)
+    {
+        if (settings.ExpiresText is not { } typed)
+        {
+            Require(settings.OnHold is not true, "An on-hold period needs a duration. Give one in 'expiresText', such as 30d.");
+            return;
+        }
+
+        Require(settings is { ExpiresAt: null, HoldSeconds: null }, "Give either 'expiresText', or 'expiresAt' and 'holdSeconds'.");
+        if (settings.OnHold is true)
+        {
+            change.Patch.HoldMs = ReadMs(typed);
+        }
+        else if (TypedText.AfterPlus(typed) is { } added)
+        {
+            change.AddMs = ReadMs(added);
+        }
+        else
+        {
+            change.Patch.ExpiresUnixMs = TypedExpiry.Read(typed, Timestamp.Of(nowUnixMs)) ?? throw Unreadable(typed, TypedExpiry.Problem);
+        }
+
+        long ReadMs(string text) => (long)(TypedDuration.Read(text) ?? throw Unreadable(typed, TypedDuration.Problem)).TotalMilliseconds;
+    }
+
+    private static void SetQuota(ChangeUsers change, UserSettings settings)
+    {
+        if (settings.QuotaText is not { } typed)
+        {
+            return;
+        }
+
+        Require(settings.QuotaBytes is null, "Give either 'quotaText' or 'quotaBytes'.");
+        if (TypedText.AfterPlus(typed) is { } added)
+        {
+            change.AddBytes = ByteSize.Read(added) is > 0 and { } bytes ? bytes : throw Unreadable(typed, ByteSize.Problem);
+        }
+        else
+        {
+            change.Patch.QuotaBytes = ByteSize.Read(typed) ?? throw Unreadable(typed, ByteSize.Problem);
+        }
+    }
+
+    private static void SetSchedule(ChangeUsers change, UserSettings settings)
+    {
+        uint? day = settings.Clears(nameof(settings.ResetDayOfMonth)) ? 0 : settings.ResetDayOfMonth;
+        Require(day is not > ResetSchedule.LastDay, $"'resetDayOfMonth' must be 1 to {ResetSchedule.LastDay}, or null for none.");
+        Require(!(day > 0 && settings.ResetDays > 0), "Give either 'resetDays' or 'resetDayOfMonth'.");
+        if (settings.ResetText is { } typed)
+        {
+            Require(settings is { ResetDays: null, ResetDayOfMonth: null }, "Give either 'resetText' or a number for the schedule.");
+            ResetSchedule schedule = ResetSchedule.Read(typed) ?? throw Unreadable(typed, ResetSchedule.Problem);
+            (change.Patch.ResetDays, day) = (schedule.Days, schedule.DayOfMonth);
+        }
+
+        day.IfGiven(value => change.ResetDayOfMonth = value);
+    }
+
+    private static string ReadUuid(string text, string field) =>
+        Guid.TryParse(text, out Guid id)
+            ? id.ToString()
+            : throw OperatorException.Invalid($"'{field}' must be a UUID: 32 hexadecimal digits, with or without hyphens.");
+}

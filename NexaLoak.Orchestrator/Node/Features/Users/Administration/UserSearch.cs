@@ -1,0 +1,51 @@
+using System.Runtime.InteropServices;
+using System.Text;
+using NexaLoak.Orchestrator.Fleet.Users;
+
+namespace NexaLoak.Orchestrator.Features.Users.Administration;
+
+/// <summary>Matches users against one search text, without allocating per user. Not thread-safe.</summary>
+internal sealed class UserSearch
+{
+    // Shorter words would match the UUIDs of unrelated users.
+    private const int MinUuidPrefix = 8;
+
+    private readonly string _folded;
+    private readonly bool _isUuidPrefix;
+    private readonly HashSet<ulong> _owners;
+    private readonly List<char> _buffer = [];
+
+    /// <param name="text">Part of a name or a note, a credential, or a link.</param>
+    /// <param name="findOwners">Finds the users who have a credential or a subscription token.</param>
+    public UserSearch(string text, Func<string, IEnumerable<FleetUser>> findOwners)
+    {
+        _folded = UserNames.Fold(text);
+        _isUuidPrefix = _folded.Length >= MinUuidPrefix && _folded.All(sign => char.IsAsciiHexDigit(sign) || sign == '-');
+        _owners =
+        [
+            .. PastedLink
+                .Secrets(UserNames.Clean(text).Trim())
+                .SelectMany(secret => Guid.TryParse(secret, out Guid id) ? [secret, id.ToString()] : (string[])[secret])
+                .SelectMany(findOwners)
+                .Select(user => user.Number),
+        ];
+    }
+
+    /// <summary>Whether the search finds the user.</summary>
+    public bool Matches(FleetUser user) =>
+        _owners.Contains(user.Number)
+        || IsIn(user.Name)
+        || IsIn(user.Note)
+        || (_isUuidPrefix && user.Id.StartsWith(_folded, StringComparison.Ordinal));
+
+    private bool IsIn(string text)
+    {
+        if (Ascii.IsValid(text))
+        {
+            return text.Contains(_folded, StringComparison.OrdinalIgnoreCase);
+        }
+
+        NameFolding.Fold(text, _buffer);
+        return CollectionsMarshal.AsSpan(_buffer).IndexOf(_folded) >= 0;
+    }
+}

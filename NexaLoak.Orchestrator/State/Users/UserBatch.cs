@@ -1,0 +1,83 @@
+using NexaLoak.Orchestrator.Fleet.Traffic;
+
+namespace NexaLoak.Orchestrator.Fleet.Users;
+
+/// <summary>Collects the users that one command saves, and writes them at once. The cost does not depend on the other users.</summary>
+internal sealed class UserBatch(FleetData fleet, long nowUnixMs)
+{
+    private readonly bool _isEnabled = UserAdministration.IsEnabled(fleet);
+    private readonly Dictionary<string, FleetUser> _saved = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _newCredentials = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, FleetUser> _newNames = new(StringComparer.Ordinal);
+    private readonly Dictionary<ulong, UserTraffic> _traffic = [];
+    private ulong _numbersGiven = fleet.Users.NumbersGiven;
+
+    /// <summary>The user with exactly this name.</summary>
+    public FleetUser? Find(string name) => _saved.GetValueOrDefault(name) ?? fleet.Users.Users.GetValueOrDefault(name);
+
+    /// <summary>A user with any spelling of this name.</summary>
+    public FleetUser? FindSimilar(string name) =>
+        _newNames.GetValueOrDefault(UserNames.Fold(name)) ?? fleet.Users.Named(name).FirstOrDefault();
+
+    /// <summary>The number for a new user.</summary>
+    public ulong NextNumber() => ++_numbersGiven;
+
+    /// <summary>Adds a user, or replaces <paramref name="before"/>.</summary>
+    /// <returns>The reason to refuse the command; <c>null</c> if there is none.</returns>
+    public string? Save(FleetUser? before, FleetUser user)
+    {
+        foreach (string credential in (ReadOnlySpan<string>)[user.Id, user.VmessId, user.TrojanPassword, user.ShadowsocksPassword])
+        {
+            if (credential.Length == 0 || (before is not null && Uses(before, credential)))
+            {
+                continue;
+            }
+
+            if (OwnersOf(credential).FirstOrDefault(other => other.Name != user.Name) is { } owner)
+            {
+                return $"The {(credential == user.Id ? "UUID" : "credential")} of {user.Name} already belongs to {owner.Name}.";
+            }
+
+            _newCredentials[credential] = user.Name;
+        }
+
+        if (before is null)
+        {
+            _newNames[UserNames.Fold(user.Name)] = user;
+        }
+
+        UserTraffic? counted = _traffic.GetValueOrDefault(user.Number) ?? fleet.Traffic.Users.GetValueOrDefault(user.Number);
+        if (before is not null && FleetTraffic.IsGuarded(fleet) && Quota.CarryOver(counted, before, user, nowUnixMs) is { } carried)
+        {
+            (_traffic[user.Number], user) = (carried, user with { UsedBytes = 0 });
+        }
+
+        _saved[user.Name] = user;
+        return null;
+    }
+
+    /// <summary>The state with the saved users, whose quotas and device limits are checked again.</summary>
+    public FleetData ToState()
+    {
+        FleetTraffic traffic = _traffic.Count == 0 ? fleet.Traffic : fleet.Traffic with { Users = fleet.Traffic.Users.SetItems(_traffic) };
+        FleetUsers users = fleet.Users.Set(_saved.Values.Select(user => Quota.Judge(user, traffic, nowUnixMs)));
+        return fleet with
+        {
+            Traffic = traffic,
+            Users = users with { NumbersGiven = _numbersGiven },
+            Devices = _isEnabled ? fleet.Devices.Judge(users, _saved.Values.Select(user => user.Number)) : fleet.Devices.Judge(users),
+        };
+    }
+
+    private static bool Uses(FleetUser user, string credential) =>
+        user.Id == credential || user.VmessId == credential || user.TrojanPassword == credential || user.ShadowsocksPassword == credential;
+
+    // Earlier versions compare only current UUIDs. Now that callers choose credentials, tokens and previous UUIDs count too.
+    private IEnumerable<FleetUser> OwnersOf(string credential)
+    {
+        IEnumerable<FleetUser> owners = fleet.Users.OwnersOf(credential).Select(user => _saved.GetValueOrDefault(user.Name, user));
+        return (_newCredentials.TryGetValue(credential, out string? name) && Find(name) is { } added ? owners.Append(added) : owners).Where(
+            user => _isEnabled || user.Id == credential
+        );
+    }
+}

@@ -1,0 +1,87 @@
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Fleet.Users;
+
+/// <summary>Applies one change to one user or many. Extensions are relative, so concurrent ones add up.</summary>
+internal static class UserChanges
+{
+    private static readonly long MaxUnixMs = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
+
+    /// <summary>Changes all the users of the command, or none.</summary>
+    public static Transition Change(FleetData fleet, ChangeUsers change, CommandOrigin origin)
+    {
+        if (change.AddMs is < 0 or > UserCommands.LongestHoldMs || change.Selection?.Steps.Count > UserCommands.MostUsers)
+        {
+            return Transition.Invalid(fleet, "The extension is out of range, or there are too many users.");
+        }
+
+        string name = change.Patch?.Name ?? "";
+        if (change.Selection is null && !fleet.Users.Users.ContainsKey(name))
+        {
+            return Transition.NotFound(fleet, UserCommands.NoUser(name));
+        }
+
+        FleetUser[] users = change.Selection is { } selection
+            ? [.. selection.Numbers().Distinct().Select(number => fleet.Users.ByNumber.GetValueOrDefault(number)).OfType<FleetUser>()]
+            : [fleet.Users.Users[name]];
+        long now = origin.TimeUnixMs;
+        if (change.ExpectedState.Length > 0 && Array.Find(users, user => UserStates.Of(user, now) != change.ExpectedState) is { } other)
+        {
+            return Transition.Refused(fleet, $"The state of {other.Name} has just changed, so nothing was done. Try again.");
+        }
+
+        return change.Removes ? Transition.Accepted(UserCommands.Without(fleet, users)) : Save(fleet, users, change, now);
+    }
+
+    /// <summary>The user after the change.</summary>
+    public static FleetUser Apply(FleetUser user, ChangeUsers change, long nowUnixMs) =>
+        FleetUser.From(Apply(user.ToRecord(), change, nowUnixMs));
+
+    /// <summary>Changes <paramref name="user"/> in place, and returns it.</summary>
+    public static UserRecord Apply(UserRecord user, ChangeUsers change, long nowUnixMs)
+    {
+        Patches.Apply(user, change.Patch ?? new PatchUser(), nowUnixMs);
+        user.ResetDayOfMonth = change.HasResetDayOfMonth ? change.ResetDayOfMonth : user.ResetDayOfMonth;
+        user.ResetDays = change.ResetDayOfMonth > 0 ? 0 : user.ResetDays;
+        user.Id = change.HasId ? change.Id : user.Id;
+        user.VmessId = change.HasVmessId ? change.VmessId : user.VmessId;
+        user.TrojanPassword = change.HasTrojanPassword ? change.TrojanPassword : user.TrojanPassword;
+        user.ShadowsocksPassword = change.HasShadowsocksPassword ? change.ShadowsocksPassword : user.ShadowsocksPassword;
+        if (change.AddMs > 0 && user.HoldMs > 0)
+        {
+            user.HoldMs = Math.Min(user.HoldMs + change.AddMs, UserCommands.LongestHoldMs);
+        }
+
+        if (change.AddMs > 0 && user.ExpiresUnixMs > 0)
+        {
+            user.ExpiresUnixMs = Math.Min(Math.Max(user.ExpiresUnixMs, nowUnixMs) + change.AddMs, MaxUnixMs);
+        }
+
+        if (user.QuotaBytes is > 0 and < long.MaxValue)
+        {
+            user.QuotaBytes += Math.Min(change.AddBytes, long.MaxValue - user.QuotaBytes);
+        }
+
+        return user;
+    }
+
+    private static Transition Save(FleetData fleet, FleetUser[] users, ChangeUsers change, long nowUnixMs)
+    {
+        var batch = new UserBatch(fleet, nowUnixMs);
+        foreach (FleetUser user in users)
+        {
+            UserRecord changed = Apply(user.ToRecord(), change, nowUnixMs);
+            if (!UserCommands.IsValid(changed))
+            {
+                return Transition.Invalid(fleet, $"A new value for {user.Name} is malformed or out of range, so nothing was done.");
+            }
+
+            if (batch.Save(user, FleetUser.From(changed)) is { } conflict)
+            {
+                return Transition.Refused(fleet, conflict);
+            }
+        }
+
+        return Transition.Accepted(batch.ToState());
+    }
+}
