@@ -34,7 +34,7 @@ internal static class CommandLine
     /// <summary>Runs one command of a tree that is already built.</summary>
     public static async Task<int> RunAsync(Command root, string[] args)
     {
-        ParseResult parsed = root.Parse(args);
+        ParseResult parsed = TypedArguments.Parse(root, args);
         if (UsageErrors.Find(parsed) is { } mistake)
         {
             Report(mistake);

@@ -33,6 +33,11 @@ internal static class UsageErrors
             return Unknown(command, mistyped);
         }
 
+        if (Positionals(parsed).FirstOrDefault(word => IsOptionLike(command, word) && !Path.Exists(word)) is { } option)
+        {
+            return $"{Unknown(command, option)} If it is a name or a text, put '--' before it.";
+        }
+
         if (parsed.Errors.Count == 0)
         {
             return null;
@@ -57,12 +62,6 @@ internal static class UsageErrors
             return null;
         }
 
-        // An unknown option that was read as a value has displaced the word.
-        if (Positionals(parsed).FirstOrDefault(value => value.StartsWith("--", StringComparison.Ordinal)) is { } option)
-        {
-            return Unknown(command, option);
-        }
-
         string takes = $"'{word}' is one argument too many: {command.FullName()} takes";
         return command.Arguments is [var only]
             ? $"{takes} one {only.Name}. Run the command once for each, or put quotes around a value that contains spaces."
@@ -81,6 +80,19 @@ internal static class UsageErrors
     // The parser accepts an unknown option wherever a name or a text may stand. After "--" the operator means it so.
     private static IEnumerable<Token> Values(ParseResult parsed) =>
         parsed.Tokens.TakeWhile(token => token.Type != TokenType.DoubleDash).Where(token => token.Type == TokenType.Argument);
+
+    // Chats and word processors turn "--" into a dash. A name such as -bob, a negative number and a sentence are values.
+    private static bool IsOptionLike(Command command, string word) =>
+        word.Split('=')[0] switch
+        {
+            var name when name.Contains(' ', StringComparison.Ordinal) => false,
+            ['-', '-', var first, ..] => char.IsLetter(first),
+            ['–' or '—', var first, ..] => char.IsAsciiLetterLower(first),
+            ['-', var only] => char.IsAsciiLetter(only),
+            ['-', var first, ..] name when char.IsAsciiLetter(first) =>
+                name is "-help" or "-list" || command.Options.Any(option => option.Name == $"-{name}"),
+            _ => false,
+        };
 
     private static string? MisreadDryRun(ParseResult parsed) =>
         Values(parsed)

@@ -15,7 +15,7 @@ internal static class InProcessCli
     {
         lock (Parsing)
         {
-            return read(Root.Parse(arguments));
+            return read(TypedArguments.Parse(Root, arguments));
         }
     }
 

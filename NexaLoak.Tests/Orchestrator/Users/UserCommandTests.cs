@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Commands;
+using NexaLoak.Orchestrator.Fleet.Users.Input;
 using NexaLoak.Tests.Orchestrator.Vpn;
 using NUnit.Framework;
 
@@ -141,7 +141,7 @@ internal sealed class UserCommandTests : VpnNodeTests
     [TestCase("0d", null)]
     [TestCase("soon", null)]
     public void A_time_is_read_as_people_write_it(string typed, long? expected) =>
-        Assert.That(UsersCommand.ReadExpiry(typed, DateTimeOffset.FromUnixTimeSeconds(1_800_000_000)), Is.EqualTo(expected));
+        Assert.That(TypedExpiry.Read(typed, DateTimeOffset.FromUnixTimeSeconds(1_800_000_000)), Is.EqualTo(expected));
 
     private static JsonObject Document(ByteSource source)
     {

@@ -146,8 +146,11 @@ internal sealed class OperatorClient : IDisposable
         }
     }
 
-    // A proxy on the way answers in its own form.
-    private static string MessageIn(string text, string? form) => form == "application/problem+json" ? JsonElement.Parse(text).GetProperty("title").GetString()! : text;
+    // A proxy on the way answers in its own form. The message is the title in v1, and the detail in v2.
+    private static string MessageIn(string text, string? form) =>
+        form == "application/problem+json" && JsonElement.Parse(text) is var problem
+            ? (problem.TryGetProperty("detail", out JsonElement detail) ? detail : problem.GetProperty("title")).GetString()!
+            : text;
 
     private string Explain(HttpRequestException error, string? remote) => error.InnerException switch
     {

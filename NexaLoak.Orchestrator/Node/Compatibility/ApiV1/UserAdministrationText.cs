@@ -15,7 +15,8 @@ internal static class UserAdministrationText
             return context.Fleet.Users.Users.IsEmpty ? "There are no users. Add one with 'nexaloak users add NAME'." : "No user matches.";
         }
 
-        IEnumerable<string> lines = page.Items.Select(user => UserText.Describe(user, context.NowUnixMs));
+        bool showsSeen = bool.TryParse(context.Http.Request.Query[nameof(V1ListQuery.Seen)], out bool seen) && seen;
+        IEnumerable<string> lines = page.Items.Select(user => UserText.Describe(user, context.NowUnixMs, showsSeen));
         string total = $"This page has {page.Items.Count} of {Plural.Of(page.Total, "user")}.";
         return string.Join('\n', page.Items.Count == page.Total ? lines : lines.Append(total));
     }

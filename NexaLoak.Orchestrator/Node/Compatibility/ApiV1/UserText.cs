@@ -47,7 +47,7 @@ internal static class UserText
     public static string? Moment(DateTimeOffset? time) => time is { } known ? Words.Moment(known.ToUnixTimeMilliseconds()) : null;
 
     /// <summary>The user on one line.</summary>
-    public static string Describe(UserResponse user, long nowUnixMs)
+    public static string Describe(UserResponse user, long nowUnixMs, bool showsSeen = false)
     {
         string used = ByteSize.Describe(user.UploadBytes + user.DownloadBytes);
         string?[] parts =
@@ -68,8 +68,8 @@ internal static class UserText
             user.MaxDevices is null
                 ? null
                 : string.Create(CultureInfo.InvariantCulture, $"{user.ConnectedDevices} of {user.MaxDevices} devices connected"),
-            user.Online ? "online"
-            : user.LastSeenAt is null ? null
+            !showsSeen || user.LastSeenAt is null ? null
+            : user.Online ? "online"
             : $"last seen {Moment(user.LastSeenAt)}",
         ];
         return $"{user.Name}: {string.Join(", ", parts.OfType<string>())}{(user.Note.Length == 0 ? "" : $" ({user.Note})")}";

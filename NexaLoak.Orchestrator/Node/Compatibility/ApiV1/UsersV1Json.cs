@@ -66,7 +66,8 @@ internal sealed record V1ListQuery(
     [property: OneOf("name", "created", "expires", "usage", "quota", "lastSeen")] string? Sort = null,
     bool? Descending = null,
     [property: Description("Number of users to skip. Without it, the list is not paginated.")] int? Offset = null,
-    [property: Description("With offset, the size of the page: 1 to 1000.")] int? Limit = null
+    [property: Description("With offset, the size of the page: 1 to 1000.")] int? Limit = null,
+    [property: Description("Whether the text says when each user was last seen.")] bool? Seen = null
 )
 {
     /// <summary>The request with the same meaning.</summary>

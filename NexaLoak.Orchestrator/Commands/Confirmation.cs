@@ -1,0 +1,25 @@
+using System.CommandLine;
+
+namespace NexaLoak.Orchestrator.Commands;
+
+/// <summary>Asks before an action that cannot be undone.</summary>
+internal static class Confirmation
+{
+    /// <summary>The option that skips the question.</summary>
+    public static Option<bool> Yes { get; } = new("--yes", "-y") { Description = "Do not ask for confirmation." };
+
+    /// <summary>Whether to ask: a person is at the terminal, and has not agreed in advance.</summary>
+    public static bool ShouldAsk(ParseResult arguments) =>
+        !arguments.GetValue(Yes) && !Console.IsInputRedirected && !Console.IsOutputRedirected && !Console.IsErrorRedirected;
+
+    /// <summary>Asks, and returns if the answer is yes.</summary>
+    /// <exception cref="OperatorException">The answer is anything else.</exception>
+    public static async Task AskAsync(string question, CancellationToken cancellationToken)
+    {
+        await Console.Error.WriteAsync($"{question} [y/N] ");
+        if ((await Console.In.ReadLineAsync(cancellationToken))?.Trim().ToLowerInvariant() is not ("y" or "yes"))
+        {
+            throw new OperatorException("Nothing was changed.");
+        }
+    }
+}

@@ -1,0 +1,126 @@
+using System.CommandLine;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using NexaLoak.Orchestrator.Api.Operator;
+using NexaLoak.Orchestrator.Api.Pipeline;
+using NexaLoak.Orchestrator.Commands.Help;
+using NexaLoak.Orchestrator.Compatibility.ApiV1;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Fleet.Users.Input;
+
+namespace NexaLoak.Orchestrator.Commands.Users;
+
+/// <summary><c>nexaloak users bulk</c>: previews a change to many users, and applies it to those users.</summary>
+internal static class BulkUsersCommand
+{
+    // Thousands of names do not fit into a v1 query string.
+    private const string Route = $"{ApiV2.Prefix}/user-changes";
+    private const int NotConfirmed = 2;
+
+    private static readonly Argument<string[]> Names = new("NAME")
+    {
+        Description = "The users. Without names, give a filter or --all.",
+        Arity = ArgumentArity.ZeroOrMore,
+    };
+
+    private static readonly Option<bool> All = new("--all") { Description = "Select all users." };
+    private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Only show who would be changed." };
+
+    private static readonly Option<string?> By = new Option<string?>("--by")
+    {
+        Description = "Time, data or both: 30d, 10GB or '30d 10GB'.",
+        HelpName = "AMOUNT",
+        Required = true,
+    }.Checked(typed => TypedExtension.Read(typed) is not null, TypedExtension.Problem);
+
+    public static Command Build() =>
+        new Command("bulk", "Change or remove many users at once, after a preview.")
+        {
+            Build("extend", "Add time or data to the selected users.", "--state active --by 3d", By),
+            Build("edit", "Change the limits, groups or note of the selected users.", "--group premium --quota 200GB", UserOptions.All),
+            Build("enable", "Enable the selected users.", "alice bob"),
+            Build("disable", "Disable the selected users.", "--inactive 90d"),
+            Build("reset", "Reset the used traffic of the selected users.", "--all"),
+            Build("remove", "Remove the selected users.", "--state expired --dry-run"),
+        }.WithExamples("nexaloak users bulk extend --state active --by 3d");
+
+    private static Command Build(string verb, string description, string example, params Option[] options)
+    {
+        var command = new Command(verb, description) { Names };
+        Array.ForEach(
+            [.. options, .. FilterOptions.All, All, DryRun, Confirmation.Yes, LocalNode.Config, LocalNode.Json],
+            command.Options.Add
+        );
+        command.Validators.Add(UserOptions.CheckHold);
+        command.Validators.Add(result =>
+        {
+            bool hasFilter = FilterOptions.All.Append(All).Any(option => result.GetResult(option) is { Implicit: false });
+            if (!hasFilter && result.GetResult(Names) is not { Tokens.Count: > 0 })
+            {
+                result.AddError("No users are selected. Give names, a filter such as --state expired, or --all.");
+            }
+        });
+        command.SetAction((arguments, cancellation) => RunAsync(verb == "remove" ? "delete" : verb, arguments, cancellation));
+        return command.WithExamples($"nexaloak users bulk {verb} {example}");
+    }
+
+    private static BulkUsersRequest Read(string action, ParseResult arguments)
+    {
+        ListUsersRequest filter = FilterOptions.Read(arguments);
+        var request = new BulkUsersRequest(action)
+        {
+            Names = arguments.GetValue(Names) is { Length: > 0 } names ? names : null,
+            All = arguments.GetValue(All) ? true : null,
+            State = filter.State,
+            Group = filter.Group,
+            Search = filter.Search,
+            Online = filter.Online,
+            ExpiringDays = filter.ExpiringDays,
+            InactiveDays = filter.InactiveDays,
+            By = arguments.GetValue(By),
+        };
+        return UserOptions.AddTo(request, arguments);
+    }
+
+    private static async Task<int> RunAsync(string action, ParseResult arguments, CancellationToken cancellationToken)
+    {
+        // A null would clear its field, and a newer node may answer with more fields.
+        JsonSerializerOptions options = ContractJson.CreateOptions();
+        (options.DefaultIgnoreCondition, options.UnmappedMemberHandling) = (JsonIgnoreCondition.WhenWritingNull, JsonUnmappedMemberHandling.Skip);
+        var json = new UsersJson(options);
+        using OperatorClient node = LocalNode.Connect(arguments);
+        BulkUsersRequest request = Read(action, arguments);
+        BulkUsersResponse preview = await SendAsync($"{Route}?dryRun=true", request);
+        await UserOptions.ExplainExpiryAsync(arguments);
+        if (arguments.GetValue(DryRun) || preview.Changed == 0)
+        {
+            await PrintAsync(preview);
+            return 0;
+        }
+
+        if (Confirmation.ShouldAsk(arguments))
+        {
+            await Confirmation.AskAsync($"{UserAdministrationText.Bulk(preview)}\nContinue?", cancellationToken);
+        }
+        else if (!arguments.GetValue(Confirmation.Yes))
+        {
+            await PrintAsync(preview);
+            await arguments.InvocationConfiguration.Error.WriteLineAsync("nexaloak: Nothing was changed. To apply this, add --yes.");
+            return NotConfirmed;
+        }
+
+        await PrintAsync(await SendAsync(Route, request with { Selection = preview.Selection }));
+        return 0;
+
+        async Task<BulkUsersResponse> SendAsync(string route, BulkUsersRequest body) =>
+            JsonSerializer.Deserialize(
+                await node.PostAsync(route, JsonSerializer.Serialize(body, json.BulkUsersRequest), cancellationToken),
+                json.BulkUsersResponse
+            )!;
+
+        Task PrintAsync(BulkUsersResponse result) =>
+            arguments.InvocationConfiguration.Output.WriteLineAsync(
+                node.WantsJson ? JsonSerializer.Serialize(result, json.BulkUsersResponse) : UserAdministrationText.Bulk(result)
+            );
+    }
+}
