@@ -71,6 +71,18 @@ internal sealed record FleetUser
     /// <summary>The credential for Shadowsocks; empty if it is <see cref="Id"/>.</summary>
     public string ShadowsocksPassword { get; init; } = "";
 
+    /// <summary>The <see cref="VmessId"/> that belonged to <see cref="LastId"/>.</summary>
+    public string LastVmessId { get; init; } = "";
+
+    /// <summary>The <see cref="TrojanPassword"/> that belonged to <see cref="LastId"/>.</summary>
+    public string LastTrojanPassword { get; init; } = "";
+
+    /// <summary>The <see cref="ShadowsocksPassword"/> that belonged to <see cref="LastId"/>.</summary>
+    public string LastShadowsocksPassword { get; init; } = "";
+
+    /// <summary>Whether only the exact name finds the user, because another spelling belonged to a removed user.</summary>
+    public bool NeedsExactName { get; init; }
+
     /// <summary>What the user had taken of it when the fleet took over from another panel.</summary>
     public ulong UsedBytes { get; init; }
 
@@ -88,6 +100,12 @@ internal sealed record FleetUser
 
     /// <summary>Whether the panel has signed the addresses of the user's subscription: then only who knows its key can tell them.</summary>
     public bool HasSignedTokens => PanelToken.StartsWith(Signed);
+
+    /// <summary>The text under which the user's subscription in another panel is indexed; empty for none.</summary>
+    public string PanelKey => HasSignedTokens ? SignedSubscription.IndexKey(SignedSubscription.Parse(PanelToken).UserId) : PanelToken;
+
+    /// <summary>The current UUID or password for a protocol, whose name is in lower case.</summary>
+    public string CredentialFor(string protocol) => new ServedUser(Id, this).CredentialFor(protocol);
 
     /// <summary>Whether the address still counts that another panel gave the user: it ends with the UUID that the user had then.</summary>
     public bool HasPanelToken(long nowUnixMs) => PanelToken.Length > 0 && (LastId.Length == 0 || nowUnixMs < LastIdUntilUnixMs);
@@ -133,6 +151,10 @@ internal sealed record FleetUser
         VmessId = VmessId,
         TrojanPassword = TrojanPassword,
         ShadowsocksPassword = ShadowsocksPassword,
+        LastVmessId = LastVmessId,
+        LastTrojanPassword = LastTrojanPassword,
+        LastShadowsocksPassword = LastShadowsocksPassword,
+        NeedsExactName = NeedsExactName,
         UsedBytes = UsedBytes,
         PanelToken = PanelToken,
         CountedFromUnixMs = CountedFromUnixMs,
@@ -162,6 +184,10 @@ internal sealed record FleetUser
         VmessId = record.VmessId,
         TrojanPassword = record.TrojanPassword,
         ShadowsocksPassword = record.ShadowsocksPassword,
+        LastVmessId = record.LastVmessId,
+        LastTrojanPassword = record.LastTrojanPassword,
+        LastShadowsocksPassword = record.LastShadowsocksPassword,
+        NeedsExactName = record.NeedsExactName,
         UsedBytes = record.UsedBytes,
         PanelToken = record.PanelToken,
         CountedFromUnixMs = record.CountedFromUnixMs,

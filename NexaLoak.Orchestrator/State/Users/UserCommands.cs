@@ -138,7 +138,10 @@ internal static class UserCommands
         && user is { ResetDayOfMonth: 0 } or { ResetDayOfMonth: <= ResetSchedule.LastDay, ResetDays: 0 }
         && (user.VmessId.Length == 0 || IsId(user.VmessId))
         && FleetRules.IsText(user.TrojanPassword)
-        && FleetRules.IsText(user.ShadowsocksPassword);
+        && FleetRules.IsText(user.ShadowsocksPassword)
+        && (user.LastVmessId.Length == 0 || IsId(user.LastVmessId))
+        && FleetRules.IsText(user.LastTrojanPassword)
+        && FleetRules.IsText(user.LastShadowsocksPassword);
 
     /// <summary>Whether a text can be the groups of a user: names in ascending order, with commas between them.</summary>
     public static bool AreGroups(string text) => text.Length == 0 || (text.Length <= FleetLimits.TextLength
@@ -146,7 +149,11 @@ internal static class UserCommands
 
     // Earlier versions do not know these fields, and all replicas must store the same.
     private static FleetUser WithoutNewFields(FleetUser user) =>
-        user with { ResetDayOfMonth = 0, VmessId = "", TrojanPassword = "", ShadowsocksPassword = "" };
+        user with
+        {
+            ResetDayOfMonth = 0, VmessId = "", TrojanPassword = "", ShadowsocksPassword = "",
+            LastVmessId = "", LastTrojanPassword = "", LastShadowsocksPassword = "", NeedsExactName = false,
+        };
 
     private static bool IsSound(UserRecord user) => IsName(user.Name) && IsId(user.Id) && (user.LastId.Length == 0 ? user.LastIdUntilUnixMs == 0 : IsId(user.LastId))
         && FleetRules.IsTime(user.ExpiresUnixMs) && FleetRules.IsTime(user.LastIdUntilUnixMs) && FleetRules.IsTime(user.CountedFromUnixMs) && FleetRules.IsText(user.Note)

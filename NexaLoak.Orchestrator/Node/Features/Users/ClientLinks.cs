@@ -26,7 +26,7 @@ internal static class ClientLinks
         string host = server.Host.Contains(':', StringComparison.Ordinal) ? $"[{server.Host}]" : server.Host;
         string query = values.Length == 0 ? "" : $"?{Query(values)}";
         string title = Uri.EscapeDataString(server.Title);
-        return string.Create(CultureInfo.InvariantCulture, $"{scheme}://{user}@{host}:{server.Port}{query}#{title}");
+        return string.Create(CultureInfo.InvariantCulture, $"{scheme}://{Uri.EscapeDataString(user)}@{host}:{server.Port}{query}#{title}");
     }
 
     private static (string Key, string Value)[] Values(ClientServer server) =>

@@ -29,7 +29,7 @@ internal sealed record ClientServer
     /// <summary>Port to connect to.</summary>
     public required int Port { get; init; }
 
-    /// <summary>The user's UUID.</summary>
+    /// <summary>The user's UUID or password for the protocol.</summary>
     public required string Id { get; init; }
 
     /// <summary>Of VMess: 0 today.</summary>
@@ -127,7 +127,7 @@ internal sealed record ClientServer
                 && parser.ForApp(inbound, client, user.Id).Server is { } server)
             {
                 string name = inbound.Text("tag") is { Length: > 0 } tag ? tag : (servers.Count + 1).ToString(CultureInfo.InvariantCulture);
-                servers.Add(server with { Title = servers.Count == 0 ? title : $"{title} {name}" });
+                servers.Add(server with { Id = user.CredentialFor(server.Protocol), Title = servers.Count == 0 ? title : $"{title} {name}" });
             }
         }
 
