@@ -35,6 +35,9 @@ public sealed class SuggestionTests
     [TestCase("frobnicate")]
     [TestCase("data-plan")]
     [TestCase("users list alice")]
+    [TestCase("announce --list")]
+    [TestCase("announce -l")]
+    [TestCase("tokens add --frobnicate=1")]
     [TestCase("status --frobnicate")]
     public void A_word_that_resembles_nothing_visible_gets_none(string line) =>
         Assert.That(ErrorOf(line), Does.Contain("is not a command or option").And.Not.Contain("Did you mean"));
@@ -50,6 +53,9 @@ public sealed class SuggestionTests
     [TestCase("users add alice --note --quot")]
     [TestCase("announce -- --hour")]
     [TestCase("mesh cost n2 -1")]
+    [TestCase("announce @support is away --hours ۱۲")]
+    [TestCase("scale ٣")]
+    [TestCase("users show -bob")]
     [TestCase("clouds -")]
     [TestCase("clouds clouds.json")]
     [TestCase("users add --help")]

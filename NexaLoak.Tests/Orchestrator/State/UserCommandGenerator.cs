@@ -7,10 +7,10 @@ namespace NexaLoak.Tests.Orchestrator.State;
 /// <summary>Commands about the users of the VPN services, over the small world of <see cref="CommandGenerator"/>.</summary>
 internal static class UserCommandGenerator
 {
-    private static readonly Gen<string> Name = Gen.Elements("anna", "Анна", " anna", "", "two\nlines", "bob");
+    private static readonly Gen<string> Name = Gen.Elements("anna", "Anna", "Анна", " anna", "", "two\nlines", "bob");
 
     /// <summary>Users that are added, changed and removed, and come and go.</summary>
-    public static Gen<Command> Users() => Gen.OneOf(Save(), Save(), Patch(), Renew(), Remove(), Report(), Traffic(), Correct());
+    public static Gen<Command> Users() => Gen.OneOf(Save(), Save(), Patch(), Change(), Renew(), Remove(), Report(), Traffic(), Correct());
 
     private static Gen<Command> Correct() => Gen.Constant(new Command { CorrectTimes = new CorrectTimes() });
 
@@ -47,6 +47,27 @@ internal static class UserCommandGenerator
         select new Command
         {
             PatchUser = new PatchUser { Name = name, HoldMs = hold, QuotaBytes = quota, NewId = id, GraceDays = days },
+        };
+
+    private static Gen<Command> Change() =>
+        from name in Name
+        from step in Gen.Elements(0UL, 1UL, ulong.MaxValue)
+        from ms in Gen.Elements(0L, 1_000, 1_000, long.MaxValue)
+        from day in Gen.Elements(0U, 1U, 31U, 32U)
+        from password in Gen.Elements("", "", "secret")
+        from removes in Gen.Elements(false, false, true)
+        select new Command
+        {
+            ChangeUsers = new ChangeUsers
+            {
+                Selection = step == 0 ? null : new UserSelection { Steps = { 1UL, step, 0UL } },
+                Patch = name.Length == 0 ? null : new PatchUser { Name = name },
+                AddMs = ms,
+                AddBytes = step,
+                ResetDayOfMonth = day,
+                TrojanPassword = password,
+                Removes = removes,
+            },
         };
 
     private static Gen<Command> Renew() =>

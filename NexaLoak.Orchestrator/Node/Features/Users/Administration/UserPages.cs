@@ -25,33 +25,50 @@ internal static class UserPages
         int direction = request.Descending is true ? -1 : 1;
         Func<FleetUser, ulong> valueOf = SortValue(sort, fleet.Traffic, nowUnixMs);
 
-        // Users come in order of name, so a key of the sort value and the index breaks ties without comparing strings.
-        FleetUser[] users = ArrayPool<FleetUser>.Shared.Rent(fleet.Users.Users.Count);
-        (ulong Value, int Index)[] keys = ArrayPool<(ulong, int)>.Shared.Rent(fleet.Users.Users.Count);
+        // In order of number, consecutive traffic lookups hit the same memory, which makes them several times faster.
+        ListPosition[] positions = ArrayPool<ListPosition>.Shared.Rent(fleet.Users.Users.Count);
         (int total, int count) = (0, 0);
-        foreach (FleetUser user in fleet.Users.Users.Values.Where(filter.Matches))
+        foreach (FleetUser user in fleet.Users.ByNumber.Values.Where(filter.Matches))
         {
             total++;
             var position = new ListPosition(valueOf(user), user.Name);
             if (after is null || position.CompareTo(after.Value) * direction > 0)
             {
-                (users[count], keys[count]) = (user, (position.Value, count));
-                count++;
+                positions[count++] = position;
             }
         }
 
-        if (sort is not null)
+        int first = Math.Min(request.Offset ?? 0, count);
+        int end = first + Math.Min(limit, count - first);
+        SortRange(positions.AsSpan(0, count), first, end, direction);
+        FleetUser[] page = Array.ConvertAll(positions[first..end], position => fleet.Users.Users[position.Name]);
+        ArrayPool<ListPosition>.Shared.Return(positions, clearArray: true);
+        string? next = end < count ? new ListPosition(valueOf(page[^1]), page[^1].Name).ToCursor(sort) : null;
+        return new Page<UserResponse>([.. page.Select(user => UserMapping.ToResponse(user, fleet, nowUnixMs))], total, next);
+    }
+
+    // A quicksort that skips the partitions outside the page. LINQ does the same, but allocates megabytes for each request.
+    private static void SortRange(Span<ListPosition> items, int first, int end, int direction)
+    {
+        if (items.Length < 2 || first >= items.Length || end <= 0)
         {
-            keys.AsSpan(0, count).Sort();
+            return;
         }
 
-        int first = Math.Min(request.Offset ?? 0, count);
-        IEnumerable<int> ranks = Enumerable.Range(first, Math.Min(limit, count - first));
-        FleetUser[] page = [.. ranks.Select(rank => users[keys[direction > 0 ? rank : count - 1 - rank].Index])];
-        ArrayPool<FleetUser>.Shared.Return(users, clearArray: true);
-        ArrayPool<(ulong, int)>.Shared.Return(keys);
-        string? next = first + page.Length < count ? new ListPosition(valueOf(page[^1]), page[^1].Name).ToCursor(sort) : null;
-        return new Page<UserResponse>([.. page.Select(user => UserMapping.ToResponse(user, fleet, nowUnixMs))], total, next);
+        int chosen = Random.Shared.Next(items.Length);
+        (items[chosen], items[^1]) = (items[^1], items[chosen]);
+        (ListPosition pivot, int split) = (items[^1], 0);
+        for (int i = 0; i < items.Length; i++)
+        {
+            if (items[i].CompareTo(pivot) * direction <= 0)
+            {
+                (items[i], items[split]) = (items[split], items[i]);
+                split++;
+            }
+        }
+
+        SortRange(items[..(split - 1)], first, end, direction);
+        SortRange(items[split..], first - split, end - split, direction);
     }
 
     private static Func<FleetUser, ulong> SortValue(string? sort, FleetTraffic traffic, long nowUnixMs) =>

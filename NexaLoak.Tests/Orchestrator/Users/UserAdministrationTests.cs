@@ -1,0 +1,120 @@
+using System.Text.Json.Nodes;
+using NexaLoak.Tests.Orchestrator.Api;
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Orchestrator.Users;
+
+/// <summary>Daily tasks through the API and the command line, on three voters.</summary>
+[Platform("Linux")]
+[Parallelizable]
+[Slow]
+public sealed class UserAdministrationTests
+{
+    private EmbeddedFleet _fleet = null!;
+
+    [OneTimeSetUp]
+    public async Task StartAsync() => _fleet = await EmbeddedFleet.StartAsync(voters: 3);
+
+    [OneTimeTearDown]
+    public async Task StopAsync() => await _fleet.DisposeAsync();
+
+    [Test]
+    public async Task Concurrent_extensions_add_up_and_retries_count_once()
+    {
+        await SendAsync("POST", "users", """{ "name": "anna", "expiresAt": "2099-01-01T00:00:00Z" }""");
+
+        await Task.WhenAll(
+            from order in Enumerable.Range(0, 5)
+            from voter in Enumerable.Range(0, 3)
+            select _fleet.Connect(voter).V2Async("POST", "users/Anna/extend", """{ "days": 2, "bytes": 9 }""", $"order-{order}")
+        );
+
+        JsonNode anna = await SendAsync("GET", "users/anna");
+        Assert.That((string?)anna["expiresAt"], Is.EqualTo("2099-01-11T00:00:00Z"));
+        Assert.That(anna["quotaBytes"], Is.Null);
+    }
+
+    [Test]
+    public async Task A_bulk_change_affects_only_previewed_users_who_still_match()
+    {
+        const string Request = """ "action": "delete", "state": "expired", "search": "trial" """;
+        await Task.WhenAll(AddAsync("gone"), AddAsync("lost"), AddAsync("paid"), AddAsync("again"));
+        Assert.That((await _fleet.Connect().V2Async("POST", "user-changes", $"{{{Request}}}")).Body, Does.Contain("needs a preview"));
+        JsonNode preview = await SendAsync("POST", "user-changes?dryRun=true", $"{{{Request}}}");
+        await SendAsync("POST", "users/paid/extend", """{ "by": "30d" }""");
+        await SendAsync("DELETE", "users/again");
+        await Task.WhenAll(AddAsync("again"), AddAsync("late"));
+
+        JsonNode result = await SendAsync("POST", "user-changes", $$"""{ {{Request}}, "selection": "{{preview["selection"]}}" }""");
+
+        Assert.That(((int)preview["changed"]!, (int)result["changed"]!), Is.EqualTo((4, 2)));
+        JsonArray left = (await SendAsync("GET", "users?search=trial"))["items"]!.AsArray();
+        Assert.That(string.Join(' ', left.Select(user => user!["name"])), Is.EqualTo("again late paid"));
+        Assert.That((await ProgramRun.RunAsync("audit", "--config", _fleet.Files.Config)).Output, Has.One.Contains("action=delete"));
+
+        Task AddAsync(string name) => SendAsync("POST", "users", $$"""{ "name": "{{name}}", "expiresText": "2020/1/1", "note": "trial" }""");
+    }
+
+    [Test]
+    public async Task A_credential_of_the_caller_is_unique_and_ends_with_a_rotation()
+    {
+        string body = $$"""{ "name": "shop", "uuid": "{{Guid.NewGuid()}}", "trojanPassword": "secret" }""";
+        Assert.That((string?)(await SendAsync("POST", "users", body))["trojanPassword"], Is.EqualTo("secret"));
+        Assert.That((await _fleet.Connect().V2Async("POST", "users", body)).Outcome, Is.EqualTo("409 already_exists"));
+        ApiReply copy = await _fleet.Connect().V2Async("POST", "users", """{ "name": "copy", "trojanPassword": "secret" }""");
+        Assert.That(copy.Outcome, Is.EqualTo("409 conflict"));
+
+        await SendAsync("POST", "users/shop/rotate-links", """{ "graceDays": 0 }""");
+
+        Assert.That((int)(await SendAsync("GET", "users?search=secret"))["total"]!, Is.Zero);
+    }
+
+    [Test]
+    public async Task The_command_line_takes_input_as_people_type_it()
+    {
+        Assert.That(
+            await RunAsync("add @علي\u200F --note @tg --expires ۱۴۳۹/۰۱/۰۱ --quota 1,5GB --devices=۳ --reset monthly:15"),
+            Does.Contain("Persian calendar: the last day is 2060-03-20")
+        );
+        await RunAsync("extend @علی ۲ days 512M");
+        await RunAsync("edit @علی --expires +1w --quota +1G");
+        Assert.That(await RunAsync("bulk disable --search @tg", exitCode: 2), Does.Contain("1 user would be disabled"));
+        Assert.That(await RunAsync("bulk extend nobody --by 1d --yes", exitCode: 1), Does.Contain("There is no user nobody"));
+        await RunAsync("bulk edit @علی --groups vip --yes");
+
+        Assert.That(
+            await RunAsync("list --group vip --sort last-seen --desc --page ۱"),
+            Does.Match(@"^@علي: on, until 2060-03-30.*, in vip, 0 B of 3 GB used until \d+-\d+-15.*, 0 of 3 devices connected \(@tg\)$")
+        );
+        Assert.That(await RunAsync("add past --expires 2020-01-31"), Does.Contain("is in the past"));
+    }
+
+    [TestCase("n", 200)]
+    [TestCase("y", 404)]
+    public async Task Removal_asks_first_in_a_terminal(string answer, int status)
+    {
+        await SendAsync("POST", "users", $$"""{ "name": "asked-{{answer}}" }""");
+        string[] words = [.. ProgramRun.Nexaloak, "users", "remove", $"asked-{answer}", "--config", _fleet.Files.Config];
+        string command = string.Join(' ', words.Select(word => $"'{word}'"));
+
+        using var terminal = ProgramRun.StartCommand("sh", "-c", $"echo {answer} | script -qec \"$0\" /dev/null", command);
+
+        Assert.That((await terminal.WaitAsync(Eventually.Limit)).Output, Has.One.Contains("Remove this user? [y/N]"));
+        Assert.That((await _fleet.Connect().V2Async("GET", $"users/asked-{answer}")).Status, Is.EqualTo(status));
+    }
+
+    private async Task<JsonNode> SendAsync(string method, string path, string? body = null)
+    {
+        ApiReply reply = await _fleet.Connect().V2Async(method, path, body);
+        Assert.That(reply.Status, Is.LessThan(300), reply.Body);
+        return reply.Json;
+    }
+
+    private async Task<string> RunAsync(string line, int exitCode = 0)
+    {
+        ProgramResult result = await ProgramRun.RunAsync(["users", .. line.Split(' '), "--config", _fleet.Files.Config]);
+        string text = string.Join('\n', result.Output.Concat(result.Errors));
+        Assert.That(result.ExitCode, Is.EqualTo(exitCode), text);
+        return text;
+    }
+}
