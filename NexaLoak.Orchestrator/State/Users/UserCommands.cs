@@ -123,6 +123,13 @@ internal static class UserCommands
     {
         ulong[] numbers = Array.ConvertAll(removed, user => user.Number);
         FleetUsers users = fleet.Users.Remove(removed.Select(user => user.Name));
+        if (UserAdministration.IsEnabled(fleet))
+        {
+            // A later request for the removed 'anna' must not reach the separate user 'Anna'.
+            FleetUser[] similar = [.. removed.Select(user => UserNames.Fold(user.Name)).Distinct().SelectMany(users.Named)];
+            users = users.Set(similar.Select(user => user with { NeedsExactName = true }));
+        }
+
         return fleet with
         {
             Users = users,

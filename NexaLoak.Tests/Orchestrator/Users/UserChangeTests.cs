@@ -74,6 +74,9 @@ public sealed class UserChangeTests
         Assert.That(UserLookup.Get(fleet.State.Users, "anna").QuotaBytes, Is.EqualTo(101));
         Assert.That(UserLookup.Get(fleet.State.Users, "Anna").QuotaBytes, Is.Zero);
         Assert.That(() => UserLookup.Get(fleet.State.Users, "ANNA"), Throws.Exception.Message.Contains("'anna', 'Anna'"));
+
+        fleet.Send(ForAnna(new() { Removes = true }));
+        Assert.That(UserLookup.Find(fleet.State.Users, "anna"), Is.Null, "a repeated removal must not reach Anna");
     }
 
     [Test]
