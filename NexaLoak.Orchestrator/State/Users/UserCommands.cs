@@ -50,7 +50,7 @@ internal static class UserCommands
             {
                 return Transition.AlreadyExists(
                     fleet,
-                    $"The user {similar.Name} already exists, and {record.Name} is another spelling of that name. Choose a different name.");
+                    $"The user {similar.Name} already exists, and {record.Name} is another spelling of it. Choose a different name.");
             }
 
             // The same command, told twice, finds the user that it has made.
