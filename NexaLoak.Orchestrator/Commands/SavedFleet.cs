@@ -82,7 +82,7 @@ internal sealed class SavedFleet(string file, string keyFile, string authorityFo
                 // Voters that turn up again are locked out, and their elections don't reach this far.
                 var last = new LogId(backup.Term + QuorumRecovery.TermGap, backup.State.AppliedIndex + 1);
                 var alone = new ClusterConfiguration([id], addresses: [KeyValuePair.Create(id, node.Self.RaftAddress)]);
-                await StateSeed.WriteAsync(storage, last, alone, content => FleetSnapshotCodec.Encode(new FleetView(last.Index, restored)).WriteTo(content));
+                await StateSeed.WriteAsync(storage, last, alone, content => SnapshotParts.Write(new FleetView(last.Index, restored), content));
             }
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)

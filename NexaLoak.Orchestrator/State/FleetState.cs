@@ -44,11 +44,11 @@ internal sealed class FleetState : ISnapshotStateMachine
     public IStateMachineSnapshot Capture()
     {
         FleetView view = _view;
-        return StateMachineSnapshot.WrittenBy(content => FleetSnapshotCodec.Encode(view).WriteTo(content));
+        return StateMachineSnapshot.WrittenBy(content => SnapshotParts.Write(view, content));
     }
 
     /// <inheritdoc/>
-    public void Restore(Stream content) => Publish(FleetSnapshotCodec.Decode(FleetSnapshot.Parser.ParseFrom(content)));
+    public void Restore(Stream content) => Publish(SnapshotParts.Read(content, _view.Fleet.Users));
 
     /// <summary>Puts a state in the place of the present one: on a server that does not vote, the part that it got from a voter.</summary>
     /// <param name="snapshot">That part.</param>

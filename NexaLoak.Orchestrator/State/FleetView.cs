@@ -1,6 +1,3 @@
-using System.Security.Cryptography;
-using Google.Protobuf;
-
 namespace NexaLoak.Orchestrator.Fleet;
 
 /// <summary>The replicated state as it was at one applied index. Immutable: safe to read from any thread, for as long as wanted.</summary>
@@ -13,7 +10,7 @@ internal sealed class FleetView
     {
         AppliedIndex = appliedIndex;
         Fleet = fleet;
-        _stateHash = new Lazy<string>(() => Convert.ToHexStringLower(SHA256.HashData(FleetSnapshotCodec.Encode(this).ToByteArray())));
+        _stateHash = new Lazy<string>(() => Convert.ToHexStringLower(SnapshotParts.Hash(this)));
     }
 
     /// <summary>Index of the last command that is part of this view. Raft's applied index may be higher: not every entry is a command.</summary>
@@ -23,7 +20,7 @@ internal sealed class FleetView
     public FleetData Fleet { get; }
 
     /// <summary>
-    /// SHA-256 of the view's snapshot in lower-case hexadecimal, the same on every node at the same index. Computed when first asked for.
+    /// <see cref="SnapshotParts.Hash"/> in lower-case hexadecimal, the same on every node at the same index. Computed when first asked for.
     /// </summary>
     public string StateHash => _stateHash.Value;
 }

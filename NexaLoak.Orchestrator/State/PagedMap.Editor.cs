@@ -49,6 +49,7 @@ internal sealed partial class PagedMap<TKey, TValue>
         private PagedMap<TKey, TValue> _basis = basis;
         private List<List<KeyValuePair<TKey, TValue>>> _pages = basis._pages;
         private int _count = basis.Count;
+        private ulong _digest = basis.Digest;
 
         /// <summary>Adds or replaces an entry.</summary>
         public void Set(TKey key, TValue value)
@@ -58,6 +59,7 @@ internal sealed partial class PagedMap<TKey, TValue>
             {
                 if (!EqualityComparer<TValue>.Default.Equals(_pages[page][slot].Value, value))
                 {
+                    _digest += _basis._digestOf(key, value) - _basis._digestOf(key, _pages[page][slot].Value);
                     Writable(page)[slot] = new(key, value);
                 }
 
@@ -67,6 +69,7 @@ internal sealed partial class PagedMap<TKey, TValue>
             List<KeyValuePair<TKey, TValue>> entries = Writable(page);
             entries.Insert(~slot, new(key, value));
             _count++;
+            _digest += _basis._digestOf(key, value);
             if (entries.Count == PageSize)
             {
                 // Keys that arrive in ascending order leave full pages behind.
@@ -86,6 +89,7 @@ internal sealed partial class PagedMap<TKey, TValue>
             }
 
             List<KeyValuePair<TKey, TValue>> entries = Writable(page);
+            _digest -= _basis._digestOf(key, entries[slot].Value);
             entries.RemoveAt(slot);
             _count--;
             if (entries.Count == 0)
@@ -108,7 +112,7 @@ internal sealed partial class PagedMap<TKey, TValue>
             }
 
             _copied.Clear();
-            return _basis = _pages == _basis._pages ? _basis : new(_basis._order, _pages, _count);
+            return _basis = _pages == _basis._pages ? _basis : new(_basis, _pages, _count, _digest);
         }
 
         private List<KeyValuePair<TKey, TValue>> Writable(int page)

@@ -13,16 +13,22 @@ internal sealed partial class PagedMap<TKey, TValue> : IReadOnlyDictionary<TKey,
     where TKey : notnull
 {
     private readonly IComparer<TKey> _order;
+    private readonly Func<TKey, TValue, ulong> _digestOf;
 
     // In ascending order. No page is empty.
     private readonly List<List<KeyValuePair<TKey, TValue>>> _pages;
 
     /// <summary>Creates an empty map.</summary>
-    public PagedMap(IComparer<TKey>? order = null)
-        : this(order ?? Comparer<TKey>.Default, [], 0) { }
+    /// <param name="order">The order of the keys; <c>null</c> for the default.</param>
+    /// <param name="digestOf">An entry's part of <see cref="Digest"/>; <c>null</c> if that is not needed.</param>
+    public PagedMap(IComparer<TKey>? order = null, Func<TKey, TValue, ulong>? digestOf = null) =>
+        (_order, _digestOf, _pages) = (order ?? Comparer<TKey>.Default, digestOf ?? ((_, _) => 0), []);
 
-    private PagedMap(IComparer<TKey> order, List<List<KeyValuePair<TKey, TValue>>> pages, int count) =>
-        (_order, _pages, Count) = (order, pages, count);
+    private PagedMap(PagedMap<TKey, TValue> basis, List<List<KeyValuePair<TKey, TValue>>> pages, int count, ulong digest) =>
+        (_order, _digestOf, _pages, Count, Digest) = (basis._order, basis._digestOf, pages, count, digest);
+
+    /// <summary>The sum of the entries' digests. It depends on the content alone, and not on the order of the changes.</summary>
+    public ulong Digest { get; }
 
     /// <inheritdoc/>
     public int Count { get; }

@@ -36,6 +36,14 @@ internal static class PrivateFile
         draft.Commit(file);
     }
 
+    /// <summary>The same for content that is too large to hold in memory. The stream is unbuffered.</summary>
+    public static void Replace(string file, Action<Stream> write)
+    {
+        using AtomicFile draft = AtomicFile.For(file);
+        write(draft.Content);
+        draft.Commit(file);
+    }
+
     /// <summary>The same for a text.</summary>
     public static void Replace(string file, string text) => Replace(file, Encoding.UTF8.GetBytes(text));
 

@@ -59,23 +59,38 @@ internal static class BackupFile
         return Box.IsBeginning(beginning[..stream.ReadAtLeast(beginning, BoxBytes, throwOnEndOfStream: false)]);
     }
 
-    /// <summary>Seals a backup.</summary>
-    public static byte[] Seal(ReadOnlySpan<byte> content, ReadOnlySpan<byte> recipient)
+    /// <summary>Seals a backup as it is enumerated. Content and result are consecutive blocks of bytes.</summary>
+    public static IEnumerable<byte[]> Seal(IEnumerable<byte[]> content, byte[] recipient)
     {
         byte[] key = RandomNumberGenerator.GetBytes(KeyBytes);
-        int pieces = Math.Max(1, (content.Length + PieceBytes - 1) / PieceBytes);
-        byte[] file = new byte[BoxBytes + content.Length + (pieces * TagBytes)];
-        Box.Seal(key, recipient, Context).CopyTo(file, 0);
+        yield return Box.Seal(key, recipient, Context);
         using var cipher = new AesGcm(key, TagBytes);
-        Span<byte> rest = file.AsSpan(BoxBytes);
-        for (int piece = 0; piece < pieces; piece++)
+        byte[] text = new byte[PieceBytes];
+        (int piece, int filled) = (0, 0);
+        foreach (byte[] block in content)
         {
-            ReadOnlySpan<byte> text = content.Slice(piece * PieceBytes, Math.Min(PieceBytes, content.Length - (piece * PieceBytes)));
-            cipher.Encrypt(Nonce(piece, piece == pieces - 1), text, rest[..text.Length], rest.Slice(text.Length, TagBytes));
-            rest = rest[(text.Length + TagBytes)..];
+            for (int read = 0; read < block.Length;)
+            {
+                if (filled == PieceBytes)
+                {
+                    yield return SealPiece(isLast: false);
+                }
+
+                int length = Math.Min(block.Length - read, PieceBytes - filled);
+                Array.Copy(block, read, text, filled, length);
+                (read, filled) = (read + length, filled + length);
+            }
         }
 
-        return file;
+        yield return SealPiece(isLast: true);
+
+        byte[] SealPiece(bool isLast)
+        {
+            byte[] result = new byte[filled + TagBytes];
+            cipher.Encrypt(Nonce(piece++, isLast), text.AsSpan(0, filled), result.AsSpan(0, filled), result.AsSpan(filled));
+            filled = 0;
+            return result;
+        }
     }
 
     /// <summary>Opens a backup.</summary>

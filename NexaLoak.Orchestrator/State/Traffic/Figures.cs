@@ -12,7 +12,7 @@ internal sealed record Figures(int Online, ulong Day, ulong Week, ulong Month)
     /// <summary>Those of the whole fleet.</summary>
     public static Figures Of(FleetTraffic traffic, long nowUnixMs) =>
         traffic.Servers.Values.Select(server => Of(server, nowUnixMs)).Aggregate(
-            new Figures(traffic.Users.Values.Count(user => user.IsOnline(nowUnixMs)), 0, 0, 0),
+            new Figures(traffic.CountOnline(nowUnixMs), 0, 0, 0),
             (sum, server) => sum with { Day = sum.Day + server.Day, Week = sum.Week + server.Week, Month = sum.Month + server.Month });
 
     /// <summary>Those of a server.</summary>

@@ -9,6 +9,9 @@ internal sealed record FleetTraffic
 {
     private const string Gone = "";
 
+    // How many users were last seen at each time. All users of one report share a time.
+    private readonly PagedMap<long, int> _seen = new();
+
     /// <summary>Before the first report.</summary>
     public static FleetTraffic None { get; } = new();
 
@@ -16,7 +19,14 @@ internal sealed record FleetTraffic
     public ImmutableSortedDictionary<string, ServerTraffic> Servers { get; init; } = ImmutableSortedDictionary.Create<string, ServerTraffic>(StringComparer.Ordinal);
 
     /// <summary>The users by number.</summary>
-    public ImmutableSortedDictionary<ulong, UserTraffic> Users { get; init; } = ImmutableSortedDictionary<ulong, UserTraffic>.Empty;
+    public PagedMap<ulong, UserTraffic> Users
+    {
+        get;
+        init => (_seen, field) = (value.IsEmpty ? new() : CountSeen(_seen, value.ChangesSince(field)), value);
+    } = new(digestOf: (user, traffic) => traffic.DigestAs(user));
+
+    /// <summary>The users as a snapshot holds them.</summary>
+    public IEnumerable<UserTrafficRecord> UserRecords => Users.Select(user => user.Value.ToRecord(user.Key));
 
     /// <summary>Crashes of servers by day.</summary>
     public History Crashes { get; init; } = History.None;
@@ -29,6 +39,10 @@ internal sealed record FleetTraffic
     /// commands must have the effect that they have in earlier versions.
     /// </summary>
     public static bool IsGuarded(FleetData fleet) => CommandKinds.IsAgreed(fleet, Command.KindOneofCase.CorrectTimes);
+
+    /// <summary>How many users are online.</summary>
+    public int CountOnline(long nowUnixMs) =>
+        _seen.From(nowUnixMs - UserTraffic.OnlineMs + 1).TakeWhile(seen => seen.Key < nowUnixMs + UserTraffic.OnlineMs).Sum(seen => seen.Value);
 
     /// <summary>What a server gets to know that does not vote: which of its reports have counted.</summary>
     public FleetTraffic OnlyMark(string server) => Servers.GetValueOrDefault(server) is { } own
@@ -71,7 +85,7 @@ internal sealed record FleetTraffic
     public TrafficRecord? ToRecord() => Servers.IsEmpty && Users.IsEmpty && Crashes == History.None && Bans == History.None ? null : new TrafficRecord
     {
         Servers = { Servers.Select(server => server.Value.ToRecord(server.Key)) },
-        Users = { Users.Select(user => user.Value.ToRecord(user.Key)) },
+        Users = { UserRecords },
         Crashes = Crashes.ToRecord(),
         Bans = Bans.ToRecord(),
     };
@@ -84,4 +98,24 @@ internal sealed record FleetTraffic
         Crashes = History.From(record.Crashes),
         Bans = History.From(record.Bans),
     };
+
+    private static PagedMap<long, int> CountSeen(PagedMap<long, int> seen, IEnumerable<(ulong, UserTraffic?, UserTraffic?)> changes)
+    {
+        Dictionary<long, int> counts = [];
+        foreach ((_, UserTraffic? before, UserTraffic? after) in changes)
+        {
+            Add(before, -1);
+            Add(after, 1);
+        }
+
+        return seen.SetItems(counts).RemoveRange(counts.Where(count => count.Value == 0).Select(count => count.Key));
+
+        void Add(UserTraffic? user, int change)
+        {
+            if (user is { SeenUnixMs: not 0 and var time })
+            {
+                counts[time] = change + (counts.TryGetValue(time, out int count) ? count : seen.GetValueOrDefault(time));
+            }
+        }
+    }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Runtime.InteropServices;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Traffic;
@@ -105,6 +106,34 @@ internal sealed record History(long Newest, ImmutableArray<ulong> Counts)
     {
         Outside = [.. record.Outside.Select((at, place) => new HistorySlot(at, record.OutsideCounts[place]))],
     };
+
+    /// <summary>The compact form in which each user's history is kept.</summary>
+    public byte[] Pack() => Counts.IsEmpty ? []
+        : Varints.Pack([(ulong)Newest, (ulong)Counts.Length, .. Counts, .. Outside.SelectMany(slot => (ulong[])[(ulong)slot.At, slot.Count]).ToArray()]);
+
+    /// <summary>What <see cref="Pack"/> was called on.</summary>
+    public static History Unpack(ReadOnlySpan<byte> packed)
+    {
+        if (packed.IsEmpty)
+        {
+            return None;
+        }
+
+        long newest = (long)Varints.Take(ref packed);
+        ulong[] counts = new ulong[Varints.Take(ref packed)];
+        for (int i = 0; i < counts.Length; i++)
+        {
+            counts[i] = Varints.Take(ref packed);
+        }
+
+        List<HistorySlot> outside = [];
+        while (!packed.IsEmpty)
+        {
+            outside.Add(new HistorySlot((long)Varints.Take(ref packed), Varints.Take(ref packed)));
+        }
+
+        return new History(newest, ImmutableCollectionsMarshal.AsImmutableArray(counts)) { Outside = [.. outside] };
+    }
 
     // The window ends at the given hour or day. Of the rest, the nearest counts are kept.
     private static History Of(IEnumerable<HistorySlot> slots, long newest, int length)

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 
 namespace NexaLoak.Orchestrator.Fleet.Traffic;
@@ -18,13 +17,13 @@ internal static class SeizedTraffic
             return fleet;
         }
 
-        ImmutableSortedDictionary<ulong, UserTraffic>.Builder users = fleet.Traffic.Users.ToBuilder();
+        PagedMap<ulong, UserTraffic>.Editor users = fleet.Traffic.Users.Edit();
         foreach ((ulong number, UserTraffic user) in fleet.Traffic.Users)
         {
-            users[number] = user.Without(node.RaftId);
+            users.Set(number, user.Without(node.RaftId));
         }
 
-        FleetTraffic traffic = fleet.Traffic with { Users = users.ToImmutable(), Servers = fleet.Traffic.Servers.Remove(node.Name) };
+        FleetTraffic traffic = fleet.Traffic with { Users = users.Commit(), Servers = fleet.Traffic.Servers.Remove(node.Name) };
         return Quota.Review(fleet with { Traffic = traffic }, nowUnixMs);
     }
 }

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Users;
@@ -56,9 +55,8 @@ internal static class TrafficCommands
     private static FleetData Count(FleetData fleet, FleetNode node, ServerTraffic server, ReportTraffic report, long nowUnixMs)
     {
         long now = nowUnixMs / TimeSpan.MillisecondsPerHour;
-        ImmutableSortedDictionary<ulong, UserTraffic>.Builder users = fleet.Traffic.Users.ToBuilder();
-        Dictionary<ulong, FleetUser> known = fleet.Users.Users.Values.ToDictionary(user => user.Number);
-        var named = new HashSet<ulong>();
+        Dictionary<ulong, UserTraffic> users = [];
+        Dictionary<ulong, FleetUser> named = [];
         bool activates = CommandKinds.IsAgreed(fleet, Command.KindOneofCase.PatchUser);
         bool isGuarded = FleetTraffic.IsGuarded(fleet);
         foreach (TrafficPart part in report.Parts)
@@ -70,35 +68,31 @@ internal static class TrafficCommands
             for (int i = 0; i < part.Users.Count; i++)
             {
                 number += part.Users[i];
-                if (known.TryGetValue(number, out FleetUser? user))
+                if (named.TryGetValue(number, out FleetUser? user) || fleet.Users.ByNumber.TryGetValue(number, out user))
                 {
                     var passed = new UsageShare(node.RaftId, part.UsersUp[i], part.UsersDown[i]);
-                    UserTraffic counted = users.GetValueOrDefault(number, UserTraffic.None);
+                    UserTraffic counted = users.GetValueOrDefault(number) ?? fleet.Traffic.Users.GetValueOrDefault(number, UserTraffic.None);
                     counted = hour == now ? counted with { SeenUnixMs = nowUnixMs } : counted;
                     users[number] = isGuarded
                         ? Count(counted, user, hour, passed, nowUnixMs)
                         : CountUnguarded(counted, user, hour, passed, nowUnixMs);
-                    named.Add(number);
-                    known[number] = activates && (passed.Up > 0 || passed.Down > 0) ? user.Activated(nowUnixMs) : user;
+                    named[number] = activates && (passed.Up > 0 || passed.Down > 0) ? user.Activated(nowUnixMs) : user;
                 }
             }
         }
 
+        long earlier = report.Continues && UserAdministration.IsEnabled(fleet) ? server.Users : 0;
+        uint online = (uint)Math.Min(earlier + named.Count, fleet.Users.Users.Count);
         FleetTraffic traffic = fleet.Traffic with
         {
-            Users = users.ToImmutable(),
-            Servers = fleet.Traffic.Servers.SetItem(node.Name, server with { Users = (uint)named.Count, SeenUnixMs = nowUnixMs }),
+            Users = fleet.Traffic.Users.SetItems(users),
+            Servers = fleet.Traffic.Servers.SetItem(node.Name, server with { Users = online, SeenUnixMs = nowUnixMs }),
         };
-        KeyValuePair<string, FleetUser>[] judged =
-        [
-            .. named.Select(number => Quota.Judge(known[number], traffic, nowUnixMs))
-                .Where(user => user != fleet.Users.Users[user.Name]).Select(user => KeyValuePair.Create(user.Name, user)),
-        ];
         return fleet with
         {
             Traffic = traffic,
-            Pools = fleet.Pools.Arrived(node.Name, named),
-            Users = judged.Length == 0 ? fleet.Users : fleet.Users with { Users = fleet.Users.Users.SetItems(judged) },
+            Pools = fleet.Pools.Arrived(node.Name, named.Keys),
+            Users = fleet.Users.Set(named.Values.Select(user => Quota.Judge(user, traffic, nowUnixMs))),
         };
 
         History Add(History history, long hour, ulong count) =>

@@ -12,11 +12,29 @@ internal sealed record Usage(long PeriodUnixMs, ulong Up, ulong Down)
     /// <summary>How many servers' shares are kept.</summary>
     public const int MaxShares = 8;
 
+    private readonly byte[] _shares = [];
+
     /// <summary>Before the first byte.</summary>
     public static Usage None { get; } = new(0, 0, 0);
 
     /// <summary>Which servers reported it.</summary>
-    public ImmutableArray<UsageShare> Shares { get; init; } = [];
+    public ImmutableArray<UsageShare> Shares
+    {
+        get
+        {
+            List<UsageShare> shares = [];
+            for (ReadOnlySpan<byte> rest = _shares; !rest.IsEmpty;)
+            {
+                shares.Add(new UsageShare(Varints.Take(ref rest), Varints.Take(ref rest), Varints.Take(ref rest)));
+            }
+
+            return [.. shares];
+        }
+        init => _shares = Varints.Pack([.. value.SelectMany(share => (ulong[])[share.Server, share.Up, share.Down])]);
+    }
+
+    /// <summary>Its part of the state hash.</summary>
+    public ulong Digest => RowDigest.Of(_shares, (ulong)PeriodUnixMs, Up, Down);
 
     /// <summary>
     /// Counts a server's report. One server too many takes over the smallest share (the Space-Saving algorithm), so a server that has

@@ -8,7 +8,10 @@ internal sealed record UserTraffic
     /// <summary>Days that are kept.</summary>
     public const int MostDays = 30;
 
-    private const long OnlineMs = 90_000;
+    /// <summary>For how long after a report a user counts as online.</summary>
+    public const long OnlineMs = 90_000;
+
+    private readonly byte[] _days = [];
 
     /// <summary>Before the first byte.</summary>
     public static UserTraffic None { get; } = new();
@@ -22,8 +25,15 @@ internal sealed record UserTraffic
     /// <summary>That of the period which was counted in before, so that nothing is lost if the time turns out to be wrong.</summary>
     public Usage? Other { get; init; }
 
-    /// <summary>Both together, by day.</summary>
-    public History Days { get; init; } = History.None;
+    /// <summary>Both together, by day. Each read unpacks it.</summary>
+    public History Days
+    {
+        get => History.Unpack(_days);
+        init => _days = value.Pack();
+    }
+
+    /// <summary>Its part of the state hash.</summary>
+    public ulong DigestAs(ulong user) => RowDigest.Of(_days, user, (ulong)SeenUnixMs, Latest.Digest, Other?.Digest ?? 0);
 
     /// <summary>Whether the user is connected and does something.</summary>
     public bool IsOnline(long nowUnixMs) => SeenUnixMs != 0 && Math.Abs(nowUnixMs - SeenUnixMs) < OnlineMs;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Users;
@@ -13,7 +14,12 @@ internal sealed record FleetDevices
     public static FleetDevices None { get; } = new();
 
     /// <summary>The devices, by number of the user and by what is known of the address.</summary>
-    public PagedMap<(ulong User, uint Device), Device> Devices { get; init; } = new();
+    public PagedMap<(ulong User, uint Device), Device> Devices { get; init; } = new(digestOf: (key, device) =>
+        RowDigest.Of(Encoding.UTF8.GetBytes(string.Join(' ', device.Servers)), key.User, key.Device, device.Number));
+
+    /// <summary>The devices as a snapshot holds them.</summary>
+    public IEnumerable<DeviceRecord> Records => Devices.Select(device =>
+        new DeviceRecord { User = device.Key.User, Device = device.Key.Device, Number = device.Value.Number, Servers = { device.Value.Servers } });
 
     /// <summary>The number of the newest one.</summary>
     public ulong Count { get; init; }
@@ -79,10 +85,7 @@ internal sealed record FleetDevices
     public DevicesRecord? ToRecord() => Count == 0 && Refused.IsEmpty ? null : new DevicesRecord
     {
         Count = Count,
-        Devices =
-        {
-            Devices.Select(device => new DeviceRecord { User = device.Key.User, Device = device.Key.Device, Number = device.Value.Number, Servers = { device.Value.Servers } }),
-        },
+        Devices = { Records },
         Refused = { Refused.GroupBy(device => device.User).Select(user => new UserDevices { User = user.Key, Devices = { user.Select(device => device.Device) } }) },
     };
 

@@ -1,7 +1,7 @@
 using System.Globalization;
-using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
+using Google.Protobuf;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Users;
@@ -13,9 +13,6 @@ internal sealed record FleetUsers
     public const string LabelPrefix = "nexaloak-user-";
 
     private const int DigestDigits = 8;
-
-    // Every server that does not vote gets the same, each time that it hears something new.
-    private static readonly ConditionalWeakTable<FleetUsers, FleetUsers> WithoutNames = [];
 
     private readonly UserIndex _names = new(user => [Hash(UserNames.Fold(user.Name))]);
     private readonly UserIndex _credentials = new(user => [.. CredentialsOf(user).Select(Hash)]);
@@ -40,7 +37,7 @@ internal sealed record FleetUsers
             (_names, _credentials, _deadlines) = (_names.After(changes), _credentials.After(changes), _deadlines.After(changes));
             _signed += changes.Count(user => user.After?.HasSignedTokens == true) - changes.Count(user => user.Before?.HasSignedTokens == true);
         }
-    } = new(StringComparer.Ordinal);
+    } = new(StringComparer.Ordinal, (_, user) => RowDigest.Of(user.ToRecord().ToByteArray()));
 
     /// <summary>The users by number.</summary>
     public PagedMap<ulong, FleetUser> ByNumber { get; private init; } = new();
@@ -52,14 +49,7 @@ internal sealed record FleetUsers
     public ulong NumbersGiven { get; init; }
 
     /// <summary>What servers get to know that don't vote: whom to let in, and not who that is.</summary>
-    public FleetUsers Nameless => Users.IsEmpty ? None : WithoutNames.GetValue(this, static users => new FleetUsers
-    {
-        Users = None.Users.AddRange(users.Users.Values.Select(user =>
-        {
-            string number = user.Number.ToString(CultureInfo.InvariantCulture);
-            return KeyValuePair.Create(number, user with { Name = number, Note = "", AddedUnixMs = 0, QuotaBytes = 0, ResetDays = 0, UsedBytes = 0, CountedFromUnixMs = 0 });
-        })),
-    });
+    public FleetUsers Nameless => None.Set(Users.Values.Select(ExitUsers.Anonymize));
 
     /// <summary>Adds or replaces users by name; the same instance if nothing changes. A batch is cheaper than single calls.</summary>
     public FleetUsers Set(params IEnumerable<FleetUser> users) => With(Users.SetItems(users.Select(user => KeyValuePair.Create(user.Name, user))));
@@ -115,17 +105,6 @@ internal sealed record FleetUsers
 
     /// <summary>When <see cref="Served"/> changes next by itself; <see cref="long.MaxValue"/> for never.</summary>
     public long NextChange(long nowUnixMs) => _deadlines.From(nowUnixMs + 1).Select(due => due.Key).FirstOrDefault(long.MaxValue);
-
-    /// <summary>What <see cref="With(UsersChange)"/> needs to make these users of others.</summary>
-    public UsersChange ChangeSince(FleetUsers known) => new()
-    {
-        Saved = { Users.Values.Where(user => known.Users.GetValueOrDefault(user.Name) != user).Select(user => user.ToRecord()) },
-        Removed = { known.Users.Keys.Where(name => !Users.ContainsKey(name)) },
-    };
-
-    /// <summary>These users after a change.</summary>
-    public FleetUsers With(UsersChange change) =>
-        this with { Users = Users.RemoveRange(change.Removed).SetItems(change.Saved.Select(user => KeyValuePair.Create(user.Name, FleetUser.From(user)))) };
 
     /// <summary>What a snapshot holds of it; <c>null</c> for <see cref="None"/>.</summary>
     public UsersRecord? ToRecord() => NumbersGiven == 0 && Users.IsEmpty ? null : new UsersRecord

@@ -22,7 +22,7 @@ public sealed class BackupFileTests
         using var key = ECDiffieHellman.Create(ECCurve.NamedCurves.nistP256);
         byte[] content = new byte[length];
         new Random(length).NextBytes(content);
-        byte[] file = BackupFile.Seal(content, key.ExportSubjectPublicKeyInfo());
+        byte[] file = [.. BackupFile.Seal(content.Chunk(50_000), key.ExportSubjectPublicKeyInfo()).SelectMany(block => block)];
         Assert.That(BackupFile.Open(file, key), Is.EqualTo(content));
 
         const int Step = Piece + 16;
@@ -46,7 +46,7 @@ public sealed class BackupFileTests
     public void A_backup_with_a_changed_byte_is_refused()
     {
         using var key = ECDiffieHellman.Create(ECCurve.NamedCurves.nistP256);
-        byte[] file = BackupFile.Seal("the fleet"u8, key.ExportSubjectPublicKeyInfo());
+        byte[] file = [.. BackupFile.Seal([[.. "the fleet"u8]], key.ExportSubjectPublicKeyInfo()).SelectMany(block => block)];
         for (int i = 0; i < file.Length; i++)
         {
             byte[] changed = [.. file];

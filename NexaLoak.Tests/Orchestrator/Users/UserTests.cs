@@ -57,15 +57,15 @@ public sealed class UserTests
     public void Whoever_knows_the_users_from_before_needs_only_the_change()
     {
         FleetState state = Fleet(new UserRecord { Name = "anna", Id = First }, new UserRecord { Name = "bob", Id = Second });
-        FleetUsers before = state.View.Fleet.Users.Nameless;
+        FleetUsers before = state.View.Fleet.Users;
         Save(state, new UserRecord { Name = "anna", Id = First, IsOff = true });
         state.Send(new Command { RemoveUsers = new RemoveUsers { Names = { "bob" } } });
-        FleetUsers after = state.View.Fleet.Users.Nameless;
+        FleetUsers after = state.View.Fleet.Users;
 
-        UsersChange change = after.ChangeSince(before);
+        UsersChange change = ExitUsers.Changes(before, after, usersPerPart: 2).Single();
 
         Assert.That((change.Saved.Single().IsOff, change.Removed.Single()), Is.EqualTo((true, "2")));
-        Assert.That(before.With(change).Users, Is.EqualTo(after.Users));
+        Assert.That(before.Nameless.Remove(change.Removed).Set(change.Saved.Select(FleetUser.From)).Users, Is.EqualTo(after.Nameless.Users));
         Assert.That(change.ToString(), Does.Not.Contain("anna").And.Not.Contain("bob"));
     }
 

@@ -47,7 +47,7 @@ internal sealed partial class BackupController(
 
         if (_pendingUpload.Length > 0 && plan.Upload is { } place)
         {
-            await UploadAsync(new Uri(place, _pendingUpload), await File.ReadAllBytesAsync(Path.Combine(Folder, _pendingUpload), cancellationToken).ConfigureAwait(false), cancellationToken).ConfigureAwait(false);
+            await UploadAsync(new Uri(place, _pendingUpload), Path.Combine(Folder, _pendingUpload), cancellationToken).ConfigureAwait(false);
             _pendingUpload = "";
         }
     }
@@ -56,8 +56,15 @@ internal sealed partial class BackupController(
     {
         PrivateFile.CreateFolder(Folder);
         string name = maker.NameNow();
-        byte[] backup = maker.Make(plan);
-        PrivateFile.Replace(Path.Combine(Folder, name), backup);
+        int length = 0;
+        PrivateFile.Replace(Path.Combine(Folder, name), content =>
+        {
+            foreach (byte[] block in maker.Make(plan))
+            {
+                content.Write(block);
+                length += block.Length;
+            }
+        });
 
         // The file system uses the system clock, and an earlier backup may be named after a time in the future.
         File.SetLastWriteTimeUtc(Path.Combine(Folder, name), Time.GetUtcNow().UtcDateTime);
@@ -67,7 +74,7 @@ internal sealed partial class BackupController(
             File.Delete(old);
         }
 
-        LogMade(name, backup.Length);
+        LogMade(name, length);
         return name;
     }
 
@@ -76,9 +83,9 @@ internal sealed partial class BackupController(
             .Where(written => written <= Time.GetUtcNow() + Interval).DefaultIfEmpty().Max()
         : default;
 
-    private async Task UploadAsync(Uri place, byte[] backup, CancellationToken cancellationToken)
+    private async Task UploadAsync(Uri place, string file, CancellationToken cancellationToken)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Put, new UriBuilder(place) { UserName = "", Password = "" }.Uri) { Content = new ByteArrayContent(backup) };
+        using var request = new HttpRequestMessage(HttpMethod.Put, new UriBuilder(place) { UserName = "", Password = "" }.Uri) { Content = new StreamContent(File.OpenRead(file)) };
         request.Headers.Authorization = place.UserInfo.Length == 0 ? null
             : new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(Uri.UnescapeDataString(place.UserInfo))));
         using HttpResponseMessage answer = await _http.SendAsync(request, cancellationToken).ConfigureAwait(false);

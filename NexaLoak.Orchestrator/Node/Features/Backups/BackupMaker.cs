@@ -19,8 +19,8 @@ internal sealed class BackupMaker(CommonConfiguration common, NodeDescription se
     /// <summary>Whom the box with the state key is for.</summary>
     public const string Recipient = "backup";
 
-    /// <summary>Makes one.</summary>
-    public byte[] Make(BackupPlan plan)
+    /// <summary>Makes one, in blocks that are created when they are enumerated.</summary>
+    public IEnumerable<byte[]> Make(BackupPlan plan)
     {
         FleetView view = state.View;
         var backup = new FleetBackup
@@ -30,11 +30,11 @@ internal sealed class BackupMaker(CommonConfiguration common, NodeDescription se
             Node = self.Name,
             Version = StatusReader.Version,
             Term = raft.Status.Term,
-            State = FleetSnapshotCodec.Encode(view),
             KeyBox = boxes.BoxFor(Recipient, ByteString.CopyFrom(plan.Key)),
             Configuration = common.For(view.Fleet).ToJsonString(),
         };
-        return BackupFile.Seal(backup.ToByteArray(), plan.Key);
+        IEnumerable<FleetBackup> parts = SnapshotParts.Of(view).Select(part => new FleetBackup { State = part }).Prepend(backup);
+        return BackupFile.Seal(parts.Select(part => part.ToByteArray()), plan.Key);
     }
 
     /// <summary>A name for one that is made now.</summary>

@@ -55,10 +55,19 @@ internal static class BackupOperations
 
     private static IResult CreateBackup(BackupPlan plan, BackupMaker maker) =>
         plan.Key.Length > 0
-            ? Results.Bytes(maker.Make(plan), MediaType, maker.NameNow())
+            ? Results.Stream(Sender(maker.Make(plan)), MediaType, maker.NameNow())
             : throw new OperatorException(
                 "No backup key is set. Create one with 'nexaloak snapshot key', and set it with 'nexaloak snapshot schedule'."
             );
+
+    private static Func<Stream, Task> Sender(IEnumerable<byte[]> backup) =>
+        async body =>
+        {
+            foreach (byte[] block in backup)
+            {
+                await body.WriteAsync(block);
+            }
+        };
 
     private static async Task<BackupScheduleResponse> SetScheduleAsync(ContentRequest request, RequestContext context)
     {

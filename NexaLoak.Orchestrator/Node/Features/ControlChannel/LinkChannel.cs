@@ -11,6 +11,9 @@ namespace NexaLoak.Orchestrator.Features.ControlChannel;
 /// <summary>Makes the way to one voter's fleet port.</summary>
 internal static class LinkChannel
 {
+    // The answer to a bootstrap request holds all users.
+    private const int MaxMessageBytes = 64 << 20;
+
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
     /// <summary>Opens a channel; nothing is sent yet.</summary>
@@ -39,7 +42,7 @@ internal static class LinkChannel
         };
 
         // The server name of the handshake comes from here; the connection is made elsewhere.
-        return GrpcChannel.ForAddress($"https://{name}", new GrpcChannelOptions { HttpHandler = handler, DisposeHttpClient = true });
+        return GrpcChannel.ForAddress($"https://{name}", new GrpcChannelOptions { HttpHandler = handler, DisposeHttpClient = true, MaxReceiveMessageSize = MaxMessageBytes });
     }
 
     /// <summary>Why a call failed. gRPC's own text names the TLS server name and port 443, which is not the voter's address.</summary>

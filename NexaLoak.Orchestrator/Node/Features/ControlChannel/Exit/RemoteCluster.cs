@@ -22,9 +22,9 @@ internal sealed class RemoteCluster(ulong raftId, FleetState state, VoterList vo
 
     private readonly Lock _gate = new();
     private readonly TaskCompletionSource _completion = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly ReceivedUsers _users = new();
     private VoterSession? _main;
     private VpnRecord? _document;
-    private FleetUsers _users = FleetUsers.None;
     private SessionNews _news = new();
     private ulong _count;
     private bool _hasExtract;
@@ -139,7 +139,7 @@ internal sealed class RemoteCluster(ulong raftId, FleetState state, VoterList vo
             _isBootstrapped = true;
             _news = new SessionNews { DomainTls = news.DomainTls, RealityKey = news.RealityKey };
             news.Extract.AppliedIndex = ++_count;
-            state.Show(news.Extract, FleetUsers.From(news.Extract.Users));
+            state.Show(news.Extract, new ReceivedUsers().Take(news, FleetUsers.None));
             return true;
         }
     }
@@ -164,6 +164,7 @@ internal sealed class RemoteCluster(ulong raftId, FleetState state, VoterList vo
             if (_main == session)
             {
                 (_main, _hasExtract) = (null, false);
+                _users.Clear();
             }
         }
     }
@@ -180,6 +181,7 @@ internal sealed class RemoteCluster(ulong raftId, FleetState state, VoterList vo
             }
 
             _heard = time.GetTimestamp();
+            users = _users.Take(news, state.View.Fleet.Users);
             if (news.Extract is null)
             {
                 return;
@@ -188,10 +190,6 @@ internal sealed class RemoteCluster(ulong raftId, FleetState state, VoterList vo
             // A new session begins with the document, so that none is kept from another voter.
             _document = news.KeepsDocument ? _document : news.Extract.Vpn;
             news.Extract.Vpn = _document;
-
-            // Each time the same ones, as long as nothing about them changes: whoever follows them sees that at once.
-            _users = news.Extract.Users is { } all ? FleetUsers.From(all) : news.Users is { } change ? _users.With(change) : _users;
-            users = _users;
             news.Extract.AppliedIndex = ++_count;
             _news = news;
         }

@@ -73,7 +73,7 @@ internal sealed class VoterSession(RemoteCluster cluster, RecentLog log, TimePro
     {
         while (true)
         {
-            var next = new SessionReport { WantsExtract = cluster.TryChoose(this) };
+            var next = new SessionReport { WantsExtract = cluster.TryChoose(this), TakesUserParts = true };
             if (_reports.Reader.TryRead(out Command? report))
             {
                 next.Report = report;

@@ -13,6 +13,9 @@ namespace NexaLoak.Orchestrator.Features.ControlChannel.Voter;
 /// <summary>Finds what one server has not heard yet. The document of the VPN services and their users, by far the largest parts, go out only when they have changed.</summary>
 internal sealed class ExtractFeed(string server, IRaft raft, IDomainCertificate certificate, IRealityKey reality)
 {
+    // Small enough to cross a slow link before the exit node takes its voter for lost.
+    private const int UsersPerPart = 500;
+
     private ulong? _seen;
     private ulong _term;
     private byte[] _sent = [];
@@ -20,7 +23,42 @@ internal sealed class ExtractFeed(string server, IRaft raft, IDomainCertificate 
     private FleetUsers? _users;
 
     /// <summary>The next message; <c>null</c> when there is nothing new.</summary>
-    public SessionNews? Next(FleetView view)
+    public SessionNews? Next(FleetView view) => Next(view, takesParts: false).SingleOrDefault();
+
+    /// <summary>The next messages. For a server that takes parts, none of them is large, however many users have changed.</summary>
+    public IEnumerable<SessionNews> Next(FleetView view, bool takesParts)
+    {
+        FleetUsers? known = _users;
+        if (WithoutUsers(view) is not { } news)
+        {
+            yield break;
+        }
+
+        UsersChange? last = null;
+        foreach (UsersChange part in ExitUsers.Changes(known ?? FleetUsers.None, view.Fleet.Users, takesParts ? UsersPerPart : int.MaxValue))
+        {
+            if (last is not null)
+            {
+                yield return new SessionNews { UsersPart = last };
+            }
+
+            last = part;
+        }
+
+        if (known is null)
+        {
+            // A new session begins with all of them, like with the document.
+            news.Extract.Users = new UsersRecord { Users = { last?.Saved ?? [] } };
+        }
+        else
+        {
+            news.Users = last;
+        }
+
+        yield return news;
+    }
+
+    private SessionNews? WithoutUsers(FleetView view)
     {
         RaftStatus status = raft.Status;
         if (_seen == view.AppliedIndex && _term == status.Term)
@@ -30,14 +68,14 @@ internal sealed class ExtractFeed(string server, IRaft raft, IDomainCertificate 
 
         (_seen, _term) = (view.AppliedIndex, status.Term);
         FleetData fleet = view.Fleet;
-        FleetData extract = Extract.For(fleet, server);
+        FleetData extract = Extract.For(fleet with { Users = FleetUsers.None }, server);
         FleetNode self = fleet.Nodes[server];
 
         // A seized server keeps its session until it is forgotten, and must not learn the secrets that replace its own.
         bool isSeized = SeizedTraffic.IsSeized(fleet, self);
         var news = new SessionNews
         {
-            Extract = FleetSnapshotCodec.Encode(new FleetView(0, extract with { Vpn = VpnDocument.None, Users = FleetUsers.None })),
+            Extract = FleetSnapshotCodec.Encode(new FleetView(0, extract with { Vpn = VpnDocument.None })),
             KeepsDocument = true,
             Leader = status.Leader.Value,
             Term = status.Term,
@@ -49,27 +87,16 @@ internal sealed class ExtractFeed(string server, IRaft raft, IDomainCertificate 
             .Select(node => new VoterPlace { Name = node.Name, RaftId = node.RaftId, FleetAddress = node.Profile.FleetAddress }));
         byte[] bytes = news.ToByteArray();
         bool isNewDocument = _document != extract.Vpn;
-        FleetUsers? users = _users;
-        if (!isNewDocument && users == extract.Users && _sent.AsSpan().SequenceEqual(bytes))
+        if (!isNewDocument && _users == fleet.Users && _sent.AsSpan().SequenceEqual(bytes))
         {
             return null;
         }
 
-        (_sent, _document, _users) = (bytes, extract.Vpn, extract.Users);
+        (_sent, _document, _users) = (bytes, extract.Vpn, fleet.Users);
         if (isNewDocument)
         {
             news.KeepsDocument = false;
             news.Extract.Vpn = extract.Vpn.ToRecord();
-        }
-
-        if (users is null)
-        {
-            // A new session begins with all of them, like with the document.
-            news.Extract.Users = extract.Users.ToRecord() ?? new UsersRecord();
-        }
-        else if (users != extract.Users)
-        {
-            news.Users = extract.Users.ChangeSince(users);
         }
 
         return news;

@@ -80,6 +80,7 @@ internal sealed class SessionHost(
 
             contacts.Hear(node.RaftId);
             SessionReport report = reports.Current;
+            wish.TakesUserParts |= report.TakesUserParts;
             wish.IsExtract |= report.WantsExtract;
             if (report.Log is { } log)
             {
@@ -109,13 +110,12 @@ internal sealed class SessionHost(
                 throw Stranger();
             }
 
-            SessionNews? next = wish.IsExtract ? feed.Next(view) : null;
+            IEnumerable<SessionNews> messages = wish.IsExtract ? feed.Next(view, wish.TakesUserParts) : [];
             bool wantsLog = logs.IsWanted(server);
-            if (next is not null || wantsLog || time.GetElapsedTime(beat) >= Beat)
+            foreach (SessionNews next in wantsLog || time.GetElapsedTime(beat) >= Beat ? messages.DefaultIfEmpty(new SessionNews()) : messages)
             {
                 beat = time.GetTimestamp();
-                next ??= new SessionNews();
-                next.WantsLog = wantsLog;
+                (next.WantsLog, wantsLog) = (wantsLog, false);
                 await news.WriteAsync(next, end);
             }
 
@@ -144,5 +144,6 @@ internal sealed class SessionHost(
     private sealed class Wish
     {
         public volatile bool IsExtract;
+        public volatile bool TakesUserParts;
     }
 }
