@@ -1,5 +1,4 @@
 using System.Collections;
-using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.InteropServices;
 
@@ -57,9 +56,6 @@ internal sealed partial class PagedMap<TKey, TValue> : IReadOnlyDictionary<TKey,
     /// <inheritdoc/>
     public TValue this[TKey key] => TryGetValue(key, out TValue? value) ? value : throw new KeyNotFoundException($"There is no key {key}.");
 
-    public static implicit operator ImmutableSortedDictionary<TKey, TValue>(PagedMap<TKey, TValue> map) => map.ToImmutableSortedDictionary(map._order); // SHIM
-    public static implicit operator PagedMap<TKey, TValue>(ImmutableSortedDictionary<TKey, TValue> map) => new PagedMap<TKey, TValue>(map.KeyComparer).SetItems(map); // SHIM
-    public ImmutableSortedDictionary<TKey, TValue>.Builder ToBuilder() => this.ToImmutableSortedDictionary(_order).ToBuilder(); // SHIM
     /// <inheritdoc/>
     public bool ContainsKey(TKey key) => Locate(_pages, key).Slot >= 0;
 

@@ -77,19 +77,31 @@ internal sealed record FleetUsers
         _deadlines.From(afterUnixMs + 1).TakeWhile(due => due.Key <= untilUnixMs).Select(due => due.User).Distinct().Select(user => ByNumber[user]);
 
     /// <summary>Whom the services let in, by the names that the engines know them by. Another UUID has another name, and so have other groups.</summary>
-    public IReadOnlyDictionary<string, ServedUser> Served(long nowUnixMs)
+    public IReadOnlyDictionary<string, ServedUser> Served(long nowUnixMs) => EnumerateServed(nowUnixMs).ToDictionary(StringComparer.Ordinal);
+
+    /// <summary>The same, one by one.</summary>
+    public IEnumerable<KeyValuePair<string, ServedUser>> EnumerateServed(long nowUnixMs) => Users.Values.SelectMany(user => ServedAs(user, nowUnixMs));
+
+    /// <summary>How <see cref="Served"/> differs from that of another version and time. A label that has gone has no user.</summary>
+    public IEnumerable<(string Label, ServedUser? Added)> AccessChangesSince(FleetUsers known, long knownUnixMs, long nowUnixMs)
     {
-        var served = new Dictionary<string, ServedUser>(StringComparer.Ordinal);
-        foreach (FleetUser user in Users.Values.Where(user => user.IsServed(nowUnixMs)))
+        IEnumerable<ulong> due = DueBetween(Math.Min(knownUnixMs, nowUnixMs), Math.Max(knownUnixMs, nowUnixMs)).Select(user => user.Number);
+        foreach (ulong number in ByNumber.ChangesSince(known.ByNumber).Select(user => user.Key).Union(due))
         {
-            served[LabelOf(user, user.Id)] = new ServedUser(user.Id, user);
-            if (nowUnixMs < user.LastIdUntilUnixMs)
+            var before = ServedAs(known.ByNumber.GetValueOrDefault(number), knownUnixMs).Select(served => served.Key).ToList();
+            foreach ((string label, ServedUser served) in ServedAs(ByNumber.GetValueOrDefault(number), nowUnixMs))
             {
-                served[LabelOf(user, user.LastId)] = new ServedUser(user.LastId, user);
+                if (!before.Remove(label))
+                {
+                    yield return (label, served);
+                }
+            }
+
+            foreach (string label in before)
+            {
+                yield return (label, null);
             }
         }
-
-        return served;
     }
 
     /// <summary>The number of the user whom the engines know by a name; 0 for somebody else's user.</summary>
@@ -137,6 +149,15 @@ internal sealed record FleetUsers
     }
 
     private FleetUsers With(PagedMap<string, FleetUser> users) => users == Users ? this : this with { Users = users };
+
+    private static KeyValuePair<string, ServedUser>[] ServedAs(FleetUser? user, long nowUnixMs)
+    {
+        return user?.IsServed(nowUnixMs) != true ? []
+            : nowUnixMs < user.LastIdUntilUnixMs && user.LastId != user.Id ? [Entry(user, user.Id), Entry(user, user.LastId)]
+            : [Entry(user, user.Id)];
+
+        static KeyValuePair<string, ServedUser> Entry(FleetUser user, string id) => new(LabelOf(user, id), new ServedUser(id, user));
+    }
 
     private static string LabelOf(FleetUser user, string id) =>
         string.Create(CultureInfo.InvariantCulture, $"{LabelPrefix}{user.Number}-{Convert.ToHexStringLower(SHA256.HashData(Encoding.ASCII.GetBytes(id + user.Groups)))[..DigestDigits]}");

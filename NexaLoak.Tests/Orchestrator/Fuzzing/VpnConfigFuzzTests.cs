@@ -144,7 +144,7 @@ public sealed class VpnConfigFuzzTests
     private static void UseEngineConfig(string config, EngineKind kind)
     {
         _ = JsonElement.Parse(config);
-        _ = (UserLists.LabelsIn(config), PrivateValues.Hide("a message", config), ChildConnections.ReadPorts(config));
+        _ = (UserLists.LabelsIn(config.Split('\n')).ToList(), PrivateValues.Hide("a message", config), ChildConnections.ReadPorts(config));
         JsonObject root = UserLists.Read(config);
         _ = GateFallback.Read(root).Select(decoy => decoy.EndPoint).ToList();
         bool isXray = kind is EngineKind.Xray;

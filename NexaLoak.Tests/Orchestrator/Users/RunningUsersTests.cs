@@ -45,10 +45,10 @@ public sealed class RunningUsersTests
         var running = new RunningUsers(settings, site, host, engine, sessions, clock, NullLogger<RunningUsers>.Instance);
 
         await running.FollowAsync(users, CancellationToken.None);
-        Assert.That(UserLists.LabelsIn(await File.ReadAllTextAsync(host.File)), Is.Empty);
+        Assert.That(UserLists.LabelsIn(await File.ReadAllLinesAsync(host.File)).ToList(), Is.Empty);
 
         clock.Skew = TimeSpan.Zero;
         await running.FollowAsync(users, CancellationToken.None);
-        Assert.That(UserLists.LabelsIn(await File.ReadAllTextAsync(host.File)), Has.Count.EqualTo(1));
+        Assert.That(UserLists.LabelsIn(await File.ReadAllLinesAsync(host.File)).ToList(), Has.Count.EqualTo(1));
     }
 }

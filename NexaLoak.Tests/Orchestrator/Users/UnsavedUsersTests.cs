@@ -71,7 +71,7 @@ public sealed class UnsavedUsersTests
 
         host.OnConfigure = _ => { };
         await running.FollowAsync(first, CancellationToken.None);
-        Assert.That(UserLists.LabelsIn(await File.ReadAllTextAsync(host.File)), Is.EquivalentTo(first.Served(0).Keys));
+        Assert.That(UserLists.LabelsIn(await File.ReadAllLinesAsync(host.File)).ToList(), Is.EquivalentTo(first.Served(0).Keys));
 
         async Task<bool> FollowAsync(FleetUsers users, bool expected)
         {

@@ -30,7 +30,7 @@ public sealed class UserListTests
         JsonNode written = JsonNode.Parse(text)!;
         Assert.That(Clients(written, 0), Is.EqualTo(["a 1 ", "b  ", "own  "]));
         Assert.That(Clients(written, 1), Is.EqualTo(["a  x\"y"]));
-        Assert.That(UserLists.LabelsIn(text), Is.EquivalentTo(Users.Served(0).Keys));
+        Assert.That(UserLists.LabelsIn(text.Split('\n')).Distinct(), Is.EquivalentTo(Users.Served(0).Keys));
     }
 
     [Test]

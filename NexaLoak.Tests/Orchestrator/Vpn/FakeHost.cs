@@ -1,3 +1,4 @@
+using System.Text;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 
 namespace NexaLoak.Tests.Orchestrator.Vpn;
@@ -28,8 +29,11 @@ internal sealed class FakeHost(string folder) : IServiceHost
     /// <summary>Called with each configuration, after it was written.</summary>
     public Action<string> OnConfigure { get; set; } = _ => { };
 
-    public async Task ConfigureAsync(string configuration, CancellationToken cancellationToken)
+    public async Task ConfigureAsync(Action<Stream> write, CancellationToken cancellationToken)
     {
+        using var content = new MemoryStream();
+        write(content);
+        string configuration = Encoding.UTF8.GetString(content.ToArray());
         await System.IO.File.WriteAllTextAsync(File, configuration, cancellationToken);
         OnConfigure(configuration);
     }

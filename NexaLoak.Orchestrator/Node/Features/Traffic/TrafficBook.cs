@@ -17,6 +17,9 @@ internal sealed class TrafficBook
     private ulong _number;
     private ReportTraffic? _sent;
 
+    // Whether all that is open is the rest of an hour that did not fit into the last report.
+    private bool _isRest;
+
     /// <param name="saved">What was saved last; empty for a new book.</param>
     /// <param name="epoch">Number of a new book: greater than that of any before.</param>
     /// <param name="save">Saves all of it, so that the next run finds either this or what was there before.</param>
@@ -44,6 +47,7 @@ internal sealed class TrafficBook
 
         lock (_gate)
         {
+            _isRest = false;
             TrafficHour open = HourOf(hour);
             foreach ((ulong user, ulong up, ulong down) in passed)
             {
@@ -81,7 +85,8 @@ internal sealed class TrafficBook
 
             if (_sent is null && _open.Count > 0)
             {
-                _sent = Renumber(new ReportTraffic { Parts = { Take() } });
+                _sent = Renumber(new ReportTraffic { Continues = _isRest, Parts = { Take() } });
+                _isRest = _open.Count == 1 && _open.ContainsKey(_sent.Parts[^1].Hour);
                 Save();
             }
 
@@ -114,7 +119,6 @@ internal sealed class TrafficBook
 
     private void Save()
     {
-        int room = int.MaxValue;
-        _save(new TrafficBookRecord { Epoch = _epoch, Number = _number, Sent = _sent, Open = { _open.Select(hour => hour.Value.Copy().Take(hour.Key, ref room)) } }.ToByteArray());
+        _save(new TrafficBookRecord { Epoch = _epoch, Number = _number, Sent = _sent, Open = { _open.Select(hour => hour.Value.ToPart(hour.Key, int.MaxValue)) } }.ToByteArray());
     }
 }

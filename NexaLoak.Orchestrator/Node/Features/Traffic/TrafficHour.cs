@@ -5,7 +5,7 @@ namespace NexaLoak.Orchestrator.Features.Traffic;
 /// <summary>What has passed through this server in one hour.</summary>
 internal sealed class TrafficHour
 {
-    private readonly SortedDictionary<ulong, (ulong Up, ulong Down)> _users = [];
+    private readonly Dictionary<ulong, (ulong Up, ulong Down)> _users = [];
     private ulong _up;
     private ulong _down;
 
@@ -39,31 +39,33 @@ internal sealed class TrafficHour
     /// <summary>Takes out as many users as there is room for, and the sums with the first of them.</summary>
     public TrafficPart Take(uint hour, ref int room)
     {
-        var part = new TrafficPart { Hour = hour, Up = _up, Down = _down };
+        TrafficPart part = ToPart(hour, room);
         (_up, _down) = (0, 0);
-        ulong last = 0;
-        foreach ((ulong user, (ulong up, ulong down)) in _users.Take(room).ToList())
+        ulong user = 0;
+        foreach (ulong step in part.Users)
         {
-            part.Users.Add(user - last);
-            part.UsersUp.Add(up);
-            part.UsersDown.Add(down);
-            last = user;
-            _users.Remove(user);
+            _users.Remove(user += step);
         }
 
         room -= part.Users.Count;
         return part;
     }
 
-    /// <summary>The same once more.</summary>
-    public TrafficHour Copy()
+    /// <summary>The sums, and the users with the lowest numbers.</summary>
+    public TrafficPart ToPart(uint hour, int maxUsers)
     {
-        var copy = new TrafficHour { _up = _up, _down = _down };
-        foreach ((ulong user, (ulong, ulong) passed) in _users)
+        var part = new TrafficPart { Hour = hour, Up = _up, Down = _down };
+        ulong[] users = [.. _users.Keys];
+        Array.Sort(users);
+        ulong last = 0;
+        foreach (ulong user in users.Take(maxUsers))
         {
-            copy._users[user] = passed;
+            part.Users.Add(user - last);
+            part.UsersUp.Add(_users[user].Up);
+            part.UsersDown.Add(_users[user].Down);
+            last = user;
         }
 
-        return copy;
+        return part;
     }
 }

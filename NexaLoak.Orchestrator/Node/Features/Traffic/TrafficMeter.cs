@@ -2,7 +2,6 @@ using Google.Protobuf;
 using Grpc.Core;
 using Grpc.Net.Client;
 using NexaLoak.Orchestrator.Features.Vpn;
-using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.Traffic;
@@ -11,14 +10,18 @@ namespace NexaLoak.Orchestrator.Features.Traffic;
 internal sealed class TrafficMeter(VpnSite site, TrafficBook book, TimeProvider time) : IDisposable
 {
     private const string Users = "user>>>";
-    private const string Up = "uplink";
+    private const string Service = "v2ray.core.app.stats.command.StatsService";
+    private const int ManyCounters = 20_000;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
     private readonly SemaphoreSlim _turn = new(1);
 
     // Null until an engine of this process is to be read: what one that an earlier process left behind has counted, that process has read.
-    private Dictionary<string, long>? _last;
+    private EngineCounters? _last;
     private Func<ByteString, Task>? _saveReading;
+
+    /// <summary>Whether the engine has so many counters that they should be read less often.</summary>
+    public bool HasManyCounters => _last?.Count > ManyCounters;
 
     /// <summary>The last engine has ended, and the next one is about to start.</summary>
     public Task BeginAsync() => ResumeAsync(ByteString.Empty, saveReading: null);
@@ -28,7 +31,7 @@ internal sealed class TrafficMeter(VpnSite site, TrafficBook book, TimeProvider 
     /// <param name="saveReading">Stores a reading for as long as the engine runs.</param>
     public async Task ResumeAsync(ByteString reading, Func<ByteString, Task>? saveReading)
     {
-        Dictionary<string, long> last = Index(QueryStatsResponse.Parser.ParseFrom(reading));
+        var last = new EngineCounters(reading);
         await _turn.WaitAsync();
         (_last, _saveReading) = (last, saveReading);
         _turn.Release();
@@ -44,15 +47,12 @@ internal sealed class TrafficMeter(VpnSite site, TrafficBook book, TimeProvider 
     /// <inheritdoc/>
     public void Dispose() => _turn.Dispose();
 
-    private static Dictionary<string, long> Index(QueryStatsResponse reading) =>
-        reading.Stat.ToDictionary(count => count.Name, count => count.Value, StringComparer.Ordinal);
-
     private async Task<bool> ReadAsync(IAsyncDisposable? ending, CancellationToken cancellationToken)
     {
         await _turn.WaitAsync(cancellationToken);
         try
         {
-            QueryStatsResponse? answer;
+            EngineCounters.Reading? answer;
             await using (ending)
             {
                 answer = await AskAsync(cancellationToken);
@@ -64,13 +64,14 @@ internal sealed class TrafficMeter(VpnSite site, TrafficBook book, TimeProvider 
             }
 
             // Before the book: a crash between the two then loses one reading, and never charges users twice for it.
-            Dictionary<string, long> last = _last;
-            if (ending is null && _saveReading is { } save && answer.Stat.Any(count => count.Value != last.GetValueOrDefault(count.Name)))
+            if (ending is null && _saveReading is { } save && answer.Changed.Count > 0)
             {
-                await save(answer.ToByteString());
+                await save(_last.Save(answer));
             }
 
-            Take(answer, last);
+            // If the book can't be saved, it knows this all the same.
+            _last.Advance(answer);
+            book.Add((uint)(time.GetUtcNow().ToUnixTimeMilliseconds() / TimeSpan.MillisecondsPerHour), answer.Passed);
             return true;
         }
         finally
@@ -79,21 +80,29 @@ internal sealed class TrafficMeter(VpnSite site, TrafficBook book, TimeProvider 
         }
     }
 
-    private async Task<QueryStatsResponse?> AskAsync(CancellationToken cancellationToken)
+    private async Task<EngineCounters.Reading?> AskAsync(CancellationToken cancellationToken)
     {
-        if (site.UsersSocket.Length == 0 || !File.Exists(site.UsersSocket))
+        if (_last is not { } last || site.UsersSocket.Length == 0 || !File.Exists(site.UsersSocket))
         {
             return null;
         }
 
-        using var patience = new CancellationTokenSource(Patience, time);
+        using var patience = new CancellationTokenSource(Patience * (1 + (last.Count / ManyCounters)), time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
         try
         {
             using GrpcChannel channel = GrpcChannel.ForAddress(
                 "http://engine", new GrpcChannelOptions { HttpHandler = LocalSocket.HandlerFor(site.UsersSocket), DisposeHttpClient = true, MaxReceiveMessageSize = null });
-            return await new StatsService.StatsServiceClient(channel)
-                .QueryStatsAsync(new QueryStatsRequest { Pattern = Users }, cancellationToken: either.Token);
+            var query = new Method<QueryStatsRequest, EngineCounters.Reading>(
+                MethodType.Unary,
+                Service,
+                "QueryStats",
+                Marshallers.Create(request => request.ToByteArray(), QueryStatsRequest.Parser.ParseFrom),
+                new Marshaller<EngineCounters.Reading>(
+                    (_, _) => throw new NotSupportedException("A client sends no responses."),
+                    response => last.Compare(response.PayloadAsReadOnlySequence())));
+            return await channel.CreateCallInvoker()
+                .AsyncUnaryCall(query, host: null, new CallOptions(cancellationToken: either.Token), new QueryStatsRequest { Pattern = Users });
         }
         catch (RpcException)
         {
@@ -102,26 +111,5 @@ internal sealed class TrafficMeter(VpnSite site, TrafficBook book, TimeProvider 
             // It is just starting or ending, or has no such service: an operator's document may leave nobody in whom the fleet knows.
             return null;
         }
-    }
-
-    private void Take(QueryStatsResponse answer, Dictionary<string, long> last)
-    {
-        var passed = new Dictionary<ulong, (ulong Up, ulong Down)>();
-        foreach (EngineCount count in answer.Stat)
-        {
-            long more = count.Value - last.GetValueOrDefault(count.Name);
-
-            // user>>>NAME>>>traffic>>>uplink
-            if (more > 0 && count.Name.Split(">>>") is [_, var label, _, var direction])
-            {
-                ulong user = FleetUsers.NumberIn(label);
-                (ulong up, ulong down) = passed.GetValueOrDefault(user);
-                passed[user] = direction == Up ? (up + (ulong)more, down) : (up, down + (ulong)more);
-            }
-        }
-
-        // If the book can't be saved, it knows this all the same.
-        _last = Index(answer);
-        book.Add((uint)(time.GetUtcNow().ToUnixTimeMilliseconds() / TimeSpan.MillisecondsPerHour), [.. passed.Select(user => (user.Key, user.Value.Up, user.Value.Down))]);
     }
 }

@@ -30,15 +30,41 @@ internal sealed class TrafficReporter(
     /// <inheritdoc/>
     protected override async Task ReconcileAsync(CancellationToken cancellationToken)
     {
-        // If saving fails, the counts stay in memory and are saved with the next reading.
-        await meter.ReadAsync(cancellationToken);
-        FleetData fleet = state.View.Fleet;
         _readingsToWait = Math.Max(_readingsToWait - 1, 0);
-        if (_readingsToWait == 0 && raft.Status.IsReady && CommandKinds.IsAgreed(fleet, Command.KindOneofCase.ReportTraffic)
-            && book.Next(fleet.Traffic.Servers.GetValueOrDefault(site.Node, ServerTraffic.None)) is { } report
-            && proposer.TryForward(new Command { ReportTraffic = report }))
+        if (_readingsToWait == 0 || !meter.HasManyCounters)
+        {
+            // If saving fails, the counts stay in memory and are saved with the next reading.
+            await meter.ReadAsync(cancellationToken);
+        }
+
+        bool isDue = _readingsToWait == 0 && raft.Status.IsReady && CommandKinds.IsAgreed(state.View.Fleet, Command.KindOneofCase.ReportTraffic);
+        while (isDue && book.Next(Counted(state.View)) is { } report && proposer.TryForward(new Command { ReportTraffic = report }))
         {
             _readingsToWait = ReadingsPerReport;
+
+            // The users that a full report leaves out would otherwise wait for as long as the others stay online.
+            isDue = report.Parts.Sum(part => part.Users.Count) == TrafficCommands.MostUsers && await IsCountedAsync(report, cancellationToken);
+        }
+    }
+
+    private ServerTraffic Counted(FleetView view) => view.Fleet.Traffic.Servers.GetValueOrDefault(site.Node, ServerTraffic.None);
+
+    private async Task<bool> IsCountedAsync(ReportTraffic report, CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(Interval, Time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            for (FleetView view = state.View; Counted(view).IsNew(report.Epoch, report.Number);)
+            {
+                view = await state.WaitForChangeAsync(view.AppliedIndex, either.Token);
+            }
+
+            return true;
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return false;
         }
     }
 }

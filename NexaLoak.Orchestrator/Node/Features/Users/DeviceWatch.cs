@@ -16,8 +16,8 @@ internal sealed class DeviceWatch(
     private static readonly TimeSpan Anew = TimeSpan.FromMinutes(5);
 
     private readonly Dictionary<ulong, HashSet<uint>> _told = [];
-    private FleetUsers? _users;
-    private HashSet<ulong> _watched = [];
+    private readonly HashSet<ulong> _watched = [];
+    private FleetUsers _users = FleetUsers.None;
     private long? _fullReportAt;
     private bool _hasCaughtUp;
 
@@ -32,11 +32,12 @@ internal sealed class DeviceWatch(
         // A node that replays its log would disconnect devices that were refused long ago.
         _hasCaughtUp |= raft.Status.IsReady;
         FleetData fleet = state.View.Fleet;
-        if (!ReferenceEquals(_users, fleet.Users))
+        foreach ((ulong number, _, FleetUser? user) in fleet.Users.ByNumber.ChangesSince(_users.ByNumber))
         {
-            (_users, _watched) = (fleet.Users, [.. fleet.Users.Users.Values.Where(user => user.IsWatched).Select(user => user.Number)]);
+            _ = user is { IsWatched: true } ? _watched.Add(number) : _watched.Remove(number);
         }
 
+        _users = fleet.Users;
         IReadOnlyDictionary<ulong, HashSet<uint>> present = _watched.Count == 0 ? new Dictionary<ulong, HashSet<uint>>() : sessions.DevicesOf(_watched);
         bool isAnew = _fullReportAt is not { } last || Time.GetElapsedTime(last) >= Anew;
         if (isAnew)

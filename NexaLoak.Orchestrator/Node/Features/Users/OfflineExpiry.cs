@@ -32,7 +32,7 @@ internal sealed class OfflineExpiry(IServiceHost host, RunningUsers running, IRa
         }
 
         IEnumerable<string> absent = served.Where(one => !labels.Contains(one.Key)).Select(one => one.Value.User.Name);
-        return users with { Users = users.Users.RemoveRange(absent) };
+        return users.Remove(absent);
     }
 
     /// <summary>Works until the node has caught up with the fleet. Nothing else may change the engine's configuration meanwhile.</summary>
@@ -53,7 +53,7 @@ internal sealed class OfflineExpiry(IServiceHost host, RunningUsers running, IRa
                 continue;
             }
 
-            if (Remaining(users, UserLists.LabelsIn(await File.ReadAllTextAsync(host.File, cancellationToken)), now) is { } remaining)
+            if (Remaining(users, UserLists.LabelsIn(File.ReadLines(host.File)).ToHashSet(), now) is { } remaining)
             {
                 // The next pass checks the result, and so repeats a change that failed.
                 await running.FollowAsync(remaining, cancellationToken);

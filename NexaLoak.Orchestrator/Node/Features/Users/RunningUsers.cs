@@ -20,6 +20,8 @@ internal sealed partial class RunningUsers(VpnSettings settings, VpnSite site, I
     private FleetUsers? _done;
     private long _doneAtUnixMs;
     private long _doneUntilUnixMs;
+    private (DateTime Written, long Length) _file;
+    private JsonObject _root = [];
     private string _told = "";
 
     /// <summary>The service runs by another configuration.</summary>
@@ -37,15 +39,22 @@ internal sealed partial class RunningUsers(VpnSettings settings, VpnSite site, I
 
         try
         {
-            string configuration = await File.ReadAllTextAsync(host.File, stopping);
-            IReadOnlyDictionary<string, ServedUser> served = users.Served(now);
-            JsonObject root = UserLists.Read(configuration);
-            UserChange[] changes = Compare(UserSeat.In(root), UserLists.LabelsIn(configuration), served);
+            // After a failure, or a change of the file by anything else, only the file tells whom the engine has.
+            FleetUsers? known = _file == FileVersion() ? _done : null;
+            _done = null;
+            _root = known is null ? UserLists.Read(UserLists.ReadFile(host.File)) : _root;
+            UserSeat[][] inbounds = [.. UserSeat.In(_root).GroupBy(seat => seat.Inbound).Select(inbound => inbound.ToArray())];
+            UserChange[] changes =
+            [
+                .. (known is null ? CompareWithFile(users, now) : users.AccessChangesSince(known, _doneAtUnixMs, now))
+                    .SelectMany(user => user.Added is null ? Removals(inbounds, user.Label) : Additions(inbounds, user.Label, user.Added)),
+            ];
             if (changes.Length > 0)
             {
-                await ChangeAsync(settings.EngineOf(root), changes, UserLists.Write(root, served), stopping);
+                await ChangeAsync(settings.EngineOf(_root), changes, file => UserLists.Write(file, _root, users.EnumerateServed(now)), stopping);
             }
 
+            _file = FileVersion();
             (_done, _doneAtUnixMs, _doneUntilUnixMs) = (users, now, users.NextChange(now));
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or JsonException or InvalidOperationException or OperatorException)
@@ -59,26 +68,35 @@ internal sealed partial class RunningUsers(VpnSettings settings, VpnSite site, I
         }
     }
 
-    private UserChange[] Compare(
-        IReadOnlyList<UserSeat> seats, IReadOnlySet<string> present, IReadOnlyDictionary<string, ServedUser> served)
+    private static IEnumerable<UserChange> Removals(UserSeat[][] inbounds, string label) =>
+        inbounds.Select(inbound => new UserChange(inbound[0].Inbound, label, "", Seat: null));
+
+    private static IEnumerable<UserChange> Additions(UserSeat[][] inbounds, string label, ServedUser user) =>
+        from inbound in inbounds
+        let seat = inbound.FirstOrDefault(seat => user.User.IsIn(seat.Group))
+        where seat is not null
+        select new UserChange(seat.Inbound, label, user.Id, seat);
+
+    private (DateTime, long) FileVersion() => (File.GetLastWriteTimeUtc(host.File), new FileInfo(host.File).Length);
+
+    private IEnumerable<(string Label, ServedUser? Added)> CompareWithFile(FleetUsers users, long nowUnixMs)
     {
-        UserSeat[][] inbounds = [.. seats.GroupBy(seat => seat.Inbound).Select(inbound => inbound.ToArray())];
-        return
-        [
-            .. from label in present.Concat(_unsaved.Where(label => !present.Contains(label)))
-               where !served.ContainsKey(label)
-               from inbound in inbounds
-               select new UserChange(inbound[0].Inbound, label, "", Seat: null),
-            .. from user in served
-               where !present.Contains(user.Key) || _unsaved.Contains(user.Key)
-               from inbound in inbounds
-               let seat = inbound.FirstOrDefault(seat => user.Value.User.IsIn(seat.Group))
-               where seat is not null
-               select new UserChange(seat.Inbound, user.Key, user.Value.Id, seat),
-        ];
+        HashSet<string> present = [.. UserLists.LabelsIn(File.ReadLines(host.File)), .. _unsaved];
+        foreach ((string label, ServedUser user) in users.EnumerateServed(nowUnixMs))
+        {
+            if (!present.Remove(label) || _unsaved.Contains(label))
+            {
+                yield return (label, user);
+            }
+        }
+
+        foreach (string label in present)
+        {
+            yield return (label, null);
+        }
     }
 
-    private async Task ChangeAsync(EngineKind type, IReadOnlyList<UserChange> changes, string configuration, CancellationToken stopping)
+    private async Task ChangeAsync(EngineKind type, IReadOnlyList<UserChange> changes, Action<Stream> configuration, CancellationToken stopping)
     {
         int run = service.Runs;
         foreach (UserChange added in changes.Where(change => change.Seat is not null))

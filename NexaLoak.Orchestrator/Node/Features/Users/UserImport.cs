@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Compatibility.Panels;
 using NexaLoak.Orchestrator.Contracts;
@@ -23,7 +22,7 @@ internal sealed class UserImport(FleetUpdates updates, FleetRequests requests, I
         using var file = new MemoryStream();
         await upload.CopyToAsync(file, cancellationToken);
         PanelUsers panel = OperatorException.Validate(() => PanelFile.Read(file.ToArray(), "The file"));
-        ImmutableSortedDictionary<string, FleetUser> known = (await updates.ReadAsync(cancellationToken)).Users.Users;
+        PagedMap<string, FleetUser> known = (await updates.ReadAsync(cancellationToken)).Users.Users;
         HashSet<string> ids = [.. known.Values.Select(user => user.Id)];
         var refused = new List<string>(panel.Others);
         var taken = new List<UserRecord>();

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet.Users;
 
@@ -16,6 +17,8 @@ internal static class UserLists
     // Only a user's line has this form. The operator's strings may contain the prefix too, but their quotes are escaped.
     private const string Email = "\"email\":\"";
     private const string UserMark = Email + FleetUsers.LabelPrefix;
+
+    private const int BufferChars = 16 << 10;
 
     // Random, so that no string of the operator's config contains it.
     private static readonly string Here = $"nexaloak-users-{Guid.NewGuid():N}-";
@@ -48,26 +51,33 @@ internal static class UserLists
         return text.ToString(0, text.Length - 1);
     }
 
-    /// <summary>The users that a configuration names, by what the engine knows them by.</summary>
-    public static IReadOnlySet<string> LabelsIn(string configuration)
-    {
-        var labels = new HashSet<string>(StringComparer.Ordinal);
-        foreach (ReadOnlySpan<char> line in configuration.AsSpan().EnumerateLines())
-        {
-            if (line.LastIndexOf(UserMark, StringComparison.Ordinal) is >= 0 and var mark)
-            {
-                int begin = mark + Email.Length;
-                labels.Add(line[begin..(begin + line[begin..].IndexOf('"'))].ToString());
-            }
-        }
+    /// <summary>The configuration in a file without the fleet's users, who are never in memory together.</summary>
+    public static string ReadFile(string file) => string.Join('\n', File.ReadLines(file).Where(line => !IsUser(line)));
 
-        return labels;
-    }
+    /// <summary>The labels of the users in the lines of a configuration, once for each inbound.</summary>
+    public static IEnumerable<string> LabelsIn(IEnumerable<string> lines) =>
+        from line in lines
+        where IsUser(line)
+        let begin = line.LastIndexOf(UserMark, StringComparison.Ordinal) + Email.Length
+        select line[begin..line.IndexOf('"', begin)];
+
+    /// <summary>Takes the secrets of the configuration in a file out of a message, including the users' passwords.</summary>
+    public static string HideSecrets(string message, string file) =>
+        File.ReadLines(file).Where(IsUser)
+            .Aggregate(PrivateValues.Hide(message, ReadFile(file)), (text, user) => PrivateValues.Hide(text, user.TrimEnd(',')));
 
     /// <summary>Writes a configuration with those users who have a seat in it.</summary>
     /// <param name="root">The configuration. Its users' seats were set apart.</param>
     /// <param name="served">Who is let in.</param>
-    public static string Write(JsonObject root, IReadOnlyDictionary<string, ServedUser> served)
+    public static string Write(JsonObject root, IEnumerable<KeyValuePair<string, ServedUser>> served)
+    {
+        using var content = new MemoryStream();
+        Write(content, root, served);
+        return Encoding.UTF8.GetString(content.ToArray());
+    }
+
+    /// <summary>The same into a stream. The users are enumerated once for each inbound.</summary>
+    public static void Write(Stream content, JsonObject root, IEnumerable<KeyValuePair<string, ServedUser>> served)
     {
         UserSeat[][] inbounds = [.. UserSeat.In(root).GroupBy(seat => seat.Inbound).Select(inbound => inbound.ToArray())];
         var copy = (JsonObject)root.DeepClone();
@@ -77,7 +87,8 @@ internal static class UserLists
                 .Insert(0, string.Create(CultureInfo.InvariantCulture, $"{Here}{number}"));
         }
 
-        var text = new StringBuilder();
+        using var text = new StreamWriter(content, bufferSize: BufferChars, leaveOpen: true);
+        string separator = "";
         foreach (ReadOnlySpan<char> line in copy.ToJsonString(Readable).AsSpan().EnumerateLines())
         {
             if (line.IndexOf(Here, StringComparison.Ordinal) is >= 0 and var begin)
@@ -87,28 +98,29 @@ internal static class UserLists
             }
             else
             {
-                text.Append(line).Append('\n');
+                text.Write(separator);
+                text.Write(line);
+                separator = "\n";
             }
         }
-
-        return text.ToString(0, text.Length - 1);
     }
 
-    private static void WriteUsers(StringBuilder text, UserSeat[] seats, IReadOnlyDictionary<string, ServedUser> served, ReadOnlySpan<char> indent, bool isLast)
+    private static bool IsUser(string line) => line.Contains(UserMark, StringComparison.Ordinal);
+
+    private static void WriteUsers(
+        StreamWriter text, UserSeat[] seats, IEnumerable<KeyValuePair<string, ServedUser>> served, ReadOnlySpan<char> indent, bool isLast)
     {
         (string Before, string Between)[] forms = [.. seats.Select(seat => seat.Write())];
-        int begin = text.Length;
+        string comma = "";
         foreach ((string label, ServedUser user) in served)
         {
             if (Array.FindIndex(seats, seat => user.User.IsIn(seat.Group)) is >= 0 and var seat)
             {
-                text.Append(indent).Append(forms[seat].Before).Append(user.Id).Append(forms[seat].Between).Append(label).Append("\"},\n");
+                text.Write($"{comma}\n{indent}{forms[seat].Before}{user.Id}{forms[seat].Between}{label}\"}}");
+                comma = ",";
             }
         }
 
-        if (isLast && text.Length > begin)
-        {
-            text.Remove(text.Length - 2, 1);
-        }
+        text.Write(isLast ? "" : comma);
     }
 }

@@ -1,4 +1,6 @@
 using System.Text.Json;
+using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet;
@@ -12,6 +14,8 @@ namespace NexaLoak.Orchestrator.Features.Vpn;
 /// <param name="host">Knows the service's file; <c>null</c> when the node does not run the service.</param>
 internal sealed class ServedConfiguration(FleetState state, VpnReporter reporter, IServiceHost? host = null)
 {
+    private const int MaxShownBytes = 4 << 20;
+
     /// <summary>Why the service does not run by the newest document; empty when it does.</summary>
     public string Refusal =>
         reporter.Report.DocumentError is { Length: > 0 } error ? error
@@ -31,6 +35,13 @@ internal sealed class ServedConfiguration(FleetState state, VpnReporter reporter
 
         try
         {
+            if (new FileInfo(host.File).Length > MaxShownBytes)
+            {
+                JsonObject root = UserLists.Read(UserLists.ReadFile(host.File));
+                root["nexaloakNote"] = $"The fleet's users are too many to show. They are in {host.File}.";
+                return PrivateValues.Strip(root.ToJsonString());
+            }
+
             return PrivateValues.Strip(await File.ReadAllTextAsync(host.File, cancellationToken));
         }
         catch (Exception error) when (error is FileNotFoundException or DirectoryNotFoundException)

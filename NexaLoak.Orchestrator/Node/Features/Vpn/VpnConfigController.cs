@@ -26,6 +26,7 @@ internal sealed partial class VpnConfigController(
     // What was wrong may be put right without a new document: a missing file, another engine. And the machine tells nobody when it gets another address.
     private static readonly TimeSpan Again = TimeSpan.FromSeconds(30);
 
+    private readonly ServedUsersDigest _served = new();
     private WantedService _taken = new(0, []);
     private string _told = "";
     private bool _hasStartedService;
@@ -112,7 +113,7 @@ internal sealed partial class VpnConfigController(
     {
         try
         {
-            string configuration = File.Exists(host.File) ? UserLists.Without(await File.ReadAllTextAsync(host.File, stopping)) : "";
+            string configuration = File.Exists(host.File) ? UserLists.ReadFile(host.File) : "";
             while (!ready.IsCompleted && !stopping.IsCancellationRequested)
             {
                 ulong applied = state.View.AppliedIndex;
@@ -138,7 +139,7 @@ internal sealed partial class VpnConfigController(
         Engine = configurator.Engines.Kind,
         Stock = string.Join(',', fleet.Engine.StockOf(site.Node).Names),
         Users = fleet.Users,
-        UsersAtStart = site.UsersSocket.Length > 0 ? "" : string.Join(' ', fleet.Users.Served(Time.GetUtcNow().ToUnixTimeMilliseconds()).Keys),
+        UsersAtStart = site.UsersSocket.Length > 0 ? 0 : _served.Of(fleet.Users, Time.GetUtcNow().ToUnixTimeMilliseconds()),
     };
 
     private async Task<bool> HasSettledAsync(WantedService wanted, CancellationToken stopping)
@@ -171,7 +172,7 @@ internal sealed partial class VpnConfigController(
         {
             OperatorDocument parsed = OperatorDocument.Parse(document.Text, $"version {document.Version} of the VPN config");
             IReadOnlyList<string> inside = await ChooseInsideAsync(parsed, wanted, fleet, stopping);
-            string configuration = configurator.Merge(parsed, inside, fleet);
+            EngineConfiguration configuration = configurator.Prepare(parsed, inside, fleet);
             string engine = await configurator.TestAsync(configuration, stopping);
             if (await trial.RunAsync(configuration, configurator.StartupTime, stopping) is { } failure)
             {
@@ -184,7 +185,7 @@ internal sealed partial class VpnConfigController(
             _taken = wanted with { Inside = inside };
             reporter.OnAccepted(document.Version, engine);
             reporter.Attempt = wanted.ToAttempt();
-            reporter.LocalKeys = LocalKeysIn(configuration, wanted);
+            reporter.LocalKeys = LocalKeysIn(configuration.WithoutUsers, wanted);
             LogTaken(document.Version);
             return true;
         }
@@ -207,7 +208,7 @@ internal sealed partial class VpnConfigController(
         OperatorDocument document, WantedService wanted, FleetData fleet, CancellationToken stopping)
     {
         string[] last = File.Exists(InsideFile) ? await File.ReadAllLinesAsync(InsideFile, stopping) : [];
-        return !wanted.Inside.Except(last).Any() && await trial.IsCurrentAsync(configurator.Merge(document, last, fleet), stopping)
+        return !wanted.Inside.Except(last).Any() && trial.IsCurrent(configurator.Prepare(document, last, fleet))
             ? last
             : configurator.Inside(fleet);
     }

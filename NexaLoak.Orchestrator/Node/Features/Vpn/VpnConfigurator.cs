@@ -14,6 +14,7 @@ using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Orchestrator.Features.Vpn;
@@ -72,6 +73,14 @@ internal sealed class VpnConfigurator(
     public string Merge(OperatorDocument document, IReadOnlyList<string> inside, FleetData fleet, EngineKind? kind = null) =>
         adopted?.TryKeep(inside, Needed(fleet), Inside([], []), blocked => Build(document, blocked, fleet, kind ?? engines.Kind))
         ?? Build(document, inside, fleet, kind ?? engines.Kind);
+
+    /// <summary>Like <see cref="Merge"/>, but the users are added only while the configuration is written.</summary>
+    public EngineConfiguration Prepare(OperatorDocument document, IReadOnlyList<string> inside, FleetData fleet, EngineKind? kind = null)
+    {
+        string text = Merge(document, inside, fleet with { Users = FleetUsers.None }, kind);
+        long now = time.GetUtcNow().ToUnixTimeMilliseconds();
+        return new EngineConfiguration(text, content => UserLists.Write(content, UserLists.Read(text), fleet.Users.EnumerateServed(now)));
+    }
 
     private string Build(OperatorDocument document, IReadOnlyList<string> inside, FleetData fleet, EngineKind kind)
     {
@@ -144,25 +153,29 @@ internal sealed class VpnConfigurator(
     /// <summary>Has the engine test a configuration.</summary>
     /// <returns>The engine's name.</returns>
     /// <exception cref="OperatorException">It refuses the configuration, or there is no engine.</exception>
-    public async Task<string> TestAsync(string configuration, CancellationToken cancellationToken) =>
+    public async Task<string> TestAsync(EngineConfiguration configuration, CancellationToken cancellationToken) =>
         (await TestWithWarningsAsync(configuration, cancellationToken)).Engine;
 
     /// <summary>The same, with the engine's warnings.</summary>
     public async Task<(string Engine, IReadOnlyList<string> Warnings)> TestWithWarningsAsync(
-        string configuration, CancellationToken cancellationToken)
+        EngineConfiguration configuration, CancellationToken cancellationToken)
     {
-        Engine engine = await engines.ChooseAsync(settings.EngineOf(configuration), cancellationToken);
-        EngineKinds.RequireFeatures(engine, configuration);
+        Engine engine = await engines.ChooseAsync(settings.EngineOf(configuration.WithoutUsers), cancellationToken);
+        EngineKinds.RequireFeatures(engine, configuration.WithoutUsers);
         string file = Path.Combine(site.DataDirectory, $"vpn-test-{Guid.NewGuid():N}.json");
         try
         {
-            PrivateFile.Write(file, configuration);
+            using (FileStream content = PrivateFile.Open(file, FileMode.Create))
+            {
+                configuration.WriteTo(content);
+            }
+
             long begun = time.GetTimestamp();
             ProgramOutcome outcome = await ProgramOutcome.OfAsync(launcher, engine.Test(file), cancellationToken);
             StartupTime = TimeSpan.FromTicks(Math.Min(2 * time.GetElapsedTime(begun).Ticks, MaxStartupTime.Ticks));
-            string[] warnings = [.. EngineWarnings.In(outcome.Lines).Select(warning => PrivateValues.Hide(warning, configuration))];
+            string[] warnings = [.. EngineWarnings.In(outcome.Lines).Select(warning => UserLists.HideSecrets(warning, file))];
             return outcome.IsSuccess ? (engine.Name, warnings) : throw OperatorException.Invalid(
-                $"{engine.Name} rejected the configuration: {Reason(PrivateValues.Hide(outcome.LastLine, configuration), file)}");
+                $"{engine.Name} rejected the configuration: {Reason(UserLists.HideSecrets(outcome.LastLine, file), file)}");
         }
         finally
         {

@@ -24,8 +24,8 @@ internal sealed record WantedService(ulong Version, IReadOnlyList<string> Inside
     /// <summary>The fleet's users.</summary>
     public FleetUsers Users { get; init; } = FleetUsers.None;
 
-    /// <summary>Those among them for whom the service has to be started again; empty where it takes them while it runs.</summary>
-    public string UsersAtStart { get; init; } = "";
+    /// <summary>A digest of those for whom the service has to be started again; 0 where it takes them while it runs.</summary>
+    public ulong UsersAtStart { get; init; }
 
     /// <summary>
     /// True when a service that runs by this one does for <paramref name="other"/> as well. An address that has gone may stay blocked: a restart would cut the users'

@@ -13,6 +13,7 @@ namespace NexaLoak.Orchestrator.Features.Health.Checks;
 internal sealed class AppliedUsersCheck
 {
     private HashSet<ulong> _differing = [];
+    private (FleetUsers Users, IReadOnlySet<ulong>? Applied) _checked = (FleetUsers.None, null);
 
     /// <summary>Fails if the same user was wrong in the previous round too: changes that keep coming are no lag.</summary>
     /// <param name="users">The fleet's users.</param>
@@ -27,17 +28,18 @@ internal sealed class AppliedUsersCheck
             return null;
         }
 
-        HashSet<ulong> differing = [.. applied];
-        foreach (FleetUser user in users.Users.Values.Where(user => !user.IsOff))
-        {
-            if (!differing.Remove(user.Number) && user is { ExpiresUnixMs: 0, UsedUpUntilUnixMs: 0 } && groups.Any(user.IsIn))
-            {
-                differing.Add(user.Number);
-            }
-        }
-
+        // With the same file as in the previous round, only users that have changed can have become wrong.
+        IEnumerable<ulong> suspects = ReferenceEquals(applied, _checked.Applied)
+            ? _differing.Concat(users.ByNumber.ChangesSince(_checked.Users.ByNumber).Select(user => user.Key))
+            : applied.Concat(users.ByNumber.Keys.Where(number => !applied.Contains(number)));
+        HashSet<ulong> differing =
+        [
+            .. suspects.Where(number => users.ByNumber.GetValueOrDefault(number) is { IsOff: false } user
+                ? !applied.Contains(number) && user is { ExpiresUnixMs: 0, UsedUpUntilUnixMs: 0 } && groups.Any(user.IsIn)
+                : applied.Contains(number)),
+        ];
         bool lags = differing.Overlaps(_differing);
-        _differing = [.. differing];
+        (_differing, _checked) = (differing, (users, applied));
         return lags
             ? new CheckResult("", CheckResult.Users, CheckStage.Users, "the engine has not applied a user change")
             : new CheckResult("", CheckResult.Users);

@@ -31,8 +31,9 @@ internal sealed class RunningConfiguration(IServiceHost host)
 
                 if (_version != (file.LastWriteTimeUtc, file.Length))
                 {
-                    string text = File.ReadAllText(host.File);
-                    (_withoutUsers, _users) = (UserLists.Without(text), [.. UserLists.LabelsIn(text).Select(FleetUsers.NumberIn)]);
+                    _withoutUsers = UserLists.ReadFile(host.File);
+                    _users = new HashSet<ulong>(_users.Count);
+                    _users.UnionWith(UserLists.LabelsIn(File.ReadLines(host.File)).Select(FleetUsers.NumberIn));
                     _version = (file.LastWriteTimeUtc, file.Length);
                 }
 

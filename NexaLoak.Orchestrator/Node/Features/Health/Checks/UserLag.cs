@@ -59,7 +59,7 @@ internal sealed class UserLag(Contacts contacts, TimeSpan limit, TimeProvider ti
         fleet.ChecksOf(server).Results.Any(result => result.Target == CheckResult.Users);
 
     private static bool GrantSameAccess(FleetUsers one, FleetUsers other) =>
-        ReferenceEquals(one, other) || one.Users.Values.Select(AccessOf).SequenceEqual(other.Users.Values.Select(AccessOf));
+        other.ChangesSince(one).All(user => user is ({ } before, { } after) && AccessOf(before) == AccessOf(after));
 
     private static (string, string, bool, long, long) AccessOf(FleetUser user) =>
         (user.Id, user.Groups, user.IsOff, user.ExpiresUnixMs, user.UsedUpUntilUnixMs);

@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json;
 using System.Threading.Channels;
 using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Processes;
@@ -111,7 +112,7 @@ internal sealed partial class SiteSupervisor(
         {
             await AdoptAsync();
             SiteSettings? wanted = File.Exists(host.File)
-                ? SiteSettings.In(await File.ReadAllTextAsync(host.File, cancellationToken))
+                ? SiteSettings.In(UserLists.ReadFile(host.File))
                 : null;
             if (wanted is null)
             {

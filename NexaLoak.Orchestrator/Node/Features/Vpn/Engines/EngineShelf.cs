@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Processes;
@@ -97,7 +98,7 @@ internal sealed class EngineShelf(VpnSettings settings, VpnSite site, ChildLaunc
     /// <exception cref="OperatorException">There is none, or it can't be used.</exception>
     public async Task<Engine> TakeAsync(string file, CancellationToken cancellationToken)
     {
-        string configuration = File.Exists(file) ? await File.ReadAllTextAsync(file, cancellationToken) : "";
+        string configuration = File.Exists(file) ? UserLists.ReadFile(file) : "";
         Engine engine = await ChooseAsync(settings.EngineOf(configuration), cancellationToken);
         if (site.EngineFolder.Length > 0 && settings.Run is VpnRun.Child)
         {

@@ -74,7 +74,7 @@ internal sealed partial class EngineWatch(
         string why;
         try
         {
-            await configurator.TestAsync(await File.ReadAllTextAsync(host.File, stopping), stopping);
+            await configurator.TestAsync(EngineConfiguration.In(host.File), stopping);
             if (await service.TryOutAsync(configurator.StartupTime + Probation, stopping) is not { } end)
             {
                 LogChanged(next.Name);

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 
@@ -23,7 +24,7 @@ internal sealed partial class InboundConnections(
     /// <summary>Whether a connection stays open for a few seconds. Returns at once if there is none.</summary>
     public async Task<bool> AnyAsync(CancellationToken cancellationToken)
     {
-        Func<int, bool> isInbound = await ReadPortsAsync(cancellationToken);
+        Func<int, bool> isInbound = ReadPorts();
         HashSet<string> open = [.. Read(isInbound)];
         for (long began = time.GetTimestamp(); open.Count > 0 && time.GetElapsedTime(began) < MinAge; open.IntersectWith(Read(isInbound)))
         {
@@ -42,11 +43,11 @@ internal sealed partial class InboundConnections(
             .Where(row => row[3] == Established && isInbound(int.Parse(row[1][^4..], NumberStyles.HexNumber, CultureInfo.InvariantCulture)))
             .Select(row => $"{row[1]} {row[2]}");
 
-    private async Task<Func<int, bool>> ReadPortsAsync(CancellationToken cancellationToken)
+    private Func<int, bool> ReadPorts()
     {
         try
         {
-            string text = File.Exists(host.File) ? await File.ReadAllTextAsync(host.File, cancellationToken) : "{}";
+            string text = File.Exists(host.File) ? UserLists.ReadFile(host.File) : "{}";
             var options = new JsonNodeOptions { PropertyNameCaseInsensitive = true };
             return InboundPorts.In(JsonNode.Parse(text, options, OperatorDocument.Syntax) as JsonObject ?? []);
         }

@@ -1,7 +1,6 @@
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Features.Traffic;
 using NexaLoak.Orchestrator.Features.Users;
-using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Processes;
 
@@ -19,7 +18,7 @@ internal sealed class ChildHost(
     public string File { get; } = Path.Combine(site.DataDirectory, "vpn.json");
 
     /// <inheritdoc/>
-    public Task ConfigureAsync(string configuration, CancellationToken cancellationToken)
+    public Task ConfigureAsync(Action<Stream> configuration, CancellationToken cancellationToken)
     {
         PrivateFile.Replace(File, configuration);
         return Task.CompletedTask;
@@ -44,7 +43,7 @@ internal sealed class ChildHost(
 
         await meter.BeginAsync();
         log.Configure(File);
-        string configuration = System.IO.File.Exists(File) ? await System.IO.File.ReadAllTextAsync(File, CancellationToken.None) : "{}";
+        string configuration = System.IO.File.Exists(File) ? UserLists.ReadFile(File) : "{}";
         ListenerPorts ports = ChildConnections.ReadPorts(configuration);
         _process = await launcher.StartAsync("The VPN service", engine.Run(File), Splice.EnvironmentFor(configuration));
         sessions.Follow(_process, ports);
@@ -60,8 +59,7 @@ internal sealed class ChildHost(
     {
         int code = await _process!.Exited.WaitAsync(cancellationToken);
         string words = new ProgramOutcome(code == 0, log.Diagnostics(_process.LastLines)).LastLine;
-        return $"The VPN service exited with code {code}: "
-            + $"{PrivateValues.Hide(words, await System.IO.File.ReadAllTextAsync(File, cancellationToken))}";
+        return $"The VPN service exited with code {code}: {UserLists.HideSecrets(words, File)}";
     }
 
     /// <inheritdoc/>

@@ -1,5 +1,5 @@
+using System.Security.Cryptography;
 using NexaLoak.Orchestrator.Configuration;
-using NexaLoak.Orchestrator.Features.Users;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Running;
 
@@ -18,8 +18,7 @@ internal sealed class ConfigurationTrial(VpnSite site, IServiceHost host, Engine
     private (string Configuration, string Why) _failed = ("", "");
 
     /// <summary>Whether the service has this configuration, apart from what it takes without a restart.</summary>
-    public async Task<bool> IsCurrentAsync(string configuration, CancellationToken stopping) =>
-        await ReadAsync(host.File, stopping) is { } current && Core(current) == Core(configuration);
+    public bool IsCurrent(EngineConfiguration configuration) => Read(host.File) is { } current && Core(current) == Core(configuration);
 
     /// <summary>Allows another trial of the configuration that failed.</summary>
     public void ForgetFailure() => _failed = ("", "");
@@ -30,10 +29,10 @@ internal sealed class ConfigurationTrial(VpnSite site, IServiceHost host, Engine
     /// <param name="stopping">Ends the wait.</param>
     /// <returns>Why the engine does not stay up with it, and has the last one again; <c>null</c> on success.</returns>
     /// <exception cref="OperatorException">The engine was not started, for example because the disk is full. A later try may succeed.</exception>
-    public async Task<string?> RunAsync(string configuration, TimeSpan startupTime, CancellationToken stopping)
+    public async Task<string?> RunAsync(EngineConfiguration configuration, TimeSpan startupTime, CancellationToken stopping)
     {
         await GoBackAsync(stopping);
-        if (await IsCurrentAsync(configuration, stopping))
+        if (IsCurrent(configuration))
         {
             service.Start();
             return null;
@@ -44,13 +43,13 @@ internal sealed class ConfigurationTrial(VpnSite site, IServiceHost host, Engine
             return _failed.Why;
         }
 
-        string? last = await ReadAsync(host.File, stopping);
+        EngineConfiguration? last = Read(host.File);
         if (last is not null)
         {
-            PrivateFile.Replace(_last, last);
+            PrivateFile.Replace(_last, last.WriteTo);
         }
 
-        await host.ConfigureAsync(configuration, stopping);
+        await host.ConfigureAsync(configuration.WriteTo, stopping);
         int runs = service.Runs;
         if (await service.TryOutAsync(startupTime + Probation, stopping) is { } end && last is not null)
         {
@@ -72,14 +71,14 @@ internal sealed class ConfigurationTrial(VpnSite site, IServiceHost host, Engine
     /// <summary>Goes back to the last configuration if a trial has not come to a good end.</summary>
     public async Task GoBackAsync(CancellationToken stopping)
     {
-        if (await ReadAsync(_last, stopping) is not { } last)
+        if (Read(_last) is not { } last)
         {
             return;
         }
 
-        if (await ReadAsync(host.File, stopping) != last)
+        if (Read(host.File) is not { } current || Hash(current) != Hash(last))
         {
-            await host.ConfigureAsync(last, stopping);
+            await host.ConfigureAsync(last.WriteTo, stopping);
             service.Restart();
         }
 
@@ -87,8 +86,18 @@ internal sealed class ConfigurationTrial(VpnSite site, IServiceHost host, Engine
     }
 
     // What the service has to be started again for.
-    private string Core(string configuration) => site.UsersSocket.Length > 0 ? UserLists.Without(configuration) : configuration;
+    private string Core(EngineConfiguration configuration) => site.UsersSocket.Length > 0 ? configuration.WithoutUsers : Hash(configuration);
 
-    private static async Task<string?> ReadAsync(string file, CancellationToken stopping) =>
-        File.Exists(file) ? await File.ReadAllTextAsync(file, stopping) : null;
+    private static EngineConfiguration? Read(string file) => File.Exists(file) ? EngineConfiguration.In(file) : null;
+
+    private static string Hash(EngineConfiguration configuration)
+    {
+        using var hash = SHA256.Create();
+        using (var content = new CryptoStream(Stream.Null, hash, CryptoStreamMode.Write))
+        {
+            configuration.WriteTo(content);
+        }
+
+        return Convert.ToHexString(hash.Hash!);
+    }
 }

@@ -4,7 +4,6 @@ using Google.Protobuf;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Features.Traffic;
 using NexaLoak.Orchestrator.Features.Users;
-using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Orchestrator.Protos;
@@ -59,7 +58,7 @@ internal sealed class DataPlaneHost(
             return false;
         }
 
-        string configuration = await System.IO.File.ReadAllTextAsync(File);
+        string configuration = UserLists.ReadFile(File);
         await meter.ResumeAsync(engine.Note, SaveReadingAsync);
         if (engine.Label.Split(' ', 4) is not [var hash, var kind, var version, var program] || hash != Hash(configuration))
         {
@@ -73,12 +72,12 @@ internal sealed class DataPlaneHost(
         Follow(engine.Pid);
 
         // The last node may have ended between removing users and disconnecting them.
-        sessions.EndAllExcept(UserLists.LabelsIn(configuration));
+        sessions.EndAllExcept(UserLists.LabelsIn(System.IO.File.ReadLines(File)).ToHashSet());
         return true;
     }
 
     /// <inheritdoc/>
-    public Task ConfigureAsync(string configuration, CancellationToken cancellationToken)
+    public Task ConfigureAsync(Action<Stream> configuration, CancellationToken cancellationToken)
     {
         PrivateFile.Replace(File, configuration);
         return Task.CompletedTask;
@@ -105,7 +104,7 @@ internal sealed class DataPlaneHost(
             System.IO.File.Delete(Path.Combine(site.DataDirectory, Path.GetFileName(site.UsersSocket)));
         }
 
-        string configuration = await System.IO.File.ReadAllTextAsync(File, CancellationToken.None);
+        string configuration = UserLists.ReadFile(File);
         adopted.OnStarting(configuration);
         await meter.ResumeAsync(ByteString.Empty, SaveReadingAsync);
         string label = $"{Hash(configuration)} {engine.Kind} {engine.Version} {engine.Program}";
@@ -123,14 +122,14 @@ internal sealed class DataPlaneHost(
     public async Task<string> WaitForEndAsync(CancellationToken cancellationToken)
     {
         DataPlaneReply end = await dataPlane.WaitForExitAsync(DataPlaneClient.Engine, cancellationToken);
-        string configuration = await System.IO.File.ReadAllTextAsync(File, cancellationToken);
+        string lastLine = UserLists.HideSecrets(end.LastLine, File);
 
         // The caller of a cancelled wait may have started the next engine already.
         cancellationToken.ThrowIfCancellationRequested();
         Forget();
         return end.Pid == 0
             ? $"The VPN service stopped together with {DataPlaneClient.Unit}. See 'journalctl -u {DataPlaneClient.Unit}'."
-            : $"The VPN service exited with code {end.ExitCode}: {PrivateValues.Hide(end.LastLine, configuration)}";
+            : $"The VPN service exited with code {end.ExitCode}: {lastLine}";
     }
 
     /// <summary>Leaves the engine running, after a last reading of its counters in case the machine is shutting down.</summary>

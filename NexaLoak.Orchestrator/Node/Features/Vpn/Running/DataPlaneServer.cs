@@ -172,7 +172,7 @@ internal sealed partial class DataPlaneServer(ChildLauncher launcher, TimeProvid
         }
 
         ListenerPorts ports = ChildConnections.ReadPorts(
-            File.Exists(request.EngineConfiguration) ? await File.ReadAllTextAsync(request.EngineConfiguration) : "{}"
+            File.Exists(request.EngineConfiguration) ? UserLists.ReadFile(request.EngineConfiguration) : "{}"
         );
         ChildProcess process = await launcher.StartAsync(request.Program, request.Command, request.Environment);
         _programs[request.Program] = new DataPlaneProgram(process, request.Label, log, ports, time);

@@ -7,7 +7,7 @@ internal interface IServiceHost : IAsyncDisposable
     string File { get; }
 
     /// <summary>Puts another configuration in the place of the one in <see cref="File"/>, in one step.</summary>
-    Task ConfigureAsync(string configuration, CancellationToken cancellationToken);
+    Task ConfigureAsync(Action<Stream> configuration, CancellationToken cancellationToken);
 
     /// <summary>Whether the service runs, perhaps since before this node was started.</summary>
     Task<bool> IsRunningAsync(CancellationToken cancellationToken);

@@ -1,4 +1,3 @@
-using System.Text;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Processes;
@@ -8,38 +7,36 @@ namespace NexaLoak.Orchestrator.Features.Vpn.Running;
 /// <summary>Writes the configuration of a unit, which may run as another user: who can read the file now can read what takes its place.</summary>
 internal sealed partial class UnitFile(VpnSettings settings, ChildLauncher launcher, ILogger<UnitHost> logger)
 {
-    private static readonly byte[] OwnMark = Encoding.UTF8.GetBytes(GuardedConfiguration.Blocked);
-
     // Not named .json: some units read all such files of a folder.
     private readonly string _original = $"{settings.File}.original";
 
     /// <summary>Puts a configuration in the place of the last one, in one step.</summary>
     /// <exception cref="OperatorException">The file can't get the owner and mode of the last one.</exception>
-    public async Task ReplaceAsync(string configuration, CancellationToken cancellationToken)
+    public async Task ReplaceAsync(Action<Stream> configuration, CancellationToken cancellationToken)
     {
         if (File.Exists(settings.File) && !File.Exists(_original))
         {
             await KeepOriginalAsync(cancellationToken);
         }
 
-        await WriteAsync(settings.File, Encoding.UTF8.GetBytes(configuration), cancellationToken);
+        await WriteAsync(settings.File, configuration, cancellationToken);
     }
 
     // What the operator wrote himself, before the fleet had a document, may be nowhere else.
     private async Task KeepOriginalAsync(CancellationToken cancellationToken)
     {
-        byte[] content = await File.ReadAllBytesAsync(settings.File, cancellationToken);
-        if (content.AsSpan().IndexOf(OwnMark) < 0)
+        var present = EngineConfiguration.In(settings.File);
+        if (!present.WithoutUsers.Contains(GuardedConfiguration.Blocked, StringComparison.Ordinal))
         {
-            await WriteAsync(_original, content, cancellationToken);
+            await WriteAsync(_original, present.WriteTo, cancellationToken);
             LogKept(settings.Unit, _original);
         }
     }
 
-    private async Task WriteAsync(string file, byte[] content, CancellationToken cancellationToken)
+    private async Task WriteAsync(string file, Action<Stream> write, CancellationToken cancellationToken)
     {
         using AtomicFile draft = AtomicFile.For(file);
-        await draft.Content.WriteAsync(content, cancellationToken);
+        write(draft.Content);
         if (File.Exists(settings.File))
         {
             foreach (string program in (string[])["chown", "chmod"])

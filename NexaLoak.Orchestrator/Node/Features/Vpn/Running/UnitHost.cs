@@ -29,7 +29,7 @@ internal sealed class UnitHost(
     public string File => settings.File;
 
     /// <inheritdoc/>
-    public async Task ConfigureAsync(string configuration, CancellationToken cancellationToken)
+    public async Task ConfigureAsync(Action<Stream> configuration, CancellationToken cancellationToken)
     {
         try
         {
