@@ -4,6 +4,7 @@ using NexaLoak.Benchmarks.Cluster;
 using NexaLoak.Benchmarks.Consensus;
 using NexaLoak.Benchmarks.Engines;
 using NexaLoak.Benchmarks.Fleet;
+using NexaLoak.Benchmarks.Fleet.Scale;
 using NexaLoak.Benchmarks.Groups;
 using NexaLoak.Benchmarks.Links;
 using NexaLoak.Benchmarks.Minority;
@@ -43,6 +44,11 @@ if (args is ["door", ..])
 if (args is ["engine"])
 {
     return await EngineFigures.RunAsync();
+}
+
+if (args is ["scale", ..])
+{
+    return await ScaleFigures.RunAsync(args[1..]);
 }
 
 if (args is ["users", ..])

@@ -1,7 +1,5 @@
 using System.Diagnostics;
 using System.Net;
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -94,7 +92,9 @@ internal sealed class CheckedFleet : IAsyncDisposable
 
         await Task.WhenAll(_nodes.Select(node => node.StartAsync("readyz")));
         using var voter = new OperatorClient(Path.Combine(folder, plan.Nodes[0].Name, "data"));
-        await voter.PostAsync("vpn?author=figures", Document(WriteCertificate()), CancellationToken.None);
+        string certificate = Path.Combine(_scratch.Path, "site.pem");
+        TlsTemplate.WriteCertificate(certificate, Domain);
+        await voter.PostAsync("vpn?author=figures", TlsTemplate.Document(certificate, _targetPort), CancellationToken.None);
         for (long begun = Stopwatch.GetTimestamp(); Published.Length < Servers; await Task.Delay(200))
         {
             if (Stopwatch.GetElapsedTime(begun) > TimeSpan.FromMinutes(5))
@@ -103,31 +103,4 @@ internal sealed class CheckedFleet : IAsyncDisposable
             }
         }
     }
-
-    private string WriteCertificate()
-    {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        using X509Certificate2 certificate = new CertificateRequest($"CN={Domain}", key, HashAlgorithmName.SHA256).CreateSelfSigned(
-            DateTimeOffset.UtcNow.AddDays(-1),
-            DateTimeOffset.UtcNow.AddDays(30)
-        );
-        string file = Path.Combine(_scratch.Path, "site.pem");
-        File.WriteAllText(file, $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n");
-        return file;
-    }
-
-    private string Document(string certificate) =>
-        $$"""
-            {
-              "inbounds": [{
-                "tag": "users", "listen": "${address}", "port": "${port}", "protocol": "vless",
-                "settings": { "clients": [{ "id": "${user}" }], "decryption": "none" },
-                "streamSettings": {
-                  "security": "tls",
-                  "tlsSettings": { "certificates": [{ "certificateFile": "{{certificate}}", "keyFile": "{{certificate}}" }] }
-                }
-              }],
-              "outbounds": [{ "protocol": "freedom", "settings": { "redirect": "127.0.0.1:{{_targetPort}}" } }]
-            }
-            """;
 }

@@ -25,6 +25,15 @@ internal sealed class MeasuredNode(string folder, IPEndPoint api, string? progra
         }
     }
 
+    public double PeakResidentMiB
+    {
+        get
+        {
+            Running.Refresh();
+            return Running.PeakWorkingSet64 / (1024.0 * 1024.0);
+        }
+    }
+
     /// <summary>Processor time that it has used since its start, that of its VPN service not counted.</summary>
     public double ProcessorSeconds
     {
