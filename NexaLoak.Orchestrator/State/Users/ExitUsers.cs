@@ -10,6 +10,7 @@ internal static class ExitUsers
     public static FleetUser Anonymize(FleetUser user) => user with
     {
         Name = user.Number.ToString(CultureInfo.InvariantCulture),
+        NeedsExactName = false,
         Note = "",
         AddedUnixMs = 0,
         QuotaBytes = 0,

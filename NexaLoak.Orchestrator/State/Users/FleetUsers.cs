@@ -111,7 +111,7 @@ internal sealed record FleetUsers
 
     /// <summary>The user whose subscription has or recently had this token, here or in another panel; <c>null</c> for none.</summary>
     public FleetUser? Find(string token, long nowUnixMs) => token.Length == 0 ? null
-        : OwnersOf(token).OrderBy(user => user.Name, StringComparer.Ordinal).FirstOrDefault(user => user.SubscriptionToken == token
+        : OwnersOf(token).OrderBy(user => !user.IsServed(nowUnixMs)).ThenBy(user => user.Name, StringComparer.Ordinal).FirstOrDefault(user => user.SubscriptionToken == token
             || (user.LastSubscriptionToken == token && nowUnixMs < user.LastIdUntilUnixMs)
             || (user.PanelToken == token && !user.HasSignedTokens && user.HasPanelToken(nowUnixMs)));
 
@@ -137,8 +137,9 @@ internal sealed record FleetUsers
 
     private static string[] CredentialsOf(FleetUser user) => Array.FindAll(
         [
-            user.Id, user.LastId, user.Token, user.LastToken, user.HasSignedTokens ? "" : user.PanelToken,
+            user.Id, user.LastId, user.Token, user.LastToken, user.PanelKey,
             user.VmessId, user.TrojanPassword, user.ShadowsocksPassword,
+            user.LastVmessId, user.LastTrojanPassword, user.LastShadowsocksPassword,
         ],
         text => text.Length > 0);
 
@@ -160,5 +161,5 @@ internal sealed record FleetUsers
     }
 
     private static string LabelOf(FleetUser user, string id) =>
-        string.Create(CultureInfo.InvariantCulture, $"{LabelPrefix}{user.Number}-{Convert.ToHexStringLower(SHA256.HashData(Encoding.ASCII.GetBytes(id + user.Groups)))[..DigestDigits]}");
+        string.Create(CultureInfo.InvariantCulture, $"{LabelPrefix}{user.Number}-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(new ServedUser(id, user).Credentials + user.Groups)))[..DigestDigits]}");
 }

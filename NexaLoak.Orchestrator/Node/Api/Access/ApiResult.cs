@@ -27,7 +27,7 @@ internal sealed class ApiResult(string text, Func<JsonNode>? data = null, int st
     }
 
     // Programs seldom say what they take. Older versions of the command line don't either, and come through the socket.
-    private static bool WantsJson(HttpContext context) => context.Request.Headers.Accept.ToString() switch
+    public static bool WantsJson(HttpContext context) => context.Request.Headers.Accept.ToString() switch
     {
         _ when context.Request.Query["json"] == "true" => true,
         var accept when accept.Contains("json", StringComparison.OrdinalIgnoreCase) => true,

@@ -1,18 +1,29 @@
-using NexaLoak.Orchestrator.Contracts;
+using System.Text;
+using NexaLoak.Orchestrator.Api.Access;
+using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Features.Traffic;
 
 namespace NexaLoak.Orchestrator.Compatibility.ApiV1;
 
-/// <summary>The v1 route for traffic. Its JSON also lists all users, which v2 pages separately.</summary>
-internal static class TrafficV1
+/// <summary>The v1 route for traffic. Its JSON also lists all users, which v2 pages separately, so it is streamed.</summary>
+internal sealed class TrafficV1() : V1Route(TrafficOperations.Get, "GET /traffic")
 {
-    public static V1Route[] Routes =>
-        [
-            new V1Route<EmptyRequest, TrafficResponse>(TrafficOperations.Get, "GET /traffic", (_, context) =>
-                TrafficText.Describe(context.Fleet, context.NowUnixMs)
-            )
-            {
-                Json = (_, context) => TrafficText.ToJson(context.Fleet, context.NowUnixMs),
-            },
-        ];
+    public static V1Route[] Routes => [new TrafficV1()];
+
+    /// <inheritdoc/>
+    protected override bool HasOwnJson => true;
+
+    /// <inheritdoc/>
+    protected override IResult Render(object response, RequestContext context) =>
+        ApiResult.WantsJson(context.Http)
+            ? Results.Stream(body => WriteAsync(body, context), "application/json")
+            : new ApiResult(TrafficText.Describe(context.Fleet, context.NowUnixMs));
+
+    private static async Task WriteAsync(Stream body, RequestContext context)
+    {
+        foreach (string part in TrafficText.ToJson(context.Fleet, context.NowUnixMs))
+        {
+            await body.WriteAsync(Encoding.UTF8.GetBytes(part), context.Http.RequestAborted);
+        }
+    }
 }

@@ -11,6 +11,7 @@ namespace NexaLoak.Orchestrator.Features.Traffic;
 internal static class TrafficText
 {
     private const string Gone = "servers that left";
+    private const int UsersPerPart = 50;
 
     /// <summary>A table of the servers.</summary>
     public static string Describe(FleetData fleet, long nowUnixMs)
@@ -28,8 +29,20 @@ internal static class TrafficText
             $"{table}\nIn the past thirty days servers crashed {Times(fleet.Traffic.Crashes, nowUnixMs)} and were banned {Times(fleet.Traffic.Bans, nowUnixMs)}.");
     }
 
-    /// <summary>All that is known: servers by the hour and users by the day, the newest first.</summary>
-    public static JsonNode ToJson(FleetData fleet, long nowUnixMs) => new JsonObject
+    /// <summary>All that is known: servers by the hour and users by the day, the newest first. The text comes in parts.</summary>
+    public static IEnumerable<string> ToJson(FleetData fleet, long nowUnixMs) =>
+        fleet.Users.Users.Values.Where(user => fleet.Traffic.Users.ContainsKey(user.Number))
+            .Select(user => new JsonObject
+            {
+                ["name"] = user.Name,
+                ["days"] = Counts(Figures.Days(fleet.Traffic.Users[user.Number].Days, nowUnixMs), TimeSpan.MillisecondsPerDay),
+            }.ToJsonString())
+            .Chunk(UsersPerPart)
+            .Select((users, part) => (part == 0 ? "" : ",") + string.Join(',', users))
+            .Prepend($"{WithoutUsers(fleet, nowUnixMs).ToJsonString()[..^1]},\"users\":[")
+            .Append("]}");
+
+    private static JsonObject WithoutUsers(FleetData fleet, long nowUnixMs) => new()
     {
         ["online"] = Figures.Of(fleet.Traffic, nowUnixMs).Online,
         ["crashes"] = Figures.Count(fleet.Traffic.Crashes, nowUnixMs),
@@ -40,18 +53,13 @@ internal static class TrafficText
             ["sent"] = Counts(server.Value.AsOf(nowUnixMs).Up, TimeSpan.MillisecondsPerHour),
             ["received"] = Counts(server.Value.AsOf(nowUnixMs).Down, TimeSpan.MillisecondsPerHour),
         })]),
-        ["users"] = new JsonArray([.. fleet.Users.Users.Values.Where(user => fleet.Traffic.Users.ContainsKey(user.Number)).Select(user => (JsonNode)new JsonObject
-        {
-            ["name"] = user.Name,
-            ["days"] = Counts(Figures.Days(fleet.Traffic.Users[user.Number].Days, nowUnixMs), TimeSpan.MillisecondsPerDay),
-        })]),
     };
 
     /// <summary>What a user has taken, and of how much; empty for a user who has taken nothing and has no limit.</summary>
     public static string DescribeUse(FleetUser user, FleetTraffic traffic, long nowUnixMs)
     {
         (ulong up, ulong down) = Quota.Used(user, traffic, nowUnixMs);
-        string period = user.ResetDays == 0 ? "" : $" until {Words.Moment(Quota.PeriodAt(user, nowUnixMs) + (user.ResetDays * TimeSpan.MillisecondsPerDay))}";
+        string period = Quota.NextReset(user, nowUnixMs) is not 0 and var reset ? $" until {Words.Moment(reset)}" : "";
         return user.QuotaBytes > 0 ? $"{ByteSize.Describe(up + down)} of {ByteSize.Describe(user.QuotaBytes)} used{period}" : up + down > 0 ? $"{ByteSize.Describe(up + down)} used" : "";
     }
 

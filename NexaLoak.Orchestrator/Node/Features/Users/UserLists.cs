@@ -116,7 +116,8 @@ internal static class UserLists
         {
             if (Array.FindIndex(seats, seat => user.User.IsIn(seat.Group)) is >= 0 and var seat)
             {
-                text.Write($"{comma}\n{indent}{forms[seat].Before}{user.Id}{forms[seat].Between}{label}\"}}");
+                string credential = JsonEncodedText.Encode(user.CredentialFor(seats[seat].Protocol)).Value;
+                text.Write($"{comma}\n{indent}{forms[seat].Before}{credential}{forms[seat].Between}{label}\"}}");
                 comma = ",";
             }
         }

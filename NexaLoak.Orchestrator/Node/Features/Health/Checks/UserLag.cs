@@ -62,7 +62,7 @@ internal sealed class UserLag(Contacts contacts, TimeSpan limit, TimeProvider ti
         other.ChangesSince(one).All(user => user is ({ } before, { } after) && AccessOf(before) == AccessOf(after));
 
     private static (string, string, bool, long, long) AccessOf(FleetUser user) =>
-        (user.Id, user.Groups, user.IsOff, user.ExpiresUnixMs, user.UsedUpUntilUnixMs);
+        (new ServedUser(user.Id, user).Credentials, user.Groups, user.IsOff, user.ExpiresUnixMs, user.UsedUpUntilUnixMs);
 
     // Being heard is not enough for a voter: its messages may arrive while the leader's do not. An exit node's session works both ways.
     private bool HasReceived(FleetNode node, Change change, RaftStatus status) =>
