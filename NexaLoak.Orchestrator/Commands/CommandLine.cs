@@ -103,6 +103,7 @@ internal static class CommandLine
         LogsCommand.Build(),
         AlertsCommand.Build(),
         AnnounceCommand.Build(),
+        BrandingCommand.Build(),
         TokensCommand.Build(),
         TokensCommand.BuildAudit(),
         DoctorCommand.Build(),

@@ -16,6 +16,9 @@ internal sealed record SubscriptionQuery(string Token)
     /// <summary>What it takes.</summary>
     public string Accept { get; init; } = "";
 
+    /// <summary>The language of the page, such as <c>fa</c>; empty for English.</summary>
+    public string Language { get; init; } = "";
+
     /// <summary>The asker's network; empty when that is not known. The address itself does not leave the server that was asked.</summary>
     public string Network { get; init; } = "";
 

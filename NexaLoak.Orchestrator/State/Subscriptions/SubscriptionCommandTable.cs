@@ -1,8 +1,11 @@
+using static NexaLoak.Orchestrator.Fleet.CommandDefinition;
+using Kind = NexaLoak.Orchestrator.Protos.Command.KindOneofCase;
+
 namespace NexaLoak.Orchestrator.Fleet.Subscriptions;
 
 /// <summary>The rows of the <see cref="CommandTable"/> for subscriptions.</summary>
 internal static class SubscriptionCommandTable
 {
     /// <summary>One row for each kind of command.</summary>
-    public static CommandDefinition[] Rows => [];
+    public static CommandDefinition[] Rows => [FromVoter(Kind.SetBranding, (fleet, command, _) => Branding.Set(fleet, command.SetBranding))];
 }

@@ -6,8 +6,8 @@ namespace NexaLoak.Orchestrator.Fleet.Subscriptions;
 internal sealed class SubscriptionsStatePart : IStatePart
 {
     /// <inheritdoc/>
-    public void Encode(FleetData fleet, FleetSnapshot snapshot) { }
+    public void Encode(FleetData fleet, FleetSnapshot snapshot) => snapshot.Branding = fleet.Branding.ToRecord();
 
     /// <inheritdoc/>
-    public FleetData Decode(FleetData fleet, FleetSnapshot snapshot) => fleet;
+    public FleetData Decode(FleetData fleet, FleetSnapshot snapshot) => fleet with { Branding = Branding.From(snapshot.Branding) };
 }

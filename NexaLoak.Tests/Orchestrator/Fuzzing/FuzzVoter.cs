@@ -44,7 +44,7 @@ internal sealed class FuzzVoter : IRealityKey, IDisposable
         var shelf = new EngineShelf(Settings, site, _launcher, fleet.State);
         var certificate = new CertificateFile(site, new FakeCertificate { Pem = "PEM" });
         Configurator = new VpnConfigurator(Settings, site, _launcher, shelf, certificate, fleet.Time, reality: this);
-        var ways = new ServerWays(Configurator, FuzzFleet.Self);
+        var ways = new ServerWays(Configurator, FuzzFleet.Self, fleet.Time);
         var requests = new FleetRequests(fleet.State, new FleetProposer(fleet.Raft, fleet.Time), fleet.Time);
         var assignment = new ServerAssignment(fleet.State, requests, ways, fleet.Time);
         var secrets = new FakeSecrets { Texts = { [SecretNames.Marzban] = PanelKey } };

@@ -25,6 +25,7 @@ public sealed class SubscriptionFuzzTests
                 $"GET /{FuzzFleet.Token}/assign?cc=de{Headers}",
                 $"GET /{FuzzFleet.Token}/assign{Headers}",
                 $"GET /{FuzzFleet.Token} HTTP/1.0\r\naccept: text/html\r\nhost: [::1]\r\n\r\n",
+                $"GET /a/%D8%B9/s%33?lang=de HTTP/1.1\r\nAccept: text/html\r\nAccept-Language: fa-IR,ru;q=0.8{Headers}",
                 $"GET /json/s3{Headers}",
                 $"GET /sub/{ShortToken("bob,1"u8.ToArray())}/links{Headers}"
             ),
@@ -33,7 +34,7 @@ public sealed class SubscriptionFuzzTests
                 fleet.Reset();
                 return SubscriptionRequest.Read(input) is { } request
                     && request != SubscriptionRequest.Unfinished
-                    && voter.Subscribe(request.Query) is not null;
+                    && request.Queries.Any(query => voter.Subscribe(query) is not null);
             }
         );
     }

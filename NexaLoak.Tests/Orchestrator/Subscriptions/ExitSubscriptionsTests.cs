@@ -126,6 +126,7 @@ internal sealed class ExitSubscriptionsTests : IVoterSubscriptions
     private async Task ServeOnceAsync(FleetUser user, string token, Subscription? answer = null)
     {
         Know(user);
+        _time.Advance(CachedSubscription.FreshFor);
         _answer = answer ?? Links;
         Assert.That(await _subscriptions.FindAsync(new SubscriptionQuery(token), default), Is.SameAs(_answer));
         _answer = null;

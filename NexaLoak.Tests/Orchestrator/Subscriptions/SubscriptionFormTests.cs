@@ -33,7 +33,7 @@ public sealed class SubscriptionFormTests
     [TestCase("G", true)]
     [TestCase("GET /index.html", true)]
     [TestCase("GET /3f0c7b4e-7e1c-4b0c-9d6e-0a4b5a0f9f11 HTTP/1.1\r\nHost: x\r\n", true)]
-    [TestCase("GET /a/b/c/d HTTP/1.1\r\n\r\n", false)]
+    [TestCase("GET /a/b/c/d/e/f/g/h/i/j/k/l/m/n/o/p/q HTTP/1.1\r\n\r\n", false)]
     [TestCase("POST /", false)]
     [TestCase("PRI * HTTP/2.0", false)]
     [TestCase("\u0016\u0003\u0001", false)]
@@ -49,16 +49,36 @@ public sealed class SubscriptionFormTests
     [TestCase("/sub/Abc", "Abc", "")]
     [TestCase("/json/Abc", "Abc", "json")]
     [TestCase("/sub/Abc/v2ray-json", "Abc", "v2ray-json")]
-    public void A_request_is_read_as_apps_write_it(string path, string token, string form) => Assert.That(
-        SubscriptionRequest.Read(Encoding.Latin1.GetBytes($"HEAD {path} HTTP/1.1\r\nuser-AGENT:  SFA/1.12 \r\nhost: x:443\r\nAccept: */*\r\n\r\n")),
-        Is.EqualTo(new SubscriptionRequest(IsHead: true, new SubscriptionQuery(token) { Form = form, Agent = "SFA/1.12", Host = "x:443", Accept = "*/*" })));
-
-    [Test]
-    public void Nothing_on_the_page_is_taken_for_markup()
+    [TestCase("/secret/panel/sub/Abc/", "Abc", "")]
+    [TestCase($"/sub/{Id}", Id, "")]
+    [TestCase("/secret/clash/Abc?name=x", "Abc", "clash")]
+    [TestCase("/api/sub/Abc/mihomo", "Abc", "mihomo")]
+    [TestCase("/Abc/singbox", "Abc", "singbox")]
+    [TestCase("/sub/v3.Abc/clash_meta", "v3.Abc", "clash_meta")]
+    [TestCase("/sub/Abc/links_base64", "Abc", "links_base64")]
+    [TestCase("/sub/Abc/outline", "Abc", "outline")]
+    [TestCase("/sub/%D8%B9%D9%84%DB%8C", "علی", "")]
+    [TestCase("/sub/张三", "张三", "")]
+    [TestCase("/sub/a+b%20c", "a+b c", "")]
+    [TestCase("/sub/clash", "clash", "")]
+    [TestCase("/sub/3F0C7B4E-7E1C-4B0C-9D6E-0A4B5A0F9F11", "3F0C7B4E-7E1C-4B0C-9D6E-0A4B5A0F9F11", "")]
+    public void A_request_is_read_as_apps_write_it(string path, string token, string form)
     {
-        string page = UserPage.Of("<script>", "Good until <b>", ["Today <s>"], "https://x/?a=1&b=<i>", ["vless://<u>"]);
+        SubscriptionRequest request = SubscriptionRequest.Read(
+            Encoding.UTF8.GetBytes($"HEAD {path} HTTP/1.1\r\nuser-AGENT:  SFA/1.12 \r\nhost: x:443\r\nAccept: */*\r\n\r\n"))!;
 
-        Assert.That(page, Does.Not.Contain("<script>").And.Not.Contain("<b>").And.Not.Contain("<i>").And.Not.Contain("<u>").And.Not.Contain("<s>"));
-        Assert.That(page, Does.Contain("<svg"));
+        Assert.That(request.IsHead, Is.True);
+        Assert.That(
+            request.Queries.Single(query => query.Token == token),
+            Is.EqualTo(new SubscriptionQuery(token) { Form = form, Agent = "SFA/1.12", Host = "x:443", Accept = "*/*" }));
     }
+
+    [TestCase("HTTP/1.1\r\n\r\n", true)]
+    [TestCase("HTTP/1.0\r\n\r\n", false)]
+    [TestCase("HTTP/1.1\r\nConnection: Close\r\n\r\n", false)]
+    [TestCase("HTTP/1.1\r\nContent-Length: 5\r\n\r\n", false)]
+    [TestCase("HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\n", false)]
+    [TestCase("HTTP/1.1\r\n\r\nGET /", false)]
+    public void A_connection_stays_open_only_if_nothing_follows_the_headers(string rest, bool expected) =>
+        Assert.That(SubscriptionRequest.Read(Encoding.UTF8.GetBytes($"GET /a {rest}"))!.KeepsAlive, Is.EqualTo(expected));
 }

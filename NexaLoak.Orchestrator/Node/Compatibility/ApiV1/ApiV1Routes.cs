@@ -10,6 +10,7 @@ internal static class ApiV1Routes
             .. AccessV1.Routes,
             .. AlertsV1.Routes,
             .. AnnouncementsV1.Routes,
+            .. BrandingV1.Routes,
             .. BackupsV1.Routes,
             .. BansV1.Routes,
             .. CertificatesV1.Routes,

@@ -53,12 +53,13 @@ internal static class EdgeConfiguration
 
             frontend door
               bind {{settings.Listen}}
-              stick-table type ip size 100k expire 1m store conn_rate(10s)
+              stick-table type ip size 100k expire 1m store gpc0,gpc0_rate(10s)
               tcp-request connection track-sc0 src
-              tcp-request connection reject if { sc0_conn_rate gt {{settings.MostPerClient}} }
+              acl excess sc0_gpc0_rate ge {{settings.MostPerClient}}
               tcp-request inspect-delay 3s
-              tcp-request content accept if { req.ssl_hello_type 1 }
-              tcp-request content reject
+              tcp-request content reject unless { req.ssl_hello_type 1 }
+              tcp-request content {{(settings.RejectsExcess ? "reject if excess" : "accept if excess WAIT_END")}}
+              tcp-request content sc-inc-gpc0(0)
               use_backend %[req.ssl_sni,lower,map({{map}},{{Everywhere}})]
 
             """);

@@ -10,7 +10,10 @@ namespace NexaLoak.Orchestrator.Features.Edge;
 internal sealed record EdgeSettings(IPEndPoint Listen, string Program, int MostPerClient)
 {
     private const string UsualProgram = "/usr/sbin/haproxy";
-    private const int UsualPerClient = 200;
+    private const int UsualPerClient = 5_000;
+
+    /// <summary>Whether connections over the limit are rejected. By default they are delayed: the address may be a carrier NAT.</summary>
+    public bool RejectsExcess { get; init; }
 
     /// <summary>Reads the section; <c>null</c> for a server that is none.</summary>
     /// <exception cref="OperatorException">It can't be used.</exception>
@@ -23,7 +26,10 @@ internal sealed record EdgeSettings(IPEndPoint Listen, string Program, int MostP
 
         SettingsSection section = root.Section("edge");
         string program = section.Text("program", "").Length > 0 ? section.ExistingFile("program") : UsualProgram;
-        var settings = new EdgeSettings(section.EndPoint("listen"), program, section.Number("perClient", 1, 1_000_000, UsualPerClient));
+        var settings = new EdgeSettings(section.EndPoint("listen"), program, section.Number("perClient", 1, 1_000_000, UsualPerClient))
+        {
+            RejectsExcess = section.Has("perClient"),
+        };
         section.Close();
         return File.Exists(program)
             ? settings

@@ -14,13 +14,28 @@ internal sealed record CachedSubscription(string Key, Subscription Answer, Fleet
     /// <summary>An older server list would probably replace a better one that the app has from another server.</summary>
     public static readonly TimeSpan MaxAge = TimeSpan.FromDays(7);
 
+    /// <summary>How long it is repeated without asking a voter.</summary>
+    public static readonly TimeSpan FreshFor = TimeSpan.FromSeconds(5);
+
+    /// <summary>The host name, network and country of the request, on which the answer also depends.</summary>
+    public string Origin { get; init; } = "";
+
+    /// <summary>Whether it is recent, and this node knows of no change that affects it: a pure function.</summary>
+    public bool IsFresh(FleetData fleet, string token, long nowUnixMs, TimeSpan age) =>
+        age < FreshFor
+        && fleet.Vpn.Version == ConfigVersion
+        && fleet.Users.ByNumber.GetValueOrDefault(User.Number) == User
+        && (Answer.ServedUser == 0 ? !User.IsServed(nowUnixMs) : IsValid(fleet, token, nowUnixMs, age));
+
     /// <summary>Whether the user may still connect, the token still belongs to them, and the links still work: a pure function.</summary>
     public bool IsValid(FleetData fleet, string token, long nowUnixMs, TimeSpan age) =>
         age < MaxAge
+        && Answer.ServedUser != 0
         && fleet.Vpn.Version == ConfigVersion
-        && fleet.Users.Users.GetValueOrDefault(User.Name) is { } user
+        && fleet.Users.ByNumber.GetValueOrDefault(User.Number) is { } user
         && user.IsServed(nowUnixMs)
         && (user.Id, user.Token, user.Groups, user.PanelToken) == (User.Id, User.Token, User.Groups, User.PanelToken)
+        && (user.VmessId, user.TrojanPassword, user.ShadowsocksPassword) == (User.VmessId, User.TrojanPassword, User.ShadowsocksPassword)
         && (
             token == user.SubscriptionToken
             || (token == User.LastSubscriptionToken ? nowUnixMs < user.LastIdUntilUnixMs : user.HasPanelToken(nowUnixMs))

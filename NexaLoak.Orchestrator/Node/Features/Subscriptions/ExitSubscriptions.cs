@@ -1,41 +1,64 @@
-using System.Globalization;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Users;
 
 namespace NexaLoak.Orchestrator.Features.Subscriptions;
 
-/// <summary>Serves subscriptions on an exit node: from a voter, or from memory while no voter answers.</summary>
+/// <summary>Serves subscriptions on an exit node: from a voter, or from memory if the answer is recent or no voter answers.</summary>
 internal sealed class ExitSubscriptions(IVoterSubscriptions voters, SubscriptionCache cache, FleetState state, TimeProvider time)
     : ISubscriptions
 {
+    /// <summary>How many requests may wait for voters. It is below the site's connection limit, so cached answers never queue.</summary>
+    public const int MaxWaiting = 768;
+
+    // Only a voter can verify another panel's signature. Forged tokens must leave room for users that this node knows.
+    private const int MaxWaitingIfUnverified = MaxWaiting / 2;
+
     // Many apps give up after ten seconds.
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(8);
     private static readonly TimeSpan TimeoutIfCached = TimeSpan.FromSeconds(2);
+
+    private int _waiting;
+    private volatile bool _hasLastCallFailed;
+
+    private long Now => time.GetUtcNow().ToUnixTimeMilliseconds();
 
     /// <inheritdoc/>
     public async Task<Subscription?> FindAsync(SubscriptionQuery query, CancellationToken cancellationToken)
     {
         // The network is not part of the key: a phone changes networks, and any order of the servers is better than none.
-        string key = $"{query.Token}/{SubscriptionForms.For(query)}";
+        SubscriptionForm? form = SubscriptionForms.For(query);
+        string key = $"{query.Token}/{form}/{(form is SubscriptionForm.Page ? query.Language : "")}";
+        string origin = $"{query.Host}/{query.Network}/{query.Country}";
 
         // Read before the call, so that a change during the call invalidates the entry.
         FleetData before = state.View.Fleet;
+        if (cache.Find(key) is { } entry && entry.Origin == origin && entry.IsFresh(before, query.Token, Now, time.GetElapsedTime(entry.StoredAt)))
+        {
+            return entry.Answer;
+        }
+
+        // During an outage, one waiting request is enough to notice its end.
+        Subscription? fallback = Recall(key, query);
+        if (fallback is not null && _hasLastCallFailed && Volatile.Read(ref _waiting) > 0)
+        {
+            return WithEarlyUpdate(fallback);
+        }
+
+        FleetUser? known = before.Users.Find(query.Token, Now);
         Subscription? answer;
         try
         {
-            answer = await voters.FindAsync(query, Recall(key, query) is null ? Timeout : TimeoutIfCached, cancellationToken);
+            int maxWaiting = known is null && fallback is null ? MaxWaitingIfUnverified : MaxWaiting;
+            answer = await AskAsync(query, maxWaiting, fallback is null ? Timeout : TimeoutIfCached, cancellationToken);
         }
         catch (OperatorException) when (Recall(key, query) is { } cached)
         {
-            return cached with { Headers = new Dictionary<string, string>(cached.Headers) { ["profile-update-interval"] = "1" } };
+            return WithEarlyUpdate(cached);
         }
 
-        // An exit node knows its users by number.
-        if (
-            answer is not null
-            && before.Users.Users.GetValueOrDefault(answer.ServedUser.ToString(CultureInfo.InvariantCulture)) is { } user
-        )
+        if (form is not null && answer is not null && (before.Users.ByNumber.GetValueOrDefault(answer.ServedUser) ?? known) is { } user)
         {
-            cache.Store(new CachedSubscription(key, answer, user, before.Vpn.Version, time.GetTimestamp()));
+            cache.Store(new CachedSubscription(key, answer, user, before.Vpn.Version, time.GetTimestamp()) { Origin = origin });
         }
         else
         {
@@ -45,9 +68,32 @@ internal sealed class ExitSubscriptions(IVoterSubscriptions voters, Subscription
         return answer;
     }
 
+    private static Subscription WithEarlyUpdate(Subscription cached) =>
+        cached with { Headers = new Dictionary<string, string>(cached.Headers) { ["profile-update-interval"] = "1" } };
+
+    private async Task<Subscription?> AskAsync(SubscriptionQuery query, int maxWaiting, TimeSpan timeout, CancellationToken cancellation)
+    {
+        try
+        {
+            Subscription? answer = Interlocked.Increment(ref _waiting) <= maxWaiting
+                ? await voters.FindAsync(query, timeout, cancellation)
+                : throw new OperatorException("Too many requests are waiting for a voter.");
+            _hasLastCallFailed = false;
+            return answer;
+        }
+        catch (OperatorException)
+        {
+            _hasLastCallFailed = true;
+            throw;
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _waiting);
+        }
+    }
+
     private Subscription? Recall(string key, SubscriptionQuery query) =>
-        cache.Find(key) is { } entry
-        && entry.IsValid(state.View.Fleet, query.Token, time.GetUtcNow().ToUnixTimeMilliseconds(), time.GetElapsedTime(entry.StoredAt))
+        cache.Find(key) is { } entry && entry.IsValid(state.View.Fleet, query.Token, Now, time.GetElapsedTime(entry.StoredAt))
             ? entry.Answer
             : null;
 }

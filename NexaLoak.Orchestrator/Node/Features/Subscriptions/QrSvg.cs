@@ -8,7 +8,7 @@ namespace NexaLoak.Orchestrator.Features.Subscriptions;
 internal static class QrSvg
 {
     /// <summary>Returns the svg element for a text, with a white border.</summary>
-    public static string Of(string text)
+    public static string Of(string text, string label = "QR code")
     {
         using QRCodeData code = QRCodeGenerator.GenerateQrCode(text, QRCodeGenerator.ECCLevel.M);
         int size = code.ModuleMatrix.Count;
@@ -30,7 +30,7 @@ internal static class QrSvg
             }
         }
 
-        return $"""<svg viewBox="0 0 {size} {size}" role="img" aria-label="QR code" shape-rendering="crispEdges">"""
+        return $"""<svg viewBox="0 0 {size} {size}" role="img" aria-label="{label}" shape-rendering="crispEdges">"""
             + $"""<rect width="{size}" height="{size}" fill="#fff"/><path d="{path}"/></svg>""";
     }
 }

@@ -2,41 +2,28 @@ using System.Globalization;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
-using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Fleet;
-using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Relays;
 using NexaLoak.Orchestrator.Fleet.Users;
 
 namespace NexaLoak.Orchestrator.Features.Subscriptions;
 
 /// <summary>Finds the ways into servers for a user, by the operator's document.</summary>
-internal sealed class ServerWays(VpnConfigurator configurator, NodeDescription self)
+internal sealed class ServerWays(VpnConfigurator configurator, NodeDescription self, TimeProvider time)
 {
+    private readonly ServerTemplates _templates = new(configurator, self.Domain, time);
+
     /// <summary>All of them, in the order of the servers. By address: names are blocked before addresses, and an app changes servers faster than DNS does.</summary>
     public IReadOnlyList<ClientServer> Into(IEnumerable<OrderedServer> servers, FleetData fleet, FleetUser user)
     {
-        OperatorDocument document = OperatorDocument.Parse(fleet.Vpn.Text, "the VPN config");
-        OperatorDocument candidate = fleet.VpnRollout is { IsActive: true, Document: { } next }
-            ? OperatorDocument.Parse(next.Text, "the VPN config")
-            : document;
         IEnumerable<ClientServer> all =
-            servers.SelectMany(server => Into(server, Direct(server.Node), fleet.Ipv6.GetValueOrDefault(server.Node.Name)));
+            servers.SelectMany(server => Into(server, _templates.For(fleet, server.Node, user), fleet.Ipv6.GetValueOrDefault(server.Node.Name)));
 
         // An address that the operator has set may be the same for all servers, and then has no country.
         return
         [
             .. all.GroupBy(way => way.HasFixedHost ? ClientLinks.Of(way with { Title = "" }) : new object())
                 .Select(same => same.DistinctBy(way => way.Country).Count() > 1 ? same.First() with { Country = "" } : same.First()),
-        ];
-
-        ClientServer[] Direct(FleetNode node) =>
-        [
-            .. ClientServer
-                .In(
-                    configurator.Fill(fleet.VpnRollout.RunsCandidate(node.Name) ? candidate : document, node),
-                    user, node.Address, self.Domain, TitleOf(node), configurator.EngineOf(node.Name, fleet))
-                .Select(way => way with { Country = node.Profile.Country.ToUpperInvariant() }),
         ];
     }
 
@@ -64,7 +51,4 @@ internal sealed class ServerWays(VpnConfigurator configurator, NodeDescription s
         select way with { Host = relay.EntryAddress, Port = port.Value };
 
     private static ClientServer Number(ClientServer way, int number) => number == 0 ? way : way with { Title = string.Create(CultureInfo.InvariantCulture, $"{way.Title} ({number + 1})") };
-
-    // Apps remember a choice by it, so it says nothing that changes.
-    private static string TitleOf(FleetNode node) => $"{node.Profile.Country.ToUpperInvariant()} {node.Name}".Trim();
 }

@@ -1,8 +1,10 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Compatibility.Panels;
+using NexaLoak.Orchestrator.Features.Subscriptions.Page;
 using NexaLoak.Orchestrator.Features.Traffic;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
@@ -32,6 +34,8 @@ internal sealed class SubscriptionDesk(
 
     private static readonly JsonSerializerOptions Readable = new() { WriteIndented = true };
 
+    private volatile ParsedConfig? _config;
+
     /// <inheritdoc/>
     public async Task<Subscription?> FindAsync(SubscriptionQuery query, CancellationToken cancellationToken)
     {
@@ -47,29 +51,30 @@ internal sealed class SubscriptionDesk(
 
     private Subscription Write(FleetData fleet, FleetUser user, SubscriptionQuery query, SubscriptionForm form, long now)
     {
-        string state = StateOf(user, fleet.Traffic, now);
+        ParsedConfig config = ConfigOf(fleet);
         (ulong up, ulong down) = Quota.Used(user, fleet.Traffic, now);
         IReadOnlyList<OrderedServer> order = ServerOrder.For(fleet, user, query.Network, query.Country, now);
         IReadOnlyList<ClientServer> all = CdnWays.Add(ways.Into(order, fleet, user), order, fleet.Names.Proxied);
-        IReadOnlyList<ClientServer> servers = user.IsServed(now) ? all : [new ClientServer { Title = state, Protocol = "vless", Host = "127.0.0.1", Port = 1, Id = Nowhere }];
-        string[] links = [.. servers.Select(ClientLinks.Of)];
+        IReadOnlyList<ClientServer> servers = user.IsServed(now) ? all : [new ClientServer { Title = StateOf(user, fleet.Traffic, now), Protocol = "vless", Host = "127.0.0.1", Port = 1, Id = Nowhere }];
 
         // Where a name is blocked, another one that the fleet serves may not be.
         string host = query.Host.Split(':')[0].ToLowerInvariant();
         string domain = fleet.Names.Served.Contains(host) ? host : self.Domain;
-        string address = PortIn(fleet).UrlOf(user, domain);
+        string address = config.Port.UrlOf(user, domain);
         string[] news = [.. fleet.Announcements.After(heard: 0, now).Select(one => one.Text)];
         (string type, string body) = form switch
         {
-            SubscriptionForm.Page => ("text/html; charset=utf-8", UserPage.Of(domain, state, news, address, user.IsServed(now) ? links : [])),
+            SubscriptionForm.Page => ("text/html; charset=utf-8", UserPage.Of(
+                new PageContent(TitleOr(domain), fleet.Branding.SupportUrl, address, news, all, user, up + down, now), query.Language)),
+            SubscriptionForm.Outline => ("application/json; charset=utf-8", OutlineProfile.Of(servers).ToJsonString(Readable)),
             SubscriptionForm.SingBox or SubscriptionForm.SingBoxWithTimeout => (
                 "application/json; charset=utf-8",
-                SingBoxProfile.Of(servers, DirectIn(fleet), form == SubscriptionForm.SingBoxWithTimeout).ToJsonString(Readable)),
-            SubscriptionForm.Clash => ("text/yaml; charset=utf-8", ClashProfile.Write(servers, DirectIn(fleet))),
-            SubscriptionForm.Xray => ("application/json; charset=utf-8", XrayProfile.Of(servers, DirectIn(fleet)).ToJsonString(Readable)),
-            _ => ("text/plain; charset=utf-8", Convert.ToBase64String(Encoding.UTF8.GetBytes(string.Join('\n', links)))),
+                SingBoxProfile.Of(servers, config.Direct, form == SubscriptionForm.SingBoxWithTimeout).ToJsonString(Readable)),
+            SubscriptionForm.Clash => ("text/yaml; charset=utf-8", ClashProfile.Write(servers, config.Direct)),
+            SubscriptionForm.Xray => ("application/json; charset=utf-8", XrayProfile.Of(servers, config.Direct).ToJsonString(Readable)),
+            _ => ("text/plain; charset=utf-8", Convert.ToBase64String(Encoding.UTF8.GetBytes(string.Join('\n', servers.Select(ClientLinks.Of))))),
         };
-        string title = Convert.ToBase64String(Encoding.UTF8.GetBytes(FleetRules.ToText(self.Domain, TitleLength)));
+        string title = Convert.ToBase64String(Encoding.UTF8.GetBytes(FleetRules.ToText(TitleOr(self.Domain), TitleLength)));
         int hours = user.IsServed(now) ? HoursFor(fleet) : SoonHours;
         var headers = new Dictionary<string, string>
         {
@@ -79,23 +84,42 @@ internal sealed class SubscriptionDesk(
             ["profile-web-page-url"] = address,
             ["cache-control"] = "no-store",
         };
+        if (fleet.Branding.SupportUrl.Length > 0)
+        {
+            headers["support-url"] = fleet.Branding.SupportUrl;
+        }
+
+        if (form is SubscriptionForm.Page)
+        {
+            headers["content-security-policy"] = UserPage.SecurityPolicy;
+            headers["referrer-policy"] = "no-referrer";
+        }
+
         if (news.Length > 0)
         {
             headers["announce"] = $"base64:{Convert.ToBase64String(Encoding.UTF8.GetBytes(FleetRules.ToText(news[^1], AnnouncementLength)))}";
         }
 
         return new Subscription(type, headers, body) { ServedUser = user.IsServed(now) ? user.Number : 0 };
+
+        string TitleOr(string name) => fleet.Branding.Title.Length > 0 ? fleet.Branding.Title : name;
     }
 
     /// <summary>After how many hours an app looks again: soon while there is a ban, or a way around one that may come back.</summary>
     public static int HoursFor(FleetData fleet) => fleet.Bans.Bans.IsEmpty && fleet.Relays.Relays.Values.All(relay => relay.IsReverse) ? UsualHours : SoonHours;
 
-    // The request may have come through an exit node that runs its engine, although this voter does not.
-    private SubscriptionPort PortIn(FleetData fleet) => SubscriptionPort.Of(
-        OperatorDocument.Parse(fleet.Vpn.Text, "the VPN config").ToJson(), settings with { Run = VpnRun.Child }, site.Address.ToString());
+    private ParsedConfig ConfigOf(FleetData fleet)
+    {
+        if (_config is { } known && ReferenceEquals(known.Text, fleet.Vpn.Text))
+        {
+            return known;
+        }
 
-    private static DirectSites DirectIn(FleetData fleet) =>
-        DirectSites.In(OperatorDocument.Parse(fleet.Vpn.Text, "the VPN config").ToJson());
+        // The request may have come through an exit node that runs its engine, although this voter does not.
+        JsonObject root = OperatorDocument.Parse(fleet.Vpn.Text, "the VPN config").ToJson();
+        SubscriptionPort port = SubscriptionPort.Of(root, settings with { Run = VpnRun.Child }, site.Address.ToString());
+        return _config = new ParsedConfig(fleet.Vpn.Text, port, DirectSites.In(root));
+    }
 
     private static string StateOf(FleetUser user, FleetTraffic traffic, long now)
     {
@@ -114,4 +138,6 @@ internal sealed class SubscriptionDesk(
                 CultureInfo.InvariantCulture,
                 $"Valid for {TimeSpan.FromMilliseconds(user.HoldMs).TotalDays:0.#} days from the first connection")
         : "";
+
+    private sealed record ParsedConfig(string Text, SubscriptionPort Port, DirectSites Direct);
 }

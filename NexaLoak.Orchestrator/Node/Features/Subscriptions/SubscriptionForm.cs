@@ -20,4 +20,7 @@ internal enum SubscriptionForm
 
     /// <summary>A profile for sing-box 1.14 or later. Earlier versions refuse its TLS handshake timeout.</summary>
     SingBoxWithTimeout,
+
+    /// <summary>A dynamic access key for Outline.</summary>
+    Outline,
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using System.Net.Sockets;
 using System.Text;
 using Microsoft.AspNetCore.WebUtilities;
@@ -23,11 +24,11 @@ internal sealed partial class SubscriptionGate(
     : Controller(time, logger)
 {
     private const int LongestHead = 8 << 10;
-    private const int Waiting = 512;
+    private const int Waiting = 2_048;
     private const int AsksPerSecond = 100;
     private const int AsksAtOnce = 300;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
-
+    private static readonly TimeSpan LogInterval = TimeSpan.FromSeconds(10);
 
     // To an app that knows its way, while no voter can be asked.
     private static readonly Subscription Later = new("text/plain", new Dictionary<string, string> { ["retry-after"] = "60" }, "") { Status = StatusCodes.Status503ServiceUnavailable };
@@ -40,6 +41,7 @@ internal sealed partial class SubscriptionGate(
 
     private (DateTime ReadAt, IReadOnlyList<Decoy> All) _decoys = (default, []);
     private Socket? _listener;
+    private long _loggedAt;
 
     /// <inheritdoc/>
     protected override Trigger Trigger => Trigger.Continuous;
@@ -80,28 +82,11 @@ internal sealed partial class SubscriptionGate(
             try
             {
                 byte[] head = new byte[LongestHead];
-                (int length, VisitorLine? line, SubscriptionRequest? request) = (0, null, SubscriptionRequest.Unfinished);
-                using var patience = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-                patience.CancelAfter(Patience);
-                while (request == SubscriptionRequest.Unfinished && length < head.Length)
+                VisitorLine? line = null;
+                do
                 {
-                    int read = await ReceiveAsync(visitor, head.AsMemory(length), patience.Token, stopping);
-                    length += read;
-                    line ??= VisitorLine.Read(head.AsMemory(0, length));
-                    request = read == 0 ? null : line is null ? request : SubscriptionRequest.Read(head.AsSpan(line.Bytes.Length, length - line.Bytes.Length));
-                }
-
-                line ??= new VisitorLine(null, null, ReadOnlyMemory<byte>.Empty);
-                if (request is null || request == SubscriptionRequest.Unfinished || await FindAsync(request, line, patience.Token) is not { } answer)
-                {
-                    await (line.IsFromSite
-                        ? AnswerAsync(visitor, request ?? SubscriptionRequest.Unfinished, NotFound, patience.Token)
-                        : PassOnAsync(visitor, line, head.AsMemory(line.Bytes.Length, length - line.Bytes.Length), stopping));
-                }
-                else
-                {
-                    await AnswerAsync(visitor, request, answer, patience.Token);
-                }
+                    line = await ServeRequestAsync(visitor, head, line, stopping);
+                } while (line is not null);
             }
             catch (Exception error) when (error is SocketException or IOException or OperationCanceledException)
             {
@@ -114,6 +99,45 @@ internal sealed partial class SubscriptionGate(
                 LogFailed(error.Message);
             }
         }
+    }
+
+    /// <returns>The connection's PROXY line if another request may follow; otherwise <c>null</c>.</returns>
+    private async Task<VisitorLine?> ServeRequestAsync(Socket visitor, byte[] head, VisitorLine? line, CancellationToken stopping)
+    {
+        (int start, int length, SubscriptionRequest? request) = (0, 0, SubscriptionRequest.Unfinished);
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(stopping);
+        patience.CancelAfter(Patience);
+        while (request == SubscriptionRequest.Unfinished && length < head.Length)
+        {
+            int read = await ReceiveAsync(visitor, head.AsMemory(length), patience.Token, stopping);
+            length += read;
+            if (line is null && VisitorLine.Read(head.AsMemory(0, length)) is { } first)
+            {
+                // The next request overwrites the buffer.
+                (line, start) = (first with { Bytes = first.Bytes.ToArray() }, first.Bytes.Length);
+            }
+
+            request = read == 0 ? null : line is null ? request : SubscriptionRequest.Read(head.AsSpan(start..length));
+        }
+
+        // A connection that was kept alive has ended or stayed idle.
+        if (line is not null && length == 0)
+        {
+            return null;
+        }
+
+        line ??= new VisitorLine(null, null, ReadOnlyMemory<byte>.Empty);
+        request ??= SubscriptionRequest.Unfinished;
+        patience.CancelAfter(Patience);
+        Subscription? answer = await FindAsync(request, line, patience.Token);
+        if (answer is null && !line.IsFromSite)
+        {
+            await PassOnAsync(visitor, line, head.AsMemory(start..length), stopping);
+            return null;
+        }
+
+        await AnswerAsync(visitor, request, answer ?? NotFound, patience.Token);
+        return request.KeepsAlive ? line : null;
     }
 
     // Whoever says nothing for long is for the website to deal with.
@@ -133,27 +157,35 @@ internal sealed partial class SubscriptionGate(
     private async Task<Subscription?> FindAsync(SubscriptionRequest request, VisitorLine line, CancellationToken cancellationToken)
     {
         FleetUsers users = state.View.Fleet.Users;
-        bool isKnown = users.Find(request.Query.Token, Time.GetUtcNow().ToUnixTimeMilliseconds()) is not null;
-        if (!isKnown && !PanelTokens.MayBe(request.Query.Token, users))
+        long now = Time.GetUtcNow().ToUnixTimeMilliseconds();
+        SubscriptionQuery? query = request.Queries.FirstOrDefault(one => users.Find(one.Token, now) is not null)
+            ?? request.Queries.FirstOrDefault(one => PanelTokens.MayBe(one.Token, users));
+        if (query is null)
         {
             return null;
         }
 
-        // An app that asks without a pause would keep the voters from their work.
-        if (floods.Look($"user {request.Query.Token}", AsksPerSecond, AsksAtOnce) is { IsWelcome: false } flood)
+        // The limit is per token, because thousands of users may share the address of a carrier NAT.
+        if (floods.Look($"user {query.Token}", AsksPerSecond, AsksAtOnce) is { IsWelcome: false } flood)
         {
             return TooOften with { Headers = new Dictionary<string, string> { ["retry-after"] = flood.Seconds.ToString(CultureInfo.InvariantCulture) } };
         }
 
         try
         {
-            (string network, string country) = line.Source is { } source ? networks.Find(source.Address) : ("", "");
-            return await subscriptions.FindAsync(request.Query with { Network = network, Country = country }, cancellationToken);
+            IPAddress? source = line.IsFromSite && IPAddress.TryParse(request.ForwardedFor, out IPAddress? told) ? told : line.Source?.Address;
+            (string network, string country) = source is null ? ("", "") : networks.Find(source);
+            return await subscriptions.FindAsync(query with { Network = network, Country = country }, cancellationToken);
         }
         catch (OperatorException error)
         {
-            LogFailed(error.Message);
-            return isKnown ? Later : null;
+            if (_loggedAt == 0 || Time.GetElapsedTime(_loggedAt) > LogInterval)
+            {
+                _loggedAt = Time.GetTimestamp();
+                LogFailed(error.Message);
+            }
+
+            return Later;
         }
     }
 
@@ -162,14 +194,18 @@ internal sealed partial class SubscriptionGate(
         byte[] body = Encoding.UTF8.GetBytes(answer.Body);
         var head = new StringBuilder();
         head.Append(CultureInfo.InvariantCulture, $"HTTP/1.1 {answer.Status} {ReasonPhrases.GetReasonPhrase(answer.Status)}\r\n");
-        head.Append(CultureInfo.InvariantCulture, $"date: {Time.GetUtcNow():R}\r\ncontent-type: {answer.ContentType}\r\ncontent-length: {body.Length}\r\nconnection: close\r\n");
+        head.Append(CultureInfo.InvariantCulture, $"date: {Time.GetUtcNow():R}\r\ncontent-type: {answer.ContentType}\r\ncontent-length: {body.Length}\r\n");
+        head.Append(request.KeepsAlive ? "" : "connection: close\r\n");
         foreach ((string name, string value) in answer.Headers)
         {
             head.Append(CultureInfo.InvariantCulture, $"{name}: {value}\r\n");
         }
 
         await visitor.SendAsync((byte[])[.. Encoding.ASCII.GetBytes(head.Append("\r\n").ToString()), .. request.IsHead ? [] : body], cancellationToken);
-        visitor.Shutdown(SocketShutdown.Send);
+        if (!request.KeepsAlive)
+        {
+            visitor.Shutdown(SocketShutdown.Send);
+        }
     }
 
     private async Task PassOnAsync(Socket visitor, VisitorLine line, ReadOnlyMemory<byte> head, CancellationToken cancellationToken)

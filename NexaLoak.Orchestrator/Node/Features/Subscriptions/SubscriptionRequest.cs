@@ -1,57 +1,66 @@
 using System.Text;
+using NexaLoak.Orchestrator.Features.Subscriptions.Page;
 
 namespace NexaLoak.Orchestrator.Features.Subscriptions;
 
-/// <summary>A request in HTTP/1 behind whose path a subscription may be.</summary>
+/// <summary>An HTTP/1 request whose path may name a subscription.</summary>
 /// <param name="IsHead">Whether only the headers are wanted.</param>
-/// <param name="Query">What is asked for.</param>
-internal sealed record SubscriptionRequest(bool IsHead, SubscriptionQuery Query)
+/// <param name="Queries">The possible readings of its path.</param>
+internal sealed record SubscriptionRequest(bool IsHead, IReadOnlyList<SubscriptionQuery> Queries)
 {
-    private const string Json = "json";
-    private static readonly string[] Beginnings = ["GET /", "HEAD /"];
+    private const int MaxHeaderLength = 256;
 
     /// <summary>It may become one.</summary>
-    public static SubscriptionRequest Unfinished { get; } = new(false, new SubscriptionQuery(""));
+    public static SubscriptionRequest Unfinished { get; } = new(false, []);
+
+    /// <summary>Whether the connection can take another request after this one.</summary>
+    public bool KeepsAlive { get; init; }
+
+    /// <summary>The visitor's address. Only the node's site is trusted to send it.</summary>
+    public string ForwardedFor { get; init; } = "";
+
+    private static ReadOnlySpan<byte> EndOfHead => "\r\n\r\n"u8;
 
     /// <summary>Reads what has come so far; <c>null</c> as soon as it is something else.</summary>
     public static SubscriptionRequest? Read(ReadOnlySpan<byte> sent)
     {
-        string text = Encoding.Latin1.GetString(sent);
-        if (!Beginnings.Any(one => text.StartsWith(one, StringComparison.Ordinal) || one.StartsWith(text, StringComparison.Ordinal)))
+        if (!MayStartWith(sent, "GET /"u8) && !MayStartWith(sent, "HEAD /"u8))
         {
             return null;
         }
 
-        int end = text.IndexOf("\r\n\r\n", StringComparison.Ordinal);
+        int end = sent.IndexOf(EndOfHead);
         if (end < 0)
         {
             return Unfinished;
         }
 
-        string[] lines = text[..end].Split("\r\n");
-        return lines[0].Split(' ') is not [var method, var target, _] || Find(target) is not { } query ? null : new SubscriptionRequest(method == "HEAD", query with
+        string[] lines = Encoding.UTF8.GetString(sent[..end]).Split("\r\n");
+        if (lines[0].Split(' ') is not [var method, var target, var version] || SubscriptionPath.Read(target) is not [_, ..] readings)
+        {
+            return null;
+        }
+
+        var common = new SubscriptionQuery("")
         {
             Host = Header(lines, "host:"),
             Agent = Header(lines, "user-agent:"),
             Accept = Header(lines, "accept:"),
-        });
+            Language = PageLanguage.Choose(target, Header(lines, "accept-language:")),
+        };
+        bool hasMore = sent.Length > end + EndOfHead.Length || Header(lines, "content-length:") is not ("" or "0") || Header(lines, "transfer-encoding:").Length > 0;
+        return new SubscriptionRequest(method == "HEAD", [.. readings.Select(one => common with { Token = one.Token, Form = one.Form })])
+        {
+            KeepsAlive = version == "HTTP/1.1" && !hasMore && !Header(lines, "connection:").Contains("close", StringComparison.OrdinalIgnoreCase),
+            ForwardedFor = Header(lines, "x-forwarded-for:"),
+        };
     }
 
-    /// <summary>Whether a request's path and query may name a subscription.</summary>
-    public static bool MayBe(string target) => Find(target) is { Token.Length: > 0 };
+    private static bool MayStartWith(ReadOnlySpan<byte> sent, ReadOnlySpan<byte> start) => sent.StartsWith(start) || start.StartsWith(sent);
 
-    // "/TOKEN", "/TOKEN/FORM" and "/TOKEN/assign/COUNTRY", also as "/TOKEN/assign?cc=COUNTRY",
-    // and what other panels have: "/sub/TOKEN", "/sub/TOKEN/FORM" and "/json/TOKEN".
-    private static SubscriptionQuery? Find(string target) => target.Replace("/assign?cc=", "/assign/", StringComparison.Ordinal).Split('?')[0].Trim('/').Split('/') switch
+    private static string Header(string[] lines, string name)
     {
-        [var token, ServerAssignment.Form, var country] when Guid.TryParse(token, out _) => new SubscriptionQuery(token.ToLowerInvariant()) { Form = $"{ServerAssignment.Form}/{country}" },
-        [var token] => new SubscriptionQuery(Guid.TryParse(token, out _) ? token.ToLowerInvariant() : token),
-        [var token, var form] when Guid.TryParse(token, out _) => new SubscriptionQuery(token.ToLowerInvariant()) { Form = form },
-        [Json, var token] => new SubscriptionQuery(token) { Form = Json },
-        [_, var token] => new SubscriptionQuery(token),
-        [_, var token, var form] => new SubscriptionQuery(token) { Form = form },
-        _ => null,
-    };
-
-    private static string Header(string[] lines, string name) => lines.FirstOrDefault(line => line.StartsWith(name, StringComparison.OrdinalIgnoreCase))?[name.Length..].Trim() ?? "";
+        string value = Array.Find(lines, line => line.StartsWith(name, StringComparison.OrdinalIgnoreCase))?[name.Length..].Trim() ?? "";
+        return value[..Math.Min(value.Length, MaxHeaderLength)];
+    }
 }

@@ -26,6 +26,9 @@ internal sealed class SubscriptionsModule : IFeatureModule
         }
     }
 
+    /// <inheritdoc/>
+    public void MapVoterRoutes(IEndpointRouteBuilder routes) => routes.MapBranding();
+
     private static SiteSupervisor CreateSiteSupervisor(IServiceProvider all) =>
         new(
             all.GetRequiredService<VpnSite>(),

@@ -1,7 +1,6 @@
 using System.Buffers.Binary;
 using System.Globalization;
 using System.Net;
-using System.Net.Sockets;
 using System.Text;
 
 namespace NexaLoak.Orchestrator.Features.Subscriptions;
@@ -21,11 +20,8 @@ internal sealed record VisitorLine(IPEndPoint? Source, IPEndPoint? Target, ReadO
     /// <summary>Whether the node's site has written it. No inbound has port 0.</summary>
     public bool IsFromSite => Target?.Port == 0;
 
-    /// <summary>The line that the node's site writes for a visitor.</summary>
-    public static byte[] FromSite(IPAddress visitor) => Encoding.ASCII.GetBytes(
-        visitor.AddressFamily is AddressFamily.InterNetwork
-            ? $"{Beginning}TCP4 {visitor} 0.0.0.0 0 0\r\n"
-            : $"{Beginning}TCP6 {visitor} :: 0 0\r\n");
+    /// <summary>The line that the node's site writes. Visitors share its connections, so each request names its own.</summary>
+    public static ReadOnlyMemory<byte> FromSite { get; } = "PROXY TCP4 0.0.0.0 0.0.0.0 0 0\r\n"u8.ToArray();
 
     /// <summary>Reads it off the beginning of what has come; <c>null</c> while some of it is missing.</summary>
     public static VisitorLine? Read(ReadOnlyMemory<byte> sent)

@@ -24,7 +24,7 @@ internal sealed class SiteServerTests
         Assert.That((home.StatusCode, home.Version), Is.EqualTo((HttpStatusCode.OK, HttpVersion.Version20)));
         Assert.That($"{home.Headers}{await home.Content.ReadAsStringAsync()}", Does.Contain("<h1>").And.Not.Match("(?i)nexaloak|kestrel"));
         Assert.That((await visitor.PostAsync("/", null)).StatusCode, Is.EqualTo(HttpStatusCode.MethodNotAllowed));
-        Assert.That((await visitor.GetAsync("/a/b/c/d")).StatusCode, Is.EqualTo(HttpStatusCode.NotFound));
+        Assert.That((await visitor.GetAsync("/a/b/c/d/e/f/g/h/i/j/k/l/m/n/o/p/q")).StatusCode, Is.EqualTo(HttpStatusCode.NotFound));
         visitor.DefaultRequestHeaders.IfNoneMatch.Add(home.Headers.ETag!);
         Assert.That((await visitor.GetAsync("/")).StatusCode, Is.EqualTo(HttpStatusCode.NotModified));
     }
@@ -47,7 +47,7 @@ internal sealed class SiteServerTests
         gate.Bind(new UnixDomainSocketEndPoint(files.Server.GateSocket));
         gate.Listen();
         Task<string> subscription = visitor.GetStringAsync("/token/links");
-        Assert.That(await AnswerAsync(gate, "200 OK"), Does.StartWith("PROXY TCP4 192.0.2.7 ").And.Contain("|GET /token/links HTTP/1.1"));
+        Assert.That(await AnswerAsync(gate, "200 OK"), Does.StartWith("PROXY TCP4 ").And.EndWith("|X-Forwarded-For: 192.0.2.7").And.Not.Contain("198.51.100.1").And.Contain("|GET /token/links HTTP/1.1"));
         Assert.That(await subscription, Is.EqualTo("links"));
 
         Task<string> other = visitor.GetStringAsync("/about?x=1");

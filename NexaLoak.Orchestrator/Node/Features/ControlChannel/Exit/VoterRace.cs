@@ -11,7 +11,7 @@ namespace NexaLoak.Orchestrator.Features.ControlChannel.Exit;
 internal sealed class VoterRace(TimeProvider time)
 {
     /// <summary>How long the preferred voter is the only one asked.</summary>
-    public static readonly TimeSpan HeadStart = TimeSpan.FromSeconds(1);
+    public static readonly TimeSpan HeadStart = TimeSpan.FromMilliseconds(400);
 
     private IPEndPoint? _preferred;
 

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using NexaLoak.Orchestrator.Api.Access;
 
 namespace NexaLoak.Orchestrator.Features.Subscriptions.Site;
 
@@ -8,19 +7,25 @@ namespace NexaLoak.Orchestrator.Features.Subscriptions.Site;
 internal sealed partial class SiteRequests(SiteSettings settings, TimeProvider time, ILogger<SiteRequests> logger) : IDisposable
 {
     private const string Node = "http://node";
-    private const int MaxLookups = 64;
+    private const int MaxLookups = 1_024;
     private const int MaxDecoyConnections = 256;
-    private const int LookupsPerSecond = 50;
-    private const int LookupBurst = 300;
 
-    private static readonly string[] LookupHeaders = ["Host", "User-Agent", "Accept"];
+    private static readonly string[] LookupHeaders = ["Host", "User-Agent", "Accept", "Accept-Language"];
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan LookupTimeout = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan LogInterval = TimeSpan.FromMinutes(1);
 
     private readonly DecoyPages _pages = new(settings.Domain, settings.Page, settings.Options.Html);
-    private readonly FloodGuard _floods = new(time);
-    private readonly SemaphoreSlim _lookups = new(MaxLookups);
+    private readonly HttpMessageInvoker _gate = ReverseProxy.Client(
+        new SocketsHttpHandler
+        {
+            ConnectCallback = (_, cancellation) => ConnectToGateAsync(settings.GateSocket, cancellation),
+            MaxConnectionsPerServer = MaxLookups,
+
+            // The node closes a connection after 15 idle seconds.
+            PooledConnectionIdleTimeout = TimeSpan.FromSeconds(5),
+        }
+    );
     private readonly HttpMessageInvoker _page = ReverseProxy.Client(LocalSocket.HandlerFor(settings.PageSocket));
     private readonly HttpMessageInvoker _decoy = ReverseProxy.Client(
         new SocketsHttpHandler { MaxConnectionsPerServer = MaxDecoyConnections, PooledConnectionLifetime = TimeSpan.FromMinutes(5) }
@@ -66,7 +71,7 @@ internal sealed partial class SiteRequests(SiteSettings settings, TimeProvider t
     /// <inheritdoc/>
     public void Dispose()
     {
-        _lookups.Dispose();
+        _gate.Dispose();
         _page.Dispose();
         _decoy.Dispose();
     }
@@ -88,26 +93,18 @@ internal sealed partial class SiteRequests(SiteSettings settings, TimeProvider t
     private async Task<bool> TryAnswerSubscriptionAsync(HttpContext context, CancellationToken cancellationToken)
     {
         string target = ReverseProxy.TargetOf(context);
-        if (context.Request.Method is not ("GET" or "HEAD") || !SubscriptionRequest.MayBe(target))
+        if (context.Request.Method is not ("GET" or "HEAD") || SubscriptionPath.Read(target).Count == 0)
         {
             return false;
         }
 
-        IPAddress visitor = context.Connection.RemoteIpAddress!;
-        if (!_floods.Look(ConnectionLimit.NetworkOf(visitor).ToString(), LookupsPerSecond, LookupBurst).IsWelcome)
-        {
-            await DecoyPages.WriteErrorAsync(context, StatusCodes.Status429TooManyRequests);
-            return true;
-        }
-
         using var request = new HttpRequestMessage(HttpMethod.Parse(context.Request.Method), Node + target);
         Array.ForEach(LookupHeaders, name => request.Headers.TryAddWithoutValidation(name, context.Request.Headers[name].ToString()));
+        request.Headers.TryAddWithoutValidation("X-Forwarded-For", context.Connection.RemoteIpAddress!.ToString());
+        using HttpResponseMessage response = await _gate.SendAsync(request, cancellationToken);
 
-        // The node learns the visitor from the connection, so no connection is shared.
-        using HttpMessageInvoker gate = ReverseProxy.Client(
-            new SocketsHttpHandler { ConnectCallback = (_, cancellation) => ConnectToGateAsync(visitor, cancellation) }
-        );
-        using HttpResponseMessage response = await LookUpAsync(gate, request, cancellationToken);
+        // The response is buffered, so that a slow visitor does not occupy the node.
+        await response.Content.LoadIntoBufferAsync(cancellationToken);
         if (response.StatusCode is HttpStatusCode.NotFound)
         {
             return false;
@@ -117,29 +114,13 @@ internal sealed partial class SiteRequests(SiteSettings settings, TimeProvider t
         return true;
     }
 
-    // The response is buffered, so that a slow visitor does not occupy the node.
-    private async Task<HttpResponseMessage> LookUpAsync(HttpMessageInvoker gate, HttpRequestMessage request, CancellationToken cancellation)
-    {
-        await _lookups.WaitAsync(cancellation);
-        try
-        {
-            HttpResponseMessage response = await gate.SendAsync(request, cancellation);
-            await response.Content.LoadIntoBufferAsync(cancellation);
-            return response;
-        }
-        finally
-        {
-            _lookups.Release();
-        }
-    }
-
-    private async ValueTask<Stream> ConnectToGateAsync(IPAddress visitor, CancellationToken cancellationToken)
+    private static async ValueTask<Stream> ConnectToGateAsync(string path, CancellationToken cancellationToken)
     {
         var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try
         {
-            await socket.ConnectAsync(new UnixDomainSocketEndPoint(settings.GateSocket), cancellationToken);
-            await socket.SendAsync(VisitorLine.FromSite(visitor), cancellationToken);
+            await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), cancellationToken);
+            await socket.SendAsync(VisitorLine.FromSite, cancellationToken);
             return new NetworkStream(socket, ownsSocket: true);
         }
         catch (Exception)

@@ -1,0 +1,17 @@
+using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Fleet.Users;
+
+namespace NexaLoak.Orchestrator.Features.Subscriptions.Page;
+
+/// <summary>What the page shows.</summary>
+/// <param name="Title">The name of the service.</param>
+/// <param name="SupportUrl">The support link; empty for none.</param>
+/// <param name="Url">The subscription URL.</param>
+/// <param name="Announcements">The current announcements.</param>
+/// <param name="Servers">The user's entries, shown only while the account works.</param>
+/// <param name="User">The user. The page omits the name, which exit nodes must not learn.</param>
+/// <param name="UsedBytes">The usage in the current period.</param>
+/// <param name="NowUnixMs">The time.</param>
+internal sealed record PageContent(
+    string Title, string SupportUrl, string Url, IReadOnlyList<string> Announcements, IReadOnlyList<ClientServer> Servers,
+    FleetUser User, ulong UsedBytes, long NowUnixMs);

@@ -1,0 +1,36 @@
+namespace NexaLoak.Orchestrator.Features.Subscriptions.Page;
+
+/// <summary>The page's texts in one language, as HTML.</summary>
+internal sealed record PageText(
+    string Code,
+    string Name,
+    string Direction,
+    string Language,
+    string Active,
+    string OnHold,
+    string Expired,
+    string OverQuota,
+    string Disabled,
+    string HoldAdvice,
+    string RenewAdvice,
+    string QuotaAdvice,
+    string DisabledAdvice,
+    string ThenUpdate,
+    string Support,
+    string ValidUntil,
+    string ExpiredOn,
+    string DaysLeft,
+    string Used,
+    string Limit,
+    string NoLimit,
+    string Reset,
+    string Subscription,
+    string Copy,
+    string Copied,
+    string CopyByHand,
+    string KeepSecret,
+    string OpenInApp,
+    string AppAdvice,
+    string QrCode,
+    string Servers
+);

@@ -1,0 +1,59 @@
+using System.Collections.Concurrent;
+using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Users;
+
+namespace NexaLoak.Orchestrator.Features.Subscriptions;
+
+/// <summary>
+/// Caches each server's entries, which differ between users only by group and credential. Deriving them means parsing the VPN config and
+/// computing public keys. Thread-safe.
+/// </summary>
+internal sealed class ServerTemplates(VpnConfigurator configurator, string domain, TimeProvider time)
+{
+    private const int MaxEntries = 16_384;
+
+    // The config may include files, which change without notice.
+    private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(5);
+
+    private readonly ConcurrentDictionary<(string Server, string Groups), Template> _templates = [];
+    private int _added;
+
+    /// <summary>A user's entries for a server's own address.</summary>
+    public ClientServer[] For(FleetData fleet, FleetNode node, FleetUser user)
+    {
+        string config = fleet.VpnRollout is { IsActive: true, Document: { } next } && fleet.VpnRollout.RunsCandidate(node.Name) ? next.Text : fleet.Vpn.Text;
+        object[] inputs = [config, node, fleet.Secrets, fleet.Engine, fleet.VpnRollout];
+        if (!_templates.TryGetValue((node.Name, user.Groups), out Template? template)
+            || time.GetElapsedTime(template.CreatedAt) >= MaxAge
+            || !template.Inputs.SequenceEqual(inputs, ReferenceEqualityComparer.Instance))
+        {
+            template = new Template(inputs, Derive(config, fleet, node, user), time.GetTimestamp());
+            if (Interlocked.Add(ref _added, template.Entries.Length + 1) > MaxEntries)
+            {
+                _added = 0;
+                _templates.Clear();
+            }
+
+            _templates[(node.Name, user.Groups)] = template;
+        }
+
+        return Array.ConvertAll(template.Entries, entry => entry with { Id = user.CredentialFor(entry.Protocol) });
+    }
+
+    private ClientServer[] Derive(string config, FleetData fleet, FleetNode node, FleetUser user)
+    {
+        // Apps remember a choice by the title, so it says nothing that changes.
+        string country = node.Profile.Country.ToUpperInvariant();
+        string title = $"{country} {node.Name}".Trim();
+        IReadOnlyList<ClientServer> entries = ClientServer.In(
+            configurator.Fill(OperatorDocument.Parse(config, "the VPN config"), node),
+            user, node.Address, domain, title, configurator.EngineOf(node.Name, fleet));
+        return [.. entries.Select(entry => entry with { Id = "", Country = country })];
+    }
+
+    private sealed record Template(object[] Inputs, ClientServer[] Entries, long CreatedAt);
+}
