@@ -43,6 +43,9 @@ public sealed class RemoteSubscriptionTests
         Assert.That(found.ServedUser, Is.EqualTo(1));
         Assert.That(await FindAsync(voters, connections, Guid.NewGuid().ToString()), Is.Null);
         Assert.That(await FindAsync(voters, connections, id), Is.Null, "the UUID");
+        Subscription? page = await new RemoteSubscriptions(voters, connections, new FakeRaft(new FakeLog()), TimeProvider.System)
+            .FindAsync(new SubscriptionQuery(token) { Accept = "text/html", Language = "ru" }, Eventually.Limit, default);
+        Assert.That(page!.Body, Does.Contain("Подписка активна"));
 
         int before = ConnectionsTo(voter.Fleet!);
         for (int call = 0; call < 10; call++)

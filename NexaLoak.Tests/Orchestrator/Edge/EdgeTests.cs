@@ -75,18 +75,7 @@ public sealed class EdgeTests
         async Task<bool> AsksAsync(string name)
         {
             int before = reached.Count;
-            try
-            {
-                using var client = new TcpClient();
-                await client.ConnectAsync(door);
-                await using var stream = new SslStream(client.GetStream());
-                await stream.AuthenticateAsClientAsync(name);
-            }
-            catch (Exception error) when (error is IOException or SocketException)
-            {
-                // The servers of this test hear who comes, and hang up.
-            }
-
+            await HandshakeAsync(door, name);
             return reached.Count > before;
         }
     }
@@ -158,6 +147,39 @@ public sealed class EdgeTests
     }
 
     [Test]
+    public async Task Connections_over_the_limit_are_rejected_only_on_request_and_never_counted([Values] bool rejects)
+    {
+        if (!File.Exists(Program))
+        {
+            Assert.Ignore("haproxy is not installed");
+        }
+
+        var settings = new EdgeSettings(new IPEndPoint(IPAddress.Loopback, Alone.FreePort()), Program, 5) { RejectsExcess = rejects };
+        int port = Alone.FreePort();
+        var reached = new ConcurrentQueue<string>();
+        using TcpListener server = Listen(1, port, reached);
+        var log = new FakeLog();
+        log.Send(FleetBuilder.Agree());
+        Add(log, 1, port, "de");
+        await using var scratch = new ScratchFolder();
+        using var launcher = new ChildLauncher();
+        using var proxy = new EdgeSupervisor(settings, scratch.Path, launcher, log.State, TimeProvider.System, NullLogger<EdgeSupervisor>.Instance);
+        await proxy.StartAsync(CancellationToken.None);
+        await Eventually.HoldsAsync(async () => await ConnectAsync(1) == 1, "the proxy forwards");
+
+        Assert.That(await ConnectAsync(40), rejects ? Is.LessThan(20) : Is.EqualTo(40));
+        Assert.That(await proxy.Socket.AskAsync("show table door", CancellationToken.None), Does.Match(@"gpc0=[12]?\d "));
+        await proxy.StopAsync(CancellationToken.None);
+
+        async Task<int> ConnectAsync(int count)
+        {
+            reached.Clear();
+            await Task.WhenAll(Enumerable.Range(0, count).Select(_ => HandshakeAsync(settings.Listen, "vpn.example.com")));
+            return reached.Count;
+        }
+    }
+
+    [Test]
     public void Whoever_has_a_place_keeps_it_when_others_come_and_go()
     {
         var log = new FakeLog();
@@ -170,6 +192,21 @@ public sealed class EdgeTests
         Assert.That(first.CommandsTo(second, "map"), Is.EqualTo(["set server all/place1 state maint"]));
         log.Send(new Command { DrainNode = new DrainNode { Name = "n1", IsOver = true } });
         Assert.That(second.CommandsTo(second.Follow(log.State.View.Fleet), "map"), Is.EqualTo(["set server all/place1 addr 10.0.0.1 port 443", "set server all/place1 state ready"]));
+    }
+
+    private static async Task HandshakeAsync(IPEndPoint door, string name)
+    {
+        try
+        {
+            using var client = new TcpClient();
+            await client.ConnectAsync(door);
+            await using var stream = new SslStream(client.GetStream());
+            await stream.AuthenticateAsClientAsync(name);
+        }
+        catch (Exception error) when (error is IOException or SocketException)
+        {
+            // The servers of this test hear who comes, and hang up.
+        }
     }
 
     private static void Add(FakeLog log, int number, int port, string country)

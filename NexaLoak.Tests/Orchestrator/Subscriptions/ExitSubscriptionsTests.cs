@@ -29,6 +29,7 @@ internal sealed class ExitSubscriptionsTests : IVoterSubscriptions
     private readonly FleetState _state = new();
     private readonly ExitSubscriptions _subscriptions;
     private Subscription? _answer;
+    private TaskCompletionSource<Subscription?>? _slowVoter;
 
     public ExitSubscriptionsTests() => _subscriptions = new ExitSubscriptions(this, new SubscriptionCache(), _state, _time);
 
@@ -39,11 +40,12 @@ internal sealed class ExitSubscriptionsTests : IVoterSubscriptions
             new TestCaseData(Anna with { ExpiresUnixMs = Start }).SetArgDisplayNames("expired"),
             new TestCaseData(Anna with { UsedUpUntilUnixMs = long.MaxValue }).SetArgDisplayNames("over quota"),
             new TestCaseData(Anna with { Id = "new", LastId = "id", LastIdUntilUnixMs = long.MaxValue }).SetArgDisplayNames("renewed"),
+            new TestCaseData(Anna with { TrojanPassword = "new" }).SetArgDisplayNames("given another password"),
             new TestCaseData(Anna with { Groups = "staff" }).SetArgDisplayNames("in another group"),
         ];
 
     Task<Subscription?> IVoterSubscriptions.FindAsync(SubscriptionQuery query, TimeSpan timeout, CancellationToken cancellationToken) =>
-        Task.FromResult<Subscription?>(_answer ?? throw new OperatorException("No voter answers."));
+        _slowVoter?.Task ?? Task.FromResult<Subscription?>(_answer ?? throw new OperatorException("No voter answers."));
 
     [TestCase("id")]
     [TestCase("signed-by-another-panel")]
@@ -68,6 +70,50 @@ internal sealed class ExitSubscriptionsTests : IVoterSubscriptions
         await ServeOnceAsync(Anna, "id");
         Know(changed);
         AssertNone(new SubscriptionQuery("id"));
+    }
+
+    [Test]
+    public async Task A_repeated_request_needs_no_voter_until_the_user_changes_or_the_answer_ages()
+    {
+        var query = new SubscriptionQuery("id");
+        await ServeOnceAsync(Anna, "id");
+        _answer = Links with { Body = "second" };
+        Know(Anna with { });
+        Assert.That(await _subscriptions.FindAsync(query, default), Is.SameAs(Links));
+
+        Know(Anna with { ExpiresUnixMs = Start + HourMs });
+        Assert.That(await _subscriptions.FindAsync(query, default), Is.SameAs(_answer));
+
+        _answer = Links with { Body = "third" };
+        _time.Advance(CachedSubscription.FreshFor);
+        Assert.That(await _subscriptions.FindAsync(query, default), Is.SameAs(_answer));
+    }
+
+    [Test]
+    public async Task Each_language_has_its_own_page()
+    {
+        var page = new SubscriptionQuery("id") { Accept = "text/html" };
+        Know(Anna);
+        foreach (string language in (string[])["fa", "ru"])
+        {
+            _answer = Links with { Body = language };
+            Assert.That((await _subscriptions.FindAsync(page with { Language = language }, default))!.Body, Is.EqualTo(language));
+        }
+    }
+
+    [Test]
+    public async Task Strangers_who_wait_for_a_slow_voter_neither_delay_cached_answers_nor_displace_users()
+    {
+        await ServeOnceAsync(Anna, "id");
+        _time.Advance(CachedSubscription.FreshFor);
+        _slowVoter = new TaskCompletionSource<Subscription?>();
+        Task[] strangers = [.. Enumerable.Range(0, ExitSubscriptions.MaxWaiting).Select(number => _subscriptions.FindAsync(new($"x{number}"), default))];
+
+        Assert.That(strangers.Count(call => call.Exception is not null), Is.EqualTo(ExitSubscriptions.MaxWaiting / 2));
+        Assert.That(_subscriptions.FindAsync(new("id"), default).IsCompletedSuccessfully, Is.True);
+        Task<Subscription?> uncached = _subscriptions.FindAsync(new("id") { Form = "clash" }, default);
+        _slowVoter.SetResult(Links);
+        Assert.That(await uncached, Is.SameAs(Links));
     }
 
     [Test]

@@ -41,6 +41,11 @@ internal sealed class SubscriptionTests : VpnNodeTests
         using HttpResponseMessage posted = await http.PostAsync(new Uri(http.BaseAddress!, path), new ByteArrayContent(new byte[100_000]));
         Assert.That(await posted.Content.ReadAsStringAsync(), Is.EqualTo($"the website at {path} with 100000 bytes"));
 
+        using HttpClient keptAlive = Client(Timeout.InfiniteTimeSpan);
+        Assert.That(await keptAlive.GetStringAsync($"{path}/clash"), Does.Contain("proxy-groups"));
+        Assert.That(await keptAlive.GetStringAsync($"/a/b/json{path}"), Does.Contain("outbounds"));
+        Assert.That(await keptAlive.GetStringAsync("/about"), Is.EqualTo("the website at /about"));
+
         await RunAsync("users", "edit", "anna", "--off");
         await Eventually.HoldsAsync(
             async () => Encoding.UTF8.GetString(Convert.FromBase64String(await http.GetStringAsync(new Uri(http.BaseAddress!, path)))).EndsWith("#This%20account%20is%20disabled", StringComparison.Ordinal),
@@ -126,9 +131,9 @@ internal sealed class SubscriptionTests : VpnNodeTests
         return document;
     }
 
-    private HttpClient Client()
+    private HttpClient Client(TimeSpan connectionLifetime = default)
     {
-        var handler = new SocketsHttpHandler { PooledConnectionLifetime = TimeSpan.Zero };
+        var handler = new SocketsHttpHandler { PooledConnectionLifetime = connectionLifetime };
         handler.SslOptions.RemoteCertificateValidationCallback = SiteCertificate.IsSame;
         return new HttpClient(handler) { BaseAddress = new Uri($"https://127.0.0.1:{Port}") };
     }

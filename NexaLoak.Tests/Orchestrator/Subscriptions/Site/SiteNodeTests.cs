@@ -92,8 +92,30 @@ internal sealed class SiteNodeTests : VpnNodeTests
         Assert.That((await app.GetAsync($"/{id}")).StatusCode, Is.EqualTo(HttpStatusCode.NotFound), "the UUID");
         Assert.That(await app.GetStringAsync("/"), Does.Contain($"<title>{SiteCertificate.Domain}</title>"));
 
+        await AssertBrandedAsync(app, url.AbsolutePath);
+
+        // Another customer of the same carrier NAT scans the site.
+        await Parallel.ForAsync(0, 600, async (number, cancellation) =>
+        {
+            using HttpResponseMessage response = await app.GetAsync($"/scan{number}", cancellation);
+            Assert.That(response.StatusCode, Is.EqualTo(HttpStatusCode.NotFound));
+        });
+        Assert.That(await TryReadAsync(app, $"/secret/sub{url.AbsolutePath}/links_base64"), Is.EqualTo(links));
+
         string token = (await RunAsync("ban", "probe", "home")).Output[0];
         await Eventually.HoldsAsync(() => ReachesAsync(token), "a probe reaches the server, and reports it");
+    }
+
+    private async Task AssertBrandedAsync(HttpClient app, string path)
+    {
+        Assert.That((await RunAsync("branding", "--title", "آزاد", "--support", "@acme")).ExitCode, Is.Zero);
+        using var request = new HttpRequestMessage(HttpMethod.Get, path) { Headers = { { "Accept", "text/html" }, { "Accept-Language", "fa" } } };
+        using HttpResponseMessage page = await app.SendAsync(request);
+        Assert.That(await page.Content.ReadAsStringAsync(), Does.Contain("<html lang=\"fa\"").And.Contain(">آزاد</h1>"));
+        using HttpResponseMessage profile = await app.GetAsync(path);
+        Assert.That(profile.Headers.GetValues("support-url"), Is.EqualTo(["https://t.me/acme"]));
+        Assert.That(profile.Headers.GetValues("profile-title"), Is.EqualTo([$"base64:{Convert.ToBase64String("آزاد"u8)}"]));
+        Assert.That((await RunAsync("branding", "--support", "")).Output, Is.EqualTo(["Title:        آزاد", "Support link: not set"]));
     }
 
     private static async Task<bool> ReachesAsync(string text)
