@@ -242,7 +242,7 @@ internal sealed partial class SubscriptionGate(
         (DateTime ReadAt, IReadOnlyList<Decoy> All) decoys = _decoys;
         if (decoys.ReadAt != changed)
         {
-            _decoys = decoys = (changed, GateFallback.Read(UserLists.Read(File.ReadAllText(host.File))));
+            _decoys = decoys = (changed, GateFallback.Read(UserLists.Read(UserLists.ReadFile(host.File))));
         }
 
         return decoys.All.FirstOrDefault(decoy => decoy.Port == port?.ToString(CultureInfo.InvariantCulture)) ?? (decoys.All.Count > 0 ? decoys.All[0] : null);

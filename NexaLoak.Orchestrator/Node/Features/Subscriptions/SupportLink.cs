@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.RegularExpressions;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Users;
@@ -38,7 +39,7 @@ internal static partial class SupportLink
         {
             "tg" => $"tg://{url.Host}{url.Query}",
             "https" or "http" or "mailto" => url.HostNameType is UriHostNameType.Dns
-                ? url.AbsoluteUri.Replace(url.Host, url.IdnHost, StringComparison.Ordinal)
+                ? url.AbsoluteUri.Replace(url.Host, new IdnMapping().GetAscii(url.Host.ToLowerInvariant()), StringComparison.Ordinal)
                 : url.AbsoluteUri,
             _ => throw OperatorException.Invalid(Remedy),
         };
