@@ -18,6 +18,11 @@ internal static class AnnounceCommand
         HelpName = "N",
         DefaultValueFactory = _ => 24,
     };
+    private static readonly Option<ulong?> Withdraw = new("--withdraw")
+    {
+        Description = "Withdraw the announcement with this number.",
+        HelpName = "N",
+    };
 
     public static Command Build()
     {
@@ -25,12 +30,21 @@ internal static class AnnounceCommand
         {
             Text,
             Hours,
+            Withdraw,
             LocalNode.Config,
             LocalNode.Json,
         };
-        command.WithExamples("nexaloak announce 'Maintenance tonight at 02:00 UTC.' --hours 12");
+        command.WithExamples("nexaloak announce 'Maintenance tonight at 02:00 UTC.' --hours 12", "nexaloak announce --withdraw 3");
+        command.Validators.Add(result =>
+        {
+            if (result.GetResult(Withdraw) is not null && result.GetResult(Text) is { Tokens.Count: > 0 })
+            {
+                result.AddError("Give either a text or --withdraw.");
+            }
+        });
         command.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => string.Join(' ', arguments.GetValue(Text) ?? []) is { Length: > 0 } text
             ? node.PostAsync(string.Create(CultureInfo.InvariantCulture, $"announcements?hours={arguments.GetValue(Hours)}&text={Uri.EscapeDataString(text)}"), "", cancellation)
+            : arguments.GetValue(Withdraw) is { } number ? node.PostAsync($"announcements/withdraw?number={number}", "", cancellation)
             : node.GetAsync("announcements", cancellation)));
         return command;
     }

@@ -23,7 +23,8 @@ internal sealed record TokenResponse(
 internal sealed record ListAuditEntriesRequest(
     [property: Description("True for security events only, false for all other entries.")] bool? SecurityEvent = null,
     int? Limit = null,
-    string? Cursor = null
+    string? Cursor = null,
+    [property: Description("Only this many of the newest entries.")] uint? Last = null
 ) : PageRequest(Limit, Cursor);
 
 internal sealed record AuditEntryResponse(ulong Number, DateTimeOffset OccurredAt, string Caller, string Action, bool SecurityEvent);

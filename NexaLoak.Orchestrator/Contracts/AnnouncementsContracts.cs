@@ -15,6 +15,8 @@ internal sealed record CreateAnnouncementRequest(
         int? Hours = null
 );
 
+internal sealed record WithdrawAnnouncementRequest(ulong Number);
+
 internal sealed record AnnouncementResponse(
     [property: Description("Null only for a request that is repeated during an upgrade.")] ulong? Number,
     string Text,
@@ -25,5 +27,6 @@ internal sealed record AnnouncementResponse(
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(ListAnnouncementsRequest))]
 [JsonSerializable(typeof(CreateAnnouncementRequest))]
+[JsonSerializable(typeof(WithdrawAnnouncementRequest))]
 [JsonSerializable(typeof(Page<AnnouncementResponse>))]
 internal sealed partial class AnnouncementsJson : JsonSerializerContext;

@@ -1,4 +1,6 @@
 using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Api.Access;
+using NexaLoak.Orchestrator.Fleet.Access;
 
 namespace NexaLoak.Orchestrator.Dashboard;
 
@@ -9,6 +11,9 @@ internal static class DashboardEndpoints
     private const string Policy = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:; "
         + "require-trusted-types-for 'script'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
+    private static readonly string[] Scripts =
+        ["tools", "panels", "api", "dialogs", "session", "actions", "users", "account", "editor", "bulk", "page"];
+
     /// <summary>Adds the page and its parts.</summary>
     public static void MapDashboard(this IEndpointRouteBuilder routes)
     {
@@ -16,10 +21,13 @@ internal static class DashboardEndpoints
         Map(group, "/", "page.html", "text/html; charset=utf-8");
         Map(group, "/dashboard", "page.html", "text/html; charset=utf-8");
         Map(group, "/dashboard/page.css", "page.css", "text/css; charset=utf-8");
-        foreach (string script in (string[])["tools.js", "panels.js", "actions.js", "page.js"])
+        Map(group, "/dashboard/users.css", "users.css", "text/css; charset=utf-8");
+        foreach (string script in Scripts)
         {
-            Map(group, $"/dashboard/{script}", script, "text/javascript; charset=utf-8");
+            Map(group, $"/dashboard/{script}.js", $"{script}.js", "text/javascript; charset=utf-8");
         }
+
+        routes.MapGet("/dashboard/events", DashboardStream.ServeAsync).WithMetadata(new Admission(Scopes.Read, Scopes.Read) { IsOpen = true });
     }
 
     private static void Map(RouteGroupBuilder routes, string path, string file, string type)

@@ -33,7 +33,7 @@ function showVerdict() {
 }
 
 function showOperations() {
-  put("operations", make("h3", {}, fleet.operations.length ? "In progress" : "Nothing in progress"),
+  put("operations", make("h2", {}, fleet.operations.length ? "In progress" : "Nothing in progress"),
     make("ul", {}, fleet.operations.map(({ title, since, attempt, note, retryAt }) =>
     make("li", {}, title, make("span", { class: "note" }, `since ${moment(since)}`, attempt > 1 && `, attempt ${attempt}`,
       note && `: ${note}`, retryAt && ` Next retry at ${clock(retryAt)}.`)))));
@@ -43,7 +43,7 @@ function showFigures() {
   const { servers, vpn } = fleet, traffic = vpn.traffic, old = !fleet.raft.leader;   // what is replicated stands still without a leader
   const figure = (name, value, unit) => make("div", { class: old && "old" }, make("dt", {}, name), make("dd", {}, value, unit && make("small", {}, ` ${unit}`)));
   const volume = (name, count) => figure(name, ...bytes(count).split(" ")), flow = sum(servers.map(server => server.megabitsPerSecond ?? 0));
-  put("figures",
+  put("figure-list",
     figure("Serving", servers.filter(server => server.state === "healthy").length, `of ${servers.length}`),
     figure("Users online", traffic ? whole.format(traffic.online) : "–", vpn.users ? `of ${whole.format(vpn.users)}` : ""),
     figure("Traffic now", flow >= 1000 ? (flow / 1000).toFixed(2) : flow.toFixed(flow < 10 ? 1 : 0), flow >= 1000 ? "Gbit/s" : "Mbit/s"),
@@ -145,7 +145,9 @@ function showIncidents() {
 
 function showAnnouncements() {
   put("add-announcement", button("Announce…", { "data-do": "announce" }));
-  put("announcement-list", fleet.announcements.length ? make("ul", { class: "small" }, fleet.announcements.map(({ at, text }) => make("li", {}, text, make("span", { class: "note" }, moment(at)))))
+  put("announcement-list", fleet.announcements.length ? make("ul", { class: "small" }, fleet.announcements.map(({ number, at, text }) =>
+    make("li", {}, make("div", {}, make("p", { dir: "auto" }, text), make("span", { class: "note" }, moment(at))),
+      button("Withdraw…", { "data-do": "withdraw", "data-number": number, "data-text": text }))))
     : make("p", { class: "small quiet" }, "There are no announcements."));
 }
 
@@ -195,6 +197,7 @@ function showMesh() {
   document.getElementById("mesh").hidden = !mesh;
   if (!mesh) return;
   const place = Object.fromEntries(servers.map(({ id }, i) => [id, [0, 1].map(axis => +(middle + radius * [Math.sin, angle => -Math.cos(angle)][axis](2 * Math.PI * i / servers.length)).toFixed(1))]));
+  if (mesh.links.some(({ one, other }) => !place[one] || !place[other])) return;   // the links are updated after the servers
   const slowest = Math.max(...mesh.links.map(link => link.ms), 1), between = (one, other, part) => place[one].map((start, axis) => +(start + (place[other][axis] - start) * part).toFixed(1));
   put("mesh-text", mesh.text);
   put("mesh-graph",

@@ -37,6 +37,7 @@ function adapt(element, wanted) {
 /* Times. The server's clock counts, since a phone's may be wrong. */
 const timeFormat = style => { const format = new Intl.DateTimeFormat("en-GB", style); return time => format.format(new Date(time)) };
 const clock = timeFormat({ hour: "2-digit", minute: "2-digit" }), day = timeFormat({ day: "numeric", month: "short" });
+const utcTime = time => `${new Date(time).toISOString().slice(0, 16).replace("T", " ")} UTC`;
 let clockDifference = 0;
 const secondsSince = time => (Date.now() - clockDifference - new Date(time)) / 1000;
 const moment = time => secondsSince(time) < 86400 ? clock(time) : day(time);
@@ -47,6 +48,7 @@ function duration(seconds) {   // in the words of the server and of the command
 
 /* Numbers. */
 const whole = new Intl.NumberFormat("en"), percent = share => `${Math.round(share * 100)} %`, sum = values => values.reduce((total, value) => total + value, 0);
+const plural = (count, noun) => `${whole.format(count)} ${noun}${count === 1 ? "" : "s"}`;
 function bytes(count) {   // as the server and the command have it
   const power = Math.min(4, Math.floor(Math.log2(Math.max(count, 1)) / 10)), value = count / 1024 ** power;
   return `${+value.toFixed(2)} ${["B", "KB", "MB", "GB", "TB"][power]}`;
@@ -71,6 +73,7 @@ const colourOf = { healthy: "quiet", new: "handled", unknown: "quiet", drained: 
 const sign = (name, colour = "") => make("svg", { class: `sign ${colour}`, viewBox: "0 0 16 16", "aria-hidden": "true" }, make("path", { d: signs[name] ?? signs.unknown }));
 const withSign = (name, colour, ...text) => make("span", { class: `with-sign ${colour}` }, sign(name), make("span", {}, text));
 
+const isolated = text => make("bdi", {}, text);   // keeps its own writing direction
 const button = (text, attributes) => make("button", { type: "button", ...attributes }, text);
 const rowOf = (cells, attributes) => make("tr", attributes, cells);
 const cell = (content, kind) => make("td", { class: kind }, content);

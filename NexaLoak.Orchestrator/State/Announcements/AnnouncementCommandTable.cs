@@ -12,6 +12,9 @@ internal static class AnnouncementCommandTable
             FromVoter(Kind.Announce, (fleet, command, origin) =>
                 AnnouncementCommands.Announce(fleet, command.Announce, command.Author, origin)
             ),
+            FromVoter(Kind.WithdrawAnnouncement, (fleet, command, _) =>
+                AnnouncementCommands.Withdraw(fleet, command.WithdrawAnnouncement.Number)
+            ),
             FromLeader(Kind.NoteAnnounced, (fleet, command, _) => AnnouncementCommands.Note(fleet, command.NoteAnnounced)),
         ];
 }

@@ -25,6 +25,13 @@ internal static class AnnouncementCommands
         return new Transition(fleet with { Announcements = next }, new CommandReply { Accepted = true, Number = number });
     }
 
+    /// <summary>Deletes an announcement, so that it is no longer shown or delivered.</summary>
+    public static Transition Withdraw(FleetData fleet, ulong number)
+    {
+        ImmutableList<Announcement> rest = fleet.Announcements.Newest.RemoveAll(one => one.Number == number);
+        return Transition.Accepted(fleet with { Announcements = fleet.Announcements with { Newest = rest } });
+    }
+
     /// <summary>The leader has told the chats.</summary>
     public static Transition Note(FleetData fleet, NoteAnnounced note) => note.Number > fleet.Announcements.Count
         ? Transition.Refused(fleet, "There is no announcement with this number.")

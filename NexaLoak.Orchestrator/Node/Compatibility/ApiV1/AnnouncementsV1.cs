@@ -22,6 +22,14 @@ internal static class AnnouncementsV1
             {
                 DryRunText = (one, _) => $"This announcement would be published to all users: {one.Text}",
             },
+            new V1Route<WithdrawAnnouncementRequest, AnnouncementResponse>(
+                AnnouncementOperations.Withdraw,
+                "POST /announcements/withdraw",
+                (one, _) => $"Withdrew announcement {one.Number}."
+            )
+            {
+                DryRunText = (one, _) => $"This announcement would be withdrawn: {one.Text}",
+            },
         ];
 
     // Returns the list, or server-sent events if the caller accepts them.

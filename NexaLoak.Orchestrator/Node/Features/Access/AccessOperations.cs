@@ -58,7 +58,9 @@ internal static class AccessOperations
         (request, context) =>
             context.Page(
                 request,
-                context.Fleet.Access.Audit.Where(entry => request.SecurityEvent is null || entry.IsSecurityEvent == request.SecurityEvent),
+                context
+                    .Fleet.Access.Audit.Where(entry => request.SecurityEvent is null || entry.IsSecurityEvent == request.SecurityEvent)
+                    .TakeLast(int.CreateSaturating(request.Last ?? uint.MaxValue)),
                 entry => Paging.KeyOf(entry.Number),
                 entry => new AuditEntryResponse(
                     entry.Number,

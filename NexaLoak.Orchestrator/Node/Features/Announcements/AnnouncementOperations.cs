@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Fleet.Announcements;
 using NexaLoak.Orchestrator.Protos;
@@ -43,8 +44,17 @@ internal static class AnnouncementOperations
         Creates = true,
     };
 
+    public static readonly ApiOperation<WithdrawAnnouncementRequest, AnnouncementResponse> Withdraw = new(
+        Json,
+        "withdrawAnnouncement",
+        "DELETE /announcements/{number}",
+        Scopes.Operate,
+        "Withdraw an announcement. Messages that chats have received stay.",
+        WithdrawAsync
+    );
+
     /// <summary>Adds the routes.</summary>
-    public static void MapAnnouncements(this IEndpointRouteBuilder routes) => routes.MapOperations(List, Create);
+    public static void MapAnnouncements(this IEndpointRouteBuilder routes) => routes.MapOperations(List, Create, Withdraw);
 
     private static async Task<AnnouncementResponse> CreateAsync(CreateAnnouncementRequest request, RequestContext context)
     {
@@ -66,6 +76,16 @@ internal static class AnnouncementOperations
         return context.Fleet.Announcements.Newest.Find(one => one.Number == number) is { } stored
             ? ToResponse(stored)
             : new AnnouncementResponse(number == 0 ? null : number, announce.Text, Timestamp.Of(now), Timestamp.Of(announce.UntilUnixMs));
+    }
+
+    private static async Task<AnnouncementResponse> WithdrawAsync(WithdrawAnnouncementRequest request, RequestContext context)
+    {
+        FleetData fleet = await context.Get<FleetUpdates>().ReadAsync(context.Cancellation);
+        Announcement found =
+            fleet.Announcements.Newest.Find(one => one.Number == request.Number)
+            ?? throw OperatorException.NotFound($"There is no announcement {request.Number}. 'nexaloak announce' lists them.");
+        await context.SendAsync(new Command { WithdrawAnnouncement = new WithdrawAnnouncement { Number = found.Number } });
+        return ToResponse(found);
     }
 
     private static AnnouncementResponse ToResponse(Announcement one) =>

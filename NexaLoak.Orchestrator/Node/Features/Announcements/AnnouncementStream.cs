@@ -25,8 +25,10 @@ internal sealed class AnnouncementStream(FleetState state, FleetProposer clock)
             foreach (Announcement one in view.Fleet.Announcements.After(heard, clock.NowUnixMs))
             {
                 news.Append(CultureInfo.InvariantCulture, $"id: {one.Number}\ndata: {Describe(one).ToJsonString()}\n\n");
-                heard = one.Number;
             }
+
+            // Also skips those that have expired or were withdrawn, which would end every wait at once.
+            heard = Math.Max(heard, view.Fleet.Announcements.Count);
 
             // A comment, which programs pass over.
             await response.WriteAsync(news.Length > 0 ? news.ToString() : ":\n\n", end);

@@ -1,0 +1,37 @@
+using System.Text.Json;
+using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Fleet;
+
+namespace NexaLoak.Orchestrator.Dashboard;
+
+/// <summary>Sends the fleet's status to one page as server-sent events.</summary>
+internal static class DashboardStream
+{
+    // Some of the status, such as the lack of a leader, changes without a new state.
+    private static readonly TimeSpan MaxInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MinInterval = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>Writes until the page disconnects or the node stops.</summary>
+    public static Task ServeAsync(HttpContext context) => ServerSentEvents.SendAsync(context, WriteAsync);
+
+    private static async Task WriteAsync(HttpResponse response, CancellationToken end)
+    {
+        IServiceProvider services = response.HttpContext.RequestServices;
+        LiveReader reader = services.GetRequiredService<LiveReader>();
+        FleetState state = services.GetRequiredService<FleetState>();
+        TimeProvider time = services.GetRequiredService<TimeProvider>();
+        var patches = new StatusPatches(time);
+        while (true)
+        {
+            FleetData known = state.View.Fleet;
+            if (patches.Next(JsonSerializer.SerializeToNode(reader.Read(), ApiJson.Default.LiveStatus)!) is { } patch)
+            {
+                await response.WriteAsync($"data: {patch}\n\n", end);
+                await response.Body.FlushAsync(end);
+            }
+
+            await Task.Delay(MinInterval, time, end);
+            await state.WaitAsync(fleet => !ReferenceEquals(fleet, known), MaxInterval, end);
+        }
+    }
+}
