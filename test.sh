@@ -59,6 +59,13 @@ install() {
     apt_install "$1" || echo "skipped: $3 (package $1 is missing and can't be installed here)"
 }
 
+install_axe() {
+    [ ! .ci/linters/node_modules/.package-lock.json -nt .ci/linters/package-lock.json ] || return 0
+    { command -v npm >/dev/null || apt_install npm; } &&
+        phase "installing axe-core" 600 env -C .ci/linters npm ci --ignore-scripts --no-audit --no-fund --loglevel=error ||
+        echo "skipped: the dashboard's daily tasks (axe-core can't be installed from npm here)"
+}
+
 install_test_programs() {
     install v2ray has_v2ray "a real V2Ray behind the demo's VPN ports; plain listeners stand in"
     install bind9-dnsutils has_dig "asking the emulator's name server with dig"
@@ -67,6 +74,7 @@ install_test_programs() {
     install strace has_strace "disk errors under a real node"
     install xfsprogs has_xfs "power cuts on XFS; those on ext4 are done"
     install chromium has_browser "the dashboard in a real browser"
+    install_axe
     install openssh-server has_sshd "setting new servers up through a real sshd"
     install pebble has_pebble "getting certificates from a real authority's test server"
     install prometheus has_prometheus "a real Prometheus that reads the fleet's figures"
@@ -202,7 +210,7 @@ run_beside() {
 # The upgrade and demo scenarios cannot run in parallel and mostly wait, so each group shares the CPU with another phase.
 run_all_tests() {
     local fleet=(Orchestrator Released Documentation) upgrades=(Released.MixedFleetTests)
-    local demos=(Orchestrator.{Demo.Demo,Dashboard.Dashboard}Tests) program=""
+    local demos=(Orchestrator.{Demo.Demo,Dashboard.Dashboard,Dashboard.DailyTask}Tests) program=""
     run_beside execute_serially upgrade "$filter&$(any_of "${upgrades[@]}")" \
         run_regular_tests library "$filter&$(none_of "${fleet[@]}" Simulation)"
 

@@ -27,7 +27,8 @@ internal static class DashboardEndpoints
             Map(group, $"/dashboard/{script}.js", $"{script}.js", "text/javascript; charset=utf-8");
         }
 
-        routes.MapGet("/dashboard/events", DashboardStream.ServeAsync).WithMetadata(new Admission(Scopes.Read, Scopes.Read) { IsOpen = true });
+        routes.MapGet("/dashboard/events", DashboardStream.ServeAsync)
+            .WithMetadata(new Admission(Scopes.Read, Scopes.Read) { IsOpen = true });
     }
 
     private static void Map(RouteGroupBuilder routes, string path, string file, string type)

@@ -3,8 +3,8 @@ using System.Text.Json.Nodes;
 namespace NexaLoak.Orchestrator.Dashboard;
 
 /// <summary>
-/// Turns successive statuses into patches for one page. In a patch, <c>[value]</c> replaces a value, and an object holds patches by property
-/// or index. Measurements change all the time, so they share a fixed bandwidth; any other change is sent at once.
+/// Turns successive statuses into patches for one page. In a patch, <c>[value]</c> replaces a value, and an object holds patches by
+/// property or index. Measurements change all the time, so they share a fixed bandwidth; any other change is sent at once.
 /// </summary>
 internal sealed class StatusPatches(TimeProvider time)
 {

@@ -21,7 +21,8 @@ const notice = (title, text) => question(title, make("p", {}, text), make("div",
  */
 function openForm({ title, content, confirm, danger = false, submit }) {
   const key = crypto.getRandomValues(new Uint32Array(4)).join("-"), dialog = document.getElementById("question");
-  const problem = make("p", { role: "alert", class: "needs-you" }), send = make("button", { class: danger ? "destroy" : "strong" }, confirm);
+  const problem = make("p", { role: "alert", class: "needs-you" });
+  const send = make("button", { class: danger ? "destroy" : "strong" }, confirm);
   const form = make("form", {}, content, problem, make("div", { class: "actions" }, closing("Cancel"), send));
   form.addEventListener("submit", async event => {
     event.preventDefault();
@@ -67,10 +68,12 @@ function raiseNotification() {
   if (said.parentNode !== parent) parent.append(said);
 }
 
+let lastTarget;
 document.addEventListener("click", event => {
   const pressed = event.target.closest("button");
 
   // The second half of a double tap would hit whatever the first half has put under the finger.
-  if (event.detail > 1 && pressed?.closest("dialog")) event.preventDefault();
-  else commands[pressed?.dataset.do]?.(pressed.dataset, pressed);
+  if (event.detail > 1 && event.target !== lastTarget) return event.preventDefault();
+  lastTarget = event.target;
+  commands[pressed?.dataset.do]?.(pressed.dataset, pressed);
 });

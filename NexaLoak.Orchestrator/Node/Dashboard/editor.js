@@ -18,7 +18,12 @@ function settingFields(user = {}) {
   ];
 }
 
-const credentialLabels = { uuid: "UUID", vmessId: "VMess ID", trojanPassword: "Trojan password", shadowsocksPassword: "Shadowsocks password" };
+const credentialLabels = {
+  uuid: "UUID",
+  vmessId: "VMess ID",
+  trojanPassword: "Trojan password",
+  shadowsocksPassword: "Shadowsocks password",
+};
 const credentialFields = () => make("details", {}, make("summary", {}, "Use existing credentials"),
   Object.entries(credentialLabels).map(([name, label]) => field(label, name)));
 

@@ -14,7 +14,7 @@ async function enter() {
   if (code) history.replaceState(null, "", location.pathname);
   showVisitor();
   try {
-    const token = code ? (await request("v2/logins", { method: "POST", body: { code } })).token : storedToken();
+    const token = code ? (await request("v2/login", { method: "POST", body: { code } })).token : storedToken();
     if (token) await startSession(token);
   } catch (error) {
     logIn(error.message);

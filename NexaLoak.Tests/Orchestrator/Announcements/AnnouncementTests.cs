@@ -32,6 +32,19 @@ public sealed class AnnouncementTests
         Assert.That(log.State.View.Fleet.Announcements.Newest.Select(one => $"{one.Author}: {one.Text}"), Is.EqualTo(["anna: Hello"]));
     }
 
+    [Test]
+    public void A_withdrawn_announcement_is_not_delivered_and_its_number_is_not_reused()
+    {
+        FakeLog log = Agreed();
+        Announce(log, "first", hours: 1);
+        ulong typo = Announce(log, "secnod", hours: 1).Number;
+
+        log.Send(new Command { WithdrawAnnouncement = new WithdrawAnnouncement { Number = typo } });
+        Announce(log, "second", hours: 1);
+
+        Assert.That(log.State.View.Fleet.Announcements.After(0, FleetBuilder.Time).Select(one => one.Number), Is.EqualTo([1, 3]));
+    }
+
     [TestCase("", 1)]
     [TestCase("two\nlines", 1)]
     [TestCase("Hello", 0)]

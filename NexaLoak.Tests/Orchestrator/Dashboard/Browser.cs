@@ -61,12 +61,12 @@ internal sealed class Browser : IAsyncDisposable
     }
 
     /// <summary>Lets the page be as wide as given, by day or by night.</summary>
-    public async Task PaintAsync(int width, bool isDark)
+    public async Task PaintAsync(int width, bool isDark, int height = 600)
     {
         const int PhoneWidth = 600;
         await CallAsync("Emulation.setDeviceMetricsOverride", new JsonObject
         {
-            ["width"] = width, ["height"] = 600, ["deviceScaleFactor"] = 1, ["mobile"] = width < PhoneWidth,
+            ["width"] = width, ["height"] = height, ["deviceScaleFactor"] = 1, ["mobile"] = width < PhoneWidth,
         });
         await CallAsync("Emulation.setEmulatedMedia", new JsonObject
         {
@@ -143,6 +143,13 @@ internal sealed class Browser : IAsyncDisposable
             },
             "the browser listens");
         await _socket.ConnectAsync(new Uri($"ws://127.0.0.1:{lines[0]}{lines[1]}"), CancellationToken.None);
+        await OpenTabAsync();
+    }
+
+    /// <summary>Opens an empty tab, to which all further calls go.</summary>
+    public async Task OpenTabAsync()
+    {
+        _session = null;
         JsonElement target = await CallAsync("Target.createTarget", new JsonObject { ["url"] = "about:blank" });
         JsonElement session = await CallAsync(
             "Target.attachToTarget", new JsonObject { ["targetId"] = target.GetProperty("targetId").GetString(), ["flatten"] = true });
@@ -151,8 +158,8 @@ internal sealed class Browser : IAsyncDisposable
         await CallAsync("Page.enable");
     }
 
-    // One call at a time; events that come in between are kept when they matter.
-    private async Task<JsonElement> CallAsync(string method, JsonObject? parameters = null)
+    /// <summary>Calls a DevTools method, one at a time. Events that come in between are kept when they matter.</summary>
+    public async Task<JsonElement> CallAsync(string method, JsonObject? parameters = null)
     {
         using var patience = new CancellationTokenSource(Eventually.Limit);
         int id = ++_calls;

@@ -99,6 +99,9 @@ internal sealed class NetworkTour : ITour
             new(AnnouncementOperations.Create, """{ "text": " " }""", Invalid),
             new(AnnouncementOperations.List) { Contains = "\"total\":1" },
             new(AnnouncementOperations.List, """{ "after": 1 }""") { Contains = "\"total\":0" },
+            new(AnnouncementOperations.Withdraw, """{ "number": 1 }""") { Contains = "one two" },
+            new(AnnouncementOperations.Withdraw, """{ "number": 1 }""", NotFound),
+            new(AnnouncementOperations.List) { Contains = "\"total\":0" },
         ];
 
     private static TourStep[] Alerts(EmbeddedFleet fleet) =>

@@ -1,0 +1,134 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Orchestrator.Dashboard;
+
+/// <summary>Uses the dashboard with pointer and keyboard, in the foremost dialog. A covered control cannot be used.</summary>
+internal sealed class DashboardDriver(Browser browser, int width)
+{
+    private const string Front = "([...document.querySelectorAll('dialog[open]')].at(-1) ?? document.body)";
+
+    public static string AxePath => Path.Combine(Repository.Root, ".ci/linters/node_modules/axe-core/axe.min.js");
+
+    public async Task OpenAsync(Uri address)
+    {
+        await browser.OpenTabAsync();
+        await PaintAsync(isDark: false);
+        await browser.CallAsync("Page.navigate", new JsonObject { ["url"] = address.AbsoluteUri });
+        await browser.ShowsAsync("Log out");
+    }
+
+    /// <summary>Taps the control whose text or label starts as given.</summary>
+    public Task TapAsync(string text, int times = 1) =>
+        TapElementAsync(
+            $"[...{Front}.querySelectorAll('button:enabled, a, summary, label.check, input')]"
+                + $".find(one => one.checkVisibility() && (one.ariaLabel ?? one.innerText).startsWith({Quote(text)}))",
+            times
+        );
+
+    /// <summary>Taps a dialog's button, and waits until the dialog has closed.</summary>
+    public async Task AnswerAsync(string text, int times = 1)
+    {
+        await WaitAsync("document.getElementById('question').open");
+        await TapAsync(text, times);
+        await ReadsAsync("document.querySelector('#question[open]')?.innerText", shown => shown.Length == 0, "the dialog closes");
+    }
+
+    public async Task TypeAsync(string label, string text)
+    {
+        await TapElementAsync(Field(label), 1);
+        await browser.EvaluateAsync("document.activeElement.select(); document.execCommand('delete')");
+        await browser.CallAsync("Input.insertText", new JsonObject { ["text"] = text });
+    }
+
+    // The popup of a select belongs to the operating system.
+    public Task ChooseAsync(string label, string option) =>
+        WaitAsync(
+            $$"""
+            (select => {
+                if (select) select.value = [...select.options].find(one => one.text === {{Quote(option)}}).value;
+                return select?.dispatchEvent(new Event('input', { bubbles: true }));
+            })({{Field(label)}})
+            """
+        );
+
+    public Task ShowsAsync(string text) => ReadsAsync($"{Front}.innerText", shown => shown.Contains(text, StringComparison.Ordinal), text);
+
+    public Task ListsAsync(string count, string first) =>
+        ReadsAsync(
+            "['#user-count', '#user-table a'].map(part => document.querySelector(part)?.innerText).join()",
+            shown => shown == $"{count},{first}",
+            $"{count}, beginning with {first}"
+        );
+
+    public Task WaitAsync(string condition) => ReadsAsync($"!!({condition})", value => value == "true", condition);
+
+    /// <summary>Checks the view with axe and for overflow. Saves a screenshot if NEXALOAK_PICTURES names a directory.</summary>
+    public async Task InspectAsync(string name, bool isDark = false)
+    {
+        await PaintAsync(isDark);
+        if (Environment.GetEnvironmentVariable("NEXALOAK_PICTURES") is { Length: > 0 } directory)
+        {
+            JsonElement picture = await browser.CallAsync("Page.captureScreenshot");
+            string file = Path.Combine(directory, $"dashboard-{width}-{name}.png");
+            await File.WriteAllBytesAsync(file, picture.GetProperty("data").GetBytesFromBase64());
+        }
+
+        if (await ReadAsync("typeof axe") == "undefined")
+        {
+            await browser.EvaluateAsync(await File.ReadAllTextAsync(AxePath) + ";0");
+        }
+
+        JsonElement violations = await browser.EvaluateAsync(
+            "axe.run({ preload: false, resultTypes: ['violations'] }).then(result => result.violations"
+                + ".map(({ id, impact, nodes }) => `${id} (${impact}): ${nodes[0].html} ${nodes[0].failureSummary}`).join())"
+        );
+        Assert.That(violations.GetString(), Is.Empty, name);
+        string overflowing = await ReadAsync(
+            "[...document.querySelectorAll('body, dialog, section, th, td, dd, button')]"
+                + ".filter(one => one.scrollWidth > one.clientWidth + 1).map(one => one.outerHTML.slice(0, 100))"
+        );
+        Assert.That(overflowing, Is.Empty, name);
+        await PaintAsync(isDark: false);
+    }
+
+    public async Task<string> ReadAsync(string expression) => (await browser.EvaluateAsync($"String(({expression}) ?? '')")).GetString()!;
+
+    private static string Quote(string text) => JsonSerializer.Serialize(text);
+
+    private static string Field(string label) =>
+        $"[...{Front}.querySelectorAll('label')].find(one => one.firstChild.textContent === {Quote(label)})?.control";
+
+    private Task PaintAsync(bool isDark) => browser.PaintAsync(width, isDark, height: 844);
+
+    private Task ReadsAsync(string expression, Func<string, bool> isExpected, string what) =>
+        Eventually.ReadsAsync(() => ReadAsync(expression), isExpected, what);
+
+    private async Task TapElementAsync(string element, int times)
+    {
+        string locate = $$"""
+            (async element => {
+                if (!element) return null;
+                element.scrollIntoView({ block: 'center', behavior: 'instant' });
+                const box = element.getClientRects()[0], point = box && [box.x + box.width / 2, box.y + box.height / 2];
+                await new Promise(requestAnimationFrame);
+                return point && element.contains(document.elementFromPoint(...point)) && point;
+            })({{element}})
+            """;
+        JsonElement point = default;
+        await Eventually.HoldsAsync(async () => (point = await browser.EvaluateAsync(locate)).ValueKind == JsonValueKind.Array, element);
+        for (int step = 0; step < 2 * times; step++)
+        {
+            var mouse = new JsonObject
+            {
+                ["type"] = step % 2 == 0 ? "mousePressed" : "mouseReleased",
+                ["x"] = point[0].GetDouble(),
+                ["y"] = point[1].GetDouble(),
+                ["button"] = "left",
+                ["clickCount"] = (step / 2) + 1,
+            };
+            await browser.CallAsync("Input.dispatchMouseEvent", mouse);
+        }
+    }
+}
