@@ -54,7 +54,7 @@ internal sealed class ScaleFleet(CloudflareEmulator dns, string? program) : IAsy
         await JoinAsync(voter, VoterCount + 1);
         Add(VoterCount + 1);
         await Exit.StartAsync("readyz");
-        await ScaleClient.UntilAsync(() => Task.FromResult(dns.Records.Count >= VoterCount), "the servers are in DNS");
+        await ScaleClient.UntilAsync(() => Task.FromResult(dns.Records.Length >= VoterCount), "the servers are in DNS");
         await JoinAsync(voter, VoterCount + 2);
         _sessions =
         [

@@ -85,6 +85,23 @@ internal sealed class ExitStartTests : IDisposable
         Assert.That(VoterList.ReadSaved(_directory.Path), Is.EqualTo(_voters.Current));
     }
 
+    [Test]
+    public void Changes_to_many_saved_users_are_appended_and_read_back()
+    {
+        FleetUsers before = FleetUsers.None.Set(
+            Enumerable.Range(1, 21_000).Select(number => new FleetUser { Name = $"{number}", Number = (ulong)number, Id = $"id{number}" })
+        );
+        FleetUsers after = before.Remove("7").Set(before.ByNumber[8] with { IsOff = true });
+        var saved = new SavedUsers(_directory.Path, _files);
+        saved.Write(before);
+        byte[] first = File.ReadAllBytes(Path.Combine(_directory.Path, "users"));
+
+        saved.Write(after);
+
+        Assert.That(File.ReadAllBytes(Path.Combine(_directory.Path, "users")).AsSpan().StartsWith(first), Is.True);
+        Assert.That(saved.Read()!.ChangesSince(after), Is.Empty);
+    }
+
     private static FleetUsers Users(string id) =>
         FleetUsers.None with
         {
