@@ -20,6 +20,7 @@ using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Fleet.Upgrades;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Fleet.Vpn;
+using NexaLoak.Orchestrator.Fleet.Webhooks;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet;
@@ -52,6 +53,7 @@ internal static class CommandTable
         VersionCommandTable.Rows,
         VitalsCommandTable.Rows,
         VpnCommandTable.Rows,
+        WebhookCommandTable.Rows,
     }
         .SelectMany(rows => rows)
         .ToDictionary(row => row.Kind);

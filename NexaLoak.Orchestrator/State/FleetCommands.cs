@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
+using NexaLoak.Orchestrator.Fleet.Webhooks;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet;
@@ -25,7 +26,7 @@ internal static class FleetCommands
             return Transition.Refused(fleet, $"The command was proposed in term {command.Term} and committed in term {committedTerm}.");
         }
 
-        return RequestCommands.ApplyOnce(fleet, command, () => CarryOut(fleet, command, committedTerm));
+        return RequestCommands.ApplyOnce(fleet, command, () => WebhookCommands.Observe(fleet, CarryOut(fleet, command, committedTerm), command));
     }
 
     private static Transition CarryOut(FleetData fleet, Command command, ulong committedTerm)

@@ -17,6 +17,7 @@ using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Fleet.Upgrades;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Fleet.Vpn;
+using NexaLoak.Orchestrator.Fleet.Webhooks;
 
 namespace NexaLoak.Orchestrator.Fleet;
 
@@ -45,5 +46,6 @@ internal static class StateParts
         new UpgradesStatePart(),
         new UsersStatePart(),
         new VpnStatePart(),
+        new WebhooksStatePart(),
     ];
 }

@@ -1,4 +1,6 @@
 using NexaLoak.Orchestrator.Compatibility.ExitController;
+using NexaLoak.Orchestrator.Compatibility.Marzban;
+using NexaLoak.Orchestrator.Features.Webhooks;
 using NexaLoak.Orchestrator.Hosting;
 
 namespace NexaLoak.Orchestrator.Compatibility;
@@ -7,5 +9,12 @@ namespace NexaLoak.Orchestrator.Compatibility;
 internal sealed class CompatibilityModule : IFeatureModule
 {
     /// <inheritdoc/>
-    public void MapVoterRoutes(IEndpointRouteBuilder routes) => routes.MapExitController();
+    public void AddServices(NodeBuilder node) => node.OnVoters(services => services.AddSingleton<IWebhookFormat, MarzbanWebhookFormat>());
+
+    /// <inheritdoc/>
+    public void MapVoterRoutes(IEndpointRouteBuilder routes)
+    {
+        routes.MapExitController();
+        routes.MapMarzban();
+    }
 }

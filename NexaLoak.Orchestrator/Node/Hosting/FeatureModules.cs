@@ -22,6 +22,7 @@ using NexaLoak.Orchestrator.Features.Traffic;
 using NexaLoak.Orchestrator.Features.Upgrades;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Features.Webhooks;
 
 namespace NexaLoak.Orchestrator.Hosting;
 
@@ -55,5 +56,6 @@ internal static class FeatureModules
         new UpgradesModule(),
         new UsersModule(),
         new VpnModule(),
+        new WebhooksModule(),
     ];
 }

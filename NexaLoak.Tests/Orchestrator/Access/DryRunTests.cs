@@ -26,7 +26,7 @@ public sealed partial class DryRunTests
         "mesh/table", "observers", "probes/{name}", "relays/disconnect", "relays/wish", "secrets/{name}", "servers/{name}/remove",
         "servers/{name}/speed", "snapshot/schedule", "tokens/{name}", "upgrade/finish", "users/import", "vpn/rollout/force",
         "engine/file",
-        "vpn/key", "vpn/presets/{name}",
+        "vpn/key", "vpn/presets/{name}", "webhooks/{name}",
     ];
 
     private ApiNode _node = null!;

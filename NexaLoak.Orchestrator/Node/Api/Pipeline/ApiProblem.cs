@@ -13,6 +13,11 @@ internal sealed class ApiProblem(ApiError error, string detail) : IResult
     /// <inheritdoc/>
     public Task ExecuteAsync(HttpContext httpContext)
     {
+        if (httpContext.GetEndpoint()?.Metadata.GetMetadata<ErrorFormat>() is { } format)
+        {
+            return format.Render(error, detail).ExecuteAsync(httpContext);
+        }
+
         if (!httpContext.Request.Path.StartsWithSegments(ApiV2.Prefix))
         {
             return new ApiResult(detail, status: error.Status) { Code = error.Code }.ExecuteAsync(httpContext);

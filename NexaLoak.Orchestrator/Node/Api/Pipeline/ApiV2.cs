@@ -40,7 +40,8 @@ internal static partial class ApiV2
             }
         );
 
-    private static async Task<ApiProblem?> TryAsync(HttpContext http, RequestDelegate next)
+    /// <summary>Handles a request, and returns the error that is still to be sent, if any.</summary>
+    public static async Task<ApiProblem?> TryAsync(HttpContext http, RequestDelegate next)
     {
         try
         {
@@ -100,7 +101,8 @@ internal static partial class ApiV2
         await http.Response.Body.WriteAsync(body, http.RequestAborted);
     }
 
-    private static string ActionOf(ApiOperation operation, JsonObject input)
+    /// <summary>The text for the audit log, without sensitive fields.</summary>
+    public static string ActionOf(ApiOperation operation, JsonObject input)
     {
         string[] fields =
         [

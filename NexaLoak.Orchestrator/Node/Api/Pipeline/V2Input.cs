@@ -51,24 +51,24 @@ internal static class V2Input
 
         foreach (string name in inPath)
         {
-            input[name] = RequestBinder.FromUrl(fields[name], PathValue(operation.Route, name, request));
+            input[name] = RequestBinder.FromUrl(fields[name], PathValue(ApiV2.Prefix + operation.Route.Path, name, request));
         }
 
         return input;
     }
 
     // Kestrel leaves %2F encoded, so routing cannot tell the name "a/b" from "a%2Fb". The raw target can.
-    private static string PathValue(HttpRoute route, string name, HttpRequest request)
+    public static string PathValue(string template, string name, HttpRequest request)
     {
         string routed = (string)request.RouteValues[name]!;
         string[] raw = request.HttpContext.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.Split('?')[0].Split('/');
         return routed.Contains("%2F", StringComparison.OrdinalIgnoreCase) && raw.Length == request.Path.Value!.Split('/').Length
-            ? Uri.UnescapeDataString(raw[Array.IndexOf((ApiV2.Prefix + route.Path).Split('/'), $"{{{name}}}")])
+            ? Uri.UnescapeDataString(raw[Array.IndexOf(template.Split('/'), $"{{{name}}}")])
             : routed;
     }
 
     // The content type is not checked, because curl labels JSON as a form by default.
-    private static async Task<JsonObject> ReadBodyAsync(HttpRequest request)
+    public static async Task<JsonObject> ReadBodyAsync(HttpRequest request)
     {
         using var body = new MemoryStream();
         await request.Body.CopyToAsync(body, request.HttpContext.RequestAborted);

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Compatibility.ApiV1;
+using NexaLoak.Orchestrator.Compatibility.Marzban;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Countries;
 using NexaLoak.Orchestrator.Features.Monitoring.Speed;
@@ -34,7 +35,9 @@ internal static class ExitControllerEndpoints
                 return Answer(new JsonObject { ["detail"] = refusal.Message }, StatusCodes.Status409Conflict);
             }
         });
-        group.MapGet("/nodes", (FleetState state, FleetProposer clock) => Answer(new JsonArray([.. state.View.Fleet.Nodes.Values.Select(node => (JsonNode)ExitNode.Of(state.View.Fleet, node, clock.NowUnixMs))])));
+        group.MapGet("/nodes", (HttpRequest request, FleetState state, FleetProposer clock) => Answer(TokenText.IsMarzbanSession(request)
+            ? MarzbanSystem.Nodes(state.View.Fleet)
+            : new JsonArray([.. state.View.Fleet.Nodes.Values.Select(node => (JsonNode)ExitNode.Of(state.View.Fleet, node, clock.NowUnixMs))])));
         group.MapGet("/nodes/{id}", (string id, FleetState state, FleetProposer clock) => Describe(state.View.Fleet, state.View.Fleet.Nodes.GetValueOrDefault(id), clock.NowUnixMs, $"Node {id} not found"));
         group.MapPost("/nodes/{id}/start", (string id, HttpContext http) => SteerAsync(VpnServiceOperations.Start, id, http));
         group.MapPost("/nodes/{id}/restart", (string id, HttpContext http) => SteerAsync(VpnServiceOperations.Restart, id, http));

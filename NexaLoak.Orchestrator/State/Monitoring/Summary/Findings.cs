@@ -55,7 +55,7 @@ internal static class Findings
         .. DomainHealthFindings.Of(fleet, view.NowUnixMs),
         .. CheckFindings.Of(fleet, view.NowUnixMs, servers), .. CostFindings.Of(fleet, view),
         .. VpnRolloutFindings.Of(fleet), .. RealityKeyFindings.Of(fleet),
-        .. ClockFindings.Of(fleet), .. TrafficFindings.Of(fleet, view.NowUnixMs),
+        .. ClockFindings.Of(fleet), .. TrafficFindings.Of(fleet, view.NowUnixMs), .. WebhookFindings.Of(fleet),
     ];
 
     /// <summary>What the asked node complains about.</summary>

@@ -1,0 +1,14 @@
+using NexaLoak.Orchestrator.Hosting;
+
+namespace NexaLoak.Orchestrator.Features.Webhooks;
+
+/// <summary>Sends user events to other programs.</summary>
+internal sealed class WebhooksModule : IFeatureModule
+{
+    /// <inheritdoc/>
+    public void AddServices(NodeBuilder node) =>
+        node.OnVoters(services => services.AddSingleton<WebhookSender>().AddController<WebhookController>());
+
+    /// <inheritdoc/>
+    public void MapVoterRoutes(IEndpointRouteBuilder routes) => routes.MapWebhooks();
+}
