@@ -109,6 +109,7 @@ internal static class CommandLine
         DoctorCommand.Build(),
         VpnCommand.Build(),
         UsersCommand.Build(),
+        WebhooksCommand.Build(),
         TrafficCommand.Build(),
         SpeedCommand.Build(),
         EdgeCommand.Build(),

@@ -11,7 +11,7 @@ internal static class CommandGroups
     private static readonly (string Title, string[] Names)[] Groups =
     [
         ("Getting started", ["up", "demo", "status", "dashboard"]),
-        ("Users and VPN", ["users", "announce", "branding", "vpn", "certificate"]),
+        ("Users and VPN", ["users", "announce", "branding", "webhooks", "vpn", "certificate"]),
         ("Servers", ["join-token", "join", "admit", "drain", "undrain", "remove", "upgrade"]),
         ("Provisioning and autoscaling", ["clouds", "provision", "replace", "scale"]),
         ("Networking and censorship", ["dns", "countries", "ban", "probe", "relay", "edge", "mesh"]),

@@ -31,6 +31,7 @@ internal static class ApiV1Routes
             .. UsersV1.Routes,
             .. RealityKeyV1.Routes,
             .. VpnV1.Routes,
+            .. WebhooksV1.Routes,
         ];
 
     /// <summary>Adds the v1 route of each operation that this node serves. Call it after the features have added theirs.</summary>
