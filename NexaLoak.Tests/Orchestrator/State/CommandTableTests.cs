@@ -37,6 +37,8 @@ public sealed class CommandTableTests
         Kind.ReportOrphans,
         Kind.NoteAlerts,
         Kind.NoteChat,
+        Kind.QueueDueEvents,
+        Kind.ReportDelivery,
         Kind.NoteAnnounced,
         Kind.OpenRelay,
         Kind.CloseRelay,

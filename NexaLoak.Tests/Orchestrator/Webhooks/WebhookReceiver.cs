@@ -20,6 +20,13 @@ internal sealed class WebhookReceiver : IAsyncDisposable
         _app = builder.Build();
         _app.Run(async http =>
         {
+            if (ClosesNextConnection)
+            {
+                ClosesNextConnection = false;
+                http.Abort();
+                return;
+            }
+
             http.Response.StatusCode = http.Request.Headers["x-webhook-secret"] == Secret ? Status : 403;
             if (http.Response.StatusCode == 200)
             {
@@ -30,6 +37,8 @@ internal sealed class WebhookReceiver : IAsyncDisposable
     }
 
     public int Status { get; set; } = 200;
+
+    public bool ClosesNextConnection { get; set; }
 
     public string Url => _app.Urls.Single();
 

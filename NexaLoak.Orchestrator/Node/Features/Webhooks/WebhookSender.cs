@@ -38,15 +38,9 @@ internal sealed class WebhookSender(IFleetSecrets secrets, IWebhookFormat format
             foreach (WebhookEvent item in hook.Queue.TakeWhile((_, index) => index == 0 || time.GetElapsedTime(started) < BatchTime))
             {
                 string body = format.Write(item, fleet, report.Delivered == 0 ? hook.Failures : 0);
-                using var request = new HttpRequestMessage(HttpMethod.Post, hook.Settings.Url);
-                request.Content = new StringContent(body, new MediaTypeHeaderValue("application/json"));
-                request.Headers.Add("User-Agent", "nexaloak");
-                request.Headers.Add("X-Webhook-Secret", secret);
-                request.Headers.Add("X-Webhook-Id", item.Id.ToString(CultureInfo.InvariantCulture));
-                using HttpResponseMessage response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
-                if (!response.IsSuccessStatusCode)
+                int status = await PostAsync(hook.Settings.Url, secret, item.Id, body, cancellationToken);
+                if (status is < 200 or > 299)
                 {
-                    int status = (int)response.StatusCode;
                     (report.Error, report.IsRejected) = ($"The receiver answered HTTP {status}.", status is 400 or 404 or 409 or 422 or 500);
                     break;
                 }
@@ -68,4 +62,28 @@ internal sealed class WebhookSender(IFleetSecrets secrets, IWebhookFormat format
 
     /// <inheritdoc/>
     public void Dispose() => _http.Dispose();
+
+    private async Task<int> PostAsync(string url, string secret, ulong id, string body, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await AttemptAsync();
+        }
+        catch (HttpRequestException error) when (error.InnerException is IOException)
+        {
+            // A healthy receiver may close a connection just as it is reused.
+            return await AttemptAsync();
+        }
+
+        async Task<int> AttemptAsync()
+        {
+            using var request = new HttpRequestMessage(HttpMethod.Post, url);
+            request.Content = new StringContent(body, new MediaTypeHeaderValue("application/json"));
+            request.Headers.Add("User-Agent", "nexaloak");
+            request.Headers.Add("X-Webhook-Secret", secret);
+            request.Headers.Add("X-Webhook-Id", id.ToString(CultureInfo.InvariantCulture));
+            using HttpResponseMessage response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
+            return (int)response.StatusCode;
+        }
+    }
 }

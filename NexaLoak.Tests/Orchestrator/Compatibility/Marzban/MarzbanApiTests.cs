@@ -143,7 +143,9 @@ public sealed class MarzbanApiTests
     public async Task Webhooks_survive_a_failing_receiver_and_a_restart()
     {
         await using WebhookReceiver shop = await WebhookReceiver.StartAsync();
-        shop.Status = 503;
+
+        // A closed connection is retried at once, so the first recorded failure is the 503.
+        (shop.ClosesNextConnection, shop.Status) = (true, 503);
         ApiClient admin = _fleet.Connect();
         string hook = $$"""{ "url": "{{shop.Url}}", "secret": "{{WebhookReceiver.Secret}}", "events": ["user_created", "user_expired"] }""";
         await admin.V2Async("PUT", "webhooks/shop", hook);
