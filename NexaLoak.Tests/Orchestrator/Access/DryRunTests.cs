@@ -165,6 +165,8 @@ public sealed partial class DryRunTests
         {
             "/api/v1/users/add" => "name=bert",
             "/api/v1/users/edit" => "name=anna&note=x",
+            "/api/v1/users/extend" => "name=anna&days=1",
+            "/api/v1/users/bulk" => "action=disable&names=anna",
             "/api/v1/alerts/mute" => "server=n1&minutes=5",
             "/api/v1/engine/release" => "version=latest&baseUrl=http://127.0.0.1:9/",
             "/api/v1/countries/de" => "most=3",

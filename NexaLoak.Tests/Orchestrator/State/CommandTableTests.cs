@@ -37,8 +37,6 @@ public sealed class CommandTableTests
         Kind.ReportOrphans,
         Kind.NoteAlerts,
         Kind.NoteChat,
-        Kind.QueueDueEvents,
-        Kind.ReportDelivery,
         Kind.NoteAnnounced,
         Kind.OpenRelay,
         Kind.CloseRelay,
