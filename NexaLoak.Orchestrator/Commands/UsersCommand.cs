@@ -11,14 +11,7 @@ namespace NexaLoak.Orchestrator.Commands;
 /// <summary><c>nexaloak users</c>: who may use the VPN services.</summary>
 internal static class UsersCommand
 {
-    // All servers take the users in at the same time, and a thousand of them are one command.
-    private static readonly TimeSpan ImportPatience = TimeSpan.FromMinutes(10);
-
     private static readonly Argument<string> Name = new("NAME") { Description = "The user's name." };
-    private static readonly Argument<string> From = new("FILE")
-    {
-        Description = "Marzban's db.sqlite3 or its response from /api/users, or the x-ui.db of 3x-ui.",
-    };
     private static readonly Option<bool> Qr = new("--qr") { Description = "Also show the links as QR codes." };
     private static readonly Option<bool> Off = new("--disable", "--off") { Description = "Disable the user." };
     private static readonly Option<bool> On = new("--enable", "--on") { Description = "Enable the user." };
@@ -60,19 +53,6 @@ internal static class UsersCommand
         });
         Command renew = Post("renew", "Replace a user's links. For a leaked link, add --days 0.", Days, Qr, Confirmation.Yes);
         renew.WithExamples("nexaloak users renew alice --days 0");
-        var import = new Command("import", "Import the users of Marzban or 3x-ui, with their UUIDs.")
-        {
-            From,
-            LocalNode.Config,
-            LocalNode.Json,
-        };
-        import.WithExamples("nexaloak users import db.sqlite3");
-        import.SetAction(async (arguments, cancellation) =>
-        {
-            using var node = LocalNode.Connect(arguments, ImportPatience);
-            await arguments.InvocationConfiguration.Output.WriteLineAsync(await node.PostFileAsync("users/import", arguments.GetRequiredValue(From), cancellation));
-            return 0;
-        });
         return new Command("users", "Add, list, edit or remove VPN users, and set their quotas.")
         {
             add,
@@ -84,7 +64,8 @@ internal static class UsersCommand
             BulkUsersCommand.Build(),
             renew,
             Post("reset", "Reset a user's used traffic.", Confirmation.Yes).WithExamples("nexaloak users reset alice"),
-            import,
+            UsersImportCommand.Create(),
+            UsersExportCommand.Create(),
             Post("remove", "Remove a user, and close the user's open connections.", Confirmation.Yes)
                 .WithExamples("nexaloak users remove alice"),
         }.WithExamples("nexaloak users add alice --qr", "nexaloak users edit alice --quota 100GB");

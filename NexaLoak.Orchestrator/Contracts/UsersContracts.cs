@@ -141,12 +141,6 @@ internal sealed record UserResponse(
     public string? ShadowsocksPassword { get; init; }
 }
 
-internal sealed record UserImportResponse(
-    [property: Description("Number of users in the file.")] int Total,
-    int Imported,
-    [property: Description("Users whose name or UUID is invalid or belongs to another user.")] IReadOnlyList<string> Skipped
-);
-
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(EmptyRequest))]
 [JsonSerializable(typeof(NameRequest))]
@@ -159,5 +153,4 @@ internal sealed record UserImportResponse(
 [JsonSerializable(typeof(UserUsageResponse))]
 [JsonSerializable(typeof(Page<UserResponse>))]
 [JsonSerializable(typeof(RemovedResponse))]
-[JsonSerializable(typeof(UserImportResponse))]
 internal sealed partial class UsersJson : JsonSerializerContext;

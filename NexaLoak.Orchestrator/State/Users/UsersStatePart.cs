@@ -11,6 +11,7 @@ internal sealed class UsersStatePart : IStatePart
     {
         snapshot.Users = fleet.Users.ToRecord();
         snapshot.Devices = fleet.Devices.ToRecord();
+        snapshot.ImportBaselines.AddRange(UserImports.Encode(fleet));
     }
 
     /// <inheritdoc/>
@@ -19,6 +20,7 @@ internal sealed class UsersStatePart : IStatePart
         {
             Users = FleetUsers.From(snapshot.Users),
             Devices = FleetDevices.From(snapshot.Devices),
+            ImportBaselines = UserImports.Decode(fleet, snapshot.ImportBaselines),
         };
 
     /// <inheritdoc/>

@@ -1,13 +1,11 @@
 using System.Buffers.Binary;
 using System.Net;
 using System.Text;
-using NexaLoak.Orchestrator.Api.Pipeline;
-using NexaLoak.Orchestrator.Compatibility.Panels;
+using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Features.Bans.Connections;
-using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Tests.Orchestrator.Bans;
-using NexaLoak.Tests.Orchestrator.State;
+using NexaLoak.Tests.Orchestrator.Users;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Fuzzing;
@@ -36,7 +34,7 @@ public sealed class ImportFuzzTests
     [Test]
     public void Panel_responses()
     {
-        using var fleet = new FuzzFleet();
+        using var fleet = new ImportFleet();
         Fuzzer.Run(200, new JsonMutator([Users]).Next, input => Import(fleet, input));
     }
 
@@ -44,7 +42,7 @@ public sealed class ImportFuzzTests
     [TestCase("marzban")]
     public void Panel_databases(string panel)
     {
-        using var fleet = new FuzzFleet();
+        using var fleet = new ImportFleet();
         byte[] file = Database(panel);
         Fuzzer.Run(
             200,
@@ -70,18 +68,19 @@ public sealed class ImportFuzzTests
             }
         }
 
-        Assert.That(Fuzzer.Check(file, input => PanelFile.Read(input, "The file") is not null), Is.False);
+        using var fleet = new ImportFleet();
+        Assert.That(Fuzzer.Check(file, input => Import(fleet, input)), Is.False);
     }
 
     [Test]
     public void A_3x_ui_token_is_never_taken_for_a_signed_one()
     {
-        using var fleet = new FuzzFleet();
+        using var fleet = new ImportFleet();
         byte[] file = Encoding.Latin1.GetBytes(
             Encoding.Latin1.GetString(Database("x-ui")).Replace("\"s00\"", "\"*xy\"", StringComparison.Ordinal)
         );
         Assert.That(Fuzzer.Check(file, input => Import(fleet, input)), Is.True);
-        Assert.That(fleet.Fleet.Users.Users["u00"].HasSignedTokens, Is.False);
+        Assert.That(fleet["u00"].HasSignedTokens, Is.False);
     }
 
     [Test]
@@ -104,16 +103,20 @@ public sealed class ImportFuzzTests
 
     private static byte[] Database(string panel) => Corpus.ReadBytes($"Fuzzing/Databases/{panel}.sqlite");
 
-    private static bool Import(FuzzFleet fleet, byte[] file)
+    private static bool Import(ImportFleet fleet, byte[] file)
     {
-        fleet.Reset();
-        _ = PanelFile.Read(file, "The file");
-        var requests = new FleetRequests(fleet.State, new FleetProposer(fleet.Raft, fleet.Time), fleet.Time);
-        using var updates = new FleetUpdates(fleet.Raft, fleet.State, requests, fleet.Time);
-        using var upload = new MemoryStream(file);
-        Task import = new UserImport(updates, requests, new FakeSecrets()).RunAsync(upload, CancellationToken.None);
-        Fuzzer.Require(import.IsCompletedSuccessfully, $"a readable file is imported: {import.Exception?.InnerException?.Message}");
-        fleet.ReadAll();
+        fleet.Inner.Reset();
+        try
+        {
+            fleet.Import(file);
+        }
+        catch (OperatorException error)
+        {
+            Fuzzer.Require(error.Message.StartsWith("The file cannot", StringComparison.Ordinal), $"a readable file is imported: {error.Message}");
+            throw;
+        }
+
+        fleet.Inner.ReadAll();
         return true;
     }
 

@@ -10,9 +10,16 @@ internal static class UserCommandGenerator
     private static readonly Gen<string> Name = Gen.Elements("anna", "Anna", "Анна", " anna", "", "two\nlines", "bob");
 
     /// <summary>Users that are added, changed and removed, and come and go.</summary>
-    public static Gen<Command> Users() => Gen.OneOf(Save(), Save(), Patch(), Change(), Renew(), Remove(), Report(), Traffic(), Correct());
+    public static Gen<Command> Users() => Gen.OneOf(Save(), Save(), Patch(), Change(), Import(), Renew(), Remove(), Report(), Traffic(), Correct());
 
     private static Gen<Command> Correct() => Gen.Constant(new Command { CorrectTimes = new CorrectTimes() });
+
+    private static Gen<Command> Import() =>
+        from save in Save()
+        from version in Gen.Elements(0UL, 0UL, 1UL)
+        from seen in Gen.Elements(0L, 5L, -1L)
+        let user = new ImportedUser { User = save.SaveUsers.Users[0], Version = version, SeenUnixMs = seen, Baseline = new() { Key = (ulong)seen, Settings = { 2 } } }
+        select new Command { ImportUsers = new ImportUsers { Users = { user } } };
 
     private static Gen<Command> Remove() => Name.Select(name => new Command { RemoveUsers = new RemoveUsers { Names = { name } } });
 

@@ -130,6 +130,7 @@ internal sealed class UserCommandTests : VpnNodeTests
         await File.WriteAllTextAsync(file, $$"""{ "users": [{ "username": "one", "proxies": { "vless": { "id": "{{id}}" } } }, { "username": "twin", "proxies": { "vless": { "id": "{{id}}" } } }] }""");
         Assert.That((await RunAsync("users", "import", file)).Output.Single(),
             Does.StartWith("1 of 2 users were imported").And.EndsWith(": twin."));
+        Assert.That((await RunAsync("users", "import", file, "--dry-run")).ExitCode, Is.EqualTo(3));
     }
 
     [TestCase("never", 0L)]

@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Users.Transfer;
 
 namespace NexaLoak.Orchestrator.Compatibility.ApiV1;
 
@@ -84,13 +85,8 @@ internal static class UsersV1
             {
                 DryRunText = (user, _) => $"{user.Name} would be removed and disconnected. {Unchanged}",
             },
-            new V1Route<EmptyRequest, UserImportResponse>(UserOperations.Import, "POST /users/import", (import, _) =>
-                string.Create(CultureInfo.InvariantCulture, $"{import.Imported} of {import.Total} users were imported, with their UUIDs.")
-                + (
-                    import.Skipped.Count == 0
-                        ? ""
-                        : $" Skipped, because the name or the UUID is already in use or invalid: {string.Join(", ", import.Skipped)}."
-                )
+            new V1Route<UserImportRequest, UserImportResponse>(TransferOperations.Import, "POST /users/import", (import, _) =>
+                ImportReport.Summary(import, isDryRun: false)
             ),
         ];
 }

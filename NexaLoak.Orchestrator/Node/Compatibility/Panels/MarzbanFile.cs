@@ -1,77 +1,105 @@
-using System.Globalization;
 using System.Text.Json;
-using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Compatibility.Panels;
 
-/// <summary>The users of Marzban.</summary>
+/// <summary>The users of Marzban and of its successor PasarGuard. Their databases and responses share most field names.</summary>
 internal static class MarzbanFile
 {
-    private const int MsPerSecond = 1_000;
+    private const string NextPlan = "the next plan";
+    private const string Exclusions = "the exclusion from some inbounds: use groups instead";
 
-    /// <summary>Reads what it answers at <c>/api/users</c>.</summary>
-    public static IEnumerable<UserRecord> ReadAnswer(JsonElement root)
+    /// <summary>Reads a user of <c>/api/users</c>.</summary>
+    public static PanelUser ReadResponse(JsonElement row, long nowUnixMs) => PanelUser.Read(row.Exact("username"), user =>
     {
-        JsonElement users = root.ValueKind == JsonValueKind.Array ? root : root.GetProperty("users");
-        foreach (JsonElement user in users.EnumerateArray())
+        ReadSettings(user, row, keyId: "");
+        ReadReset(user, row, lastResetUnixMs: 0, nowUnixMs);
+        user.SetGroups(row.List("group_names") is { Length: > 0 } names
+            ? names.Select(name => name.ToString())
+            : row.List("group_ids").Select(id => $"group-{id}"));
+        user.Lose(row.Field("next_plan").ValueKind == JsonValueKind.Object, NextPlan);
+        user.Lose(user.Credentials.Protocols.Any(protocol => row.Field("excluded_inbounds").List(protocol).Length > 0), Exclusions);
+        if (user.Record.ResetDays > 0)
         {
-            IEnumerable<JsonElement> proxies = user.TryGetProperty("proxies", out JsonElement all) && all.ValueKind == JsonValueKind.Object ? all.EnumerateObject().Select(proxy => proxy.Value) : [];
-            yield return Make(
-                user.Text("username"), proxies, user.Text("status"), user.Text("note"), user.Text("data_limit_reset_strategy"), [user.Text("created_at")], name => user.Number(name));
+            user.Notes.Add("resets count from the creation date, because only the database has the last reset");
+        }
+    });
+
+    /// <summary>Reads the users of a database.</summary>
+    public static IEnumerable<PanelUser> ReadDatabase(PanelDatabase database, string keyId, long nowUnixMs) =>
+        database.Rows("users").Select(row => PanelUser.Read(row.Exact("username"), user =>
+        {
+            IEnumerable<JsonElement> Related(string table) => database.Rows(table, "user_id", row.Exact("id"));
+
+            ReadSettings(user, row, keyId);
+            ReadReset(user, row, Related("user_usage_logs").Select(log => log.Time("reset_at")).DefaultIfEmpty().Max(), nowUnixMs);
+            foreach (JsonElement proxy in Related("proxies"))
+            {
+                AddProxy(user, proxy.Keyword("type") is { Length: > 0 } type ? type : "vless", proxy.Nested("settings"));
+                user.Lose(database.Rows("exclude_inbounds_association", "proxy_id", proxy.Exact("id")).Any(), Exclusions);
+            }
+
+            string[] groupIds = [.. Related("users_groups_association").Select(link => link.Exact("groups_id"))];
+            JsonElement[] groups = [.. groupIds.Select(id => database.Rows("groups", "id", id).FirstOrDefault())];
+            user.SetGroups(groups.Select(group => group.Exact("name")));
+            user.Record.IsOff |= groups.Length > 0 && groups.All(group => group.Flag("is_disabled") == true);
+            user.Lose(Related("next_plans").Any(), NextPlan);
+        }));
+
+    private static void ReadSettings(PanelUser user, JsonElement row, string keyId)
+    {
+        UserRecord record = user.Record;
+        string status = row.Keyword("status");
+        record.IsOff = status is "" or "active" or "limited" or "expired" or "on_hold" or "disabled" ? status == "disabled" : throw row.Unreadable("status");
+        long expires = row.Time("expire");
+        record.HoldMs = status == "on_hold" || (record.IsOff && expires == 0) ? row.Duration("on_hold_expire_duration") : 0;
+        record.ExpiresUnixMs = record.HoldMs > 0 ? 0 : expires;
+        (record.QuotaBytes, record.UsedBytes) = (row.Bytes("data_limit"), row.Bytes("used_traffic"));
+        (record.AddedUnixMs, user.SeenUnixMs) = (row.Time("created_at"), row.Time("online_at"));
+        record.Devices = row.Amount("device_limit");
+        user.SetHardwareLimit(row.Amount("hwid_limit"));
+        user.SetNote(row.Exact("note"));
+        user.Lose(record.HoldMs > 0 && row.Time("on_hold_timeout") > 0, "the on-hold timeout: the time starts at the first connection");
+        user.Lose(row.Signed("auto_delete_in_days") > 0, "the automatic deletion");
+
+        bool isPasarGuard = row.Field("proxy_settings").ValueKind != JsonValueKind.Undefined;
+        if (row.Nested(isPasarGuard ? "proxy_settings" : "proxies") is { ValueKind: JsonValueKind.Object } proxies)
+        {
+            foreach (JsonProperty proxy in proxies.EnumerateObject())
+            {
+                AddProxy(user, proxy.Name.ToLowerInvariant(), proxy.Value);
+            }
+        }
+
+        long since = Math.Max(record.AddedUnixMs, row.Time("sub_revoked_at")) / TimeSpan.MillisecondsPerSecond;
+        string sample = row.Exact("subscription_url").Split('/', '?', '#').LastOrDefault(part => SignedToken.Parse(part) is not null, "");
+        record.PanelToken = new SignedSubscription(since, isPasarGuard ? $"{row.Signed("id")}" : "", keyId, sample).ToString();
+    }
+
+    private static void AddProxy(PanelUser user, string protocol, JsonElement settings)
+    {
+        if (settings.ValueKind == JsonValueKind.Object && settings.EnumerateObject().Any(field => field.Value.ValueKind == JsonValueKind.String))
+        {
+            user.Credentials.Add(protocol, settings.Exact(protocol is "vless" or "vmess" ? "id" : "password"));
         }
     }
 
-    /// <summary>Reads its database.</summary>
-    /// <param name="file">The file <c>db.sqlite3</c>.</param>
-    /// <param name="key">By which it signs the addresses of subscriptions.</param>
-    public static IEnumerable<UserRecord> ReadDatabase(byte[] file, out string key)
+    private static void ReadReset(PanelUser user, JsonElement row, long lastResetUnixMs, long nowUnixMs)
     {
-        key = SqliteTable.Read(file, "jwt").Select(row => row("secret_key") as string).FirstOrDefault() ?? "";
-        ILookup<long, JsonElement> proxies = SqliteTable.Read(file, "proxies")
-            .ToLookup(row => row("user_id") as long? ?? 0, row => JsonElement.Parse(row("settings") as string ?? "{}"));
-        return
-        [
-            .. SqliteTable.Read(file, "users").Select(row => Make(
-                Text(row, "username"), proxies[(long)row(SqliteTable.RowId)!], Text(row, "status"), Text(row, "note"), Text(row, "data_limit_reset_strategy"),
-                [Text(row, "created_at"), Text(row, "sub_revoked_at")], name => row(name) as long? ?? 0)),
-        ];
-    }
-
-    private static UserRecord Make(
-        string name, IEnumerable<JsonElement> proxies, string status, string note, string reset, IEnumerable<string> signedSince, Func<string, long> number)
-    {
-        bool isOnHold = status == "on_hold";
-        return new UserRecord
+        uint days = row.Keyword("data_limit_reset_strategy") switch
         {
-            Name = name,
-            Id = proxies.Select(proxy => proxy.Text("id")).FirstOrDefault(id => id.Length > 0, ""),
-            ExpiresUnixMs = isOnHold ? 0 : ToMilliseconds(number("expire")),
-            HoldMs = isOnHold ? ToMilliseconds(number("on_hold_expire_duration")) : 0,
-            IsOff = status == "disabled",
-            Note = note,
-            Devices = (uint)Math.Clamp(number("device_limit"), 0, int.MaxValue),
-            QuotaBytes = (ulong)Math.Max(0, number("data_limit")),
-            UsedBytes = (ulong)Math.Max(0, number("used_traffic")),
-            ResetDays = reset switch
-            {
-                "day" => 1,
-                "week" => 7,
-                "month" => 30,
-                "year" => 365,
-                _ => 0,
-            },
-
-            // Older ones were signed for somebody else of that name, or were revoked.
-            PanelToken = string.Create(CultureInfo.InvariantCulture, $"{FleetUser.Signed}{signedSince.Max(ReadTime)}"),
+            "" or "no_reset" => 0,
+            "day" => 1,
+            "week" => 7,
+            "month" => 30,
+            "year" => 365,
+            _ => throw row.Unreadable("data_limit_reset_strategy"),
         };
+        (user.Record.ResetDays, user.Record.CountedFromUnixMs) = (days, Math.Min(lastResetUnixMs, nowUnixMs));
+        if (days > 0 && lastResetUnixMs == 0 && user.Record.AddedUnixMs > 0)
+        {
+            user.ResetEvery(days, user.Record.AddedUnixMs, nowUnixMs);
+        }
     }
-
-    private static long ToMilliseconds(long seconds) => Math.Clamp(seconds, 0, long.MaxValue / MsPerSecond) * MsPerSecond;
-
-    private static long ReadTime(string text) =>
-        DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time) ? Math.Max(0, time.ToUnixTimeSeconds()) : 0;
-
-    private static string Text(Func<string, object?> row, string column) => (row(column) as string)?.Trim() ?? "";
 }

@@ -1,66 +1,53 @@
-using System.Buffers.Text;
-using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.Json;
+using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Fleet.Users;
 
 namespace NexaLoak.Orchestrator.Compatibility.Panels;
 
-/// <summary>
-/// Reads the last part of the addresses that Marzban gave to its users. Each names the user and a time, and is signed with the panel's key; there are as many of one user as anybody has asked for.
-/// </summary>
+/// <summary>Finds the user of a signed subscription token. A token opens only a user of the panel that signed it.</summary>
 internal static class PanelTokens
 {
-    private const int Shortest = 15;
-    private const int SignatureLength = 10;
-    private const string JwtBeginning = "eyJ";
+    private const int KeyIdLength = 12;
+    private const int MaxNamesakes = 9;
 
-    /// <summary>Whether a token may be one: who knows the panel's key can tell.</summary>
-    public static bool MayBe(string token, FleetUsers users) =>
-        token.Length >= Shortest && token.All(sign => char.IsAsciiLetterOrDigit(sign) || sign is '-' or '_' or '.') && users.Users.Values.Any(user => user.HasSignedTokens);
+    /// <summary>Identifies a signing key without revealing it.</summary>
+    public static string KeyId(string key) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key)))[..KeyIdLength];
 
-    /// <summary>The user whom a token names; <c>null</c> when it is not signed by the key, or counts no more.</summary>
-    public static FleetUser? Find(FleetUsers users, string token, string key, long nowUnixMs) =>
-        MayBe(token, users) && Read(token, key) is (var name, var seconds)
-            ? users.Users.Values.FirstOrDefault(user => user.HasSignedTokens && user.HasPanelToken(nowUnixMs)
-                && user.Name.Equals(name, StringComparison.OrdinalIgnoreCase)
-                && long.TryParse(user.PanelToken.AsSpan(1), CultureInfo.InvariantCulture, out long since) && seconds >= since)
-            : null;
+    /// <summary>The secret that holds a key. Without an ID it is the one that the operator sets, with one key on each line.</summary>
+    public static string SecretName(string keyId) => keyId.Length == 0 ? SecretNames.Marzban : $"panel-{keyId}";
 
-    private static (string Name, long Seconds)? Read(string token, string key)
+    /// <summary>The names that a panel's user can have in the fleet: the original, then those for users of further panels.</summary>
+    public static IEnumerable<string> LocalNames(string name) => Enumerable.Range(1, MaxNamesakes).Select(number => number == 1 ? name : $"{name}~{number}");
+
+    /// <summary>Whether a text has the form of a token. Only a voter has the keys to check it.</summary>
+    public static bool MayBe(string token, FleetUsers users) => users.HasSignedTokens && SignedToken.Parse(token) is not null;
+
+    /// <summary>The token's user; <c>null</c> if it is forged, revoked or ambiguous.</summary>
+    public static FleetUser? Find(FleetUsers users, string token, Func<string, string?> readSecret, long nowUnixMs)
     {
-        try
-        {
-            return token.StartsWith(JwtBeginning, StringComparison.Ordinal) && token.Split('.') is [var header, var claims, var signature]
-                ? ReadJwt(header, claims, signature, key)
-                : ReadShort(token[..^SignatureLength], token[^SignatureLength..], key);
-        }
-        catch (Exception error)
-            when (error is FormatException or OverflowException or JsonException or KeyNotFoundException or InvalidOperationException)
-        {
-            return null;
-        }
-    }
-
-    // "name,seconds" in Base64, and the beginning of a hash of that with the key.
-    private static (string, long)? ReadShort(string text, string signature, string key) =>
-        IsSame(Base64Url.EncodeToString(SHA256.HashData(Encoding.UTF8.GetBytes(text + key)))[..SignatureLength], signature)
-        && Encoding.UTF8.GetString(Base64Url.DecodeFromChars(text)).Split(',') is [var name, var seconds]
-            ? (name, long.Parse(seconds, NumberStyles.None, CultureInfo.InvariantCulture))
-            : null;
-
-    private static (string, long)? ReadJwt(string header, string claims, string signature, string key)
-    {
-        byte[] expected = HMACSHA256.HashData(Encoding.UTF8.GetBytes(key), Encoding.ASCII.GetBytes($"{header}.{claims}"));
-        if (!IsSame(Base64Url.EncodeToString(expected), signature))
+        if (!users.HasSignedTokens || SignedToken.Parse(token) is not { } signed)
         {
             return null;
         }
 
-        JsonElement read = JsonElement.Parse(Base64Url.DecodeFromChars(claims));
-        return read.GetProperty("access").GetString() == "subscription" ? (read.GetProperty("sub").GetString() ?? "", read.GetProperty("iat").GetInt64()) : null;
+        string key = SignedSubscription.IndexKey(signed.UserId);
+        IEnumerable<FleetUser> candidates = key.Length > 0
+            ? users.OwnersOf(key).Where(user => user.PanelKey == key)
+            : LocalNames(signed.Name).SelectMany(name => Named(users, name));
+        FleetUser[] found = [.. candidates.Where(user => user.HasSignedTokens && user.HasPanelToken(nowUnixMs) && Admits(SignedSubscription.Parse(user.PanelToken)))];
+        return found is [var only] ? only : null;
+
+        bool Admits(SignedSubscription subscription) =>
+            SignedToken.AreEqual(subscription.Sample, token)
+            || (signed.Seconds >= subscription.SinceSeconds
+                && (readSecret(SecretName(subscription.KeyId)) ?? "").Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)
+                    .Any(secret => signed.IsSignedBy(secret) && SignedToken.Parse(subscription.Sample)?.IsSignedBy(secret) != false));
     }
 
-    private static bool IsSame(string expected, string given) => CryptographicOperations.FixedTimeEquals(Encoding.ASCII.GetBytes(expected), Encoding.ASCII.GetBytes(given));
+    // Marzban ignores case. PasarGuard, whose users have a PanelKey, does not.
+    private static IEnumerable<FleetUser> Named(FleetUsers users, string name) =>
+        users.Users.TryGetValue(name, out FleetUser? exact)
+            ? [exact]
+            : users.Named(name).Where(user => user is { NeedsExactName: false, PanelKey: "" } && user.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
 }

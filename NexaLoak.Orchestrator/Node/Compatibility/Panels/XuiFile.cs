@@ -1,50 +1,58 @@
 using System.Text.Json;
-using NexaLoak.Orchestrator.Configuration;
-using NexaLoak.Orchestrator.Fleet.Users;
-using NexaLoak.Orchestrator.Protos;
+using System.Text.Json.Nodes;
 
 namespace NexaLoak.Orchestrator.Compatibility.Panels;
 
-/// <summary>The users of 3x-ui.</summary>
+/// <summary>Finds the clients in a database of 3x-ui. The clients with one email are one user.</summary>
 internal static class XuiFile
 {
-    /// <summary>Reads its database, <c>x-ui.db</c>.</summary>
-    public static IEnumerable<UserRecord> Read(byte[] file)
+    private const int MaxClients = 2_000_000;
+    private const int MaxInboundsPerUser = 256;
+
+    /// <summary>Copies the clients from the inbounds' JSON to a table, so that they can be grouped without holding them in memory.</summary>
+    public static void Prepare(PanelDatabase database, string scratchFile)
     {
-        Dictionary<string, long> used = !SqliteTable.Has(file, "client_traffics") ? [] : SqliteTable.Read(file, "client_traffics")
-            .GroupBy(row => row("email") as string ?? "")
-            .ToDictionary(user => user.Key, user => user.Sum(row => (row("up") as long? ?? 0) + (row("down") as long? ?? 0)));
-        foreach (string settings in SqliteTable.Read(file, "inbounds").Select(row => row("settings")).OfType<string>())
+        database.Execute("CREATE TABLE nexaloak_clients (name TEXT, inbound TEXT, client TEXT)");
+        database.Execute("CREATE TABLE nexaloak_inbounds (id TEXT PRIMARY KEY, settings TEXT)");
+        int total = 0;
+        foreach (JsonElement inbound in database.Rows("inbounds"))
         {
-            if (!JsonElement.Parse(settings).TryGetProperty("clients", out JsonElement clients) || clients.ValueKind != JsonValueKind.Array)
+            string id = inbound.Exact("id");
+            using (FileStream scratch = File.Create(scratchFile))
             {
-                continue;
+                database.CopyCell(scratch, "SELECT coalesce(settings, '') || ' {}' FROM inbounds WHERE id = ?", id);
             }
 
-            foreach (JsonElement client in clients.EnumerateArray())
+            var list = new JsonUserList(scratchFile);
+            int count = 0;
+            foreach (JsonElement client in list.Read())
             {
-                (string name, string id, long expires) = (client.Text("email"), client.Text("id"), client.Number("expiryTime"));
-                yield return new UserRecord
-                {
-                    Name = name,
-                    Id = id.Length > 0 ? id : client.Text("password"),
-
-                    // Below zero it counts from the first use on, which has not come yet.
-                    ExpiresUnixMs = Math.Max(0, expires),
-                    HoldMs = Math.Max(0, -expires),
-                    IsOff = client.TryGetProperty("enable", out JsonElement enabled) && enabled.ValueKind == JsonValueKind.False,
-                    Note = client.Text("comment"),
-                    Devices = (uint)Math.Clamp(client.Number("limitIp"), 0, int.MaxValue),
-
-                    // In bytes, whatever it is called.
-                    QuotaBytes = (ulong)Math.Max(0, client.Number("totalGB")),
-                    UsedBytes = (ulong)Math.Max(0, used.GetValueOrDefault(name)),
-                    ResetDays = (uint)Math.Clamp(client.Number("reset"), 0, UserCommands.MostResetDays),
-
-                    // This prefix marks the users of Marzban, whose tokens are signed.
-                    PanelToken = client.Text("subId") is not [FleetUser.Signed, ..] and var token ? token : "",
-                };
+                count = ++total <= MaxClients ? count + 1 : throw new InvalidDataException($"It has more than {MaxClients} clients.");
+                string name = client.Exact("email") is { Length: > 0 } email ? email : $"inbound-{id}-{count}";
+                database.Execute("INSERT INTO nexaloak_clients VALUES (?, ?, ?)", name, id, client.GetRawText());
             }
+
+            var summary = new JsonObject { ["clients"] = count, ["method"] = list.Fields.GetValueOrDefault("method") };
+            foreach (string field in XuiUser.InboundFields)
+            {
+                summary[field] = inbound.Exact(field);
+            }
+
+            database.Execute("INSERT INTO nexaloak_inbounds VALUES (?, ?)", id, summary.ToJsonString());
         }
+
+        database.Execute("CREATE INDEX nexaloak_names ON nexaloak_clients (name)");
     }
+
+    /// <summary>The users of a prepared database.</summary>
+    public static IEnumerable<PanelUser> Read(PanelDatabase database, long nowUnixMs) =>
+        database.Query("SELECT name FROM nexaloak_clients GROUP BY name ORDER BY min(rowid)").Select(row => row.Exact("name")).Select(name => PanelUser.Read(name, user =>
+        {
+            const string Sql = "SELECT client, settings FROM nexaloak_clients JOIN nexaloak_inbounds ON id = inbound WHERE name = ?";
+            (JsonElement, JsonElement)[] entries = [.. database.Query(Sql, name).Take(MaxInboundsPerUser).Select(row => (row.Nested("client"), row.Nested("settings")))];
+            XuiUser.Read(user, entries, database.Rows("client_traffics", "email", name).FirstOrDefault(), nowUnixMs);
+            JsonElement details = database.Rows("clients", "email", name).FirstOrDefault();
+            user.SetHardwareLimit(details.Amount("limit_hwid"));
+            user.SetGroups(details.Exact("group_name"), entries[0].Item1.Exact("group"));
+        }));
 }

@@ -11,7 +11,6 @@ using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
-using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Fleet.Users;
 
@@ -42,7 +41,7 @@ internal sealed class SubscriptionDesk(
         FleetData fleet = state.View.Fleet;
         long now = time.GetUtcNow().ToUnixTimeMilliseconds();
         FleetUser? user = fleet.Users.Find(query.Token, now)
-            ?? (secrets.Read(SecretNames.Marzban) is { } key ? PanelTokens.Find(fleet.Users, query.Token, key, now) : null);
+            ?? PanelTokens.Find(fleet.Users, query.Token, secrets.Read, now);
         return user is null ? null
             : ServerAssignment.IsMeant(query) ? await assignment.FindAsync(user, query, cancellationToken).ConfigureAwait(false)
             : SubscriptionForms.For(query) is { } form ? Write(fleet, user, query, form, now)

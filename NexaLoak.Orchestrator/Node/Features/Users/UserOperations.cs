@@ -8,7 +8,6 @@ namespace NexaLoak.Orchestrator.Features.Users;
 /// <summary>The API for users.</summary>
 internal static class UserOperations
 {
-    private const long MaxImportBytes = 256 << 20;
     private static readonly UsersJson Json = new(ContractJson.CreateOptions());
 
     public static readonly ApiOperation<ListUsersRequest, Page<UserResponse>> List = new(
@@ -106,22 +105,9 @@ internal static class UserOperations
         Recover = (request, _) => new RemovedResponse(request.Name),
     };
 
-    public static readonly ApiOperation<EmptyRequest, UserImportResponse> Import = new(
-        Json,
-        "importUsers",
-        "POST /user-imports",
-        Scopes.Users,
-        "Import users from the database or export file of Marzban or 3x-ui.",
-        (_, context) => context.Get<UserImport>().RunAsync(context.Http.Request.Body, context.Cancellation)
-    )
-    {
-        MaxUploadBytes = MaxImportBytes,
-        IsResumable = true,
-    };
-
     /// <summary>Adds the routes.</summary>
     public static void MapUsers(this IEndpointRouteBuilder routes) =>
-        routes.MapOperations(List, Get, Create, Update, Extend, Usage, Bulk, Renew, ResetUsage, Delete, Import);
+        routes.MapOperations(List, Get, Create, Update, Extend, Usage, Bulk, Renew, ResetUsage, Delete);
 
     private static ApiOperation<TRequest, UserResponse> Change<TRequest>(
         string id,

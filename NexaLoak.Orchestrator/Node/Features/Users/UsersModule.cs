@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Features.Users.Transfer;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Hosting;
 
@@ -9,7 +10,7 @@ internal sealed class UsersModule : IFeatureModule
     /// <inheritdoc/>
     public void AddServices(NodeBuilder node)
     {
-        node.OnEveryNode(services => services.AddSingleton<UserService>().AddSingleton<UserImport>());
+        node.OnEveryNode(services => services.AddSingleton<UserService>().AddSingleton<UserImport>().AddSingleton<ImportUploads>());
         if (node.Configuration.Vpn.Run is not VpnRun.Elsewhere)
         {
             node.OnEveryNode(
@@ -20,5 +21,9 @@ internal sealed class UsersModule : IFeatureModule
     }
 
     /// <inheritdoc/>
-    public void MapVoterRoutes(IEndpointRouteBuilder routes) => routes.MapUsers();
+    public void MapVoterRoutes(IEndpointRouteBuilder routes)
+    {
+        routes.MapUsers();
+        routes.MapUserTransfer();
+    }
 }

@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Users.Transfer;
 
 namespace NexaLoak.Tests.Orchestrator.Api.Tours;
 
@@ -34,12 +35,14 @@ internal sealed class UsersTour : ITour
             new(UserOperations.ResetUsage, Anna),
             new(UserOperations.Delete, Anna),
             new(UserOperations.Delete, Anna, "404 not_found"),
-            new(UserOperations.Import)
+            new(TransferOperations.ExportJson),
+            new(TransferOperations.ExportCsv),
+            new(TransferOperations.Import)
             {
                 Upload =
                     """{ "users": [{"username":"carl","proxies":{"vless":{"id":"0b7e3f0e-6f0a-4a53-9d0c-1f4d2c7a9b11"}}}] }"""u8.ToArray(),
                 Contains = """ "imported":1 """.Trim(),
             },
-            new(UserOperations.Import, Error: "400 invalid_request") { Upload = "no panel"u8.ToArray() },
+            new(TransferOperations.Import, Error: "400 invalid_request") { Upload = "no panel"u8.ToArray() },
         ];
 }

@@ -34,9 +34,9 @@ public sealed class PanelTokenTests
 
         foreach (string token in (string[])[brief, jwt])
         {
-            Assert.That(PanelTokens.Find(Users, token, Key, 0)?.Name, Is.EqualTo(isFound ? "anna" : null), token);
-            Assert.That(PanelTokens.Find(Users, token, "another key", 0), Is.Null);
-            Assert.That(PanelTokens.Find(Users, $"x{token[1..]}", Key, 0), Is.Null);
+            Assert.That(PanelTokens.Find(Users, token, _ => Key, 0)?.Name, Is.EqualTo(isFound ? "anna" : null), token);
+            Assert.That(PanelTokens.Find(Users, token, _ => "another key", 0), Is.Null);
+            Assert.That(PanelTokens.Find(Users, $"x{token[1..]}", _ => Key, 0), Is.Null);
         }
     }
 
@@ -44,7 +44,7 @@ public sealed class PanelTokenTests
     [TestCase("a-long-name-of-a-page.html?x")]
     [TestCase("eyJhbGciOiJIUzI1NiJ9.e30.x")]
     [TestCase("AAAAAAAAAAAAAAAAAAAA")]
-    public void Anything_else_leads_nowhere(string token) => Assert.That(PanelTokens.Find(Users, token, Key, 0), Is.Null);
+    public void Anything_else_leads_nowhere(string token) => Assert.That(PanelTokens.Find(Users, token, _ => Key, 0), Is.Null);
 
     private static string Encode(string text) => Base64Url.EncodeToString(Encoding.UTF8.GetBytes(text));
 }

@@ -3,7 +3,6 @@ using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Compatibility.Panels;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet;
-using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Fleet.Users;
 
@@ -27,7 +26,7 @@ internal static class UserQueries
         return new UserFilter(request, fleet, now, token => fleet.Users.Find(token, now) ?? FindSigned(token));
 
         FleetUser? FindSigned(string token) =>
-            context.Get<IFleetSecrets>().Read(SecretNames.Marzban) is { } key ? PanelTokens.Find(fleet.Users, token, key, now) : null;
+            PanelTokens.Find(fleet.Users, token, context.Get<IFleetSecrets>().Read, now);
     }
 
     /// <summary>A user's traffic on each of the last days.</summary>

@@ -1,0 +1,104 @@
+using System.Text;
+using System.Text.Json;
+
+namespace NexaLoak.Orchestrator.Compatibility.Panels;
+
+/// <summary>Reads the users of a JSON file one at a time. The file may consist of several responses, one for each page.</summary>
+internal sealed class JsonUserList(string file)
+{
+    /// <summary>The limit for one user, and for all that is outside the lists.</summary>
+    public const int MaxItemBytes = 1 << 20;
+
+    private byte[] _buffer = new byte[4_096];
+    private JsonReaderState _state = new(new JsonReaderOptions { AllowMultipleValues = true, AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip });
+    private int _start;
+    private int _end;
+    private long _otherBytes;
+    private bool _isFinal;
+    private bool _isInList;
+    private string _property = "";
+
+    /// <summary>Whether a list was found, even an empty one.</summary>
+    public bool HasList { get; private set; }
+
+    /// <summary>The strings and numbers outside the lists, by property name.</summary>
+    public Dictionary<string, string> Fields { get; } = [];
+
+    /// <summary>The items. They can be enumerated once.</summary>
+    public IEnumerable<JsonElement> Read()
+    {
+        using Stream text = OpenAsUtf8();
+        while (!_isFinal)
+        {
+            Fill(text);
+            while (Next() is { } item)
+            {
+                yield return item;
+            }
+        }
+    }
+
+    private Stream OpenAsUtf8()
+    {
+        FileStream stream = File.OpenRead(file);
+        (Encoding? encoding, stream.Position) = (stream.ReadByte(), stream.ReadByte()) switch
+        {
+            (0xEF, 0xBB) => (null, 3),
+            (0xFF, 0xFE) => (Encoding.Unicode, 2),
+            (0xFE, 0xFF) => (Encoding.BigEndianUnicode, 2),
+            (> 0, 0) => (Encoding.Unicode, 0),
+            (0, > 0) => (Encoding.BigEndianUnicode, 0),
+            _ => ((Encoding?)null, 0),
+        };
+        return encoding is null ? stream : Encoding.CreateTranscodingStream(stream, encoding, Encoding.UTF8);
+    }
+
+    private void Fill(Stream text)
+    {
+        int pending = _end - _start;
+        if (pending == MaxItemBytes || _otherBytes > MaxItemBytes)
+        {
+            throw new InvalidDataException("It has more than 1 MiB in one user, or outside the list of users.");
+        }
+
+        _buffer.AsSpan(_start, pending).CopyTo(_buffer);
+        Array.Resize(ref _buffer, Math.Min(2 * _buffer.Length, MaxItemBytes));
+        (_start, _end) = (0, pending + text.ReadAtLeast(_buffer.AsSpan(pending), _buffer.Length - pending, throwOnEndOfStream: false));
+        _isFinal = _end < _buffer.Length;
+    }
+
+    private JsonElement? Next()
+    {
+        int origin = _start;
+        var reader = new Utf8JsonReader(_buffer.AsSpan(origin.._end), _isFinal, _state);
+        JsonElement? item = null;
+        while (item is null && reader.Read())
+        {
+            if (!_isInList || reader.TokenType == JsonTokenType.EndArray)
+            {
+                ReadOutside(ref reader);
+                _otherBytes += origin + reader.BytesConsumed - _start;
+            }
+            else if (!JsonElement.TryParseValue(ref reader, out item))
+            {
+                return null;
+            }
+
+            (_start, _state) = (origin + (int)reader.BytesConsumed, reader.CurrentState);
+        }
+
+        return item;
+    }
+
+    private void ReadOutside(ref Utf8JsonReader reader)
+    {
+        _isInList = reader.TokenType == JsonTokenType.StartArray && (reader.CurrentDepth == 0 || _property is "users" or "clients" or "items");
+        HasList |= _isInList;
+        if (reader.TokenType is JsonTokenType.String or JsonTokenType.Number)
+        {
+            Fields[_property] = JsonElement.ParseValue(ref reader).ToString();
+        }
+
+        _property = reader.TokenType == JsonTokenType.PropertyName ? reader.GetString()! : "";
+    }
+}

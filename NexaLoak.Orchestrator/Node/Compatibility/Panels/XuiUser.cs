@@ -1,0 +1,126 @@
+using System.Text.Json;
+using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Compatibility.Panels;
+
+/// <summary>Combines the terms that 3x-ui has in a client, in its counters and in its inbounds.</summary>
+internal static class XuiUser
+{
+    /// <summary>The columns of an inbound that affect its clients.</summary>
+    public static readonly string[] InboundFields = ["protocol", "enable", "expiry_time", "total", "up", "down", "traffic_reset", "traffic_reset_day"];
+
+    /// <summary>Fills in a user.</summary>
+    public static void Read(PanelUser user, (JsonElement Client, JsonElement Inbound)[] entries, JsonElement traffic, long nowUnixMs)
+    {
+        (JsonElement Client, JsonElement Inbound)[] open = Array.FindAll(entries, entry => entry.Inbound.Flag("enable") != false);
+        entries = open.Length > 0 ? open : entries;
+        JsonElement client = entries.Length > 0 ? entries[0].Client : throw new FormatException("the name is malformed");
+        foreach ((JsonElement other, JsonElement inbound) in entries)
+        {
+            string protocol = inbound.Keyword("protocol") is { Length: > 0 } named ? named : "vless";
+            user.Credentials.Add(protocol, other.Exact(protocol is "vless" or "vmess" ? "id" : "password"));
+            user.Lose(inbound.Exact("method").StartsWith("2022", StringComparison.Ordinal), "Shadowsocks 2022 links: the cipher is not supported");
+            user.Lose(other.Exact("subId") is { Length: > 0 } token && token != client.Exact("subId"), "a second subscription URL");
+        }
+
+        // A negative time is a duration from the first use. The counters have the date once that has come.
+        UserRecord record = user.Record;
+        long expires = client.Signed("expiryTime");
+        record.ExpiresUnixMs = expires >= 0 ? client.Time("expiryTime") : traffic.Signed("expiry_time") > 0 ? traffic.Time("expiry_time") : 0;
+        record.HoldMs = record.ExpiresUnixMs == 0 ? Math.Min(-expires, UserCommands.LongestHoldMs) : 0;
+
+        // Despite its name, totalGB is in bytes.
+        (record.QuotaBytes, record.UsedBytes) = (client.Bytes("totalGB"), traffic.Bytes("up") + traffic.Bytes("down"));
+        (record.AddedUnixMs, user.SeenUnixMs, record.Devices) = (client.Time("created_at"), traffic.Time("last_online"), client.Amount("limitIp"));
+        user.SetNote(client.Exact("comment"), ("Telegram", client.Exact("tgId")));
+        user.SetToken(client.Exact("subId").Trim());
+
+        // The panel itself disables a client who has run out, and enables the client again at the next reset or renewal.
+        bool hasRunOut = (record.QuotaBytes > 0 && record.UsedBytes >= record.QuotaBytes) || (record.ExpiresUnixMs > 0 && record.ExpiresUnixMs <= nowUnixMs);
+        record.IsOff = open.Length == 0 || (entries.All(entry => entry.Client.Flag("enable") == false) && !(hasRunOut && traffic.Flag("enable") == false));
+        JsonElement[] inbounds = Array.ConvertAll(entries, entry => entry.Inbound);
+        ReadReset(user, client, inbounds, nowUnixMs);
+        ReadRenewal(user, client, nowUnixMs);
+        ReadInboundLimits(user, inbounds);
+    }
+
+    private static void ReadReset(PanelUser user, JsonElement client, JsonElement[] inbounds, long nowUnixMs)
+    {
+        (string Period, uint Day)[] schedules =
+        [
+            .. inbounds.Select(inbound => (Period: inbound.Keyword("traffic_reset"), Day: inbound.Amount("traffic_reset_day")))
+                .Prepend((Period: client.Keyword("trafficReset"), Day: client.Amount("trafficResetDay")))
+                .Where(schedule => schedule.Period is not ("" or "never")).Distinct(),
+        ];
+        user.Lose(schedules.Length > 1, "a second reset schedule");
+        switch (schedules.FirstOrDefault())
+        {
+            case ("hourly" or "daily", _):
+                user.ResetEvery(1, 0, nowUnixMs);
+                user.Lose(schedules[0].Period == "hourly", "the hourly reset, which becomes daily");
+                break;
+            case ("weekly", _):
+                user.ResetWeekly(DayOfWeek.Sunday, nowUnixMs);
+                break;
+            case ("monthly", var day):
+                user.ResetMonthly(day, nowUnixMs);
+                break;
+            case (not null, _):
+                user.Lose(true, "an unknown reset schedule");
+                break;
+        }
+    }
+
+    // A renewal moves the expiry and resets the usage. Without an end, that equals a periodic reset and no expiry.
+    private static void ReadRenewal(PanelUser user, JsonElement client, long nowUnixMs)
+    {
+        UserRecord record = user.Record;
+        (uint days, uint day) = (Math.Min(client.Amount("reset"), UserCommands.MostResetDays), client.Amount("resetDay"));
+        if (days == 0 && day == 0)
+        {
+            return;
+        }
+
+        if (record.ResetDays > 0 || record.ResetDayOfMonth > 0)
+        {
+            user.Lose(true, "a second reset schedule");
+        }
+        else if (day > 0)
+        {
+            user.ResetMonthly(day, nowUnixMs);
+        }
+        else
+        {
+            user.ResetEvery(days, record.ExpiresUnixMs > 0 ? record.ExpiresUnixMs : nowUnixMs, nowUnixMs);
+        }
+
+        if (record.HoldMs > 0 || client.Amount("resetMax") > 0)
+        {
+            user.Lose(true, "the automatic renewal: extend the user instead");
+        }
+        else if (record.ExpiresUnixMs > 0)
+        {
+            (record.UsedBytes, record.ExpiresUnixMs) = (record.ExpiresUnixMs <= nowUnixMs ? 0 : record.UsedBytes, 0);
+            user.Notes.Add("the automatic renewal becomes a periodic reset without an expiry");
+        }
+    }
+
+    private static void ReadInboundLimits(PanelUser user, JsonElement[] inbounds)
+    {
+        UserRecord record = user.Record;
+        long[] ends = Array.ConvertAll(inbounds, inbound => inbound.Signed("expiry_time") > 0 ? inbound.Time("expiry_time") : 0);
+        user.Lose(ends.Min() != ends.Max() || (ends[0] > 0 && record.HoldMs > 0), "the expiry of an inbound");
+        if (ends.Min() > 0 && record.HoldMs == 0)
+        {
+            record.ExpiresUnixMs = record.ExpiresUnixMs > 0 ? Math.Min(record.ExpiresUnixMs, ends.Max()) : ends.Max();
+        }
+
+        bool isAlone = inbounds is [var only] && only.Amount("clients") == 1;
+        user.Lose(!isAlone && inbounds.Any(inbound => inbound.Bytes("total") > 0), "the quota that an inbound's clients share");
+        if (inbounds is [var own] && own.Bytes("total") is > 0 and var total && (record.QuotaBytes == 0 || total < record.QuotaBytes))
+        {
+            (record.QuotaBytes, record.UsedBytes) = (total, Math.Max(record.UsedBytes, isAlone ? own.Bytes("up") + own.Bytes("down") : 0));
+        }
+    }
+}

@@ -1,0 +1,158 @@
+using NexaLoak.Orchestrator.Compatibility.Panels;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Traffic;
+using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Features.Users.Transfer;
+
+/// <summary>Decides what happens to each user of one batch, and collects the command for it.</summary>
+internal sealed class ImportPlan(FleetData fleet, UserImportRequest options, long nowUnixMs)
+{
+    private readonly Dictionary<string, string> _owners = [];
+    private readonly HashSet<string> _names = [];
+    private readonly HashSet<string> _panelTokens = [];
+    private readonly bool _isEnabled = UserAdministration.IsEnabled(fleet);
+    private readonly List<ImportedUser> _entries = [];
+    private int _added;
+
+    /// <summary>The command; <c>null</c> if nothing changes. Until an upgrade is finished, it is one that older servers know.</summary>
+    public Command? ToCommand() =>
+        _entries.Count == 0 ? null
+        : _isEnabled ? new Command { ImportUsers = new ImportUsers { Users = { _entries } } }
+        : new Command { SaveUsers = new SaveUsers { AreNew = true, Users = { _entries.Select(entry => entry.User) } } };
+
+    /// <summary>Plans one user.</summary>
+    public ImportedUserResponse Plan(PanelUser user)
+    {
+        if ((user.Error ?? (_names.Contains(user.Record.Name) ? "the file has this name twice" : null)) is { } error)
+        {
+            return Skip(user, error);
+        }
+
+        UserRecord file = user.Record.Clone();
+        file.Token = user.IsExported ? file.Token : Guid.NewGuid().ToString();
+        if (!_isEnabled && file.PanelToken.StartsWith(FleetUser.Signed))
+        {
+            file.PanelToken = new SignedSubscription(SignedSubscription.Parse(file.PanelToken).SinceSeconds, "", "", "").ToString();
+        }
+
+        string? free = null;
+        foreach (string name in PanelTokens.LocalNames(file.Name).Where(name => UserCommands.IsName(name) && !_names.Contains(name)))
+        {
+            file.Name = name;
+            FleetUser? local = fleet.Users.Users.GetValueOrDefault(name);
+            ImportBaseline? baseline = FindBaseline(file);
+            if (local is not null && (baseline?.User == local.Number || IsSamePerson(user, local)))
+            {
+                return Merge(user, file, local, baseline?.User == local.Number ? baseline.Value.Settings : []);
+            }
+
+            if (baseline is not null && !options.Overwrite)
+            {
+                return new(name, "removed", [], [], ["removed from the fleet after an earlier import; --overwrite restores the user"]);
+            }
+
+            free ??= local is null && (options.Rename || name == user.Record.Name) ? name : null;
+        }
+
+        file.Name = free ?? "";
+        return free is null ? Skip(user, "the name belongs to another user: use --rename") : Add(user, file);
+    }
+
+    private static ImportedUserResponse Skip(PanelUser user, string reason) =>
+        new(FleetRules.ToText(user.Record.Name, 2 * UserCommands.NameLength), "skipped", [], [reason], []);
+
+    private static ulong KeyOf(UserRecord file) => ImportSetting.Hash($"{file.Name}\n{file.AddedUnixMs / TimeSpan.MillisecondsPerSecond}");
+
+    private static string[] SecretsOf(UserRecord user) => Array.FindAll(
+        [user.Id, user.VmessId, user.TrojanPassword, user.ShadowsocksPassword, user.Token, user.LastId, user.LastToken, user.LastVmessId, user.LastTrojanPassword, user.LastShadowsocksPassword],
+        secret => secret.Length > 0);
+
+    private static bool IsSamePerson(PanelUser user, FleetUser local) =>
+        (user.IsExported && user.Record.AddedUnixMs == local.AddedUnixMs) || SecretsOf(user.Record).Intersect(SecretsOf(local.ToRecord())).Any();
+
+    // The same name and creation time identify a user. Without that time, a namesake in another panel must be told apart by the links.
+    private ImportBaseline? FindBaseline(UserRecord file)
+    {
+        if (!fleet.ImportBaselines.TryGetValue(KeyOf(file), out ImportBaseline baseline))
+        {
+            return null;
+        }
+
+        bool Matches(int setting) => ImportSetting.HashAll(file)[setting] == baseline.Settings.ElementAtOrDefault(setting);
+        return file.AddedUnixMs > 0 || Matches(ImportSetting.Credentials) || (file.PanelToken is [not FleetUser.Signed, ..] && Matches(ImportSetting.Subscription))
+            ? baseline
+            : null;
+    }
+
+    private ImportedUserResponse Add(PanelUser user, UserRecord file)
+    {
+        bool isFull = fleet.Users.Users.Count + _added >= UserCommands.MaxUsers(fleet);
+        if ((isFull ? $"the fleet has reached its limit of {UserCommands.MaxUsers(fleet)} users" : Claim(file)) is { } conflict)
+        {
+            return Skip(user, conflict);
+        }
+
+        user.Lose(
+            !_isEnabled && FleetUser.From(user.Record) is not ({ VmessId: "", TrojanPassword: "", ShadowsocksPassword: "", ResetDayOfMonth: 0, PanelKey: not [FleetUser.Signed, ..] }),
+            "further credentials, the reset day or the subscription URL: run 'nexaloak upgrade finish', then import with --overwrite");
+        List<string> notes = [.. user.Notes];
+        if (file.PanelToken is [not FleetUser.Signed, ..] && (!_panelTokens.Add(file.PanelToken) || fleet.Users.OwnersOf(file.PanelToken).Any()))
+        {
+            notes.Add("shares the old subscription URL with another user; it serves the first of them who is active");
+        }
+
+        if (file.Name != user.Record.Name)
+        {
+            notes.Add("renamed, because the name belongs to another user");
+        }
+
+        uint[] settings = ImportSetting.HashAll(file);
+        _added++;
+        _entries.Add(new ImportedUser { User = file, SeenUnixMs = Math.Min(user.SeenUnixMs, nowUnixMs), Days = user.Days, Baseline = new() { Key = KeyOf(file), Settings = { settings } } });
+        IEnumerable<string> kept = ImportSetting.All.Where((_, i) => i != ImportSetting.Credentials && settings[i] != 0).Select(setting => setting.Name);
+        return new(file.Name, "added", [.. user.Credentials.Protocols, .. kept], user.Lost, notes);
+    }
+
+    private ImportedUserResponse Merge(PanelUser user, UserRecord file, FleetUser local, IReadOnlyList<uint> baseline)
+    {
+        // An export of this fleet includes the traffic that is counted here already.
+        (ulong up, ulong down) = Quota.Used(local, fleet.Traffic, nowUnixMs);
+        if (user.IsExported && baseline.Count == 0 && file.UsedBytes <= up + down)
+        {
+            file.UsedBytes = local.UsedBytes;
+        }
+
+        ImportMerge merge = ImportMerge.Of(file, local.ToRecord(), baseline, options);
+        if (_isEnabled && (merge.Applied.Count > 0 || (!user.IsExported && !merge.Baseline.SequenceEqual(baseline))))
+        {
+            if ((UserCommands.IsValid(merge.Record) ? Claim(merge.Record) : "the UUID is also a subscription token") is { } conflict)
+            {
+                return Skip(user, conflict);
+            }
+
+            _entries.Add(new ImportedUser { User = merge.Record, Version = UserImports.VersionOf(local), Baseline = new() { Key = KeyOf(file), Settings = { merge.Baseline } } });
+        }
+
+        _names.Add(local.Name);
+        return new(local.Name, merge.Applied.Count > 0 ? "updated" : "unchanged", merge.Applied, [.. user.Lost, .. merge.Pending], []);
+    }
+
+    // Returns the reason if another user has one of the credentials or tokens.
+    private string? Claim(UserRecord user)
+    {
+        string[] secrets = SecretsOf(user);
+        IEnumerable<string?> owners = secrets.SelectMany(secret => fleet.Users.OwnersOf(secret).Select(other => other.Name).Append(_owners.GetValueOrDefault(secret)))
+            .Concat(fleet.Users.OwnersOf(user.PanelToken).Where(other => other.SubscriptionToken == user.PanelToken).Select(other => other.Name));
+        if (owners.FirstOrDefault(name => name is not null && name != user.Name) is { } owner)
+        {
+            return $"a credential or token belongs to {owner}";
+        }
+
+        Array.ForEach(secrets, secret => _owners[secret] = user.Name);
+        _names.Add(user.Name);
+        return null;
+    }
+}

@@ -1,0 +1,71 @@
+using NexaLoak.Orchestrator.Compatibility.Panels;
+using NexaLoak.Orchestrator.Contracts;
+
+namespace NexaLoak.Orchestrator.Features.Users.Transfer;
+
+/// <summary>Collects the results of an import, and describes them.</summary>
+internal sealed class ImportReport(bool listsAll)
+{
+    private const int MaxNamesInSummary = 20;
+
+    private readonly List<ImportedUserResponse> _users = [];
+
+    // Most users have the same lists, and one copy of each keeps a large report small.
+    private readonly Dictionary<string, IReadOnlyList<string>> _lists = [];
+    private int _added;
+    private int _updated;
+
+    /// <summary>Whether some users' subscription URLs need a signing key that the fleet lacks.</summary>
+    public bool LacksKey { get; set; }
+
+    /// <summary>The totals, on one line.</summary>
+    public static string Summary(UserImportResponse import, bool isDryRun)
+    {
+        int partial = import.Users.Count(user => user.Lost.Count > 0) - import.Skipped.Count;
+        string more = import.Skipped.Count > MaxNamesInSummary ? $" and {import.Skipped.Count - MaxNamesInSummary} more" : "";
+        return (isDryRun ? "Dry run: nothing was changed. " : "")
+            + $"{import.Imported} of {import.Total} users {(isDryRun ? "would be" : "were")} imported, with their UUIDs."
+            + (import.Updated > 0 ? $" Updated: {Plural.Of(import.Updated, "user")}." : "")
+            + (partial > 0 ? $" Incomplete: {Plural.Of(partial, "user")}." : "")
+            + (import.Skipped.Count > 0 ? $" Skipped: {string.Join(", ", import.Skipped.Take(MaxNamesInSummary))}{more}." : "");
+    }
+
+    /// <summary>One user's result, on one line.</summary>
+    public static string Describe(ImportedUserResponse user) =>
+        $"{user.Name}: {user.Result}.{Part("Kept", ", ", user.Kept)}{Part(user.Result == "skipped" ? "Reason" : "Not kept", "; ", user.Lost)}{Part("Note", "; ", user.Notes)}";
+
+    /// <summary>Adds a user's result.</summary>
+    public void Add(ImportedUserResponse user)
+    {
+        _added += user.Result == "added" ? 1 : 0;
+        _updated += user.Result == "updated" ? 1 : 0;
+        if (listsAll || user.Lost.Count > 0 || user.Notes.Count > 0)
+        {
+            _users.Add(user with { Kept = Shared(user.Kept), Lost = Shared(user.Lost), Notes = Shared(user.Notes) });
+        }
+    }
+
+    /// <summary>The whole report.</summary>
+    public UserImportResponse ToResponse(PanelFile file)
+    {
+        bool lacksPages = file.StatedCount > file.Count;
+        (bool Applies, string Text)[] warnings =
+        [
+            (lacksPages, $"The file has only {file.Count} of the panel's {file.StatedCount} users. Import the other pages too."),
+            (file.MayLackLog, "The database came without a -wal file. If the panel has one, it holds the latest changes: copy both."),
+            (LacksKey, "Old subscription URLs need the panel's signing key. Store it with 'nexaloak secrets set marzban --file FILE'."),
+        ];
+        return new(
+            file.Count, _added, _updated, [.. _users.Where(user => user.Result == "skipped").Select(user => user.Name)],
+            Complete: !lacksPages && _users.All(user => user.Lost.Count == 0),
+            [.. warnings.Where(warning => warning.Applies).Select(warning => warning.Text)], _users);
+    }
+
+    private static string Part(string label, string separator, IReadOnlyList<string> items) => items.Count == 0 ? "" : $" {label}: {string.Join(separator, items)}.";
+
+    private IReadOnlyList<string> Shared(IReadOnlyList<string> list)
+    {
+        string key = string.Join('\n', list);
+        return _lists.TryAdd(key, list) ? list : _lists[key];
+    }
+}

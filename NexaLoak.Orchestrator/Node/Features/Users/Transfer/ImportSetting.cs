@@ -1,0 +1,66 @@
+using System.Buffers.Binary;
+using System.Security.Cryptography;
+using System.Text;
+using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Features.Users.Transfer;
+
+/// <summary>A group of a user's fields that an update takes or leaves as a whole.</summary>
+/// <param name="Name">Its name in the report.</param>
+/// <param name="Value">The text by which it is compared.</param>
+/// <param name="Copy">Copies it from the first record to the second.</param>
+internal sealed record ImportSetting(string Name, Func<UserRecord, string> Value, Action<UserRecord, UserRecord> Copy)
+{
+    /// <summary>The index of the credentials in <see cref="All"/>.</summary>
+    public const int Credentials = 0;
+
+    /// <summary>The index of the panel's subscription URL in <see cref="All"/>.</summary>
+    public const int Subscription = 1;
+
+    /// <summary>All settings. Stored baselines depend on their order and on their values' form.</summary>
+    public static readonly ImportSetting[] All =
+    [
+        new("credentials", user => string.Join('\n', user.Id, user.VmessId, user.TrojanPassword, user.ShadowsocksPassword), CopyCredentials),
+        new("subscription URL", SubscriptionOf, (from, to) => to.PanelToken = from.PanelToken),
+        new("expiry", user => $"{user.ExpiresUnixMs} {user.HoldMs}", (from, to) => (to.ExpiresUnixMs, to.HoldMs) = (from.ExpiresUnixMs, from.HoldMs)),
+        new("disabled state", user => user.IsOff ? "off" : "", (from, to) => to.IsOff = from.IsOff),
+        new("quota", user => $"{user.QuotaBytes}", (from, to) => to.QuotaBytes = from.QuotaBytes),
+        new("reset schedule", user => $"{user.ResetDays} {user.ResetDayOfMonth}", (from, to) => (to.ResetDays, to.ResetDayOfMonth) = (from.ResetDays, from.ResetDayOfMonth)),
+        new("usage", user => $"{user.UsedBytes}", (from, to) => (to.UsedBytes, to.CountedFromUnixMs) = (from.UsedBytes, from.CountedFromUnixMs > 0 ? from.CountedFromUnixMs : to.CountedFromUnixMs)),
+        new("device limit", user => $"{user.Devices}", (from, to) => to.Devices = from.Devices),
+        new("groups", user => user.Groups, (from, to) => to.Groups = from.Groups),
+        new("note", user => user.Note, (from, to) => to.Note = from.Note),
+    ];
+
+    private readonly string _unset = Value(new UserRecord());
+
+    /// <summary>A hash that is the same in every process.</summary>
+    public static ulong Hash(string text) => BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
+
+    /// <summary>The hash of each setting; 0 for one that is not set.</summary>
+    public static uint[] HashAll(UserRecord user) =>
+        Array.ConvertAll(All, setting => setting.Value(user) is var value && value != setting._unset ? (uint)Hash(value) : 0);
+
+    // A panel signs a new sample for every response.
+    private static string SubscriptionOf(UserRecord user) =>
+        user.PanelToken.StartsWith(FleetUser.Signed) ? (SignedSubscription.Parse(user.PanelToken) with { Sample = "" }).ToString() : user.PanelToken;
+
+    private static void CopyCredentials(UserRecord from, UserRecord to)
+    {
+        // The links were revoked, so no old subscription URL may hand out the new ones.
+        if (to.Id != from.Id && to.Id != from.VmessId)
+        {
+            (to.Token, to.PanelToken, to.LastToken) = (from.Token, from.PanelToken, from.LastToken);
+            (to.LastId, to.LastVmessId, to.LastIdUntilUnixMs) = (from.LastId, from.LastVmessId, from.LastIdUntilUnixMs);
+            (to.LastTrojanPassword, to.LastShadowsocksPassword) = (from.LastTrojanPassword, from.LastShadowsocksPassword);
+        }
+        else if (to.Id != from.Id && to.Token.Length == 0)
+        {
+            // The UUID moves to VMess, and stays the path of the subscription.
+            to.Token = to.Id;
+        }
+
+        (to.Id, to.VmessId, to.TrojanPassword, to.ShadowsocksPassword) = (from.Id, from.VmessId, from.TrojanPassword, from.ShadowsocksPassword);
+    }
+}
