@@ -24,6 +24,7 @@ internal static class SnapshotParts
             : Parts(fleet.Users.Users.Values.Select(user => user.ToRecord()), rows => new() { Users = new() { Users = { rows } } })
                 .Concat(Parts(fleet.Devices.Records, rows => new() { Devices = new() { Devices = { rows } } }))
                 .Concat(Parts(fleet.Traffic.UserRecords, rows => new() { Traffic = new() { Users = { rows } } }))
+                .Concat(Parts(UserImports.Encode(fleet), rows => new() { ImportBaselines = { rows } }))
                 .Prepend(WithoutRows(view));
     }
 
@@ -43,6 +44,7 @@ internal static class SnapshotParts
     {
         PagedMap<string, FleetUser>.Editor users = FleetUsers.None.Users.Edit();
         PagedMap<ulong, UserTraffic>.Editor traffic = FleetTraffic.None.Users.Edit();
+        PagedMap<ulong, ImportBaseline>.Editor baselines = FleetData.Empty.ImportBaselines.Edit();
         var snapshot = new FleetSnapshot();
         using var input = new CodedInputStream(content, leaveOpen: true);
         while (input.ReadTag() is not 0 and var tag)
@@ -59,11 +61,17 @@ internal static class SnapshotParts
                 traffic.Set(row.User, UserTraffic.From(row));
             }
 
+            foreach (ImportBaselineRecord row in snapshot.ImportBaselines)
+            {
+                baselines.Set(row.Key, ImportBaseline.From(row));
+            }
+
+            snapshot.ImportBaselines.Clear();
             snapshot.Users?.Users.Clear();
             snapshot.Traffic?.Users.Clear();
         }
 
-        FleetData fleet = FleetSnapshotCodec.Decode(snapshot).Fleet;
+        FleetData fleet = FleetSnapshotCodec.Decode(snapshot).Fleet with { ImportBaselines = baselines.Commit() };
         return new FleetView(
             snapshot.AppliedIndex,
             fleet with { Users = fleet.Users with { Users = users.Commit() }, Traffic = fleet.Traffic with { Users = traffic.Commit() } });
@@ -73,12 +81,12 @@ internal static class SnapshotParts
     public static byte[] Hash(FleetView view)
     {
         FleetData fleet = view.Fleet;
-        byte[] digests = Varints.Pack([fleet.Users.Users.Digest, fleet.Devices.Devices.Digest, fleet.Traffic.Users.Digest]);
+        byte[] digests = Varints.Pack([fleet.Users.Users.Digest, fleet.Devices.Devices.Digest, fleet.Traffic.Users.Digest, fleet.ImportBaselines.Digest]);
         return SHA256.HashData(IsLarge(fleet) ? [.. WithoutRows(view).ToByteArray(), .. digests] : FleetSnapshotCodec.Encode(view).ToByteArray());
     }
 
     // While earlier versions may be running, all nodes must compute the hash that those do.
-    private static bool IsLarge(FleetData fleet) => fleet.Users.Users.Count > MaxUsersInOnePart && UserAdministration.IsEnabled(fleet);
+    private static bool IsLarge(FleetData fleet) => Math.Max(fleet.Users.Users.Count, fleet.ImportBaselines.Count) > MaxUsersInOnePart && UserAdministration.IsEnabled(fleet);
 
     private static IEnumerable<FleetSnapshot> Parts<TRow>(IEnumerable<TRow> rows, Func<TRow[], FleetSnapshot> wrap) =>
         rows.Chunk(RowsPerPart).Select(wrap);
@@ -87,6 +95,7 @@ internal static class SnapshotParts
         FleetSnapshotCodec.Encode(new FleetView(view.AppliedIndex, view.Fleet with
         {
             Users = FleetUsers.None with { NumbersGiven = view.Fleet.Users.NumbersGiven },
+            ImportBaselines = FleetData.Empty.ImportBaselines,
             Devices = view.Fleet.Devices with { Devices = FleetDevices.None.Devices },
             Traffic = view.Fleet.Traffic with { Users = FleetTraffic.None.Users },
         }));

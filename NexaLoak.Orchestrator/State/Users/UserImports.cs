@@ -17,7 +17,10 @@ internal static class UserImports
 
     /// <summary>A hash of all that an import may overwrite; 0 for no user.</summary>
     public static ulong VersionOf(FleetUser? user) =>
-        user is null ? 0 : BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData((user with { UsedUpUntilUnixMs = 0 }).ToRecord().ToByteArray()));
+        user is null ? 0 : Hash((user with { UsedUpUntilUnixMs = 0 }).ToRecord());
+
+    /// <summary>A hash that is the same on every replica.</summary>
+    public static ulong Hash(IMessage record) => BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(record.ToByteArray()));
 
     /// <summary>Applies the command.</summary>
     public static Transition Import(FleetData fleet, ImportUsers import, CommandOrigin origin)
@@ -63,11 +66,11 @@ internal static class UserImports
 
     /// <summary>The baselines for a snapshot.</summary>
     public static IEnumerable<ImportBaselineRecord> Encode(FleetData fleet) =>
-        fleet.ImportBaselines.Select(entry => new ImportBaselineRecord { Key = entry.Key, User = entry.Value.User, Settings = { entry.Value.Settings } });
+        fleet.ImportBaselines.Select(entry => entry.Value.ToRecord(entry.Key));
 
     /// <summary>Adds the baselines of a snapshot to those of a state.</summary>
     public static PagedMap<ulong, ImportBaseline> Decode(FleetData fleet, IEnumerable<ImportBaselineRecord> records) =>
-        fleet.ImportBaselines.SetItems(records.Select(record => KeyValuePair.Create(record.Key, new ImportBaseline(record.User, [.. record.Settings]))));
+        fleet.ImportBaselines.SetItems(records.Select(record => KeyValuePair.Create(record.Key, ImportBaseline.From(record))));
 
     private static bool IsValid(ImportedUser entry) =>
         entry is { User: not null, Baseline.Settings.Count: <= MaxSettings }

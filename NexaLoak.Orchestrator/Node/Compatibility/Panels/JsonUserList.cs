@@ -38,6 +38,21 @@ internal sealed class JsonUserList(string file)
         }
     }
 
+    /// <summary>Refuses a large file that does not end like JSON, without parsing all of it first.</summary>
+    public void CheckEnd()
+    {
+        using FileStream stream = File.OpenRead(file);
+        if (stream.Length > MaxItemBytes)
+        {
+            stream.Seek(-_buffer.Length, SeekOrigin.End);
+            stream.ReadExactly(_buffer);
+            if (_buffer.AsSpan().TrimEnd(" \t\r\n\0"u8) is not [.., (byte)']' or (byte)'}'])
+            {
+                throw new InvalidDataException("It is not JSON, or it is cut off.");
+            }
+        }
+    }
+
     private Stream OpenAsUtf8()
     {
         FileStream stream = File.OpenRead(file);

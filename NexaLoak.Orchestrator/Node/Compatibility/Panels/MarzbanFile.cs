@@ -17,7 +17,7 @@ internal static class MarzbanFile
         ReadReset(user, row, lastResetUnixMs: 0, nowUnixMs);
         user.SetGroups(row.List("group_names") is { Length: > 0 } names
             ? names.Select(name => name.ToString())
-            : row.List("group_ids").Select(id => $"group-{id}"));
+            : row.List("group_ids").Select(id => $"group-{id.ToString().Split('.')[0]}"));
         user.Lose(row.Field("next_plan").ValueKind == JsonValueKind.Object, NextPlan);
         user.Lose(user.Credentials.Protocols.Any(protocol => row.Field("excluded_inbounds").List(protocol).Length > 0), Exclusions);
         if (user.Record.ResetDays > 0)

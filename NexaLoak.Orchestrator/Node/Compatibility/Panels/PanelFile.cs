@@ -12,7 +12,7 @@ namespace NexaLoak.Orchestrator.Compatibility.Panels;
 internal sealed class PanelFile : IDisposable
 {
     private const int MaxUsers = 2 * UserCommands.MostUsers;
-    private const int MaxKeys = 16;
+    private const int MaxKeys = 32;
 
     private PanelDatabase? _database;
 
@@ -74,16 +74,17 @@ internal sealed class PanelFile : IDisposable
     private IEnumerable<PanelUser> OpenJson(string file, long nowUnixMs)
     {
         var list = new JsonUserList(file);
+        list.CheckEnd();
         Count = CountOf(list.Read().Select(Checked));
         if (!list.HasList)
         {
             throw new InvalidDataException("It has no list of users.");
         }
 
-        StatedCount = long.TryParse(list.Fields.GetValueOrDefault("total"), CultureInfo.InvariantCulture, out long total) ? total : 0;
-        foreach ((string name, string key) in list.Fields.Where(IsKey).Take(MaxKeys))
+        StatedCount = long.TryParse(list.Fields.GetValueOrDefault("total"), NumberStyles.Float, CultureInfo.InvariantCulture, out long total) ? total : 0;
+        foreach ((string name, string key) in list.Fields.Where(IsKey))
         {
-            Keys[name] = key;
+            Keys[name] = Keys.Count < MaxKeys ? key : throw new InvalidDataException($"It has more than {MaxKeys} signing keys.");
         }
 
         bool isExport = list.Fields.GetValueOrDefault("format") == ExportFile.Format;

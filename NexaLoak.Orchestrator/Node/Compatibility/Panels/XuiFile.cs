@@ -32,6 +32,13 @@ internal static class XuiFile
                 database.Execute("INSERT INTO nexaloak_clients VALUES (?, ?, ?)", name, id, client.GetRawText());
             }
 
+            // An old Shadowsocks inbound has one password instead of clients.
+            if (!list.HasList && inbound.Keyword("protocol") == "shadowsocks" && list.Fields.TryGetValue("password", out string? password))
+            {
+                string client = new JsonObject { ["password"] = password, ["comment"] = inbound.Exact("remark") }.ToJsonString();
+                database.Execute("INSERT INTO nexaloak_clients VALUES (?, ?, ?)", $"inbound-{id}-{++count}", id, client);
+            }
+
             var summary = new JsonObject { ["clients"] = count, ["method"] = list.Fields.GetValueOrDefault("method") };
             foreach (string field in XuiUser.InboundFields)
             {

@@ -43,7 +43,7 @@ internal sealed class ImportPlan(FleetData fleet, UserImportRequest options, lon
         {
             file.Name = name;
             FleetUser? local = fleet.Users.Users.GetValueOrDefault(name);
-            ImportBaseline? baseline = FindBaseline(file);
+            ImportBaseline? baseline = FindBaseline(user, file);
             if (local is not null && (baseline?.User == local.Number || IsSamePerson(user, local)))
             {
                 return Merge(user, file, local, baseline?.User == local.Number ? baseline.Value.Settings : []);
@@ -64,7 +64,7 @@ internal sealed class ImportPlan(FleetData fleet, UserImportRequest options, lon
     private static ImportedUserResponse Skip(PanelUser user, string reason) =>
         new(FleetRules.ToText(user.Record.Name, 2 * UserCommands.NameLength), "skipped", [], [reason], []);
 
-    private static ulong KeyOf(UserRecord file) => ImportSetting.Hash($"{file.Name}\n{file.AddedUnixMs / TimeSpan.MillisecondsPerSecond}");
+    private static ulong KeyOf(PanelUser user, UserRecord file) => ImportSetting.Hash($"{user.IsExported}\n{file.Name}\n{file.AddedUnixMs / TimeSpan.MillisecondsPerSecond}");
 
     private static string[] SecretsOf(UserRecord user) => Array.FindAll(
         [user.Id, user.VmessId, user.TrojanPassword, user.ShadowsocksPassword, user.Token, user.LastId, user.LastToken, user.LastVmessId, user.LastTrojanPassword, user.LastShadowsocksPassword],
@@ -74,9 +74,9 @@ internal sealed class ImportPlan(FleetData fleet, UserImportRequest options, lon
         (user.IsExported && user.Record.AddedUnixMs == local.AddedUnixMs) || SecretsOf(user.Record).Intersect(SecretsOf(local.ToRecord())).Any();
 
     // The same name and creation time identify a user. Without that time, a namesake in another panel must be told apart by the links.
-    private ImportBaseline? FindBaseline(UserRecord file)
+    private ImportBaseline? FindBaseline(PanelUser user, UserRecord file)
     {
-        if (!fleet.ImportBaselines.TryGetValue(KeyOf(file), out ImportBaseline baseline))
+        if (!fleet.ImportBaselines.TryGetValue(KeyOf(user, file), out ImportBaseline baseline))
         {
             return null;
         }
@@ -111,8 +111,11 @@ internal sealed class ImportPlan(FleetData fleet, UserImportRequest options, lon
 
         uint[] settings = ImportSetting.HashAll(file);
         _added++;
-        _entries.Add(new ImportedUser { User = file, SeenUnixMs = Math.Min(user.SeenUnixMs, nowUnixMs), Days = user.Days, Baseline = new() { Key = KeyOf(file), Settings = { settings } } });
-        IEnumerable<string> kept = ImportSetting.All.Where((_, i) => i != ImportSetting.Credentials && settings[i] != 0).Select(setting => setting.Name);
+        _entries.Add(new ImportedUser { User = file, SeenUnixMs = Math.Min(user.SeenUnixMs, nowUnixMs), Days = user.Days, Baseline = new() { Key = KeyOf(user, file), Settings = { settings } } });
+        bool needsKey = user.Record.PanelToken.StartsWith(FleetUser.Signed) && SignedSubscription.Parse(user.Record.PanelToken).KeyId.Length == 0;
+        IEnumerable<string> kept = ImportSetting.All
+            .Select((setting, i) => i == ImportSetting.Subscription && needsKey ? $"{setting.Name} (needs the signing key)" : setting.Name)
+            .Where((_, i) => i != ImportSetting.Credentials && settings[i] != 0);
         return new(file.Name, "added", [.. user.Credentials.Protocols, .. kept], user.Lost, notes);
     }
 
@@ -120,7 +123,7 @@ internal sealed class ImportPlan(FleetData fleet, UserImportRequest options, lon
     {
         // An export of this fleet includes the traffic that is counted here already.
         (ulong up, ulong down) = Quota.Used(local, fleet.Traffic, nowUnixMs);
-        if (user.IsExported && baseline.Count == 0 && file.UsedBytes <= up + down)
+        if (user.IsExported && file.CountedFromUnixMs <= Quota.PeriodAt(local, nowUnixMs) && file.UsedBytes <= up + down)
         {
             file.UsedBytes = local.UsedBytes;
         }
@@ -133,7 +136,7 @@ internal sealed class ImportPlan(FleetData fleet, UserImportRequest options, lon
                 return Skip(user, conflict);
             }
 
-            _entries.Add(new ImportedUser { User = merge.Record, Version = UserImports.VersionOf(local), Baseline = new() { Key = KeyOf(file), Settings = { merge.Baseline } } });
+            _entries.Add(new ImportedUser { User = merge.Record, Version = UserImports.VersionOf(local), Baseline = new() { Key = KeyOf(user, file), Settings = { merge.Baseline } } });
         }
 
         _names.Add(local.Name);
