@@ -14,10 +14,27 @@ namespace NexaLoak.Benchmarks.Fleet.Scale;
 internal static class OnlineUsers
 {
     private const int DeviceSeconds = 5;
+    private const int FullReportSeconds = 60;
     private const double MovingShare = 0.02;
 
     /// <summary>Keeps a session with a voter until cancelled. With 0 users, it sends heartbeats only.</summary>
     public static async Task ReportAsync(string folder, IPEndPoint voter, int users, CancellationToken end)
+    {
+        while (true)
+        {
+            try
+            {
+                await RunSessionAsync(folder, voter, users, end);
+            }
+            catch (RpcException error) when (!end.IsCancellationRequested)
+            {
+                // A voter ends its sessions during an election.
+                await Console.Error.WriteLineAsync($"Reconnecting to {voter}: {LinkChannel.Describe(error)}");
+            }
+        }
+    }
+
+    private static async Task RunSessionAsync(string folder, IPEndPoint voter, int users, CancellationToken end)
     {
         var authority = LinkAuthority.Read(Path.Combine(folder, "ca.crt"));
         using X509Certificate2 own = LinkKey.Read(Path.Combine(folder, "node.key"));
@@ -25,13 +42,13 @@ internal static class OnlineUsers
         using AsyncDuplexStreamingCall<SessionReport, SessionNews> call = new FleetLink.FleetLinkClient(channel).Session(new CallOptions());
         ulong[] online = [.. Enumerable.Range(1, users / 3).Select(number => 3 * (ulong)number)];
         var random = new Random(1);
-        var book = new TrafficBook([], epoch: 1, _ => { });
+        var book = new TrafficBook([], (ulong)DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), _ => { });
         ServerTraffic counted = ServerTraffic.None;
         using var timer = new PeriodicTimer(TimeSpan.FromSeconds(1));
         for (int second = 0; await timer.WaitForNextTickAsync(end); second++)
         {
             await SendAsync(null);
-            IEnumerable<ulong> moved = second == 0 ? online : second % DeviceSeconds == 0 ? online.Where(_ => random.NextDouble() < MovingShare) : [];
+            IEnumerable<ulong> moved = second % FullReportSeconds == 0 ? online : second % DeviceSeconds == 0 ? online.Where(_ => random.NextDouble() < MovingShare) : [];
             foreach (ulong[] some in moved.Chunk(DeviceCommands.MostAtOnce))
             {
                 IEnumerable<UserDevices> devices = some.Select(user => new UserDevices { User = user, Devices = { (uint)random.Next(ushort.MaxValue) } });

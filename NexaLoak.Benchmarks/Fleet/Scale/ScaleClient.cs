@@ -74,7 +74,7 @@ internal sealed class ScaleClient(ScaleFleet fleet) : IDisposable
         // A VLESS request for port 80 of a documentation address, which the engine's redirect replaces.
         byte[] request = [0, .. id.ToByteArray(bigEndian: true), 0, 1, 0, 80, 1, 203, 0, 113, 80, .. "GET / HTTP/1.0\r\n\r\n"u8];
         byte[] expected = [0, 0, .. "HTTP/"u8];
-        using var timeout = new CancellationTokenSource(TimeSpan.FromMilliseconds(250));
+        using var timeout = new CancellationTokenSource(TimeSpan.FromMilliseconds(500));
         try
         {
             using var socket = new TcpClient { NoDelay = true };

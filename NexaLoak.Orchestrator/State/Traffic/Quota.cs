@@ -46,7 +46,7 @@ internal static class Quota
     public static FleetData Review(FleetData fleet, long nowUnixMs)
     {
         List<FleetUser> changed = [];
-        foreach (FleetUser user in fleet.Users.Users.Values.Where(user => user.QuotaBytes > 0))
+        foreach (FleetUser user in fleet.Users.ByNumber.Values.Where(user => user.QuotaBytes > 0))
         {
             FleetUser judged = Judge(user, fleet.Traffic, nowUnixMs);
             if (!ReferenceEquals(judged, user) && (user.IsUsedUp(nowUnixMs) || judged.IsUsedUp(nowUnixMs)))
