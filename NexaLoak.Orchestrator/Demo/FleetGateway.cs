@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Microsoft.AspNetCore.Http.Features;
 using NexaLoak.Orchestrator.Demo.Emulators;
 using NexaLoak.Orchestrator.Demo.Processes;
 
@@ -10,6 +11,7 @@ namespace NexaLoak.Orchestrator.Demo;
 /// </summary>
 internal sealed class FleetGateway : IAsyncDisposable
 {
+    private static readonly string[] ForwardedHeaders = ["Authorization", "Accept", "Idempotency-Key", "X-Dry-Run", "Nexaloak-Dry-Run"];
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
     // What changes something is answered once the fleet has agreed on it.
@@ -52,9 +54,12 @@ internal sealed class FleetGateway : IAsyncDisposable
     {
         using var body = new MemoryStream();
         await context.Request.Body.CopyToAsync(body, context.RequestAborted);
+
+        // The decoded path cannot tell the name "a/b" from "a%2Fb".
+        string target = context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.TrimStart('/');
         foreach (DemoServer server in ByRank())
         {
-            if (await TryPassOnAsync(context, new Uri(server.Api, $"{context.Request.Path}{context.Request.QueryString}"), body.ToArray()))
+            if (await TryPassOnAsync(context, new Uri($"{server.Api.GetLeftPart(UriPartial.Authority)}/{target}"), body.ToArray()))
             {
                 return;
             }
@@ -98,7 +103,7 @@ internal sealed class FleetGateway : IAsyncDisposable
         try
         {
             using var request = new HttpRequestMessage(new HttpMethod(context.Request.Method), address) { Content = body.Length > 0 ? new ByteArrayContent(body) : null };
-            foreach (string name in (string[])["Authorization", "Accept"])
+            foreach (string name in ForwardedHeaders.Where(context.Request.Headers.ContainsKey))
             {
                 request.Headers.TryAddWithoutValidation(name, context.Request.Headers[name].AsEnumerable());
             }

@@ -20,7 +20,7 @@ async function listen() {
   } catch {
     // Silence is noticed below.
   }
-  if (!mine.signal.aborted) setTimeout(() => stream === mine && !document.hidden && listen(), 3000);
+  if (!mine.signal.aborted) setTimeout(() => stream === mine && !document.hidden && listen(), 1000);
 }
 function refused() {
   if (storedToken()) return endSession();

@@ -22,6 +22,7 @@ public sealed class DailyTaskTests
     private MeteredProxy _proxy = null!;
     private HttpClient _api = null!;
     private DashboardDriver _page = null!;
+    private string _prefix = "";
 
     [OneTimeSetUp]
     public async Task StartAsync()
@@ -44,7 +45,7 @@ public sealed class DailyTaskTests
         await _page.OpenAsync(new Uri(_proxy.Address, link.Fragment));
         _api = new HttpClient { BaseAddress = new Uri(link, "/api/v2/") };
         _api.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", await _page.ReadAsync("storedToken()"));
-        await ImportAsync(101, 4_899, number => 20 + (number % 90));
+        await ImportAsync("tg", 101, 4_899, number => 20 + (number % 90));
         await Eventually.HoldsAsync(async () => (await UserAsync("Anna")).GetProperty("online").GetBoolean(), "Anna's traffic is counted");
     }
 
@@ -60,7 +61,9 @@ public sealed class DailyTaskTests
     [Test]
     public async Task An_operator_does_the_ten_daily_tasks_in_a_new_tab([Values(390, 1440)] int width)
     {
-        await ImportAsync(1, 100, number => number <= 98 ? -5 : 2);
+        // The tasks remove these users.
+        _prefix = $"old{width}";
+        await ImportAsync(_prefix, 1, 100, number => number <= 98 ? -5 : 2);
         _page = new DashboardDriver(_browser, width);
         await _page.OpenAsync(_proxy.Address);
 
@@ -89,7 +92,7 @@ public sealed class DailyTaskTests
         await NextPollAsync();
 
         double megabytes = (_proxy.Bytes - before) / 1e6 / Stopwatch.GetElapsedTime(started).TotalHours;
-        await TestContext.Out.WriteLineAsync($"{megabytes:0.00} MB an hour");
+        await TestContext.Progress.WriteLineAsync($"{megabytes:0.00} MB an hour");
         Assert.That(megabytes, Is.InRange(0.1, 5));
 
         async Task NextPollAsync() => await _page.WaitAsync($"{Polls} > {await _page.ReadAsync(Polls)}");
@@ -114,7 +117,7 @@ public sealed class DailyTaskTests
         await _page.ChooseAsync("Show", "Online");
         await _page.ListsAsync("1 user", "Anna");
         await _page.ChooseAsync("Show", "Expiring in 3 days");
-        await _page.ListsAsync("2 users", "tg_0100");
+        await _page.ListsAsync("2 users", $"{_prefix}_0100");
         await _page.ChooseAsync("Show", "All users");
         await _page.ListsAsync("1–25 of 5,000 users", "tg_4999");
     }
@@ -190,24 +193,24 @@ public sealed class DailyTaskTests
 
     private async Task DisableResetAndReplaceLinksAsync()
     {
-        const string Customer = "tg_0100";
-        await OpenUserAsync(Customer, Customer);
-        JsonElement before = await UserAsync(Customer);
+        string customer = $"{_prefix}_0100";
+        await OpenUserAsync(customer, customer);
+        JsonElement before = await UserAsync(customer);
         foreach (string action in (string[])["Disable", "Reset usage", "New links", "Remove"])
         {
             await _page.TapAsync(action, times: 2);
             await _page.AnswerAsync("Cancel");
         }
 
-        Assert.That((await UserAsync(Customer)).GetRawText(), Is.EqualTo(before.GetRawText()));
+        Assert.That((await UserAsync(customer)).GetRawText(), Is.EqualTo(before.GetRawText()));
         await ConfirmAsync("Disable", "Disable");
-        Assert.That(await FieldAsync(Customer, "state"), Is.EqualTo("disabled"));
+        Assert.That(await FieldAsync(customer, "state"), Is.EqualTo("disabled"));
         await ConfirmAsync("Enable", "Enable");
-        Assert.That(await FieldAsync(Customer, "state"), Is.EqualTo("active"));
+        Assert.That(await FieldAsync(customer, "state"), Is.EqualTo("active"));
         await ConfirmAsync("Reset usage", "Reset usage");
         await _page.ShowsAsync("0 B of 50 GB");
         await ConfirmAsync("New links", "Replace links");
-        string uuid = await FieldAsync(Customer, "uuid");
+        string uuid = await FieldAsync(customer, "uuid");
         Assert.That(uuid, Is.Not.EqualTo(before.GetProperty("uuid").GetString()));
         await _page.ShowsAsync(uuid);
         await ConfirmAsync("Remove", "Remove");
@@ -230,7 +233,7 @@ public sealed class DailyTaskTests
         await _page.ChooseAsync("Show", "Expired");
         await RemoveManyAsync("Change all 98", "98 users");
         await _page.ChooseAsync("Show", "All users");
-        foreach (string name in (string[])["tg_0099", Name])
+        foreach (string name in (string[])[$"{_prefix}_0099", Name])
         {
             await _page.TypeAsync("Search", name);
             await _page.TapAsync($"Select {name}");
@@ -303,13 +306,13 @@ public sealed class DailyTaskTests
 
     private async Task<string> FieldAsync(string name, string field) => (await UserAsync(name)).GetProperty(field).ToString();
 
-    private async Task ImportAsync(int first, int count, Func<int, int> daysLeft)
+    private async Task ImportAsync(string prefix, int first, int count, Func<int, int> daysLeft)
     {
         var users = Enumerable
             .Range(first, count)
             .Select(number => new
             {
-                username = $"tg_{number:0000}",
+                username = $"{prefix}_{number:0000}",
                 status = "active",
                 proxies = new { vless = new { id = Guid.NewGuid() } },
                 expire = DateTimeOffset.UtcNow.AddDays(daysLeft(number)).ToUnixTimeSeconds(),
