@@ -19,15 +19,29 @@ internal static class BrandingCommand
 
     public static Command Build()
     {
-        var command = new Command("branding", "Show or set the title and support link that users see.") { Title, Support, LocalNode.Config, LocalNode.Json };
-        command.WithExamples("nexaloak branding --title 'Example VPN' --support https://example.com/help");
-        command.SetAction((arguments, cancellation) =>
+        var command = new Command("branding", "Show or set the title and support link that users see.")
         {
-            string[] changes = [.. Parameter("title", arguments.GetValue(Title)), .. Parameter("supportUrl", arguments.GetValue(Support))];
-            return LocalNode.AskAsync(arguments, node => changes.Length == 0
-                ? node.GetAsync("branding", cancellation)
-                : node.PostAsync($"branding?{string.Join('&', changes)}", "", cancellation));
-        });
+            Title,
+            Support,
+            LocalNode.Config,
+            LocalNode.Json,
+        };
+        command.WithExamples("nexaloak branding --title 'Example VPN' --support https://example.com/help");
+        command.SetAction(
+            (arguments, cancellation) =>
+            {
+                string[] changes =
+                [
+                    .. Parameter("title", arguments.GetValue(Title)),
+                    .. Parameter("supportUrl", arguments.GetValue(Support)),
+                ];
+                return LocalNode.AskAsync(arguments, node =>
+                    changes.Length == 0
+                        ? node.GetAsync("branding", cancellation)
+                        : node.PostAsync($"branding?{string.Join('&', changes)}", "", cancellation)
+                );
+            }
+        );
         return command;
     }
 

@@ -53,7 +53,9 @@ internal sealed class ImportUpload : IDisposable
         for (int attempt = 0; attempt < Attempts; attempt++)
         {
             DateTime written = File.GetLastWriteTimeUtc(databaseFile);
-            using FileStream body = File.Create(BodyFile), log = File.OpenRead(logFile), database = File.OpenRead(databaseFile);
+            using FileStream body = File.Create(BodyFile),
+                log = File.OpenRead(logFile),
+                database = File.OpenRead(databaseFile);
             log.CopyTo(body);
             database.CopyTo(body);
             if (File.GetLastWriteTimeUtc(databaseFile) == written)

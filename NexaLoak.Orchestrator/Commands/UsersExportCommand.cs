@@ -12,13 +12,26 @@ internal static class UsersExportCommand
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(30);
 
-    private static readonly Argument<string?> Target = new("FILE") { Description = "The file to write. Default: standard output.", Arity = ArgumentArity.ZeroOrOne };
-    private static readonly Option<bool> Csv = new("--csv") { Description = "Write a table for spreadsheets. This is the default for a FILE that ends in .csv." };
+    private static readonly Argument<string?> Target = new("FILE")
+    {
+        Description = "The file to write. Default: standard output.",
+        Arity = ArgumentArity.ZeroOrOne,
+    };
+    private static readonly Option<bool> Csv = new("--csv")
+    {
+        Description = "Write a table for spreadsheets. This is the default for a FILE that ends in .csv.",
+    };
 
     /// <summary>Creates the command.</summary>
     public static Command Create()
     {
-        var command = new Command("export", "Export all users as JSON that 'users import' reads, or as CSV.") { Target, Csv, LocalNode.Config, LocalNode.Json };
+        var command = new Command("export", "Export all users as JSON that 'users import' reads, or as CSV.")
+        {
+            Target,
+            Csv,
+            LocalNode.Config,
+            LocalNode.Json,
+        };
         command.SetAction(RunAsync);
         return command.WithExamples("nexaloak users export users.json", "nexaloak users export users.csv");
     }
@@ -44,7 +57,9 @@ internal static class UsersExportCommand
             throw new OperatorException($"Cannot write {file}: {error.Message} Choose another path.", error);
         }
 
-        await arguments.InvocationConfiguration.Error.WriteLineAsync($"Exported the users to {file}. It has their credentials, so keep it private.");
+        await arguments.InvocationConfiguration.Error.WriteLineAsync(
+            $"Exported the users to {file}. It has their credentials, so keep it private."
+        );
         return 0;
     }
 }

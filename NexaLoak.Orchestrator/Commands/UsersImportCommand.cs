@@ -15,18 +15,42 @@ internal static class UsersImportCommand
     private const int Incomplete = 3;
     private static readonly TimeSpan Timeout = TimeSpan.FromMinutes(30);
 
-    private static readonly Argument<string> Source = new("FILE") { Description = "A panel's SQLite database, its response from /api/users, or the JSON of 'users export'." };
-    private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Change nothing, and show for each user what is kept and what is not." };
-    private static readonly Option<bool> Update = new("--update") { Description = "Apply what has changed in the panel since the last import. Local changes stay." };
-    private static readonly Option<bool> Overwrite = new("--overwrite") { Description = "Like --update, but also replace local changes and restore removed users." };
-    private static readonly Option<bool> Rename = new("--rename") { Description = "Import a user whose name belongs to someone else as NAME~2." };
+    private static readonly Argument<string> Source = new("FILE")
+    {
+        Description = "A panel's SQLite database, its response from /api/users, or the JSON of 'users export'.",
+    };
+    private static readonly Option<bool> DryRun = new("--dry-run")
+    {
+        Description = "Change nothing, and show for each user what is kept and what is not.",
+    };
+    private static readonly Option<bool> Update = new("--update")
+    {
+        Description = "Apply what has changed in the panel since the last import. Local changes stay.",
+    };
+    private static readonly Option<bool> Overwrite = new("--overwrite")
+    {
+        Description = "Like --update, but also replace local changes and restore removed users.",
+    };
+    private static readonly Option<bool> Rename = new("--rename")
+    {
+        Description = "Import a user whose name belongs to someone else as NAME~2.",
+    };
 
     /// <summary>Creates the command.</summary>
     public static Command Create()
     {
-        var command = new Command("import", "Import users from Marzban, PasarGuard, 3x-ui or Remnawave. Exit code 3 means that something was not imported.")
+        var command = new Command(
+            "import",
+            "Import users from Marzban, PasarGuard, 3x-ui or Remnawave. Exit code 3 means that something was not imported."
+        )
         {
-            Source, DryRun, Update, Overwrite, Rename, LocalNode.Config, LocalNode.Json,
+            Source,
+            DryRun,
+            Update,
+            Overwrite,
+            Rename,
+            LocalNode.Config,
+            LocalNode.Json,
         };
         command.SetAction(RunAsync);
         return command.WithExamples("nexaloak users import db.sqlite3 --dry-run", "nexaloak users import x-ui.db --update");
@@ -37,7 +61,13 @@ internal static class UsersImportCommand
         using OperatorClient node = LocalNode.Connect(arguments, Timeout);
         using var upload = new ImportUpload(arguments.GetRequiredValue(Source));
         (string Name, Option<bool> Option)[] flags = [("dryRun", DryRun), ("update", Update), ("overwrite", Overwrite), ("rename", Rename)];
-        string query = string.Join('&', flags.Where(flag => arguments.GetValue(flag.Option)).Select(flag => $"{flag.Name}=true").Concat(upload.WalBytes is { } bytes ? [$"walBytes={bytes}"] : []));
+        string query = string.Join(
+            '&',
+            flags
+                .Where(flag => arguments.GetValue(flag.Option))
+                .Select(flag => $"{flag.Name}=true")
+                .Concat(upload.WalBytes is { } bytes ? [$"walBytes={bytes}"] : [])
+        );
         string response = await node.PostFileAsync($"{ApiV2.Prefix}/user-imports?{query}", upload.BodyFile, cancellationToken);
         UserImportResponse import = JsonSerializer.Deserialize(response, TransferOperations.Import.ResponseType!)!;
         string summary = ImportReport.Summary(import, arguments.GetValue(DryRun));

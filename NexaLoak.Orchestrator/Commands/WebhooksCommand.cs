@@ -21,7 +21,14 @@ internal static class WebhooksCommand
     {
         var set = new Command("set", "Add a webhook, or replace its settings.")
         {
-            Name, Url, Secret, Usage, DaysLeft, Events, LocalNode.Config, LocalNode.Json,
+            Name,
+            Url,
+            Secret,
+            Usage,
+            DaysLeft,
+            Events,
+            LocalNode.Config,
+            LocalNode.Json,
         };
         set.WithExamples("nexaloak webhooks set shop https://shop.example.com/hook --secret-file secret");
         set.SetAction(SetAsync);
@@ -30,7 +37,9 @@ internal static class WebhooksCommand
         list.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.GetAsync("webhooks", cancellation)));
         var remove = new Command("remove", "Remove a webhook and its queue.") { Name, LocalNode.Config, LocalNode.Json };
         remove.WithExamples("nexaloak webhooks remove shop");
-        remove.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.DeleteAsync(Path(arguments), cancellation)));
+        remove.SetAction(
+            (arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.DeleteAsync(Path(arguments), cancellation))
+        );
         return new Command("webhooks", "Send user events to a shop bot.") { set, list, remove }.WithExamples("nexaloak webhooks list");
     }
 
@@ -41,13 +50,18 @@ internal static class WebhooksCommand
     private static async Task<int> SetAsync(ParseResult arguments, CancellationToken cancellationToken)
     {
         string secret = await TextInput.ReadAsync(arguments.GetValue(Secret), "the secret", cancellationToken);
-        string path = $"{Path(arguments)}?url={Uri.EscapeDataString(arguments.GetRequiredValue(Url))}"
-            + Query("usagePercents", Usage, "%") + Query("daysLeft", DaysLeft, "d") + Query("events", Events, "");
+        string path =
+            $"{Path(arguments)}?url={Uri.EscapeDataString(arguments.GetRequiredValue(Url))}"
+            + Query("usagePercents", Usage, "%")
+            + Query("daysLeft", DaysLeft, "d")
+            + Query("events", Events, "");
         return await LocalNode.AskAsync(arguments, node => node.PostAsync(path, secret, cancellationToken));
 
-        string Query(string field, Option<string[]> option, string unit) => string.Concat(
-            from list in arguments.GetValue(option) ?? []
-            from value in list.Split([',', ' '], StringSplitOptions.RemoveEmptyEntries)
-            select $"&{field}={Uri.EscapeDataString(value.TrimEnd(unit.ToCharArray()))}");
+        string Query(string field, Option<string[]> option, string unit) =>
+            string.Concat(
+                from list in arguments.GetValue(option) ?? []
+                from value in list.Split([',', ' '], StringSplitOptions.RemoveEmptyEntries)
+                select $"&{field}={Uri.EscapeDataString(value.TrimEnd(unit.ToCharArray()))}"
+            );
     }
 }

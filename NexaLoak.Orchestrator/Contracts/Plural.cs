@@ -6,5 +6,6 @@ namespace NexaLoak.Orchestrator;
 internal static class Plural
 {
     /// <summary>Such as "1 user" or "2 users".</summary>
-    public static string Of(long count, string noun) => string.Create(CultureInfo.InvariantCulture, $"{count} {noun}{(count == 1 ? "" : "s")}");
+    public static string Of(long count, string noun) =>
+        string.Create(CultureInfo.InvariantCulture, $"{count} {noun}{(count == 1 ? "" : "s")}");
 }

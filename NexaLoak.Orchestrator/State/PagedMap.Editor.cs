@@ -119,7 +119,13 @@ internal sealed partial class PagedMap<TKey, TValue>
         {
             if (_pages == _basis._pages || _pages.Count == 0)
             {
-                _pages = _pages.Count == 0 ? [[]] : [.. _pages];
+                _pages =
+                    _pages.Count == 0
+                        ?
+                        [
+                            [],
+                        ]
+                        : [.. _pages];
             }
 
             if (!_copied.Contains(_pages[page]))

@@ -77,7 +77,8 @@ internal sealed partial class PagedMap<TKey, TValue> : IReadOnlyDictionary<TKey,
     /// <summary>The keys whose values differ from those in another version, in ascending order. A missing value is the default.</summary>
     public IEnumerable<(TKey Key, TValue? Before, TValue? After)> ChangesSince(PagedMap<TKey, TValue> known)
     {
-        (int Page, int Slot) left = default, right = default;
+        (int Page, int Slot) left = default,
+            right = default;
         while (this != known && (left.Page < known._pages.Count || right.Page < _pages.Count))
         {
             List<KeyValuePair<TKey, TValue>>? old = left.Page < known._pages.Count ? known._pages[left.Page] : null;
@@ -88,7 +89,10 @@ internal sealed partial class PagedMap<TKey, TValue> : IReadOnlyDictionary<TKey,
                 continue;
             }
 
-            int order = old is null ? 1 : current is null ? -1 : _order.Compare(old[left.Slot].Key, current[right.Slot].Key);
+            int order =
+                old is null ? 1
+                : current is null ? -1
+                : _order.Compare(old[left.Slot].Key, current[right.Slot].Key);
             KeyValuePair<TKey, TValue> before = order <= 0 ? known.Take(ref left) : default;
             KeyValuePair<TKey, TValue> after = order >= 0 ? Take(ref right) : default;
             if (order != 0 || !EqualityComparer<TValue>.Default.Equals(before.Value, after.Value))
@@ -125,7 +129,7 @@ internal sealed partial class PagedMap<TKey, TValue> : IReadOnlyDictionary<TKey,
     private (int Page, int Slot) Locate(List<List<KeyValuePair<TKey, TValue>>> pages, TKey key)
     {
         int page = 0;
-        for (int last = pages.Count - 1; page < last;)
+        for (int last = pages.Count - 1; page < last; )
         {
             int middle = (page + last + 1) / 2;
             (page, last) = _order.Compare(pages[middle][0].Key, key) <= 0 ? (middle, last) : (page, middle - 1);
@@ -133,7 +137,7 @@ internal sealed partial class PagedMap<TKey, TValue> : IReadOnlyDictionary<TKey,
 
         ReadOnlySpan<KeyValuePair<TKey, TValue>> entries = CollectionsMarshal.AsSpan(pages.Count == 0 ? null : pages[page]);
         int low = 0;
-        for (int high = entries.Length - 1; low <= high;)
+        for (int high = entries.Length - 1; low <= high; )
         {
             int middle = (low + high) / 2;
             int order = _order.Compare(entries[middle].Key, key);

@@ -20,7 +20,8 @@ internal static class SnapshotParts
     public static IEnumerable<FleetSnapshot> Of(FleetView view)
     {
         FleetData fleet = view.Fleet;
-        return !IsLarge(fleet) ? [FleetSnapshotCodec.Encode(view)]
+        return !IsLarge(fleet)
+            ? [FleetSnapshotCodec.Encode(view)]
             : Parts(fleet.Users.Users.Values.Select(user => user.ToRecord()), rows => new() { Users = new() { Users = { rows } } })
                 .Concat(Parts(fleet.Devices.Records, rows => new() { Devices = new() { Devices = { rows } } }))
                 .Concat(Parts(fleet.Traffic.UserRecords, rows => new() { Traffic = new() { Users = { rows } } }))
@@ -74,31 +75,49 @@ internal static class SnapshotParts
         FleetData fleet = FleetSnapshotCodec.Decode(snapshot).Fleet with { ImportBaselines = baselines.Commit() };
         return new FleetView(
             snapshot.AppliedIndex,
-            fleet with { Users = fleet.Users with { Users = users.Commit() }, Traffic = fleet.Traffic with { Users = traffic.Commit() } });
+            fleet with
+            {
+                Users = fleet.Users with { Users = users.Commit() },
+                Traffic = fleet.Traffic with { Users = traffic.Commit() },
+            }
+        );
     }
 
     /// <summary>SHA-256 of the snapshot. In a large state, the digests of the per-user tables take the place of their rows.</summary>
     public static byte[] Hash(FleetView view)
     {
         FleetData fleet = view.Fleet;
-        byte[] digests = Varints.Pack([fleet.Users.Users.Digest, fleet.Devices.Devices.Digest, fleet.Traffic.Users.Digest, fleet.ImportBaselines.Digest]);
-        return SHA256.HashData(IsLarge(fleet) ? [.. WithoutRows(view).ToByteArray(), .. digests] : FleetSnapshotCodec.Encode(view).ToByteArray());
+        byte[] digests = Varints.Pack([
+            fleet.Users.Users.Digest,
+            fleet.Devices.Devices.Digest,
+            fleet.Traffic.Users.Digest,
+            fleet.ImportBaselines.Digest,
+        ]);
+        return SHA256.HashData(
+            IsLarge(fleet) ? [.. WithoutRows(view).ToByteArray(), .. digests] : FleetSnapshotCodec.Encode(view).ToByteArray()
+        );
     }
 
     // While earlier versions may be running, all nodes must compute the hash that those do.
-    private static bool IsLarge(FleetData fleet) => Math.Max(fleet.Users.Users.Count, fleet.ImportBaselines.Count) > MaxUsersInOnePart && UserAdministration.IsEnabled(fleet);
+    private static bool IsLarge(FleetData fleet) =>
+        Math.Max(fleet.Users.Users.Count, fleet.ImportBaselines.Count) > MaxUsersInOnePart && UserAdministration.IsEnabled(fleet);
 
     private static IEnumerable<FleetSnapshot> Parts<TRow>(IEnumerable<TRow> rows, Func<TRow[], FleetSnapshot> wrap) =>
         rows.Chunk(RowsPerPart).Select(wrap);
 
     private static FleetSnapshot WithoutRows(FleetView view) =>
-        FleetSnapshotCodec.Encode(new FleetView(view.AppliedIndex, view.Fleet with
-        {
-            Users = FleetUsers.None with { NumbersGiven = view.Fleet.Users.NumbersGiven },
-            ImportBaselines = FleetData.Empty.ImportBaselines,
-            Devices = view.Fleet.Devices with { Devices = FleetDevices.None.Devices },
-            Traffic = view.Fleet.Traffic with { Users = FleetTraffic.None.Users },
-        }));
+        FleetSnapshotCodec.Encode(
+            new FleetView(
+                view.AppliedIndex,
+                view.Fleet with
+                {
+                    Users = FleetUsers.None with { NumbersGiven = view.Fleet.Users.NumbersGiven },
+                    ImportBaselines = FleetData.Empty.ImportBaselines,
+                    Devices = view.Fleet.Devices with { Devices = FleetDevices.None.Devices },
+                    Traffic = view.Fleet.Traffic with { Users = FleetTraffic.None.Users },
+                }
+            )
+        );
 
     private static void MergeField(FleetSnapshot snapshot, uint tag, CodedInputStream input)
     {

@@ -54,16 +54,30 @@ public sealed class MarzbanClientTests
     public async Task Every_request_applies_once_and_every_event_arrives_while_the_leader_is_killed()
     {
         string client = Path.Combine(_files.Root, "client");
-        (await HostProcess.RunAsync(["cp", "-r", Path.Combine(Repository.Root, "NexaLoak.Tests/Acceptance/MarzbanClient"), client])).Require("cp");
+        (
+            await HostProcess.RunAsync(["cp", "-r", Path.Combine(Repository.Root, "NexaLoak.Tests/Acceptance/MarzbanClient"), client])
+        ).Require("cp");
         (await HostProcess.RunAsync(["env", "-C", client, "npm", "ci", "--ignore-scripts", "--no-audit"])).Require("npm ci");
         await using WebhookReceiver shop = await WebhookReceiver.StartAsync();
         string token = await RunAsync("tokens add shop --scope users --per-second 100000");
         Assert.That(await RunAsync($"webhooks set shop {shop.Url} --usage 80%,95", WebhookReceiver.Secret), Does.Contain("80%, 95%"));
         using var status = new StatusClient(Eventually.Limit);
         string? leader = null;
-        await Eventually.HoldsAsync(async () => (leader = (await status.GetAsync(_files.Api, default)).Leader) is not null, "there is a leader");
+        await Eventually.HoldsAsync(
+            async () => (leader = (await status.GetAsync(_files.Api, default)).Leader) is not null,
+            "there is a leader"
+        );
         string api = $"http://{ApiOf(Names.First(name => name != leader)).Authority}";
-        await using var bot = new HostProcess("env", "-C", client, $"NEXALOAK_API={api}", $"NEXALOAK_TOKEN={token}", "npm", "start", "--silent");
+        await using var bot = new HostProcess(
+            "env",
+            "-C",
+            client,
+            $"NEXALOAK_API={api}",
+            $"NEXALOAK_TOKEN={token}",
+            "npm",
+            "start",
+            "--silent"
+        );
         await Eventually.Holds(() => bot.HasExited || !shop.Events.IsEmpty, "the first event has arrived");
 
         // The leader dies with undelivered events, while the bot keeps working.
@@ -88,5 +102,6 @@ public sealed class MarzbanClientTests
 
     private async Task<string> RunAsync(string command, string input = "") =>
         (await HostProcess.RunAsync([.. _program, .. command.Split(' '), "--config", _files.Config], Encoding.UTF8.GetBytes(input)))
-            .Require(command).Trim();
+            .Require(command)
+            .Trim();
 }

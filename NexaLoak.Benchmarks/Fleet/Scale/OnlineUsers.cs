@@ -48,10 +48,17 @@ internal static class OnlineUsers
         for (int second = 0; await timer.WaitForNextTickAsync(end); second++)
         {
             await SendAsync(null);
-            IEnumerable<ulong> moved = second % FullReportSeconds == 0 ? online : second % DeviceSeconds == 0 ? online.Where(_ => random.NextDouble() < MovingShare) : [];
+            IEnumerable<ulong> moved =
+                second % FullReportSeconds == 0 ? online
+                : second % DeviceSeconds == 0 ? online.Where(_ => random.NextDouble() < MovingShare)
+                : [];
             foreach (ulong[] some in moved.Chunk(DeviceCommands.MostAtOnce))
             {
-                IEnumerable<UserDevices> devices = some.Select(user => new UserDevices { User = user, Devices = { (uint)random.Next(ushort.MaxValue) } });
+                IEnumerable<UserDevices> devices = some.Select(user => new UserDevices
+                {
+                    User = user,
+                    Devices = { (uint)random.Next(ushort.MaxValue) },
+                });
                 await SendAsync(new Command { ReportDevices = new ReportDevices { Users = { devices } } });
             }
 

@@ -15,10 +15,14 @@ internal sealed class ScaleClient(ScaleFleet fleet) : IDisposable
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
 
-    private readonly HttpClient _api =
-        new(LocalSocket.HandlerFor(OperatorSocket.PathIn(fleet.VoterData))) { BaseAddress = new Uri("http://operator/api/v2/") };
-    private readonly HttpClient _app =
-        new(new SocketsHttpHandler { UseProxy = false, SslOptions = fleet.Tls }) { BaseAddress = new Uri($"https://{fleet.ExitService}/") };
+    private readonly HttpClient _api = new(LocalSocket.HandlerFor(OperatorSocket.PathIn(fleet.VoterData)))
+    {
+        BaseAddress = new Uri("http://operator/api/v2/"),
+    };
+    private readonly HttpClient _app = new(new SocketsHttpHandler { UseProxy = false, SslOptions = fleet.Tls })
+    {
+        BaseAddress = new Uri($"https://{fleet.ExitService}/"),
+    };
 
     public static async Task UntilAsync(Func<Task<bool>> condition, string what)
     {

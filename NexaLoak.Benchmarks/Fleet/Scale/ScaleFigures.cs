@@ -35,7 +35,8 @@ internal sealed class ScaleFigures(ScaleFleet fleet, ScaleClient client, int use
             switch (option)
             {
                 case ["--users", var text]
-                    when int.TryParse(text, CultureInfo.InvariantCulture, out int size) && size is >= MinUsers and <= UserCommands.MostUsers:
+                    when int.TryParse(text, CultureInfo.InvariantCulture, out int size)
+                        && size is >= MinUsers and <= UserCommands.MostUsers:
                     sizes = [size];
                     break;
                 case ["--program", var file]:
@@ -50,7 +51,10 @@ internal sealed class ScaleFigures(ScaleFleet fleet, ScaleClient client, int use
         foreach (int size in sizes)
         {
             Console.WriteLine($"{size} users: median (minimum to maximum)");
-            await using CloudflareEmulator dns = await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, CancellationToken.None);
+            await using CloudflareEmulator dns = await CloudflareEmulator.StartAsync(
+                new() { ZoneName = "example.com" },
+                CancellationToken.None
+            );
             await using var fleet = new ScaleFleet(dns, program);
             await fleet.StartAsync(size - NewUsers);
             using var client = new ScaleClient(fleet);
@@ -70,17 +74,24 @@ internal sealed class ScaleFigures(ScaleFleet fleet, ScaleClient client, int use
             await Task.WhenAll(MeasureRoundAsync(round), Task.Delay(RoundTime));
         }
 
-        _samples.AddRange(fleet.Voters.Select((voter, i) => ("voter: CPU time of all rounds, s", voter.ProcessorSeconds - processorSeconds[i])));
+        _samples.AddRange(
+            fleet.Voters.Select((voter, i) => ("voter: CPU time of all rounds, s", voter.ProcessorSeconds - processorSeconds[i]))
+        );
         _samples.AddRange(fleet.Voters.Select(voter => ("voter: peak resident memory, MiB", voter.PeakResidentMiB)));
         _samples.Add(("exit node: peak resident memory, MiB", fleet.Exit.PeakResidentMiB));
         foreach (IGrouping<string, double> figure in _samples.GroupBy(sample => sample.What, sample => sample.Value))
         {
             double[] values = [.. figure.Order()];
-            Console.WriteLine(FormattableString.Invariant($"  {figure.Key,-46} {values[values.Length / 2],8:0.0} ({values[0]:0.0} to {values[^1]:0.0})"));
+            Console.WriteLine(
+                FormattableString.Invariant($"  {figure.Key, -46} {values[values.Length / 2], 8:0.0} ({values[0]:0.0} to {values[^1]:0.0})")
+            );
         }
 
         using var status = new StatusClient(TimeSpan.FromSeconds(10));
-        if ((await status.GetAsync(fleet.VoterApi, CancellationToken.None)).SnapshotIndex <= SeededUsers.Index || !await IsThirdOnlineAsync())
+        if (
+            (await status.GetAsync(fleet.VoterApi, CancellationToken.None)).SnapshotIndex <= SeededUsers.Index
+            || !await IsThirdOnlineAsync()
+        )
         {
             throw new InvalidOperationException("The figures are invalid: no snapshot was taken, or the users did not stay online.");
         }
@@ -91,14 +102,19 @@ internal sealed class ScaleFigures(ScaleFleet fleet, ScaleClient client, int use
         await TimeAsync("list page, p95, ms", Requests, () => ListAsync($"offset={_random.Next(users)}"));
         await TimeAsync("list page sorted by usage, p95, ms", Requests, () => ListAsync("sort=usage&descending=true"));
         await TimeAsync("list page of a search, p95, ms", Requests, () => ListAsync($"search=er_{_random.Next(1, 1_000)}"));
-        await TimeAsync("edit, p95, ms", Requests, () => client.CallAsync(
-            HttpMethod.Patch,
-            $"users/{SeededUsers.NameOf(_random.Next(1, users))}",
-            new { note = $"paid {_random.Next()}", expiresAt = DateTimeOffset.UtcNow.AddDays(100) }));
+        await TimeAsync("edit, p95, ms", Requests, () =>
+            client.CallAsync(
+                HttpMethod.Patch,
+                $"users/{SeededUsers.NameOf(_random.Next(1, users))}",
+                new { note = $"paid {_random.Next()}", expiresAt = DateTimeOffset.UtcNow.AddDays(100) }
+            )
+        );
         await TimeAsync("new user connects through the exit node, ms", 1, client.ConnectNewUserAsync);
         int[] unseen = [.. Enumerable.Range(1 + (round * FirstTime), FirstTime)];
         _samples.Add(("first-time subscriptions a second", await client.SubscribeAsync(unseen)));
-        _samples.Add(("repeated subscriptions a second", await client.SubscribeAsync(_random.GetItems(unseen[^RepeatedUsers..], Repeated))));
+        _samples.Add(
+            ("repeated subscriptions a second", await client.SubscribeAsync(_random.GetItems(unseen[^RepeatedUsers..], Repeated)))
+        );
     }
 
     private async Task TimeAsync(string what, int count, Func<Task> action)

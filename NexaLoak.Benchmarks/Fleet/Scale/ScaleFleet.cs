@@ -58,8 +58,15 @@ internal sealed class ScaleFleet(CloudflareEmulator dns, string? program) : IAsy
         await JoinAsync(voter, VoterCount + 2);
         _sessions =
         [
-            .. _plan.Nodes.Select((node, i) =>
-                OnlineUsers.ReportAsync(FolderOf(VoterCount + 2), new IPEndPoint(node.Address, _plan.FleetPort), i == 0 ? users : 0, _end.Token)),
+            .. _plan.Nodes.Select(
+                (node, i) =>
+                    OnlineUsers.ReportAsync(
+                        FolderOf(VoterCount + 2),
+                        new IPEndPoint(node.Address, _plan.FleetPort),
+                        i == 0 ? users : 0,
+                        _end.Token
+                    )
+            ),
         ];
     }
 

@@ -30,7 +30,8 @@ internal static class SeededUsers
         {
             var members = new ClusterConfiguration(
                 node.Members.Select(member => member.Id),
-                addresses: node.Members.Select(member => KeyValuePair.Create(member.Id, member.RaftAddress)));
+                addresses: node.Members.Select(member => KeyValuePair.Create(member.Id, member.RaftAddress))
+            );
             await using var storage = FasterRaftStorage.Open(NodeServices.Storage(node));
             await StateSeed.WriteAsync(storage, new LogId(1, Index), members, content => SnapshotParts.Write(view, content));
         }
@@ -39,27 +40,36 @@ internal static class SeededUsers
     private static FleetData Create(int count, long now)
     {
         var random = new Random(1);
-        FleetUsers users = FleetUsers.None.Set(Enumerable.Range(1, count).Select(number => new FleetUser
-        {
-            Name = NameOf(number),
-            Number = (ulong)number,
-            Id = Guid.NewGuid().ToString(),
-            Token = TokenOf(number),
-            Note = $"order {random.Next()}",
-            AddedUnixMs = now - (45 * Day),
-            CountedFromUnixMs = now - (45 * Day),
-            ExpiresUnixMs = now + random.NextInt64(Day, 90 * Day),
-            QuotaBytes = 500_000_000_000,
-            ResetDays = 30,
-            Devices = 3,
-        }));
-        IEnumerable<KeyValuePair<ulong, UserTraffic>> traffic = users.ByNumber.Keys.Select(number => KeyValuePair.Create(number, new UserTraffic
-        {
-            SeenUnixMs = now - (random.Next(10, 3_000) * 25_000L),
-            Latest = UsageSince(now - (15 * Day)),
-            Other = UsageSince(now - (45 * Day)),
-            Days = new History(now / Day, [.. Enumerable.Range(0, UserTraffic.MostDays).Select(_ => (ulong)random.Next())]),
-        }));
+        FleetUsers users = FleetUsers.None.Set(
+            Enumerable
+                .Range(1, count)
+                .Select(number => new FleetUser
+                {
+                    Name = NameOf(number),
+                    Number = (ulong)number,
+                    Id = Guid.NewGuid().ToString(),
+                    Token = TokenOf(number),
+                    Note = $"order {random.Next()}",
+                    AddedUnixMs = now - (45 * Day),
+                    CountedFromUnixMs = now - (45 * Day),
+                    ExpiresUnixMs = now + random.NextInt64(Day, 90 * Day),
+                    QuotaBytes = 500_000_000_000,
+                    ResetDays = 30,
+                    Devices = 3,
+                })
+        );
+        IEnumerable<KeyValuePair<ulong, UserTraffic>> traffic = users.ByNumber.Keys.Select(number =>
+            KeyValuePair.Create(
+                number,
+                new UserTraffic
+                {
+                    SeenUnixMs = now - (random.Next(10, 3_000) * 25_000L),
+                    Latest = UsageSince(now - (15 * Day)),
+                    Other = UsageSince(now - (45 * Day)),
+                    Days = new History(now / Day, [.. Enumerable.Range(0, UserTraffic.MostDays).Select(_ => (ulong)random.Next())]),
+                }
+            )
+        );
         return FleetData.Empty with
         {
             AgreedKinds = CommandKinds.Known,
@@ -67,7 +77,11 @@ internal static class SeededUsers
             Traffic = FleetTraffic.None with { Users = FleetTraffic.None.Users.AddRange(traffic) },
         };
 
-        Usage UsageSince(long start) => Enumerable.Range(1, 3)
-            .Aggregate(new Usage(start, 0, 0), (usage, server) => usage.Add((ulong)server, (ulong)random.Next(), 4UL * (ulong)random.Next()));
+        Usage UsageSince(long start) =>
+            Enumerable
+                .Range(1, 3)
+                .Aggregate(new Usage(start, 0, 0), (usage, server) =>
+                    usage.Add((ulong)server, (ulong)random.Next(), 4UL * (ulong)random.Next())
+                );
     }
 }

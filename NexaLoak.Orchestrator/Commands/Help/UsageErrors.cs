@@ -89,8 +89,8 @@ internal static class UsageErrors
             ['-', '-', var first, ..] => char.IsLetter(first),
             ['–' or '—', var first, ..] => char.IsAsciiLetterLower(first),
             ['-', var only] => char.IsAsciiLetter(only),
-            ['-', var first, ..] name when char.IsAsciiLetter(first) =>
-                name is "-help" or "-list" || command.Options.Any(option => option.Name == $"-{name}"),
+            ['-', var first, ..] name when char.IsAsciiLetter(first) => name is "-help" or "-list"
+                || command.Options.Any(option => option.Name == $"-{name}"),
             _ => false,
         };
 

@@ -86,7 +86,10 @@ internal static class BulkUsersCommand
     {
         // A null would clear its field, and a newer node may answer with more fields.
         JsonSerializerOptions options = ContractJson.CreateOptions();
-        (options.DefaultIgnoreCondition, options.UnmappedMemberHandling) = (JsonIgnoreCondition.WhenWritingNull, JsonUnmappedMemberHandling.Skip);
+        (options.DefaultIgnoreCondition, options.UnmappedMemberHandling) = (
+            JsonIgnoreCondition.WhenWritingNull,
+            JsonUnmappedMemberHandling.Skip
+        );
         var json = new UsersJson(options);
         using OperatorClient node = LocalNode.Connect(arguments);
         BulkUsersRequest request = Read(action, arguments);

@@ -145,5 +145,7 @@ internal static class UserOptions
     }
 
     private static string[]? ReadGroups(ParseResult arguments) =>
-        arguments.GetValue(Groups)?.Split([',', '\u060C', '\uFF0C'], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        arguments
+            .GetValue(Groups)
+            ?.Split([',', '\u060C', '\uFF0C'], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 }

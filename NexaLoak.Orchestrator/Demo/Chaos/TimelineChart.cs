@@ -69,7 +69,10 @@ internal sealed class TimelineChart
 
     // An outage ends at the start of its last failed probe. The server is known to serve only once a later page has arrived.
     private static Period UntilNextPage(Period outage, PageProbe[] probes) =>
-        new(outage.To, probes.Where(probe => probe.IsLoaded && probe.At >= outage.To).Min(probe => (double?)probe.At + probe.Seconds) ?? outage.To);
+        new(
+            outage.To,
+            probes.Where(probe => probe.IsLoaded && probe.At >= outage.To).Min(probe => (double?)probe.At + probe.Seconds) ?? outage.To
+        );
 
     // Faults that overlap get separate rows.
     private void DrawFaults(string label, IEnumerable<FaultPeriod> faults)
@@ -110,8 +113,12 @@ internal sealed class TimelineChart
     private string Finish(string title)
     {
         DrawText(8, 16, title);
-        DrawText(8, 32, "Orange: a fault or an operator action. Green: pages load. Red: no page. Blue: published in DNS. "
- + "Gray: deleted, or the judge stalled. Point at a bar for its details and times.");
+        DrawText(
+            8,
+            32,
+            "Orange: a fault or an operator action. Green: pages load. Red: no page. Blue: published in DNS. "
+                + "Gray: deleted, or the judge stalled. Point at a bar for its details and times."
+        );
         int step = TickSeconds.FirstOrDefault(seconds => _seconds / seconds <= MaxTicks, TickSeconds[^1]);
         for (int second = 0; second <= _seconds; second += step)
         {

@@ -25,12 +25,15 @@ internal sealed record Branding(string Title, string SupportUrl)
         if (change.SupportUrl.Length > 0 && !IsLink(change.SupportUrl))
         {
             return Transition.Invalid(
-                fleet, $"The support link must be an https, http, tg or mailto URL of at most {FleetLimits.TextLength} characters.");
+                fleet,
+                $"The support link must be an https, http, tg or mailto URL of at most {FleetLimits.TextLength} characters."
+            );
         }
 
         var branding = new Branding(
             change.HasTitle ? change.Title : fleet.Branding.Title,
-            change.HasSupportUrl ? change.SupportUrl : fleet.Branding.SupportUrl);
+            change.HasSupportUrl ? change.SupportUrl : fleet.Branding.SupportUrl
+        );
         return Transition.Accepted(fleet with { Branding = branding });
     }
 

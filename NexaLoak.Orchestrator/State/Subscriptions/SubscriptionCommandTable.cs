@@ -7,5 +7,6 @@ namespace NexaLoak.Orchestrator.Fleet.Subscriptions;
 internal static class SubscriptionCommandTable
 {
     /// <summary>One row for each kind of command.</summary>
-    public static CommandDefinition[] Rows => [FromVoter(Kind.SetBranding, (fleet, command, _) => Branding.Set(fleet, command.SetBranding))];
+    public static CommandDefinition[] Rows =>
+        [FromVoter(Kind.SetBranding, (fleet, command, _) => Branding.Set(fleet, command.SetBranding))];
 }

@@ -23,7 +23,7 @@ internal sealed record Usage(long PeriodUnixMs, ulong Up, ulong Down)
         get
         {
             List<UsageShare> shares = [];
-            for (ReadOnlySpan<byte> rest = _shares; !rest.IsEmpty;)
+            for (ReadOnlySpan<byte> rest = _shares; !rest.IsEmpty; )
             {
                 shares.Add(new UsageShare(Varints.Take(ref rest), Varints.Take(ref rest), Varints.Take(ref rest)));
             }

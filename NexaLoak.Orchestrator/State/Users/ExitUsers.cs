@@ -7,23 +7,27 @@ namespace NexaLoak.Orchestrator.Fleet.Users;
 internal static class ExitUsers
 {
     /// <summary>A user as an exit node knows it.</summary>
-    public static FleetUser Anonymize(FleetUser user) => user with
-    {
-        Name = user.Number.ToString(CultureInfo.InvariantCulture),
-        NeedsExactName = false,
-        Note = "",
-        AddedUnixMs = 0,
-        QuotaBytes = 0,
-        ResetDays = 0,
-        ResetDayOfMonth = 0,
-        UsedBytes = 0,
-        CountedFromUnixMs = 0,
-    };
+    public static FleetUser Anonymize(FleetUser user) =>
+        user with
+        {
+            Name = user.Number.ToString(CultureInfo.InvariantCulture),
+            NeedsExactName = false,
+            Note = "",
+            AddedUnixMs = 0,
+            QuotaBytes = 0,
+            ResetDays = 0,
+            ResetDayOfMonth = 0,
+            UsedBytes = 0,
+            CountedFromUnixMs = 0,
+        };
 
     /// <summary>What an exit node that has <paramref name="known"/> lacks, in parts that are created when they are enumerated.</summary>
     public static IEnumerable<UsersChange> Changes(FleetUsers known, FleetUsers users, int usersPerPart) =>
-        users.ChangesSince(known)
-            .Select(user => (Before: user.Before is null ? null : Anonymize(user.Before), After: user.After is null ? null : Anonymize(user.After)))
+        users
+            .ChangesSince(known)
+            .Select(user =>
+                (Before: user.Before is null ? null : Anonymize(user.Before), After: user.After is null ? null : Anonymize(user.After))
+            )
             .Where(user => user.Before != user.After)
             .Chunk(usersPerPart)
             .Select(part => new UsersChange

@@ -6,5 +6,6 @@ namespace NexaLoak.Orchestrator.Fleet;
 internal sealed partial record FleetData
 {
     /// <summary>The last import of each user, by a hash of the user's identity in the panel.</summary>
-    public PagedMap<ulong, ImportBaseline> ImportBaselines { get; init; } = new(digestOf: (key, baseline) => UserImports.Hash(baseline.ToRecord(key)));
+    public PagedMap<ulong, ImportBaseline> ImportBaselines { get; init; } =
+        new(digestOf: (key, baseline) => UserImports.Hash(baseline.ToRecord(key)));
 }

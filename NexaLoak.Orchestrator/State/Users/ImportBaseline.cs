@@ -12,5 +12,11 @@ internal readonly record struct ImportBaseline(ulong User, ImmutableArray<uint> 
     public static ImportBaseline From(ImportBaselineRecord record) => new(record.User, [.. record.Settings]);
 
     /// <summary>The record for a snapshot.</summary>
-    public ImportBaselineRecord ToRecord(ulong key) => new() { Key = key, User = User, Settings = { Settings } };
+    public ImportBaselineRecord ToRecord(ulong key) =>
+        new()
+        {
+            Key = key,
+            User = User,
+            Settings = { Settings },
+        };
 }

@@ -7,5 +7,9 @@ internal static class ImportCommandTable
 {
     /// <summary>One row for each kind of command.</summary>
     public static CommandDefinition[] Rows =>
-        [CommandDefinition.FromVoter(Command.KindOneofCase.ImportUsers, (fleet, command, origin) => UserImports.Import(fleet, command.ImportUsers, origin))];
+        [
+            CommandDefinition.FromVoter(Command.KindOneofCase.ImportUsers, (fleet, command, origin) =>
+                UserImports.Import(fleet, command.ImportUsers, origin)
+            ),
+        ];
 }

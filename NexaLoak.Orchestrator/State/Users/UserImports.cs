@@ -16,8 +16,7 @@ internal static class UserImports
     private const int MaxBaselines = 3 * UserCommands.MostUsers;
 
     /// <summary>A hash of all that an import may overwrite; 0 for no user.</summary>
-    public static ulong VersionOf(FleetUser? user) =>
-        user is null ? 0 : Hash((user with { UsedUpUntilUnixMs = 0 }).ToRecord());
+    public static ulong VersionOf(FleetUser? user) => user is null ? 0 : Hash((user with { UsedUpUntilUnixMs = 0 }).ToRecord());
 
     /// <summary>A hash that is the same on every replica.</summary>
     public static ulong Hash(IMessage record) => BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(record.ToByteArray()));
@@ -57,11 +56,13 @@ internal static class UserImports
         FleetData next = batch.ToState();
         return next.Users.Users.Count > UserCommands.MostUsers
             ? Transition.Refused(fleet, Outdated)
-            : Transition.Accepted(next with
-            {
-                ImportBaselines = Bounded(next.ImportBaselines.SetItems(baselines), next.Users),
-                Traffic = next.Traffic with { Users = next.Traffic.Users.SetItems(traffic) },
-            });
+            : Transition.Accepted(
+                next with
+                {
+                    ImportBaselines = Bounded(next.ImportBaselines.SetItems(baselines), next.Users),
+                    Traffic = next.Traffic with { Users = next.Traffic.Users.SetItems(traffic) },
+                }
+            );
     }
 
     /// <summary>The baselines for a snapshot.</summary>
@@ -81,6 +82,12 @@ internal static class UserImports
 
     // Forgets removed users first, and the oldest of them first.
     private static PagedMap<ulong, ImportBaseline> Bounded(PagedMap<ulong, ImportBaseline> all, FleetUsers users) =>
-        all.Count <= MaxBaselines ? all : all.RemoveRange(
-            all.OrderBy(entry => users.ByNumber.ContainsKey(entry.Value.User)).ThenBy(entry => entry.Value.User).Take(UserCommands.MostUsers).Select(entry => entry.Key));
+        all.Count <= MaxBaselines
+            ? all
+            : all.RemoveRange(
+                all.OrderBy(entry => users.ByNumber.ContainsKey(entry.Value.User))
+                    .ThenBy(entry => entry.Value.User)
+                    .Take(UserCommands.MostUsers)
+                    .Select(entry => entry.Key)
+            );
 }

@@ -21,7 +21,8 @@ internal static class UserNames
     }
 
     /// <summary>Drops the invisible marks that come with pasted text. Joiners stay, because they are part of Persian spelling.</summary>
-    public static string Clean(string name) => name.Any(IsPastedMark) ? string.Concat(name.Where(sign => !IsPastedMark(sign))).Trim() : name;
+    public static string Clean(string name) =>
+        name.Any(IsPastedMark) ? string.Concat(name.Where(sign => !IsPastedMark(sign))).Trim() : name;
 
     private static bool IsPastedMark(char sign) =>
         (int)sign is 0x061C or 0x200B or 0x200E or 0x200F or (>= 0x202A and <= 0x202E) or (>= 0x2066 and <= 0x2069) or 0xFEFF;

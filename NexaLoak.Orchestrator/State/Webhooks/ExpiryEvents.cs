@@ -29,6 +29,12 @@ internal static class ExpiryEvents
         user is { IsOff: false, ExpiresUnixMs: > 0 } ? LeadTimes(hook).Count(lead => user.ExpiresUnixMs <= unixMs + lead) : 0;
 
     private static WebhookEvent EventOf(FleetUser user, long nowUnixMs) =>
-        new(user.IsExpired(nowUnixMs) ? WebhookEvent.Expired : WebhookEvent.DaysLeft, user.Number, user.Name, "", nowUnixMs,
-            (uint)(Math.Max(0, user.ExpiresUnixMs - nowUnixMs) / TimeSpan.MillisecondsPerDay));
+        new(
+            user.IsExpired(nowUnixMs) ? WebhookEvent.Expired : WebhookEvent.DaysLeft,
+            user.Number,
+            user.Name,
+            "",
+            nowUnixMs,
+            (uint)(Math.Max(0, user.ExpiresUnixMs - nowUnixMs) / TimeSpan.MillisecondsPerDay)
+        );
 }

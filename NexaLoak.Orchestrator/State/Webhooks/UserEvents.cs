@@ -10,7 +10,8 @@ internal static class UserEvents
     public static IEnumerable<WebhookEvent> Of(Webhook hook, FleetData before, FleetData after, Command command)
     {
         (long now, string author) = (command.TimeUnixMs, FleetRules.ToText(command.Author));
-        IEnumerable<(FleetUser? Before, FleetUser? After)> touched = after.Users.ChangesSince(before.Users)
+        IEnumerable<(FleetUser? Before, FleetUser? After)> touched = after
+            .Users.ChangesSince(before.Users)
             .Concat(Reported(command, after.Users).Select(user => ((FleetUser?)user, (FleetUser?)user)));
         foreach ((FleetUser? old, FleetUser? user) in touched.DistinctBy(pair => (pair.After ?? pair.Before)!.Number))
         {

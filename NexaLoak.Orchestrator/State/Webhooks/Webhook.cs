@@ -42,6 +42,11 @@ internal sealed record Webhook(WebhookSettings Settings)
         int excess = Math.Max(0, Queue.Count + added.Length - MaxQueued);
         return added.Length == 0
             ? this
-            : this with { Queue = Queue.AddRange(added).RemoveRange(0, excess), LastId = added[^1].Id, Dropped = Dropped + (ulong)excess };
+            : this with
+            {
+                Queue = Queue.AddRange(added).RemoveRange(0, excess),
+                LastId = added[^1].Id,
+                Dropped = Dropped + (ulong)excess,
+            };
     }
 }

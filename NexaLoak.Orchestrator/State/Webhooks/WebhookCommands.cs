@@ -54,29 +54,48 @@ internal static class WebhookCommands
 
         int delivered = report.Delivered == 0 ? 0 : hook.Queue.FindIndex(item => item.Id == report.Delivered) + 1;
         ImmutableList<WebhookEvent> queue = hook.Queue.RemoveRange(0, delivered);
-        uint failures = report.Error.Length == 0 ? 0 : delivered > 0 ? 1 : hook.Failures + 1;
+        uint failures =
+            report.Error.Length == 0 ? 0
+            : delivered > 0 ? 1
+            : hook.Failures + 1;
         if (report.IsRejected && failures >= Webhook.PersistentFailures && !queue.IsEmpty)
         {
             queue = queue.RemoveAt(0).Add(queue[0]);
         }
 
-        return Save(fleet, report.Name, hook with
-        {
-            Queue = queue, Failures = failures, Error = FleetRules.ToText(report.Error), FailedUnixMs = failures == 0 ? 0 : origin.TimeUnixMs,
-        });
+        return Save(
+            fleet,
+            report.Name,
+            hook with
+            {
+                Queue = queue,
+                Failures = failures,
+                Error = FleetRules.ToText(report.Error),
+                FailedUnixMs = failures == 0 ? 0 : origin.TimeUnixMs,
+            }
+        );
     }
 
     /// <summary>Queues the events that a command has caused, so that a change and its events commit together.</summary>
     public static Transition Observe(FleetData before, Transition done, Command command) =>
         before.Webhooks.IsEmpty || (ReferenceEquals(before.Users, done.Fleet.Users) && ReferenceEquals(before.Traffic, done.Fleet.Traffic))
             ? done
-            : done with { Fleet = ChangeAll(done.Fleet, hook => hook.Enqueue(UserEvents.Of(hook, before, done.Fleet, command))) };
+            : done with
+            {
+                Fleet = ChangeAll(done.Fleet, hook => hook.Enqueue(UserEvents.Of(hook, before, done.Fleet, command))),
+            };
 
     private static Webhook Advance(FleetData fleet, Webhook hook, long nowUnixMs) =>
-        hook.Enqueue(ExpiryEvents.Due(hook, fleet.Users, nowUnixMs)) with { CheckedUnixMs = nowUnixMs };
+        hook.Enqueue(ExpiryEvents.Due(hook, fleet.Users, nowUnixMs)) with
+        {
+            CheckedUnixMs = nowUnixMs,
+        };
 
     private static FleetData ChangeAll(FleetData fleet, Func<Webhook, Webhook> change) =>
-        fleet with { Webhooks = fleet.Webhooks.SetItems(fleet.Webhooks.Select(hook => KeyValuePair.Create(hook.Key, change(hook.Value)))) };
+        fleet with
+        {
+            Webhooks = fleet.Webhooks.SetItems(fleet.Webhooks.Select(hook => KeyValuePair.Create(hook.Key, change(hook.Value)))),
+        };
 
     private static Transition Save(FleetData fleet, string name, Webhook hook) =>
         Transition.Accepted(fleet with { Webhooks = fleet.Webhooks.SetItem(name, hook) });

@@ -16,7 +16,7 @@ internal sealed record WebhookEvent(string Action, ulong User, string UserName, 
     public const string DaysLeft = "reached_days_left";
 
     public static IReadOnlyList<string> Actions { get; } =
-        [Created, Updated, Deleted, Enabled, Disabled, Limited, Expired, UsageReset, Revoked, UsagePercent, DaysLeft];
+    [Created, Updated, Deleted, Enabled, Disabled, Limited, Expired, UsageReset, Revoked, UsagePercent, DaysLeft];
 
     /// <summary>Identifies the event in every attempt to deliver it.</summary>
     public ulong Id { get; init; }

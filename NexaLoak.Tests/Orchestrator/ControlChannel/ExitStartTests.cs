@@ -89,7 +89,14 @@ internal sealed class ExitStartTests : IDisposable
     public void Changes_to_many_saved_users_are_appended_and_read_back()
     {
         FleetUsers before = FleetUsers.None.Set(
-            Enumerable.Range(1, 21_000).Select(number => new FleetUser { Name = $"{number}", Number = (ulong)number, Id = $"id{number}" })
+            Enumerable
+                .Range(1, 21_000)
+                .Select(number => new FleetUser
+                {
+                    Name = $"{number}",
+                    Number = (ulong)number,
+                    Id = $"id{number}",
+                })
         );
         FleetUsers after = before.Remove("7").Set(before.ByNumber[8] with { IsOff = true });
         var saved = new SavedUsers(_directory.Path, _files);

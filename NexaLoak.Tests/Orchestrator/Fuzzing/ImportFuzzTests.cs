@@ -112,7 +112,10 @@ public sealed class ImportFuzzTests
         }
         catch (OperatorException error)
         {
-            Fuzzer.Require(error.Message.StartsWith("The file cannot", StringComparison.Ordinal), $"a readable file is imported: {error.Message}");
+            Fuzzer.Require(
+                error.Message.StartsWith("The file cannot", StringComparison.Ordinal),
+                $"a readable file is imported: {error.Message}"
+            );
             throw;
         }
 

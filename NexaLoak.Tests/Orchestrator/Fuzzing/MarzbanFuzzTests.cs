@@ -17,11 +17,13 @@ public sealed class MarzbanFuzzTests
 
     [Test]
     public void User_objects() => Fuzzer.Run(500, new JsonMutator([User], "on_hold", "disabled", "id").Next, input =>
-    {
-        JsonObject body = Fuzzer.Result(V2Input.ReadBodyAsync(new DefaultHttpContext { Request = { Body = new MemoryStream(input) } }.Request));
-        MarzbanInbound[] inbounds = [new("in", "trojan", "tcp", "tls", 443, ["premium"])];
-        long expiry = ChangeMapping.ForUser(MarzbanRequests.ToCreate(body, inbounds, 1), isOnHold: false, 1).Patch.ExpiresUnixMs;
-        Fuzzer.Require(body["expire"]?.ToString() != "2000000000" || expiry == 2_000_000_000_000, "the expiry is kept");
-        return true;
-    });
+        {
+            JsonObject body = Fuzzer.Result(
+                V2Input.ReadBodyAsync(new DefaultHttpContext { Request = { Body = new MemoryStream(input) } }.Request)
+            );
+            MarzbanInbound[] inbounds = [new("in", "trojan", "tcp", "tls", 443, ["premium"])];
+            long expiry = ChangeMapping.ForUser(MarzbanRequests.ToCreate(body, inbounds, 1), isOnHold: false, 1).Patch.ExpiresUnixMs;
+            Fuzzer.Require(body["expire"]?.ToString() != "2000000000" || expiry == 2_000_000_000_000, "the expiry is kept");
+            return true;
+        });
 }

@@ -32,7 +32,16 @@ public sealed class TunnelWatchTests
         fleet.Open();
         using var folder = new TempDirectory();
         using var launcher = new ChildLauncher();
-        using var entry = new ReverseRelaySupervisor(folder.Path, new FixedEngine(engine, isXray), launcher, fleet.ReporterOf(1), fleet.RaftOf(1), fleet.State, TimeProvider.System, NullLogger<ReverseRelaySupervisor>.Instance);
+        using var entry = new ReverseRelaySupervisor(
+            folder.Path,
+            new FixedEngine(engine, isXray),
+            launcher,
+            fleet.ReporterOf(1),
+            fleet.RaftOf(1),
+            fleet.State,
+            TimeProvider.System,
+            NullLogger<ReverseRelaySupervisor>.Instance
+        );
         await entry.StartAsync(CancellationToken.None);
         await Eventually.Holds(() => Directory.GetFiles(folder.Path, "*entry.pid").Length == 1, "the relay's engine runs");
 
@@ -43,7 +52,10 @@ public sealed class TunnelWatchTests
         await File.WriteAllTextAsync(config, RelayConfiguration.OfExit(routed, RelayKeys.Of(relay, isXray), isXray).ToJsonString());
         await using ChildProcess exit = await launcher.StartAsync("exit", engine.Run(config));
         using TcpClient toExit = await router.AcceptTcpClientAsync(timeout.Token);
-        Task routing = Task.WhenAll(toExit.GetStream().CopyToAsync(toEntry.GetStream(), timeout.Token), toEntry.GetStream().CopyToAsync(toExit.GetStream(), timeout.Token));
+        Task routing = Task.WhenAll(
+            toExit.GetStream().CopyToAsync(toEntry.GetStream(), timeout.Token),
+            toEntry.GetStream().CopyToAsync(toExit.GetStream(), timeout.Token)
+        );
         Task<Socket> greeting = GreetAsync(service, timeout.Token);
         using TcpClient user = await ConnectAsync(relay.Ports[0].Public, client => GetsReplyAsync(client, timeout.Token));
         using Socket served = await greeting;

@@ -34,7 +34,9 @@ public sealed class PagedMapTests
 
             map = editor.Commit();
             (PagedMap<int, int> old, SortedDictionary<int, int> oldModel) = versions[^random.Next(1, Math.Min(batch, 4) + 2)];
-            IEnumerable<(int, int, int)> changes = model.Keys.Union(oldModel.Keys).Order()
+            IEnumerable<(int, int, int)> changes = model
+                .Keys.Union(oldModel.Keys)
+                .Order()
                 .Select(key => (key, Before: oldModel.GetValueOrDefault(key), After: model.GetValueOrDefault(key)))
                 .Where(change => change.Before != change.After);
             Assert.That(map.SequenceEqual(model) && old.SequenceEqual(oldModel), $"entries after batch {batch}");
@@ -48,12 +50,16 @@ public sealed class PagedMapTests
     public void A_change_is_made_and_found_without_comparing_most_keys()
     {
         int comparisons = 0;
-        var order = Comparer<int>.Create((one, other) =>
-        {
-            comparisons++;
-            return one.CompareTo(other);
-        });
-        PagedMap<int, int> map = new PagedMap<int, int>(order).AddRange(Enumerable.Range(0, 100_000).Select(i => KeyValuePair.Create(2 * i, 1)));
+        var order = Comparer<int>.Create(
+            (one, other) =>
+            {
+                comparisons++;
+                return one.CompareTo(other);
+            }
+        );
+        PagedMap<int, int> map = new PagedMap<int, int>(order).AddRange(
+            Enumerable.Range(0, 100_000).Select(i => KeyValuePair.Create(2 * i, 1))
+        );
         comparisons = 0;
 
         Assert.That(map.Add(777, 2).RemoveRange([90_000]).ChangesSince(map).ToList(), Is.EqualTo([(777, 0, 2), (90_000, 1, 0)]));

@@ -13,8 +13,25 @@ internal static class WebhookCommandGenerator
         from error in Gen.Elements("", "two\nlines")
         let settings = number == 0 ? null : new WebhookSettings { UsagePercents = { number }, DaysLeft = { number } }
         from command in Gen.Elements(
-            new Command { SetWebhook = new() { Name = name, Settings = settings, SealedSecret = ByteString.CopyFromUtf8("sealed") } },
+            new Command
+            {
+                SetWebhook = new()
+                {
+                    Name = name,
+                    Settings = settings,
+                    SealedSecret = ByteString.CopyFromUtf8("sealed"),
+                },
+            },
             new Command { QueueDueEvents = new() },
-            new Command { ReportDelivery = new() { Name = name, Delivered = (FleetBuilder.Time * 1_000ul) + number, Error = error } })
+            new Command
+            {
+                ReportDelivery = new()
+                {
+                    Name = name,
+                    Delivered = (FleetBuilder.Time * 1_000ul) + number,
+                    Error = error,
+                },
+            }
+        )
         select command;
 }

@@ -107,7 +107,10 @@ internal sealed class ExitSubscriptionsTests : IVoterSubscriptions
         await ServeOnceAsync(Anna, "id");
         _time.Advance(CachedSubscription.FreshFor);
         _slowVoter = new TaskCompletionSource<Subscription?>();
-        Task[] strangers = [.. Enumerable.Range(0, ExitSubscriptions.MaxWaiting).Select(number => _subscriptions.FindAsync(new($"x{number}"), default))];
+        Task[] strangers =
+        [
+            .. Enumerable.Range(0, ExitSubscriptions.MaxWaiting).Select(number => _subscriptions.FindAsync(new($"x{number}"), default)),
+        ];
 
         Assert.That(strangers.Count(call => call.Exception is not null), Is.EqualTo(ExitSubscriptions.MaxWaiting / 2));
         Assert.That(_subscriptions.FindAsync(new("id"), default).IsCompletedSuccessfully, Is.True);

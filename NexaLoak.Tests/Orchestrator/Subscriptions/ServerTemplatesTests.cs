@@ -21,7 +21,12 @@ internal sealed class ServerTemplatesTests
         using var fuzz = new FuzzFleet();
         using var voter = new FuzzVoter(fuzz);
         var templates = new ServerTemplates(voter.Configurator, FuzzFleet.Self.Domain, fuzz.Time);
-        var anna = new FleetUser { Name = "anna", Number = 1, Id = "a" };
+        var anna = new FleetUser
+        {
+            Name = "anna",
+            Number = 1,
+            Id = "a",
+        };
 
         Assert.That(Entries(anna with { Groups = "staff" }, Config), Is.EqualTo(["a:1111", "a:2222"]));
         Assert.That(Entries(anna, Config), Is.EqualTo(["a:1111"]));

@@ -27,8 +27,7 @@ internal sealed class SupportLinkTests
 
     [Test]
     public void Damaged_input_is_read_or_refused() =>
-        Fuzzer.Run(
-            1_000,
-            ByteMutator.Of("https://пример.рф:8443/a?b#c", "@acme", "a@example.com", "tg://resolve?domain=a"),
-            input => SupportLink.Parse(Encoding.UTF8.GetString(input)).Length > 0);
+        Fuzzer.Run(1_000, ByteMutator.Of("https://пример.рф:8443/a?b#c", "@acme", "a@example.com", "tg://resolve?domain=a"), input =>
+            SupportLink.Parse(Encoding.UTF8.GetString(input)).Length > 0
+        );
 }

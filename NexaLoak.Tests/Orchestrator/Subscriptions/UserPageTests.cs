@@ -11,15 +11,35 @@ internal sealed class UserPageTests
 {
     private const long Now = 1_900_000_000_000;
 
-    private static readonly FleetUser Anna = new() { Name = "anna", Number = 1, Id = "id", CountedFromUnixMs = Now };
-    private static readonly ClientServer Server = new() { Title = "n1", Protocol = "vless", Host = "192.0.2.1", Port = 443, Id = "id" };
+    private static readonly FleetUser Anna = new()
+    {
+        Name = "anna",
+        Number = 1,
+        Id = "id",
+        CountedFromUnixMs = Now,
+    };
+    private static readonly ClientServer Server = new()
+    {
+        Title = "n1",
+        Protocol = "vless",
+        Host = "192.0.2.1",
+        Port = 443,
+        Id = "id",
+    };
     private static readonly PageContent Page = new("A&B", "https://t.me/acme", "https://x.test/t", [], [Server], Anna, 0, Now);
 
     private static IEnumerable<TestCaseData> Inactive =>
         [
             new TestCaseData(Anna with { IsOff = true }, "is disabled").SetArgDisplayNames("disabled"),
             new TestCaseData(Anna with { ExpiresUnixMs = Now }, "renew.*Expired on.*2030-03-17").SetArgDisplayNames("expired"),
-            new TestCaseData(Anna with { UsedUpUntilUnixMs = Now + 1, ResetDayOfMonth = 1 }, "used up.*resets on.*2030-04-01").SetArgDisplayNames("over quota"),
+            new TestCaseData(
+                Anna with
+                {
+                    UsedUpUntilUnixMs = Now + 1,
+                    ResetDayOfMonth = 1,
+                },
+                "used up.*resets on.*2030-04-01"
+            ).SetArgDisplayNames("over quota"),
         ];
 
     [TestCase("/t", "fa-IR,fa;q=0.9,en;q=0.8", "fa", "rtl")]
@@ -36,7 +56,8 @@ internal sealed class UserPageTests
     public void An_inactive_user_sees_why_and_where_to_get_help_but_no_servers(FleetUser user, string reason) =>
         Assert.That(
             UserPage.Of(Page with { User = user }, "en"),
-            Does.Match(reason).And.Contain("href=\"https://t.me/acme\"").And.Not.Contain("Install").And.Not.Contain(Server.Host));
+            Does.Match(reason).And.Contain("href=\"https://t.me/acme\"").And.Not.Contain("Install").And.Not.Contain(Server.Host)
+        );
 
     [Test]
     public void A_user_on_hold_sees_the_duration_and_can_set_up_an_app() =>
@@ -46,7 +67,8 @@ internal sealed class UserPageTests
                 .And.Contain("\"happ://add/https://x.test/t\"")
                 .And.Contain("\"v2box://install-sub?url=https%3A%2F%2Fx.test%2Ft&amp;name=A%26B\"")
                 .And.Contain("vless://id@192.0.2.1:443")
-                .And.Not.Contain(Anna.Name));
+                .And.Not.Contain(Anna.Name)
+        );
 
     [TestCase("v2rayNG را امشب نصب کنید", "rtl")]
     [TestCase("New servers for ایران", "auto")]
@@ -57,7 +79,10 @@ internal sealed class UserPageTests
     public void Nothing_on_the_page_is_taken_for_markup()
     {
         const string Text = "\"x<b>";
-        string page = UserPage.Of(new PageContent(Text, Text, Text, [Text], [Server with { Title = Text, Host = Text }], Anna, 0, Now), Text);
+        string page = UserPage.Of(
+            new PageContent(Text, Text, Text, [Text], [Server with { Title = Text, Host = Text }], Anna, 0, Now),
+            Text
+        );
         Assert.That(page, Does.Contain("<svg").And.Not.Contain("<b>").And.Not.Contain("\"x"));
     }
 }

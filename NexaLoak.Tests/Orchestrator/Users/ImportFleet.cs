@@ -32,7 +32,10 @@ internal sealed class ImportFleet : IDisposable
         string file = Path.Combine(folder.Path, "upload");
         File.WriteAllBytes(file, content);
         using var updates = new FleetUpdates(Inner.Raft, Inner.State, Requests, Inner.Time);
-        return new UserImport(updates, Requests, Secrets, Inner.Time).RunAsync(file, options ?? new(), CancellationToken.None).GetAwaiter().GetResult();
+        return new UserImport(updates, Requests, Secrets, Inner.Time)
+            .RunAsync(file, options ?? new(), CancellationToken.None)
+            .GetAwaiter()
+            .GetResult();
     }
 
     public void Send(Command command) => Requests.SendAsync(command, CancellationToken.None).GetAwaiter().GetResult();

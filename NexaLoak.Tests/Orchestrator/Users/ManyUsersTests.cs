@@ -26,15 +26,42 @@ public sealed class ManyUsersTests
 
     [Test]
     public void A_command_with_its_hash_and_its_changes_allocates_less_than_a_list_of_the_users(
-        [Values("edit", "remove", "devices", "traffic")] string kind)
+        [Values("edit", "remove", "devices", "traffic")] string kind
+    )
     {
-        var part = new TrafficPart { Hour = Hour, Users = { 9 }, UsersUp = { 1 }, UsersDown = { 1 } };
+        var part = new TrafficPart
+        {
+            Hour = Hour,
+            Users = { 9 },
+            UsersUp = { 1 },
+            UsersDown = { 1 },
+        };
         Command command = kind switch
         {
-            "edit" => new() { PatchUser = new() { Name = "user9", IsOff = true } },
+            "edit" => new()
+            {
+                PatchUser = new() { Name = "user9", IsOff = true },
+            },
             "remove" => new() { RemoveUsers = new() { Names = { "user9" } } },
-            "devices" => new() { ReportDevices = new() { Users = { new UserDevices { User = 9, Devices = { 1, 2 } } } } },
-            _ => new() { ReportTraffic = new() { Epoch = 2, Number = 1, Parts = { part } } },
+            "devices" => new()
+            {
+                ReportDevices = new()
+                {
+                    Users =
+                    {
+                        new UserDevices { User = 9, Devices = { 1, 2 } },
+                    },
+                },
+            },
+            _ => new()
+            {
+                ReportTraffic = new()
+                {
+                    Epoch = 2,
+                    Number = 1,
+                    Parts = { part },
+                },
+            },
         };
         int changes = kind is "edit" or "remove" ? 1 : 0;
         Assert.That(Run(), Is.EqualTo((true, changes, changes, kind == "remove" ? Online - 1 : Online)));
@@ -50,7 +77,8 @@ public sealed class ManyUsersTests
                 new FleetView(1, next).StateHash != new FleetView(1, Fleet).StateHash,
                 ExitUsers.Changes(Fleet.Users, next.Users, usersPerPart: 1).Count(),
                 next.Users.AccessChangesSince(Fleet.Users, Now, Now + 1).Count(),
-                next.Traffic.CountOnline(Now));
+                next.Traffic.CountOnline(Now)
+            );
         }
     }
 
@@ -89,7 +117,14 @@ public sealed class ManyUsersTests
     [Test]
     public void An_exit_node_keeps_its_users_until_the_last_part_has_arrived()
     {
-        FleetUsers known = FleetUsers.None.Set(new FleetUser { Name = "removed", Number = Count + 1, Id = "a" });
+        FleetUsers known = FleetUsers.None.Set(
+            new FleetUser
+            {
+                Name = "removed",
+                Number = Count + 1,
+                Id = "a",
+            }
+        );
         var received = new ReceivedUsers();
         foreach (UsersChange part in ExitUsers.Changes(FleetUsers.None, Fleet.Users, usersPerPart: 500))
         {
@@ -106,8 +141,11 @@ public sealed class ManyUsersTests
     public void A_node_that_resumes_saved_engine_counters_charges_only_what_is_new(int users)
     {
         var response = new QueryStatsResponse();
-        response.Stat.AddRange(Enumerable.Range(1, users)
-            .Select(user => new EngineCount { Name = $"user>>>nexaloak-user-{user}-0a1b2c3d>>>traffic>>>uplink", Value = 100 }));
+        response.Stat.AddRange(
+            Enumerable
+                .Range(1, users)
+                .Select(user => new EngineCount { Name = $"user>>>nexaloak-user-{user}-0a1b2c3d>>>traffic>>>uplink", Value = 100 })
+        );
         var first = new EngineCounters(ByteString.Empty);
         ByteString saved = first.Save(first.Compare(new(response.ToByteArray())));
         response.Stat[4].Value += 7;
@@ -121,9 +159,21 @@ public sealed class ManyUsersTests
         FleetData fleet = Apply(Apply(FleetData.Empty, FleetBuilder.Agree()), FleetBuilder.Register(1));
         foreach (int[] some in Enumerable.Range(1, Count).Chunk(UserCommands.MostAtOnce))
         {
-            IEnumerable<UserRecord> users = some.Select(i => new UserRecord { Name = $"user{i}", Id = Guid.NewGuid().ToString(), Devices = 1 });
-            IEnumerable<UserDevices> devices = some.Where(i => i % 3 == 0).Select(i => new UserDevices { User = (ulong)i, Devices = { 1 } });
-            fleet = Apply(fleet, new Command { SaveUsers = new() { AreNew = true, Users = { users } } });
+            IEnumerable<UserRecord> users = some.Select(i => new UserRecord
+            {
+                Name = $"user{i}",
+                Id = Guid.NewGuid().ToString(),
+                Devices = 1,
+            });
+            IEnumerable<UserDevices> devices = some.Where(i => i % 3 == 0)
+                .Select(i => new UserDevices { User = (ulong)i, Devices = { 1 } });
+            fleet = Apply(
+                fleet,
+                new Command
+                {
+                    SaveUsers = new() { AreNew = true, Users = { users } },
+                }
+            );
             fleet = Apply(fleet, new Command { ReportDevices = new() { Users = { devices } } });
         }
 

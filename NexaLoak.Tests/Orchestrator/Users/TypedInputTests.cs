@@ -23,7 +23,9 @@ public sealed class TypedInputTests
         ["extension"] = ("30 days 1,5GB", text => TypedExtension.Read(text)),
         ["schedule"] = ("monthly:15", text => ResetSchedule.Read(text)),
         ["VMess link"] = ("vmess://eyJpZCI6InNlY3JldCJ9", text => Array.Find(PastedLink.Secrets(text), part => part == "secret")),
-        ["Shadowsocks link"] = ("ss://YWVzOnNlY3JldA@example.com:1#x", text => Array.Find(PastedLink.Secrets(text), part => part == "secret")),
+        ["Shadowsocks link"] = ("ss://YWVzOnNlY3JldA@example.com:1#x", text =>
+            Array.Find(PastedLink.Secrets(text), part => part == "secret")
+        ),
         ["cursor"] = (new ListPosition(7, "anna").ToCursor("usage"), text => ListPosition.FromCursor(text, "usage")),
         ["selection"] = (SelectionToken.Write(new UserSelection { Steps = { 1UL, 5UL } }), SelectionToken.Read),
     };
@@ -61,7 +63,8 @@ public sealed class TypedInputTests
     [TestCase("monthly:۳۱", 0u, 31u)]
     [TestCase("30", 30u, 0u)]
     [TestCase("2w", 14u, 0u)]
-    public void Schedules(string typed, uint days, uint day) => Assert.That(ResetSchedule.Read(typed), Is.EqualTo(new ResetSchedule(days, day)));
+    public void Schedules(string typed, uint days, uint day) =>
+        Assert.That(ResetSchedule.Read(typed), Is.EqualTo(new ResetSchedule(days, day)));
 
     [TestCase("anna", "Ａnna\u200E", true)]
     [TestCase("علي", "علی", true)]

@@ -52,7 +52,8 @@ public sealed class UserAdministrationTests
         Assert.That(string.Join(' ', left.Select(user => user!["name"])), Is.EqualTo("again late paid"));
         Assert.That((await ProgramRun.RunAsync("audit", "--config", _fleet.Files.Config)).Output, Has.One.Contains("action=delete"));
 
-        Task AddAsync(string name) => SendAsync("POST", "users", $$"""{ "name": "{{name}}", "expiresText": "2020/1/1", "note": "trial" }""");
+        Task AddAsync(string name) =>
+            SendAsync("POST", "users", $$"""{ "name": "{{name}}", "expiresText": "2020/1/1", "note": "trial" }""");
     }
 
     [Test]

@@ -21,7 +21,14 @@ public sealed class UserChangeTests
     public void An_extension_that_commits_twice_adds_once(long expires, long hold, long newExpires, long newHold)
     {
         var fleet = new CountingFleet();
-        fleet.Send(ForAnna(new() { Patch = new() { ExpiresUnixMs = expires, HoldMs = hold } }));
+        fleet.Send(
+            ForAnna(
+                new()
+                {
+                    Patch = new() { ExpiresUnixMs = expires, HoldMs = hold },
+                }
+            )
+        );
         fleet.Pass(hold == 0 ? 100UL : 0);
         Command extend = ForAnna(new() { AddMs = 30 * Day, AddBytes = 5 });
         (extend.Action, extend.RequestId) = ("extendUser", ByteString.CopyFrom(new byte[16]));
@@ -91,7 +98,15 @@ public sealed class UserChangeTests
 
     private static Command Add(string name)
     {
-        var user = new UserRecord { Name = name, Id = Guid.NewGuid().ToString(), ResetDayOfMonth = 5 };
-        return new Command { SaveUsers = new SaveUsers { AreNew = true, Users = { user } } };
+        var user = new UserRecord
+        {
+            Name = name,
+            Id = Guid.NewGuid().ToString(),
+            ResetDayOfMonth = 5,
+        };
+        return new Command
+        {
+            SaveUsers = new SaveUsers { AreNew = true, Users = { user } },
+        };
     }
 }

@@ -23,15 +23,28 @@ public sealed class UserImportTests
     {
         using var fleet = new ImportFleet();
         fleet.Import($"[{User("paid", 1)}, {User("both", 2)}, {User("gone", 3)}]");
-        fleet.Send(new Command { PatchUser = new() { Name = "paid", Note = "local" } });
-        fleet.Send(new Command { PatchUser = new() { Name = "both", QuotaBytes = 7 } });
+        fleet.Send(
+            new Command
+            {
+                PatchUser = new() { Name = "paid", Note = "local" },
+            }
+        );
+        fleet.Send(
+            new Command
+            {
+                PatchUser = new() { Name = "both", QuotaBytes = 7 },
+            }
+        );
         fleet.Send(new Command { RemoveUsers = new() { Names = { "gone" } } });
         string later = $"[{User("paid", 1, 200)}, {User("both", 2, 200)}, {User("gone", 3)}]";
 
         Assert.That((fleet.Import(later).Complete, fleet["paid"].QuotaBytes), Is.EqualTo((false, 100UL)));
         UserImportResponse update = fleet.Import(later, new(Update: true));
         Assert.That((fleet["paid"].QuotaBytes, fleet["paid"].Note, fleet["both"].QuotaBytes), Is.EqualTo((200UL, "local", 7UL)));
-        Assert.That(update.Users.Select(ImportReport.Describe), Has.One.Match("^both.*quota.*--overwrite").And.One.StartsWith("gone: removed"));
+        Assert.That(
+            update.Users.Select(ImportReport.Describe),
+            Has.One.Match("^both.*quota.*--overwrite").And.One.StartsWith("gone: removed")
+        );
         Assert.That(fleet.Users.Users.Keys, Has.None.EqualTo("gone"));
 
         Assert.That(fleet.Import(later, new(Overwrite: true)).Complete, Is.True);
@@ -49,7 +62,8 @@ public sealed class UserImportTests
         Assert.That(Passwords(Now), Is.EquivalentTo(["secret 1", Id(8)]));
         Assert.That(Passwords(fleet["dora"].LastIdUntilUnixMs), Is.EqualTo([Id(8)]));
 
-        IEnumerable<string> Passwords(long time) => fleet.Users.Served(time).Values.Where(one => one.User.Name == "dora").Select(one => one.CredentialFor("trojan"));
+        IEnumerable<string> Passwords(long time) =>
+            fleet.Users.Served(time).Values.Where(one => one.User.Name == "dora").Select(one => one.CredentialFor("trojan"));
     }
 
     [Test]
@@ -74,7 +88,8 @@ public sealed class UserImportTests
     [Test]
     public async Task An_export_gives_another_fleet_the_same_users()
     {
-        using ImportFleet first = new(), second = new();
+        using ImportFleet first = new(),
+            second = new();
         first.Import($"[{User("علی", 1)}, {User("dora", 2)}]");
         first.Send(Renew("dora"));
         first.Secrets.Texts["marzban"] = "key1";
@@ -82,7 +97,10 @@ public sealed class UserImportTests
         await UserExport.WriteJsonAsync(export, first.Inner.Fleet, first.Secrets, Now);
 
         Assert.That(second.Import(export.ToArray()).Complete, Is.True);
-        Assert.That(second.Users.Users.Values.Select(user => user with { Number = 0 }), Is.EqualTo(first.Users.Users.Values.Select(user => user with { Number = 0 })));
+        Assert.That(
+            second.Users.Users.Values.Select(user => user with { Number = 0 }),
+            Is.EqualTo(first.Users.Users.Values.Select(user => user with { Number = 0 }))
+        );
         Assert.That(second.Secrets.Read("marzban"), Is.EqualTo("key1"));
     }
 
@@ -90,10 +108,14 @@ public sealed class UserImportTests
     public void Remnawave_users_keep_their_terms_and_a_missing_page_is_reported()
     {
         using var fleet = new ImportFleet();
-        UserImportResponse result = fleet.Import(Encoding.Unicode.GetBytes($$"""
-            { "response": { "total": 2, "users": [{ "username": "dora", "vlessUuid": "{{Id(1)}}", "shortUuid": "abc", "ssPassword": "p",
-              "status": "DISABLED", "trafficLimitStrategy": "MONTH", "userTraffic": { "usedTrafficBytes": 9 } }] } }
-            """));
+        UserImportResponse result = fleet.Import(
+            Encoding.Unicode.GetBytes(
+                $$"""
+                { "response": { "total": 2, "users": [{ "username": "dora", "vlessUuid": "{{Id(1)}}", "shortUuid": "abc", "ssPassword": "p",
+                  "status": "DISABLED", "trafficLimitStrategy": "MONTH", "userTraffic": { "usedTrafficBytes": 9 } }] } }
+                """
+            )
+        );
 
         Assert.That(fleet.Users.Find("abc", Now) is { IsOff: true, ResetDayOfMonth: 1, ShadowsocksPassword: "p" }, Is.True);
         Assert.That((Quota.Used(fleet["dora"], fleet.Inner.Fleet.Traffic, Now).Down, result.Complete), Is.EqualTo((9UL, false)));
@@ -129,7 +151,17 @@ public sealed class UserImportTests
 
     private static string Id(int number) => new Guid(number, 0, 0, new byte[8]).ToString();
 
-    private static Command Renew(string name) => new() { RenewUser = new() { Name = name, NewId = Id(8), NewToken = Id(9), GraceDays = 1 } };
+    private static Command Renew(string name) =>
+        new()
+        {
+            RenewUser = new()
+            {
+                Name = name,
+                NewId = Id(8),
+                NewToken = Id(9),
+                GraceDays = 1,
+            },
+        };
 
     private static string Token(int panel, string text)
     {
@@ -137,9 +169,10 @@ public sealed class UserImportTests
         return $"{payload}.{Base64Url.EncodeToString(HMACSHA256.HashData(Encoding.UTF8.GetBytes($"key{panel}"), Encoding.UTF8.GetBytes(payload)))}";
     }
 
-    private static string User(string name, int number, int quota = 100, string expire = "null") => $$"""
-        { "id": 7, "username": "{{name}}", "data_limit": {{quota}}, "used_traffic": 5, "expire": {{expire}}, "created_at": {{number}},
-          "subscription_url": "/sub/{{Token(number, "v3,7,1800000000")}}", "group_ids": [1],
-          "proxy_settings": { "vless": { "id": "{{Id(number)}}" }, "trojan": { "password": "secret {{number}}" } } }
-        """;
+    private static string User(string name, int number, int quota = 100, string expire = "null") =>
+        $$"""
+            { "id": 7, "username": "{{name}}", "data_limit": {{quota}}, "used_traffic": 5, "expire": {{expire}}, "created_at": {{number}},
+              "subscription_url": "/sub/{{Token(number, "v3,7,1800000000")}}", "group_ids": [1],
+              "proxy_settings": { "vless": { "id": "{{Id(number)}}" }, "trojan": { "password": "secret {{number}}" } } }
+            """;
 }

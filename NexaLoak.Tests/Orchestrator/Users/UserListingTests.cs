@@ -19,8 +19,21 @@ public sealed class UserListingTests
     [OneTimeSetUp]
     public void AddUsers()
     {
-        var ben = new UserRecord { Name = "ben", Id = BenId, ExpiresUnixMs = Now + Day, Groups = "a,vip", Note = "دوست علي" };
-        var carl = new UserRecord { Name = "c:1", Id = Guid.NewGuid().ToString(), ExpiresUnixMs = Now - Day, TrojanPassword = "p@ss" };
+        var ben = new UserRecord
+        {
+            Name = "ben",
+            Id = BenId,
+            ExpiresUnixMs = Now + Day,
+            Groups = "a,vip",
+            Note = "دوست علي",
+        };
+        var carl = new UserRecord
+        {
+            Name = "c:1",
+            Id = Guid.NewGuid().ToString(),
+            ExpiresUnixMs = Now - Day,
+            TrojanPassword = "p@ss",
+        };
         _fleet.Send(new Command { SaveUsers = new SaveUsers { Users = { ben, carl } } });
         _fleet.Pass(3, Now - (2 * Day));
         _fleet.Pass(7, Now);

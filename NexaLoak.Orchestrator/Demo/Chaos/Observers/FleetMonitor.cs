@@ -100,7 +100,9 @@ internal sealed class FleetMonitor(ChaosFleet fleet, DemoUser user)
         // Not cancelled, because the fleet counts the bytes of every probe. It ends within 2 s.
         var phone = new PhoneApp(network, user) { PageBytes = ChaosHistory.PageBytes };
         bool isLoaded = await phone.LoadAsync(endpoint, CancellationToken.None);
-        fleet.History.Probes.Enqueue(new PageProbe(began, network.Name, server, $"{endpoint}", isLoaded) { HasHung = phone.HasMetHang, Seconds = fleet.Now - began });
+        fleet.History.Probes.Enqueue(
+            new PageProbe(began, network.Name, server, $"{endpoint}", isLoaded) { HasHung = phone.HasMetHang, Seconds = fleet.Now - began }
+        );
     }
 
     private async Task FindRelaysAsync(CancellationToken cancellationToken)

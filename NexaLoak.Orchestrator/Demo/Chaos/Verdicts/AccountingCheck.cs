@@ -24,10 +24,16 @@ internal static class AccountingCheck
         // A replacement starts before the old server is deleted, also at the limit.
         if (final.PeakServers > final.MaxServers + 1)
         {
-            violations.Add($"the provider billed {Plural.Of(final.PeakServers, "server")} at once, and the limit is {final.MaxServers} plus one");
+            violations.Add(
+                $"the provider billed {Plural.Of(final.PeakServers, "server")} at once, and the limit is {final.MaxServers} plus one"
+            );
         }
 
-        return new ChaosVerdict("bill-matches", $"{Plural.Of(final.BilledServers, "server")} at the end, {final.PeakServers} at most", violations);
+        return new ChaosVerdict(
+            "bill-matches",
+            $"{Plural.Of(final.BilledServers, "server")} at the end, {final.PeakServers} at most",
+            violations
+        );
     }
 
     /// <summary>The fleet counted every loaded page, except for the documented losses, and no more than was requested.</summary>

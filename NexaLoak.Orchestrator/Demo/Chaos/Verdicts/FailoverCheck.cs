@@ -51,9 +51,11 @@ internal static class FailoverCheck
             }
         }
 
-        string measured = Plural.Of(counted.Count, "wait") + FormattableString.Invariant(
-            $" over 2 s, {Timeline.Longest(counted).Seconds:0.0} s at most while a server in the profile served"
-        );
+        string measured =
+            Plural.Of(counted.Count, "wait")
+            + FormattableString.Invariant(
+                $" over 2 s, {Timeline.Longest(counted).Seconds:0.0} s at most while a server in the profile served"
+            );
         return new ChaosVerdict("failover-within-15s", measured, violations) { KnownLimits = known };
     }
 

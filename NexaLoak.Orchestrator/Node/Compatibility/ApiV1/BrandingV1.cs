@@ -9,7 +9,9 @@ internal static class BrandingV1
     public static V1Route[] Routes =>
         [
             new V1Route<EmptyRequest, BrandingResponse>(BrandingOperations.Get, "GET /branding", (branding, _) => Describe(branding)),
-            new V1Route<UpdateBrandingRequest, BrandingResponse>(BrandingOperations.Update, "POST /branding", (branding, _) => Describe(branding))
+            new V1Route<UpdateBrandingRequest, BrandingResponse>(BrandingOperations.Update, "POST /branding", (branding, _) =>
+                Describe(branding)
+            )
             {
                 DryRunText = (branding, _) => $"Users would see:\n{Describe(branding)}",
             },

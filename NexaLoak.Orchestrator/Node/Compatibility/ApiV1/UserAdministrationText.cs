@@ -31,7 +31,7 @@ internal static class UserAdministrationText
     public static string Usage(UserUsageResponse usage) =>
         $"{usage.Name}: {ByteSize.Describe(usage.TotalBytes)} in {usage.Days.Count} days, "
         + (usage.LastSeenAt is null ? "never seen" : $"last seen {UserText.Moment(usage.LastSeenAt)}")
-        + string.Concat(usage.Days.SkipWhile(day => day.Bytes == 0).Select(day => $"\n{day.Date}  {ByteSize.Describe(day.Bytes),10}"));
+        + string.Concat(usage.Days.SkipWhile(day => day.Bytes == 0).Select(day => $"\n{day.Date}  {ByteSize.Describe(day.Bytes), 10}"));
 
     /// <summary>A preview, or the result of a bulk change.</summary>
     public static string Bulk(BulkUsersResponse result)

@@ -54,12 +54,14 @@ internal static class UsersV1
             )
             {
                 // In v1 an absent list or body arrives as an empty one.
-                Query = V1Query.Of(UserOperations.Bulk.RequestType, query => query with
-                {
-                    Names = query.Names is [] ? null : query.Names,
-                    Groups = query.Groups is [] ? null : query.Groups,
-                    Selection = query.Selection?.Trim().NullIfEmpty(),
-                }),
+                Query = V1Query.Of(UserOperations.Bulk.RequestType, query =>
+                    query with
+                    {
+                        Names = query.Names is [] ? null : query.Names,
+                        Groups = query.Groups is [] ? null : query.Groups,
+                        Selection = query.Selection?.Trim().NullIfEmpty(),
+                    }
+                ),
                 BodyField = "selection",
                 DryRunText = (result, _) => $"{UserAdministrationText.Bulk(result)} {Unchanged}",
             },

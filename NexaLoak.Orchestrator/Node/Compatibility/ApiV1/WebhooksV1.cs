@@ -11,13 +11,15 @@ internal static class WebhooksV1
             new V1Route<PageRequest, Page<WebhookResponse>>(WebhookOperations.List, "GET /webhooks", (page, _) =>
                 page.Total == 0
                     ? "The fleet has no webhooks. Add one with 'nexaloak webhooks set NAME URL'."
-                    : string.Join('\n', page.Items.Select(Describe))),
+                    : string.Join('\n', page.Items.Select(Describe))
+            ),
             new V1Route<WebhookRequest, WebhookResponse>(WebhookOperations.Set, "POST /webhooks/{name}", (hook, _) => Describe(hook))
             {
                 BodyField = "secret",
             },
             new V1Route<NameRequest, RemovedResponse>(WebhookOperations.Delete, "DELETE /webhooks/{name}", (hook, _) =>
-                $"The webhook {hook.Name} was removed."),
+                $"The webhook {hook.Name} was removed."
+            ),
         ];
 
     private static string Describe(WebhookResponse hook) =>

@@ -25,15 +25,20 @@ internal static class MarzbanEndpoints
         routes.AddRead("/api/admin", context => MarzbanValues.Admin(context.Caller.Name));
         routes.AddRead("/api/system", MarzbanSystem.Statistics);
         routes.AddRead("/api/inbounds", context => MarzbanInbound.ByProtocol(Inbounds(context), inbound => inbound.ToSummary()));
-        routes.AddRead("/api/core/config", context =>
-            new JsonObject { ["inbounds"] = new JsonArray([.. Inbounds(context).Select(inbound => inbound.ToConfig())]) });
+        routes.AddRead("/api/core/config", context => new JsonObject
+        {
+            ["inbounds"] = new JsonArray([.. Inbounds(context).Select(inbound => inbound.ToConfig())]),
+        });
         routes.AddRead(UserPath, context => Describe(NameIn(context), context));
         routes.AddCurrent("GET /api/users", MarzbanUserList.WriteAsync);
         routes.AddCurrent("POST /api/user", CreateAsync);
         routes.AddCurrent($"PUT {UserPath}", UpdateAsync);
-        routes.AddCurrent($"POST {UserPath}/reset", context => ChangeAsync(UserOperations.ResetUsage, new NameRequest(NameIn(context)), context));
+        routes.AddCurrent($"POST {UserPath}/reset", context =>
+            ChangeAsync(UserOperations.ResetUsage, new NameRequest(NameIn(context)), context)
+        );
         routes.AddCurrent($"POST {UserPath}/revoke_sub", context =>
-            ChangeAsync(UserOperations.Renew, new RenewUserRequest(NameIn(context), GraceDays: 0), context));
+            ChangeAsync(UserOperations.Renew, new RenewUserRequest(NameIn(context), GraceDays: 0), context)
+        );
         routes.AddCurrent($"DELETE {UserPath}", async context =>
         {
             await UserOperations.Delete.RunAsync(new NameRequest(NameIn(context)), context);
@@ -46,11 +51,13 @@ internal static class MarzbanEndpoints
 
     // Bots compute a new expiry from what they read, and do not retry. So a request waits for a leader, and never sees an old state.
     private static void AddCurrent(this IEndpointRouteBuilder routes, string route, Func<RequestContext, Task> serve) =>
-        routes.Add(route, async context =>
-        {
-            await context.Get<FleetUpdates>().ReadAsync(context.Cancellation);
-            await serve(context);
-        }).WithMetadata(Users, new ErrorFormat(MarzbanErrors.Render));
+        routes
+            .Add(route, async context =>
+            {
+                await context.Get<FleetUpdates>().ReadAsync(context.Cancellation);
+                await serve(context);
+            })
+            .WithMetadata(Users, new ErrorFormat(MarzbanErrors.Render));
 
     private static IEndpointConventionBuilder Add(this IEndpointRouteBuilder routes, string route, Func<RequestContext, Task> serve)
     {
@@ -70,11 +77,17 @@ internal static class MarzbanEndpoints
     // The password is an API token, so a session works at every voter, and ends when the token is revoked.
     private static async Task LogInAsync(RequestContext context)
     {
-        string token = (await BodyFields.ReadAsync(context.Http.Request)).FirstOrDefault(field => field.Key == "password").Value.ToString().Trim();
-        context.Http.Request.Headers.Authorization = token.Length > 0
-            ? $"{TokenText.Scheme} {token}"
-            : throw MarzbanErrors.Invalid("password", "Field required");
-        var session = new JsonObject { ["access_token"] = TokenText.In(context.Http.Request) + TokenText.MarzbanSuffix, ["token_type"] = "bearer" };
+        string token = (await BodyFields.ReadAsync(context.Http.Request))
+            .FirstOrDefault(field => field.Key == "password")
+            .Value.ToString()
+            .Trim();
+        context.Http.Request.Headers.Authorization =
+            token.Length > 0 ? $"{TokenText.Scheme} {token}" : throw MarzbanErrors.Invalid("password", "Field required");
+        var session = new JsonObject
+        {
+            ["access_token"] = TokenText.In(context.Http.Request) + TokenText.MarzbanSuffix,
+            ["token_type"] = "bearer",
+        };
         await context.Get<Gate>().HandleAsync(context.Http, Users, _ => WriteAsync(context, session));
     }
 

@@ -9,12 +9,13 @@ internal static class MarzbanFields
     public static string? String(this JsonObject fields, string name) =>
         fields[name] is null or JsonValue ? fields[name]?.ToString() : throw MarzbanErrors.Invalid(name, "Input should be a valid string");
 
-    public static JsonObject Section(this JsonObject fields, string name) => fields[name] switch
-    {
-        JsonObject section => section,
-        null or JsonArray { Count: 0 } => [],
-        _ => throw MarzbanErrors.Invalid(name, "Input should be a valid dictionary"),
-    };
+    public static JsonObject Section(this JsonObject fields, string name) =>
+        fields[name] switch
+        {
+            JsonObject section => section,
+            null or JsonArray { Count: 0 } => [],
+            _ => throw MarzbanErrors.Invalid(name, "Input should be a valid dictionary"),
+        };
 
     public static long? Number(this JsonObject fields, string name, long max) =>
         fields[name] is not { } value ? null

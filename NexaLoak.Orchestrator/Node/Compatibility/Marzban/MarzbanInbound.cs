@@ -19,17 +19,32 @@ internal sealed record MarzbanInbound(string Tag, string Protocol, string Networ
             stream?.Text("network") ?? "tcp",
             stream?.Text("security") ?? "none",
             entry.Item["port"],
-            groups);
+            groups
+        );
 
     public static JsonObject ByProtocol(IEnumerable<MarzbanInbound> inbounds, Func<MarzbanInbound, JsonNode> write) =>
-        new(inbounds.GroupBy(inbound => inbound.Protocol, write).Select(all => KeyValuePair.Create(all.Key, (JsonNode?)new JsonArray([.. all]))));
+        new(
+            inbounds
+                .GroupBy(inbound => inbound.Protocol, write)
+                .Select(all => KeyValuePair.Create(all.Key, (JsonNode?)new JsonArray([.. all])))
+        );
 
     public JsonNode ToSummary() =>
-        new JsonObject { ["tag"] = Tag, ["protocol"] = Protocol, ["network"] = Network, ["tls"] = Security, ["port"] = Port?.DeepClone() ?? 0 };
+        new JsonObject
+        {
+            ["tag"] = Tag,
+            ["protocol"] = Protocol,
+            ["network"] = Network,
+            ["tls"] = Security,
+            ["port"] = Port?.DeepClone() ?? 0,
+        };
 
-    public JsonNode ToConfig() => new JsonObject
-    {
-        ["tag"] = Tag, ["protocol"] = Protocol, ["port"] = Port?.DeepClone(),
-        ["streamSettings"] = new JsonObject { ["network"] = Network, ["security"] = Security },
-    };
+    public JsonNode ToConfig() =>
+        new JsonObject
+        {
+            ["tag"] = Tag,
+            ["protocol"] = Protocol,
+            ["port"] = Port?.DeepClone(),
+            ["streamSettings"] = new JsonObject { ["network"] = Network, ["security"] = Security },
+        };
 }

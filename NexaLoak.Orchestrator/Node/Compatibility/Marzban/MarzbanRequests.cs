@@ -12,7 +12,17 @@ internal static class MarzbanRequests
         string name = body.String("username") ?? throw MarzbanErrors.Invalid("username", "Field required");
         return name.Trim() is "." or ".."
             ? throw MarzbanErrors.Invalid("username", "No URL could refer to this name. Use another one.")
-            : ToUpdate(body, new FleetUser { Name = name, Number = 0, Id = "" }, inbounds, nowUnixMs);
+            : ToUpdate(
+                body,
+                new FleetUser
+                {
+                    Name = name,
+                    Number = 0,
+                    Id = "",
+                },
+                inbounds,
+                nowUnixMs
+            );
     }
 
     public static UserRequest ToUpdate(JsonObject body, FleetUser user, IReadOnlyList<MarzbanInbound> inbounds, long nowUnixMs)
@@ -54,8 +64,10 @@ internal static class MarzbanRequests
         {
             > 0 when expire == MarzbanValues.Seconds(user.ExpiresUnixMs) => request,
             > 0 => request with { ExpiresAt = DateTimeOffset.FromUnixTimeSeconds(expire.Value) },
-            _ when status == "active" && held is not null && !user.IsOff =>
-                request with { ExpiresAt = Timestamp.Of(nowUnixMs).AddSeconds(hold!.Value) },
+            _ when status == "active" && held is not null && !user.IsOff => request with
+            {
+                ExpiresAt = Timestamp.Of(nowUnixMs).AddSeconds(hold!.Value),
+            },
             _ when status == "on_hold" || held is not null => request with { HoldSeconds = hold == held ? null : hold },
             0 when user.ExpiresUnixMs != 0 => request with { NullFields = [nameof(request.ExpiresAt)] },
             _ => request,
@@ -66,11 +78,19 @@ internal static class MarzbanRequests
     {
         string? uuid = Changed("vless");
         user = user with { Id = uuid ?? user.Id };
-        return request with { Uuid = uuid, VmessId = Changed("vmess"), TrojanPassword = Changed("trojan"), ShadowsocksPassword = Changed("shadowsocks") };
+        return request with
+        {
+            Uuid = uuid,
+            VmessId = Changed("vmess"),
+            TrojanPassword = Changed("trojan"),
+            ShadowsocksPassword = Changed("shadowsocks"),
+        };
 
         string? Changed(string protocol) =>
             proxies.Section(protocol).String(MarzbanValues.CredentialField(protocol)) is { Length: > 0 } given
-            && given != MarzbanValues.Credential(user, protocol) ? given : null;
+            && given != MarzbanValues.Credential(user, protocol)
+                ? given
+                : null;
     }
 
     // Naming an inbound that is reserved for a group adds the user to that group.
@@ -79,7 +99,10 @@ internal static class MarzbanRequests
         string[] missing =
         [
             .. from inbound in inbounds
-            where !inbound.Groups.Any(user.IsIn) && wanted[inbound.Protocol] is JsonArray tags && tags.Any(tag => tag?.ToString() == inbound.Tag)
+            where
+                !inbound.Groups.Any(user.IsIn)
+                && wanted[inbound.Protocol] is JsonArray tags
+                && tags.Any(tag => tag?.ToString() == inbound.Tag)
             select inbound.Groups[0],
         ];
         return missing.Length == 0 ? null : [.. user.Groups.Split(',', StringSplitOptions.RemoveEmptyEntries), .. missing];

@@ -49,8 +49,12 @@ internal static class MarzbanSystem
         new([
             .. fleet.Nodes.Values.Select(node => new JsonObject
             {
-                ["id"] = node.RaftId, ["name"] = node.Name, ["address"] = node.Address,
-                ["port"] = node.ServicePort, ["api_port"] = 0, ["usage_coefficient"] = 1,
+                ["id"] = node.RaftId,
+                ["name"] = node.Name,
+                ["address"] = node.Address,
+                ["port"] = node.ServicePort,
+                ["api_port"] = 0,
+                ["usage_coefficient"] = 1,
                 ["xray_version"] = fleet.Engine.On(node.Name).Split(' ')[^1].NullIfEmpty(),
                 ["status"] = NodeConditions.Serves(fleet, node) ? "connected" : "error",
                 ["message"] = null,

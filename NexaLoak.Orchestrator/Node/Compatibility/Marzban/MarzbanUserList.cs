@@ -17,7 +17,9 @@ internal static class MarzbanUserList
     public static async Task WriteAsync(RequestContext context)
     {
         (FleetData fleet, long now, HttpContext http) = (context.Fleet, context.NowUnixMs, context.Http);
-        var query = new JsonObject(http.Request.Query.Select(field => KeyValuePair.Create(field.Key, (JsonNode?)field.Value[^1].NullIfEmpty())));
+        var query = new JsonObject(
+            http.Request.Query.Select(field => KeyValuePair.Create(field.Key, (JsonNode?)field.Value[^1].NullIfEmpty()))
+        );
         string? status = query.Choice("status", MarzbanValues.Statuses);
         (int offset, int limit) = ((int)(query.Number("offset", int.MaxValue) ?? 0), (int)(query.Number("limit", int.MaxValue) ?? 0));
         UserFilter filter = UserQueries.Filter(new ListUsersRequest(Search: query.String("search")), fleet, context);
@@ -27,7 +29,10 @@ internal static class MarzbanUserList
         FleetUser[] users = [.. named.Where(user => filter.Matches(user) && (status is null || MarzbanValues.Status(user, now) == status))];
 
         // Stable sorts, with the most significant key last.
-        IEnumerable<FleetUser> sorted = (query.String("sort") ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries).Distinct().Reverse()
+        IEnumerable<FleetUser> sorted = (query.String("sort") ?? "")
+            .Split(',', StringSplitOptions.RemoveEmptyEntries)
+            .Distinct()
+            .Reverse()
             .Aggregate(users.AsEnumerable(), (all, option) => Sort(all, option, fleet, now));
         var writer = new MarzbanUserWriter(http.RequestServices, fleet);
         http.Response.ContentType = "application/json";

@@ -33,7 +33,9 @@ internal sealed class MarzbanUserWriter
     {
         UserResponse shown = UserMapping.ToResponse(user, _fleet, nowUnixMs);
         (ClientServer[] servers, string? site) = user.Id.Length == 0 ? ([], null) : AccessOf(user, shown);
-        IEnumerable<string> links = servers.Select(server => ClientLinks.Of(server with { Id = MarzbanValues.Credential(user, server.Protocol) }));
+        IEnumerable<string> links = servers.Select(server =>
+            ClientLinks.Of(server with { Id = MarzbanValues.Credential(user, server.Protocol) })
+        );
         return new JsonObject
         {
             ["username"] = user.Name,
@@ -49,7 +51,9 @@ internal sealed class MarzbanUserWriter
             ["online_at"] = Format(shown.LastSeenAt),
             ["proxies"] = Proxies(user, servers),
             ["inbounds"] = MarzbanInbound.ByProtocol(Inbounds.Where(inbound => inbound.Groups.Any(user.IsIn)), inbound => inbound.Tag),
-            ["excluded_inbounds"] = MarzbanInbound.ByProtocol(Inbounds.Where(inbound => !inbound.Groups.Any(user.IsIn)), inbound => inbound.Tag),
+            ["excluded_inbounds"] = MarzbanInbound.ByProtocol(Inbounds.Where(inbound => !inbound.Groups.Any(user.IsIn)), inbound =>
+                inbound.Tag
+            ),
             ["links"] = new JsonArray([.. links.Where(link => link.Length > 0).Select(link => (JsonNode)link)]),
 
             // Bots split the URL at "/sub/".
@@ -96,7 +100,8 @@ internal sealed class MarzbanUserWriter
         access.Site = current.SubscriptionUrl is { } url ? url[..url.LastIndexOf('/')] : null;
         access.Servers =
         [
-            .. ClientServer.In(_config, user, _configurator.AddressIn(_fleet), self.Domain, self.Domain, _configurator.EngineOf(self.Name, _fleet))
+            .. ClientServer
+                .In(_config, user, _configurator.AddressIn(_fleet), self.Domain, self.Domain, _configurator.EngineOf(self.Name, _fleet))
                 .Select(server => server.HasFixedHost ? server : server with { Host = self.Domain }),
         ];
 

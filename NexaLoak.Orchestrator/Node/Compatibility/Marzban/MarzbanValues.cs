@@ -13,30 +13,47 @@ internal static class MarzbanValues
 
     public static long? Seconds(long ms) => ms == 0 ? null : Math.Max(1, ms / TimeSpan.MillisecondsPerSecond);
 
-    public static string Strategy(FleetUser user) => user.ResetDayOfMonth > 0 ? "month" : user.ResetDays switch
-    {
-        0 => "no_reset",
-        < 4 => "day",
-        < 19 => "week",
-        < 198 => "month",
-        _ => "year",
-    };
+    public static string Strategy(FleetUser user) =>
+        user.ResetDayOfMonth > 0
+            ? "month"
+            : user.ResetDays switch
+            {
+                0 => "no_reset",
+                < 4 => "day",
+                < 19 => "week",
+                < 198 => "month",
+                _ => "year",
+            };
 
-    public static uint ResetDays(string strategy) => strategy switch { "day" => 1, "week" => 7, "month" => 30, "year" => 365, _ => 0 };
+    public static uint ResetDays(string strategy) =>
+        strategy switch
+        {
+            "day" => 1,
+            "week" => 7,
+            "month" => 30,
+            "year" => 365,
+            _ => 0,
+        };
 
     public static string CredentialField(string protocol) => protocol is "vless" or "vmess" ? "id" : "password";
 
-    public static string Credential(FleetUser user, string protocol) => protocol switch
-    {
-        "vmess" when user.VmessId.Length > 0 => user.VmessId,
-        "trojan" when user.TrojanPassword.Length > 0 => user.TrojanPassword,
-        "shadowsocks" when user.ShadowsocksPassword.Length > 0 => user.ShadowsocksPassword,
-        _ => user.Id,
-    };
+    public static string Credential(FleetUser user, string protocol) =>
+        protocol switch
+        {
+            "vmess" when user.VmessId.Length > 0 => user.VmessId,
+            "trojan" when user.TrojanPassword.Length > 0 => user.TrojanPassword,
+            "shadowsocks" when user.ShadowsocksPassword.Length > 0 => user.ShadowsocksPassword,
+            _ => user.Id,
+        };
 
     /// <summary>Every caller sees all users, like a sudo admin.</summary>
-    public static JsonObject Admin(string name) => new()
-    {
-        ["username"] = name, ["is_sudo"] = true, ["telegram_id"] = null, ["discord_webhook"] = null, ["users_usage"] = null,
-    };
+    public static JsonObject Admin(string name) =>
+        new()
+        {
+            ["username"] = name,
+            ["is_sudo"] = true,
+            ["telegram_id"] = null,
+            ["discord_webhook"] = null,
+            ["users_usage"] = null,
+        };
 }

@@ -24,7 +24,13 @@ internal sealed class MarzbanWebhookFormat(IServiceProvider services, TimeProvid
         if (item.Action != WebhookEvent.Deleted)
         {
             FleetUser user = fleet.Users.ByNumber.GetValueOrDefault(item.User)
-                ?? new FleetUser { Name = item.UserName, Number = item.User, Id = "", IsOff = true };
+                ?? new FleetUser
+                {
+                    Name = item.UserName,
+                    Number = item.User,
+                    Id = "",
+                    IsOff = true,
+                };
             json["user"] = new MarzbanUserWriter(services, fleet).Write(user, now);
         }
 

@@ -81,38 +81,41 @@ internal static class ExportFile
 
     /// <summary>Reads what <see cref="Write"/> wrote.</summary>
     public static PanelUser Read(JsonElement row) => PanelUser.Read(row.Exact("name"), user =>
-    {
-        user.Credentials.Add("vless", row.Exact("uuid"));
-        user.Credentials.Add("vmess", row.Exact("vmessId"));
-        user.Credentials.Add("trojan", row.Exact("trojanPassword"));
-        user.Credentials.Add("shadowsocks", row.Exact("shadowsocksPassword"));
-        user.Record.MergeFrom(new UserRecord
         {
-            Token = row.Exact("token"),
-            PanelToken = row.Exact("panelToken"),
-            Note = row.Exact("note"),
-            IsOff = row.Flag("disabled") == true,
-            NeedsExactName = row.Flag("needsExactName") == true,
-            AddedUnixMs = row.Time("createdAt"),
-            ExpiresUnixMs = row.Time("expiresAt"),
-            HoldMs = row.Signed("onHoldMs"),
-            Devices = row.Amount("deviceLimit"),
-            QuotaBytes = row.Bytes("quotaBytes"),
-            UsedBytes = row.Bytes("usedBytes"),
-            CountedFromUnixMs = row.Time("usedSince"),
-            ResetDays = row.Amount("resetDays"),
-            ResetDayOfMonth = row.Amount("resetDayOfMonth"),
-            LastId = row.Exact("previousUuid"),
-            LastVmessId = row.Exact("previousVmessId"),
-            LastTrojanPassword = row.Exact("previousTrojanPassword"),
-            LastShadowsocksPassword = row.Exact("previousShadowsocksPassword"),
-            LastToken = row.Exact("previousToken"),
-            LastIdUntilUnixMs = row.Time("previousValidUntil"),
+            user.Credentials.Add("vless", row.Exact("uuid"));
+            user.Credentials.Add("vmess", row.Exact("vmessId"));
+            user.Credentials.Add("trojan", row.Exact("trojanPassword"));
+            user.Credentials.Add("shadowsocks", row.Exact("shadowsocksPassword"));
+            user.Record.MergeFrom(
+                new UserRecord
+                {
+                    Token = row.Exact("token"),
+                    PanelToken = row.Exact("panelToken"),
+                    Note = row.Exact("note"),
+                    IsOff = row.Flag("disabled") == true,
+                    NeedsExactName = row.Flag("needsExactName") == true,
+                    AddedUnixMs = row.Time("createdAt"),
+                    ExpiresUnixMs = row.Time("expiresAt"),
+                    HoldMs = row.Signed("onHoldMs"),
+                    Devices = row.Amount("deviceLimit"),
+                    QuotaBytes = row.Bytes("quotaBytes"),
+                    UsedBytes = row.Bytes("usedBytes"),
+                    CountedFromUnixMs = row.Time("usedSince"),
+                    ResetDays = row.Amount("resetDays"),
+                    ResetDayOfMonth = row.Amount("resetDayOfMonth"),
+                    LastId = row.Exact("previousUuid"),
+                    LastVmessId = row.Exact("previousVmessId"),
+                    LastTrojanPassword = row.Exact("previousTrojanPassword"),
+                    LastShadowsocksPassword = row.Exact("previousShadowsocksPassword"),
+                    LastToken = row.Exact("previousToken"),
+                    LastIdUntilUnixMs = row.Time("previousValidUntil"),
+                }
+            );
+            user.SetGroups(row.Exact("groups").Split(','));
+            (user.IsExported, user.SeenUnixMs) = (true, row.Time("lastSeenAt"));
+            user.Days = new History(
+                row.Time("newestDay") / TimeSpan.MillisecondsPerDay,
+                [.. row.List("dailyBytes").Take(UserTraffic.MostDays).Select(day => day.GetUInt64())]
+            ).ToRecord();
         });
-        user.SetGroups(row.Exact("groups").Split(','));
-        (user.IsExported, user.SeenUnixMs) = (true, row.Time("lastSeenAt"));
-        user.Days = new History(
-            row.Time("newestDay") / TimeSpan.MillisecondsPerDay,
-            [.. row.List("dailyBytes").Take(UserTraffic.MostDays).Select(day => day.GetUInt64())]).ToRecord();
-    });
 }

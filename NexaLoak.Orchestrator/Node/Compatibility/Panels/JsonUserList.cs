@@ -10,7 +10,14 @@ internal sealed class JsonUserList(string file)
     public const int MaxItemBytes = 1 << 20;
 
     private byte[] _buffer = new byte[4_096];
-    private JsonReaderState _state = new(new JsonReaderOptions { AllowMultipleValues = true, AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip });
+    private JsonReaderState _state = new(
+        new JsonReaderOptions
+        {
+            AllowMultipleValues = true,
+            AllowTrailingCommas = true,
+            CommentHandling = JsonCommentHandling.Skip,
+        }
+    );
     private int _start;
     private int _end;
     private long _otherBytes;
@@ -107,7 +114,8 @@ internal sealed class JsonUserList(string file)
 
     private void ReadOutside(ref Utf8JsonReader reader)
     {
-        _isInList = reader.TokenType == JsonTokenType.StartArray && (reader.CurrentDepth == 0 || _property is "users" or "clients" or "items");
+        _isInList =
+            reader.TokenType == JsonTokenType.StartArray && (reader.CurrentDepth == 0 || _property is "users" or "clients" or "items");
         HasList |= _isInList;
         if (reader.TokenType is JsonTokenType.String or JsonTokenType.Number)
         {

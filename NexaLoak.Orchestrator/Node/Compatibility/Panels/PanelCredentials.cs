@@ -39,8 +39,11 @@ internal sealed class PanelCredentials
     {
         _lost.ForEach(loss => user.Lose(true, loss));
         UserRecord record = user.Record;
-        string first = _kept.GetValueOrDefault("vless") ?? _kept.GetValueOrDefault("vmess") ?? _kept.GetValueOrDefault("trojan")
-            ?? _kept.GetValueOrDefault("shadowsocks") ?? throw new FormatException("there is no VLESS, VMess, Trojan or Shadowsocks credential");
+        string first = _kept.GetValueOrDefault("vless")
+            ?? _kept.GetValueOrDefault("vmess")
+            ?? _kept.GetValueOrDefault("trojan")
+            ?? _kept.GetValueOrDefault("shadowsocks")
+            ?? throw new FormatException("there is no VLESS, VMess, Trojan or Shadowsocks credential");
 
         // A user with only a password gets the same UUID in every import.
         record.Id = Guid.TryParse(first, out Guid id) ? id.ToString() : NameBasedUuid($"{record.Name}\n{first}");

@@ -33,13 +33,22 @@ internal sealed class PanelDatabase : IDisposable
         {
             Check(opened);
             raw.sqlite3_progress_handler(_connection, StepsPerCheck, _ => (steps -= StepsPerCheck) < 0 ? 1 : 0, null);
-            Check(raw.sqlite3_exec(_connection, """
-                PRAGMA hard_heap_limit = 134217728; PRAGMA trusted_schema = OFF; PRAGMA cell_size_check = ON; PRAGMA mmap_size = 0;
-                PRAGMA synchronous = OFF; PRAGMA cache_size = -8192; BEGIN
-                """));
+            Check(
+                raw.sqlite3_exec(
+                    _connection,
+                    """
+                    PRAGMA hard_heap_limit = 134217728; PRAGMA trusted_schema = OFF; PRAGMA cell_size_check = ON; PRAGMA mmap_size = 0;
+                    PRAGMA synchronous = OFF; PRAGMA cache_size = -8192; BEGIN
+                    """
+                )
+            );
 
             // Views and virtual tables would run the file's own code.
-            _tables = [.. Query("SELECT name FROM sqlite_master WHERE type = 'table' AND sql LIKE 'CREATE TABLE%'").Select(row => row.Text("name"))];
+            _tables =
+            [
+                .. Query("SELECT name FROM sqlite_master WHERE type = 'table' AND sql LIKE 'CREATE TABLE%'")
+                    .Select(row => row.Text("name")),
+            ];
         }
         catch
         {
@@ -108,7 +117,8 @@ internal sealed class PanelDatabase : IDisposable
             if (!NativeLibrary.TryLoad(OperatingSystem.IsMacOS() ? "libsqlite3.dylib" : "libsqlite3.so.0", out nint library))
             {
                 throw new OperatorException(
-                    "Reading a database needs SQLite, which this voter lacks. Run 'apt install libsqlite3-0' on it, and import again.");
+                    "Reading a database needs SQLite, which this voter lacks. Run 'apt install libsqlite3-0' on it, and import again."
+                );
             }
 
             NativeLibrary.SetDllImportResolver(typeof(SQLite3Provider_sqlite3).Assembly, (name, _, _) => name == "sqlite3" ? library : 0);

@@ -36,13 +36,14 @@ internal static partial class PanelFields
     public static string Keyword(this JsonElement record, string name) => record.Exact(name).Trim().ToLowerInvariant();
 
     /// <summary>A switch; <c>null</c> if it is missing.</summary>
-    public static bool? Flag(this JsonElement record, string name) => record.Keyword(name) switch
-    {
-        "" => null,
-        "true" or "1" => true,
-        "false" or "0" => false,
-        _ => throw record.Unreadable(name),
-    };
+    public static bool? Flag(this JsonElement record, string name) =>
+        record.Keyword(name) switch
+        {
+            "" => null,
+            "true" or "1" => true,
+            "false" or "0" => false,
+            _ => throw record.Unreadable(name),
+        };
 
     /// <summary>A number, also as text or with a fraction.</summary>
     public static long Signed(this JsonElement record, string name) => ParseNumber(record.Keyword(name)) ?? throw record.Unreadable(name);
@@ -67,8 +68,12 @@ internal static partial class PanelFields
             < MinMilliseconds and long seconds => seconds * TimeSpan.MillisecondsPerSecond,
             long milliseconds => Math.Min(milliseconds, DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()),
             _ when YearFirst().IsMatch(text)
-                && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time) =>
-                Math.Max(1, time.ToUnixTimeMilliseconds()),
+                    && DateTimeOffset.TryParse(
+                        text,
+                        CultureInfo.InvariantCulture,
+                        DateTimeStyles.AssumeUniversal,
+                        out DateTimeOffset time
+                    ) => Math.Max(1, time.ToUnixTimeMilliseconds()),
             _ => throw record.Unreadable(name),
         };
     }

@@ -41,7 +41,8 @@ internal sealed class PanelUser
         {
             read(user);
             user.Credentials.ApplyTo(user);
-            user.Error = !UserCommands.IsName(user.Record.Name) ? $"a name must be one line of 1 to {UserCommands.NameLength} characters"
+            user.Error =
+                !UserCommands.IsName(user.Record.Name) ? $"a name must be one line of 1 to {UserCommands.NameLength} characters"
                 : !UserCommands.IsValid(user.Record) ? "a credential, token, group or reset period is malformed or too long"
                 : null;
         }
@@ -65,7 +66,9 @@ internal sealed class PanelUser
     /// <summary>Sets the note, and appends details for which the fleet has no field.</summary>
     public void SetNote(string note, params (string Label, string Value)[] details)
     {
-        IEnumerable<string> parts = details.Where(detail => detail.Value is not ("" or "0")).Select(detail => $"{detail.Label}: {detail.Value}");
+        IEnumerable<string> parts = details
+            .Where(detail => detail.Value is not ("" or "0"))
+            .Select(detail => $"{detail.Label}: {detail.Value}");
         string text = string.Join("; ", parts.Prepend(note.Trim()).Where(part => part.Length > 0));
         Record.Note = FleetRules.ToText(text);
         Lose(Record.Note.Length < text.Length, "the end of the note, which is too long");

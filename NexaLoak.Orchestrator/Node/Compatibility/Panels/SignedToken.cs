@@ -27,8 +27,15 @@ internal sealed record SignedToken(string Name, string UserId, long Seconds, str
             {
                 [_] => ParseList(text[..^ShortSignatureLength], text[^ShortSignatureLength..], isHmac: false),
                 [var payload, var signature] => ParseList(payload, signature, isHmac: true),
-                [['e', 'y', 'J', ..] header, var body, var signature] when JsonElement.Parse(Decode(body)) is var claims && claims.Exact("access") == "subscription" =>
-                    new(claims.Exact("sub"), "", claims.Signed("iat"), $"{header}.{body}", signature, IsHmac: true),
+                [['e', 'y', 'J', ..] header, var body, var signature]
+                    when JsonElement.Parse(Decode(body)) is var claims && claims.Exact("access") == "subscription" => new(
+                    claims.Exact("sub"),
+                    "",
+                    claims.Signed("iat"),
+                    $"{header}.{body}",
+                    signature,
+                    IsHmac: true
+                ),
                 _ => null,
             };
         }
@@ -47,7 +54,10 @@ internal sealed record SignedToken(string Name, string UserId, long Seconds, str
     {
         if (IsHmac)
         {
-            return AreEqual(Base64Url.EncodeToString(HMACSHA256.HashData(Encoding.UTF8.GetBytes(key), Encoding.UTF8.GetBytes(Payload))), Signature);
+            return AreEqual(
+                Base64Url.EncodeToString(HMACSHA256.HashData(Encoding.UTF8.GetBytes(key), Encoding.UTF8.GetBytes(Payload))),
+                Signature
+            );
         }
 
         byte[] hash = SHA256.HashData(Encoding.UTF8.GetBytes(Payload + key));
@@ -58,12 +68,14 @@ internal sealed record SignedToken(string Name, string UserId, long Seconds, str
     private static SignedToken? ParseList(string payload, string signature, bool isHmac)
     {
         string[] parts = Decode(payload).Split(',');
-        return !long.TryParse(parts[^1], NumberStyles.None, CultureInfo.InvariantCulture, out long seconds) ? null : parts switch
-        {
-            [var name, _] => new(name, "", seconds, payload, signature, isHmac),
-            ["v2" or "v3", var id, _] => new("", id, seconds, payload, signature, isHmac),
-            _ => null,
-        };
+        return !long.TryParse(parts[^1], NumberStyles.None, CultureInfo.InvariantCulture, out long seconds)
+            ? null
+            : parts switch
+            {
+                [var name, _] => new(name, "", seconds, payload, signature, isHmac),
+                ["v2" or "v3", var id, _] => new("", id, seconds, payload, signature, isHmac),
+                _ => null,
+            };
     }
 
     private static string Decode(string text) => Base64Url.IsValid(text) ? Encoding.UTF8.GetString(Base64Url.DecodeFromChars(text)) : "";

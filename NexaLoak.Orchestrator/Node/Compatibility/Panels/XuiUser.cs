@@ -8,7 +8,17 @@ namespace NexaLoak.Orchestrator.Compatibility.Panels;
 internal static class XuiUser
 {
     /// <summary>The columns of an inbound that affect its clients.</summary>
-    public static readonly string[] InboundFields = ["protocol", "enable", "expiry_time", "total", "up", "down", "traffic_reset", "traffic_reset_day"];
+    public static readonly string[] InboundFields =
+    [
+        "protocol",
+        "enable",
+        "expiry_time",
+        "total",
+        "up",
+        "down",
+        "traffic_reset",
+        "traffic_reset_day",
+    ];
 
     /// <summary>Fills in a user.</summary>
     public static void Read(PanelUser user, (JsonElement Client, JsonElement Inbound)[] entries, JsonElement traffic, long nowUnixMs)
@@ -20,25 +30,39 @@ internal static class XuiUser
         {
             string protocol = inbound.Keyword("protocol") is { Length: > 0 } named ? named : "vless";
             user.Credentials.Add(protocol, other.Exact(protocol is "vless" or "vmess" ? "id" : "password"));
-            user.Lose(inbound.Exact("method").StartsWith("2022", StringComparison.Ordinal), "Shadowsocks 2022 links: the cipher is not supported");
+            user.Lose(
+                inbound.Exact("method").StartsWith("2022", StringComparison.Ordinal),
+                "Shadowsocks 2022 links: the cipher is not supported"
+            );
             user.Lose(other.Exact("subId") is { Length: > 0 } token && token != client.Exact("subId"), "a second subscription URL");
         }
 
         // A negative time is a duration from the first use. The counters have the date once that has come.
         UserRecord record = user.Record;
         long expires = client.Signed("expiryTime");
-        record.ExpiresUnixMs = expires >= 0 ? client.Time("expiryTime") : traffic.Signed("expiry_time") > 0 ? traffic.Time("expiry_time") : 0;
+        record.ExpiresUnixMs =
+            expires >= 0 ? client.Time("expiryTime")
+            : traffic.Signed("expiry_time") > 0 ? traffic.Time("expiry_time")
+            : 0;
         record.HoldMs = record.ExpiresUnixMs == 0 ? Math.Min(-expires, UserCommands.LongestHoldMs) : 0;
 
         // Despite its name, totalGB is in bytes.
         (record.QuotaBytes, record.UsedBytes) = (client.Bytes("totalGB"), traffic.Bytes("up") + traffic.Bytes("down"));
-        (record.AddedUnixMs, user.SeenUnixMs, record.Devices) = (client.Time("created_at"), traffic.Time("last_online"), client.Amount("limitIp"));
+        (record.AddedUnixMs, user.SeenUnixMs, record.Devices) = (
+            client.Time("created_at"),
+            traffic.Time("last_online"),
+            client.Amount("limitIp")
+        );
         user.SetNote(client.Exact("comment"), ("Telegram", client.Exact("tgId")));
         user.SetToken(client.Exact("subId").Trim());
 
         // The panel itself disables a client who has run out, and enables the client again at the next reset or renewal.
-        bool hasRunOut = (record.QuotaBytes > 0 && record.UsedBytes >= record.QuotaBytes) || (record.ExpiresUnixMs > 0 && record.ExpiresUnixMs <= nowUnixMs);
-        record.IsOff = open.Length == 0 || (entries.All(entry => entry.Client.Flag("enable") == false) && !(hasRunOut && traffic.Flag("enable") == false));
+        bool hasRunOut =
+            (record.QuotaBytes > 0 && record.UsedBytes >= record.QuotaBytes)
+            || (record.ExpiresUnixMs > 0 && record.ExpiresUnixMs <= nowUnixMs);
+        record.IsOff =
+            open.Length == 0
+            || (entries.All(entry => entry.Client.Flag("enable") == false) && !(hasRunOut && traffic.Flag("enable") == false));
         JsonElement[] inbounds = Array.ConvertAll(entries, entry => entry.Inbound);
         ReadReset(user, client, inbounds, nowUnixMs);
         ReadRenewal(user, client, nowUnixMs);
@@ -49,9 +73,11 @@ internal static class XuiUser
     {
         (string Period, uint Day)[] schedules =
         [
-            .. inbounds.Select(inbound => (Period: inbound.Keyword("traffic_reset"), Day: inbound.Amount("traffic_reset_day")))
+            .. inbounds
+                .Select(inbound => (Period: inbound.Keyword("traffic_reset"), Day: inbound.Amount("traffic_reset_day")))
                 .Prepend((Period: client.Keyword("trafficReset"), Day: client.Amount("trafficResetDay")))
-                .Where(schedule => schedule.Period is not ("" or "never")).Distinct(),
+                .Where(schedule => schedule.Period is not ("" or "never"))
+                .Distinct(),
         ];
         user.Lose(schedules.Length > 1, "a second reset schedule");
         switch (schedules.FirstOrDefault())

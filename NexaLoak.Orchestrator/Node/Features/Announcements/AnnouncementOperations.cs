@@ -81,8 +81,7 @@ internal static class AnnouncementOperations
     private static async Task<AnnouncementResponse> WithdrawAsync(WithdrawAnnouncementRequest request, RequestContext context)
     {
         FleetData fleet = await context.Get<FleetUpdates>().ReadAsync(context.Cancellation);
-        Announcement found =
-            fleet.Announcements.Newest.Find(one => one.Number == request.Number)
+        Announcement found = fleet.Announcements.Newest.Find(one => one.Number == request.Number)
             ?? throw OperatorException.NotFound($"There is no announcement {request.Number}. 'nexaloak announce' lists them.");
         await context.SendAsync(new Command { WithdrawAnnouncement = new WithdrawAnnouncement { Number = found.Number } });
         return ToResponse(found);

@@ -12,11 +12,22 @@ internal static class BrandingOperations
     private static readonly BrandingJson Json = new(ContractJson.CreateOptions());
 
     public static readonly ApiOperation<EmptyRequest, BrandingResponse> Get = new(
-        Json, "getBranding", "GET /branding", Scopes.Read, "Get the title and the support link that users see.",
-        (_, context) => ToResponse(context.Fleet.Branding));
+        Json,
+        "getBranding",
+        "GET /branding",
+        Scopes.Read,
+        "Get the title and the support link that users see.",
+        (_, context) => ToResponse(context.Fleet.Branding)
+    );
 
     public static readonly ApiOperation<UpdateBrandingRequest, BrandingResponse> Update = new(
-        Json, "updateBranding", "PATCH /branding", Scopes.Operate, "Set the title or the support link that users see.", UpdateAsync);
+        Json,
+        "updateBranding",
+        "PATCH /branding",
+        Scopes.Operate,
+        "Set the title or the support link that users see.",
+        UpdateAsync
+    );
 
     /// <summary>Adds the routes.</summary>
     public static void MapBranding(this IEndpointRouteBuilder routes) => routes.MapOperations(Get, Update);

@@ -32,7 +32,11 @@ internal sealed class ExitSubscriptions(IVoterSubscriptions voters, Subscription
 
         // Read before the call, so that a change during the call invalidates the entry.
         FleetData before = state.View.Fleet;
-        if (cache.Find(key) is { } entry && entry.Origin == origin && entry.IsFresh(before, query.Token, Now, time.GetElapsedTime(entry.StoredAt)))
+        if (
+            cache.Find(key) is { } entry
+            && entry.Origin == origin
+            && entry.IsFresh(before, query.Token, Now, time.GetElapsedTime(entry.StoredAt))
+        )
         {
             return entry.Answer;
         }
@@ -69,15 +73,19 @@ internal sealed class ExitSubscriptions(IVoterSubscriptions voters, Subscription
     }
 
     private static Subscription WithEarlyUpdate(Subscription cached) =>
-        cached with { Headers = new Dictionary<string, string>(cached.Headers) { ["profile-update-interval"] = "1" } };
+        cached with
+        {
+            Headers = new Dictionary<string, string>(cached.Headers) { ["profile-update-interval"] = "1" },
+        };
 
     private async Task<Subscription?> AskAsync(SubscriptionQuery query, int maxWaiting, TimeSpan timeout, CancellationToken cancellation)
     {
         try
         {
-            Subscription? answer = Interlocked.Increment(ref _waiting) <= maxWaiting
-                ? await voters.FindAsync(query, timeout, cancellation)
-                : throw new OperatorException("Too many requests are waiting for a voter.");
+            Subscription? answer =
+                Interlocked.Increment(ref _waiting) <= maxWaiting
+                    ? await voters.FindAsync(query, timeout, cancellation)
+                    : throw new OperatorException("Too many requests are waiting for a voter.");
             _hasLastCallFailed = false;
             return answer;
         }

@@ -9,6 +9,12 @@ internal static class OutlineProfile
     /// <summary>The key for the first Shadowsocks entry, or an error that the app shows.</summary>
     public static JsonObject Of(IEnumerable<ClientServer> servers) =>
         servers.FirstOrDefault(server => server.Protocol == "shadowsocks") is { } first
-            ? new JsonObject { ["server"] = first.Host, ["server_port"] = first.Port, ["password"] = first.Id, ["method"] = first.Cipher }
+            ? new JsonObject
+            {
+                ["server"] = first.Host,
+                ["server_port"] = first.Port,
+                ["password"] = first.Id,
+                ["method"] = first.Cipher,
+            }
             : new JsonObject { ["error"] = new JsonObject { ["message"] = "This account is inactive or has no Shadowsocks server." } };
 }

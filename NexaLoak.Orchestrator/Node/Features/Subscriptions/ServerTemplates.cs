@@ -25,11 +25,16 @@ internal sealed class ServerTemplates(VpnConfigurator configurator, string domai
     /// <summary>A user's entries for a server's own address.</summary>
     public ClientServer[] For(FleetData fleet, FleetNode node, FleetUser user)
     {
-        string config = fleet.VpnRollout is { IsActive: true, Document: { } next } && fleet.VpnRollout.RunsCandidate(node.Name) ? next.Text : fleet.Vpn.Text;
+        string config =
+            fleet.VpnRollout is { IsActive: true, Document: { } next } && fleet.VpnRollout.RunsCandidate(node.Name)
+                ? next.Text
+                : fleet.Vpn.Text;
         object[] inputs = [config, node, fleet.Secrets, fleet.Engine, fleet.VpnRollout];
-        if (!_templates.TryGetValue((node.Name, user.Groups), out Template? template)
+        if (
+            !_templates.TryGetValue((node.Name, user.Groups), out Template? template)
             || time.GetElapsedTime(template.CreatedAt) >= MaxAge
-            || !template.Inputs.SequenceEqual(inputs, ReferenceEqualityComparer.Instance))
+            || !template.Inputs.SequenceEqual(inputs, ReferenceEqualityComparer.Instance)
+        )
         {
             template = new Template(inputs, Derive(config, fleet, node, user), time.GetTimestamp());
             if (Interlocked.Add(ref _added, template.Entries.Length + 1) > MaxEntries)
@@ -51,7 +56,12 @@ internal sealed class ServerTemplates(VpnConfigurator configurator, string domai
         string title = $"{country} {node.Name}".Trim();
         IReadOnlyList<ClientServer> entries = ClientServer.In(
             configurator.Fill(OperatorDocument.Parse(config, "the VPN config"), node),
-            user, node.Address, domain, title, configurator.EngineOf(node.Name, fleet));
+            user,
+            node.Address,
+            domain,
+            title,
+            configurator.EngineOf(node.Name, fleet)
+        );
         return [.. entries.Select(entry => entry with { Id = "", Country = country })];
     }
 

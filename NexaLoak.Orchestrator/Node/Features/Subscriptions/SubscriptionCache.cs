@@ -53,6 +53,11 @@ internal sealed class SubscriptionCache(long maxBytes = 16 << 20)
         EntryOverheadBytes
         + (
             sizeof(char)
-            * (entry.Key.Length + entry.Origin.Length + entry.Answer.Body.Length + entry.Answer.Headers.Sum(one => one.Key.Length + one.Value.Length))
+            * (
+                entry.Key.Length
+                + entry.Origin.Length
+                + entry.Answer.Body.Length
+                + entry.Answer.Headers.Sum(one => one.Key.Length + one.Value.Length)
+            )
         );
 }

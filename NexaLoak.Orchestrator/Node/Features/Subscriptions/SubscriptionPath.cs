@@ -25,8 +25,10 @@ internal static class SubscriptionPath
             Add(readings, owner, $"{ServerAssignment.Form}/{country}");
         }
 
-        if (segments is [.., var token, var form]
-            && (form == ServerAssignment.Form || SubscriptionForms.For(new SubscriptionQuery(token) { Form = form }) is not null))
+        if (
+            segments is [.., var token, var form]
+            && (form == ServerAssignment.Form || SubscriptionForms.For(new SubscriptionQuery(token) { Form = form }) is not null)
+        )
         {
             Add(readings, token, form);
         }

@@ -36,7 +36,9 @@ internal sealed class EngineCounters
     public Reading Compare(ReadOnlySequence<byte> response)
     {
         ArraySegment<byte> bytes =
-            response.IsSingleSegment && MemoryMarshal.TryGetArray(response.First, out ArraySegment<byte> array) ? array : response.ToArray();
+            response.IsSingleSegment && MemoryMarshal.TryGetArray(response.First, out ArraySegment<byte> array)
+                ? array
+                : response.ToArray();
         var reading = new Reading([], [], bytes.Count <= MaxVerbatimBytes ? ByteString.CopyFrom(bytes.AsSpan()) : null);
         using var input = new CodedInputStream(bytes.Array, bytes.Offset, bytes.Count);
         while (input.ReadTag() is not 0 and var tag)
@@ -69,7 +71,8 @@ internal sealed class EngineCounters
 
     /// <summary>What another process needs to go on from a reading.</summary>
     public ByteString Save(Reading reading) =>
-        reading.Verbatim ?? new SavedCounters
+        reading.Verbatim
+        ?? new SavedCounters
         {
             Keys = { _values.Keys, reading.Changed.Select(count => count.Key) },
             Values = { _values.Values, reading.Changed.Select(count => count.Value) },
@@ -79,5 +82,9 @@ internal sealed class EngineCounters
     public void Advance(Reading reading) => reading.Changed.ForEach(count => _values[count.Key] = count.Value);
 
     /// <summary>The counters that have changed, the traffic that this means, and the response itself unless it is large.</summary>
-    internal sealed record Reading(List<(ulong Key, long Value)> Changed, List<(ulong User, ulong Up, ulong Down)> Passed, ByteString? Verbatim);
+    internal sealed record Reading(
+        List<(ulong Key, long Value)> Changed,
+        List<(ulong User, ulong Up, ulong Down)> Passed,
+        ByteString? Verbatim
+    );
 }

@@ -8,8 +8,7 @@ namespace NexaLoak.Orchestrator.Features.Vpn;
 internal sealed record EngineConfiguration(string WithoutUsers, Action<Stream> WriteTo)
 {
     /// <summary>The one in a file, which must not change while the result is in use.</summary>
-    public static EngineConfiguration In(string file) =>
-        new(UserLists.ReadFile(file), content =>
+    public static EngineConfiguration In(string file) => new(UserLists.ReadFile(file), content =>
         {
             using FileStream source = File.OpenRead(file);
             source.CopyTo(content);

@@ -97,7 +97,9 @@ internal sealed class VpnTemplateService(
         configurator.RequireSmallFiles(document);
         FleetData fleet = requests.Fleet;
         EngineKind kind = configurator.Engines.NextKind;
-        EngineConfiguration config = OperatorException.Validate(() => configurator.Prepare(document, configurator.Inside(fleet), fleet, kind));
+        EngineConfiguration config = OperatorException.Validate(() =>
+            configurator.Prepare(document, configurator.Inside(fleet), fleet, kind)
+        );
         JsonObject root = configurator.Fill(document, fleet);
 
         // The report refuses what the engine would accept only as long as there are no users, and explains it better.

@@ -7,7 +7,12 @@ namespace NexaLoak.Orchestrator.Features.Webhooks;
 
 /// <summary>Delivers queued events. An event leaves the replicated queue only after the receiver has accepted it.</summary>
 internal sealed class WebhookController(
-    IRaft raft, FleetState state, FleetProposer proposer, WebhookSender sender, TimeProvider time, ILogger<WebhookController> logger
+    IRaft raft,
+    FleetState state,
+    FleetProposer proposer,
+    WebhookSender sender,
+    TimeProvider time,
+    ILogger<WebhookController> logger
 ) : LeaderController(raft, time, logger)
 {
     private const long MaxBackoffMs = 5 * TimeSpan.MillisecondsPerMinute;
@@ -23,7 +28,11 @@ internal sealed class WebhookController(
     protected override async Task ReconcileAsync(ulong term, CancellationToken lost)
     {
         (FleetData fleet, long now) = (state.View.Fleet, proposer.NowUnixMs);
-        if (fleet.Webhooks.Values.Any(hook => Math.Abs(now - hook.CheckedUnixMs) > MaxUncheckedMs || ExpiryEvents.Due(hook, fleet.Users, now).Any()))
+        if (
+            fleet.Webhooks.Values.Any(hook =>
+                Math.Abs(now - hook.CheckedUnixMs) > MaxUncheckedMs || ExpiryEvents.Due(hook, fleet.Users, now).Any()
+            )
+        )
         {
             await proposer.ProposeAsync(new Command { QueueDueEvents = new QueueDueEvents() }, term, lost);
         }

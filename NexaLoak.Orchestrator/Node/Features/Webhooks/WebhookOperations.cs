@@ -15,14 +15,31 @@ internal static class WebhookOperations
     private static readonly string[] PrivateNetworks = ["10.0.0.0/8", "100.64.0.0/10", "172.16.0.0/12", "192.168.0.0/16", "fc00::/7"];
 
     public static readonly ApiOperation<PageRequest, Page<WebhookResponse>> List = new(
-        Json, "listWebhooks", "GET /webhooks", Scopes.Admin, "List webhooks with their queues and errors.",
-        (request, context) => context.Page(request, context.Fleet.Webhooks, hook => hook.Key, hook => ToResponse(hook.Key, hook.Value)));
+        Json,
+        "listWebhooks",
+        "GET /webhooks",
+        Scopes.Admin,
+        "List webhooks with their queues and errors.",
+        (request, context) => context.Page(request, context.Fleet.Webhooks, hook => hook.Key, hook => ToResponse(hook.Key, hook.Value))
+    );
 
     public static readonly ApiOperation<WebhookRequest, WebhookResponse> Set = new(
-        Json, "setWebhook", "PUT /webhooks/{name}", Scopes.Admin, "Add a webhook for user events, or replace its settings.", SetAsync);
+        Json,
+        "setWebhook",
+        "PUT /webhooks/{name}",
+        Scopes.Admin,
+        "Add a webhook for user events, or replace its settings.",
+        SetAsync
+    );
 
     public static readonly ApiOperation<NameRequest, RemovedResponse> Delete = new(
-        Json, "deleteWebhook", "DELETE /webhooks/{name}", Scopes.Admin, "Remove a webhook and its queue.", DeleteAsync)
+        Json,
+        "deleteWebhook",
+        "DELETE /webhooks/{name}",
+        Scopes.Admin,
+        "Remove a webhook and its queue.",
+        DeleteAsync
+    )
     {
         Recover = (request, _) => new RemovedResponse(request.Name),
     };
@@ -45,11 +62,24 @@ internal static class WebhookOperations
             DaysLeft = { (request.DaysLeft ?? []).DefaultIfEmpty(3u).Distinct() },
             Actions = { (request.Events ?? []).Distinct() },
         };
-        await context.Get<ISecretSealer>().SendSealedAsync(
-            Webhook.SecretName(request.Name),
-            secret,
-            (key, box) => new Command { SetWebhook = new() { Name = request.Name, Settings = settings, KeyNumber = key, SealedSecret = box } },
-            context.Cancellation);
+        await context
+            .Get<ISecretSealer>()
+            .SendSealedAsync(
+                Webhook.SecretName(request.Name),
+                secret,
+                (key, box) =>
+                    new Command
+                    {
+                        SetWebhook = new()
+                        {
+                            Name = request.Name,
+                            Settings = settings,
+                            KeyNumber = key,
+                            SealedSecret = box,
+                        },
+                    },
+                context.Cancellation
+            );
         return ToResponse(request.Name, context.Fleet.Webhooks.GetValueOrDefault(request.Name) ?? new Webhook(settings));
     }
 
@@ -66,13 +96,22 @@ internal static class WebhookOperations
             throw OperatorException.Invalid("Give a URL such as https://shop.example.com/hook, without a user name or a password.");
         }
 
-        bool isPrivate = IPAddress.TryParse(url.Host, out IPAddress? host) && PrivateNetworks.Any(net => IPNetwork.Parse(net).Contains(host));
+        bool isPrivate =
+            IPAddress.TryParse(url.Host, out IPAddress? host) && PrivateNetworks.Any(net => IPNetwork.Parse(net).Contains(host));
         return url.Scheme == Uri.UriSchemeHttps || url.IsLoopback || isPrivate
             ? url.AbsoluteUri
             : throw OperatorException.Invalid("Events contain users' links, so HTTP works only with a private IP address. Use https://.");
     }
 
     private static WebhookResponse ToResponse(string name, Webhook hook) =>
-        new(name, hook.Settings.Url, hook.Settings.UsagePercents, hook.Settings.DaysLeft, hook.Settings.Actions,
-            hook.Queue.Count, hook.Dropped, hook.Error.NullIfEmpty());
+        new(
+            name,
+            hook.Settings.Url,
+            hook.Settings.UsagePercents,
+            hook.Settings.DaysLeft,
+            hook.Settings.Actions,
+            hook.Queue.Count,
+            hook.Dropped,
+            hook.Error.NullIfEmpty()
+        );
 }

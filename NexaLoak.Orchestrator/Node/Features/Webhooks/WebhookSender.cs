@@ -14,7 +14,13 @@ internal sealed class WebhookSender(IFleetSecrets secrets, IWebhookFormat format
 
     // A redirect would take the secret to another host.
     private readonly HttpClient _http = new(
-        new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false, PooledConnectionLifetime = TimeSpan.FromMinutes(5) })
+        new SocketsHttpHandler
+        {
+            AllowAutoRedirect = false,
+            UseCookies = false,
+            PooledConnectionLifetime = TimeSpan.FromMinutes(5),
+        }
+    )
     {
         Timeout = TimeSpan.FromSeconds(15),
     };
@@ -41,7 +47,10 @@ internal sealed class WebhookSender(IFleetSecrets secrets, IWebhookFormat format
                 int status = await PostAsync(hook.Settings.Url, secret, item.Id, body, cancellationToken);
                 if (status is < 200 or > 299)
                 {
-                    (report.Error, report.IsRejected) = ($"The receiver answered HTTP {status}.", status is 400 or 404 or 409 or 422 or 500);
+                    (report.Error, report.IsRejected) = (
+                        $"The receiver answered HTTP {status}.",
+                        status is 400 or 404 or 409 or 422 or 500
+                    );
                     break;
                 }
 
@@ -82,7 +91,11 @@ internal sealed class WebhookSender(IFleetSecrets secrets, IWebhookFormat format
             request.Headers.Add("User-Agent", "nexaloak");
             request.Headers.Add("X-Webhook-Secret", secret);
             request.Headers.Add("X-Webhook-Id", id.ToString(CultureInfo.InvariantCulture));
-            using HttpResponseMessage response = await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
+            using HttpResponseMessage response = await _http.SendAsync(
+                request,
+                HttpCompletionOption.ResponseHeadersRead,
+                cancellationToken
+            );
             return (int)response.StatusCode;
         }
     }

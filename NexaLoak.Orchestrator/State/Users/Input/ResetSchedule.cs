@@ -22,10 +22,14 @@ internal readonly record struct ResetSchedule(uint Days, uint DayOfMonth)
             ["yearly" or "year"] => new(365, 0),
             ["monthly" or "month"] => new(0, 1),
             ["monthly", "last"] => new(0, LastDay),
-            ["monthly", var text] when uint.TryParse(text, CultureInfo.InvariantCulture, out uint day) && day is >= 1 and <= LastDay =>
-                new(0, day),
-            _ when TypedDuration.ReadDays(typed) is <= UserCommands.MostResetDays and { } days && double.IsInteger(days) =>
-                new((uint)days, 0),
+            ["monthly", var text] when uint.TryParse(text, CultureInfo.InvariantCulture, out uint day) && day is >= 1 and <= LastDay => new(
+                0,
+                day
+            ),
+            _ when TypedDuration.ReadDays(typed) is <= UserCommands.MostResetDays and { } days && double.IsInteger(days) => new(
+                (uint)days,
+                0
+            ),
             _ => null,
         };
 }

@@ -17,9 +17,7 @@ internal static class TypedExpiry
     private static readonly string[] NamedMonthFormats = ["d MMM yyyy", "d MMMM yyyy", "MMM d yyyy", "MMMM d yyyy"];
     private static readonly string[] TimeFormats =
     [
-        .. from time in (string[])["H:mm", "H:mm:ss.FFFFFFF"]
-        from zone in (string[])["K", "z"]
-        select $"yyyy-MM-dd {time}{zone}",
+        .. from time in (string[])["H:mm", "H:mm:ss.FFFFFFF"] from zone in (string[])["K", "z"] select $"yyyy-MM-dd {time}{zone}",
     ];
 
     /// <summary>Reads a duration from now, the last day, a time (in UTC unless it has an offset), or "never".</summary>

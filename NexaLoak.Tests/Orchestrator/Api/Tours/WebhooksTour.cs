@@ -9,7 +9,10 @@ internal sealed class WebhooksTour : ITour
 
     public IEnumerable<TourStep> Steps(EmbeddedFleet fleet) =>
         [
-            new(WebhookOperations.Set, $$"""{ {{Shop}}, "secret": "s", "daysLeft": [7] }""") { After = () => fleet.State.Secrets.KeyNumber > 0 },
+            new(WebhookOperations.Set, $$"""{ {{Shop}}, "secret": "s", "daysLeft": [7] }""")
+            {
+                After = () => fleet.State.Secrets.KeyNumber > 0,
+            },
             new(WebhookOperations.Set, $$"""{ {{Shop}}, "secret": "two\nlines" }""", Invalid),
             new(WebhookOperations.Set, $$"""{ {{Shop}}, "secret": "s", "usagePercents": [100] }""", Invalid),
             new(WebhookOperations.Set, $$"""{ {{Shop}}, "secret": "s", "events": ["expired"] }""", Invalid),

@@ -86,13 +86,19 @@ public sealed class MarzbanApiTests
     public async Task A_bot_chooses_credentials_and_inbounds_and_revokes_them()
     {
         string id = Guid.NewGuid().ToString();
-        JsonNode user = await CallAsync("POST user", $$"""
+        JsonNode user = await CallAsync(
+            "POST user",
+            $$"""
             { 'username': 'buyer', 'data_limit': 1.5e9, 'inbounds': { 'vless': ['unknown'], 'trojan': ['paid'] },
               'proxies': { 'vless': { 'id': '{{id}}' }, 'vmess': [], 'trojan': { 'password': 'chosen-password' } } }
-            """);
+            """
+        );
 
         Assert.That($"{user["links"]}", Does.Contain($"vless://{id}@").And.Contain("trojan://chosen-password@"));
-        Assert.That(_fleet.State.Access.Audit[^1].ToString(), Does.Contain("shop").And.Contain("quotaBytes=1500000000").And.Not.Contain(id));
+        Assert.That(
+            _fleet.State.Access.Audit[^1].ToString(),
+            Does.Contain("shop").And.Contain("quotaBytes=1500000000").And.Not.Contain(id)
+        );
         JsonNode revoked = await CallAsync("POST user/buyer/revoke_sub");
         Assert.That($"{revoked}", Does.Not.Contain(id).And.Not.Contain("chosen-password"));
         Assert.That($"{revoked["links"]}", Is.EqualTo($"{(await CallAsync("GET v2/users/buyer"))["links"]}"));
@@ -168,8 +174,13 @@ public sealed class MarzbanApiTests
     private Task<ApiReply> LogInAsync(string password) => SendAsync("POST admin/token", $"username=admin&password={password}", token: "");
 
     private Task<ApiReply> SendAsync(string route, string? body = null, string? token = null) =>
-        _fleet.Connect(token: token ?? _session)
-            .SendAsync(route.Split(' ')[0], $"api/{route.Split(' ')[1]}", body is null ? null : Encoding.UTF8.GetBytes(body.Replace('\'', '"')));
+        _fleet
+            .Connect(token: token ?? _session)
+            .SendAsync(
+                route.Split(' ')[0],
+                $"api/{route.Split(' ')[1]}",
+                body is null ? null : Encoding.UTF8.GetBytes(body.Replace('\'', '"'))
+            );
 
     private async Task<JsonNode> CallAsync(string route, string? body = null)
     {

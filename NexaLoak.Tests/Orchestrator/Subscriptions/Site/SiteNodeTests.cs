@@ -108,14 +108,23 @@ internal sealed class SiteNodeTests : VpnNodeTests
 
     private async Task AssertBrandedAsync(HttpClient app, string path)
     {
-        Assert.That((await ProgramRun.RunAsync("branding", "--config", Files.Config, "--title", "آزاد", "--support", "@acme")).ExitCode, Is.Zero);
-        using var request = new HttpRequestMessage(HttpMethod.Get, path) { Headers = { { "Accept", "text/html" }, { "Accept-Language", "fa" } } };
+        Assert.That(
+            (await ProgramRun.RunAsync("branding", "--config", Files.Config, "--title", "آزاد", "--support", "@acme")).ExitCode,
+            Is.Zero
+        );
+        using var request = new HttpRequestMessage(HttpMethod.Get, path)
+        {
+            Headers = { { "Accept", "text/html" }, { "Accept-Language", "fa" } },
+        };
         using HttpResponseMessage page = await app.SendAsync(request);
         Assert.That(await page.Content.ReadAsStringAsync(), Does.Contain("<html lang=\"fa\"").And.Contain(">آزاد</h1>"));
         using HttpResponseMessage profile = await app.GetAsync(path);
         Assert.That(profile.Headers.GetValues("support-url"), Is.EqualTo(["https://t.me/acme"]));
         Assert.That(profile.Headers.GetValues("profile-title"), Is.EqualTo([$"base64:{Convert.ToBase64String("آزاد"u8)}"]));
-        Assert.That((await ProgramRun.RunAsync("branding", "--config", Files.Config, "--support", "")).Output, Is.EqualTo(["Title:        آزاد", "Support link: not set"]));
+        Assert.That(
+            (await ProgramRun.RunAsync("branding", "--config", Files.Config, "--support", "")).Output,
+            Is.EqualTo(["Title:        آزاد", "Support link: not set"])
+        );
     }
 
     private static async Task<bool> ReachesAsync(string text)

@@ -47,7 +47,13 @@ internal sealed class SiteServerTests
         gate.Bind(new UnixDomainSocketEndPoint(files.Server.GateSocket));
         gate.Listen();
         Task<string> subscription = visitor.GetStringAsync("/token/links");
-        Assert.That(await AnswerAsync(gate, "200 OK"), Does.StartWith("PROXY TCP4 ").And.EndWith("|X-Forwarded-For: 192.0.2.7").And.Not.Contain("198.51.100.1").And.Contain("|GET /token/links HTTP/1.1"));
+        Assert.That(
+            await AnswerAsync(gate, "200 OK"),
+            Does.StartWith("PROXY TCP4 ")
+                .And.EndWith("|X-Forwarded-For: 192.0.2.7")
+                .And.Not.Contain("198.51.100.1")
+                .And.Contain("|GET /token/links HTTP/1.1")
+        );
         Assert.That(await subscription, Is.EqualTo("links"));
 
         Task<string> other = visitor.GetStringAsync("/about?x=1");

@@ -18,8 +18,17 @@ internal sealed class SavedUsers(string runtimeDirectory, AuxiliaryFiles files)
     private int _appended;
 
     /// <summary>What an earlier run has saved; <c>null</c> for nothing.</summary>
-    public FleetUsers? Read() => files.Read(_file, content => FleetUsers.None.Set(
-        UsersRecord.Parser.ParseFrom(content).Users.Reverse().DistinctBy(user => user.Name).Where(user => user.Id.Length > 0).Select(FleetUser.From)));
+    public FleetUsers? Read() =>
+        files.Read(_file, content =>
+            FleetUsers.None.Set(
+                UsersRecord
+                    .Parser.ParseFrom(content)
+                    .Users.Reverse()
+                    .DistinctBy(user => user.Name)
+                    .Where(user => user.Id.Length > 0)
+                    .Select(FleetUser.From)
+            )
+        );
 
     /// <summary>Updates the list. After a failure there is none, because an outdated one would lock newer users out.</summary>
     public void Write(FleetUsers users)
@@ -67,7 +76,10 @@ internal sealed class SavedUsers(string runtimeDirectory, AuxiliaryFiles files)
         }
 
         using FileStream content = PrivateFile.Open(_file, FileMode.Append);
-        WriteRows(content, users.Users.ChangesSince(_saved.Users).Select(user => user.After?.ToRecord() ?? new UserRecord { Name = user.Key }));
+        WriteRows(
+            content,
+            users.Users.ChangesSince(_saved.Users).Select(user => user.After?.ToRecord() ?? new UserRecord { Name = user.Key })
+        );
         return true;
     }
 }

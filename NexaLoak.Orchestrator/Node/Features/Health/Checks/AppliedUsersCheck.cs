@@ -34,9 +34,11 @@ internal sealed class AppliedUsersCheck
             : applied.Concat(users.ByNumber.Keys.Where(number => !applied.Contains(number)));
         HashSet<ulong> differing =
         [
-            .. suspects.Where(number => users.ByNumber.GetValueOrDefault(number) is { IsOff: false } user
-                ? !applied.Contains(number) && user is { ExpiresUnixMs: 0, UsedUpUntilUnixMs: 0 } && groups.Any(user.IsIn)
-                : applied.Contains(number)),
+            .. suspects.Where(number =>
+                users.ByNumber.GetValueOrDefault(number) is { IsOff: false } user
+                    ? !applied.Contains(number) && user is { ExpiresUnixMs: 0, UsedUpUntilUnixMs: 0 } && groups.Any(user.IsIn)
+                    : applied.Contains(number)
+            ),
         ];
         bool lags = differing.Overlaps(_differing);
         (_differing, _checked) = (differing, (users, applied));

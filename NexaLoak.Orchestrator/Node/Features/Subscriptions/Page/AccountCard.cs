@@ -21,9 +21,14 @@ internal static class AccountCard
             : user.HoldMs > 0 ? (text.OnHold, $"<p>{text.HoldAdvice}</p>")
             : (text.Active, "");
         string facts = string.Concat(Facts(page, text).Select(fact => $"<div><dt>{fact.Label}</dt><dd>{fact.Value}</dd></div>"));
-        string bar = user.QuotaBytes == 0 ? "" : $"""<progress aria-label="{text.Used}" value="{page.UsedBytes}" max="{user.QuotaBytes}"></progress>""";
-        string support = page.SupportUrl.Length == 0 ? ""
-            : $"""<a class="button" rel="noreferrer" href="{WebUtility.HtmlEncode(page.SupportUrl)}">{text.Support}</a>""";
+        string bar =
+            user.QuotaBytes == 0
+                ? ""
+                : $"""<progress aria-label="{text.Used}" value="{page.UsedBytes}" max="{user.QuotaBytes}"></progress>""";
+        string support =
+            page.SupportUrl.Length == 0
+                ? ""
+                : $"""<a class="button" rel="noreferrer" href="{WebUtility.HtmlEncode(page.SupportUrl)}">{text.Support}</a>""";
         string style = user.IsServed(now) ? "active" : "inactive";
         return $"""<section class="card {style}"><h2>{state}</h2>{advice}<dl>{facts}</dl>{bar}{support}</section>""";
     }
@@ -33,7 +38,10 @@ internal static class AccountCard
         (FleetUser user, long now) = (page.User, page.NowUnixMs);
         if (user.HoldMs == 0)
         {
-            yield return (user.IsExpired(now) ? text.ExpiredOn : text.ValidUntil, user.ExpiresUnixMs == 0 ? text.NoLimit : Time(user.ExpiresUnixMs));
+            yield return (
+                user.IsExpired(now) ? text.ExpiredOn : text.ValidUntil,
+                user.ExpiresUnixMs == 0 ? text.NoLimit : Time(user.ExpiresUnixMs)
+            );
         }
 
         double leftMs = user.HoldMs > 0 ? user.HoldMs : user.ExpiresUnixMs - now;

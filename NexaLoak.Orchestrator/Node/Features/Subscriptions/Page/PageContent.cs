@@ -13,5 +13,12 @@ namespace NexaLoak.Orchestrator.Features.Subscriptions.Page;
 /// <param name="UsedBytes">The usage in the current period.</param>
 /// <param name="NowUnixMs">The time.</param>
 internal sealed record PageContent(
-    string Title, string SupportUrl, string Url, IReadOnlyList<string> Announcements, IReadOnlyList<ClientServer> Servers,
-    FleetUser User, ulong UsedBytes, long NowUnixMs);
+    string Title,
+    string SupportUrl,
+    string Url,
+    IReadOnlyList<string> Announcements,
+    IReadOnlyList<ClientServer> Servers,
+    FleetUser User,
+    ulong UsedBytes,
+    long NowUnixMs
+);

@@ -63,7 +63,8 @@ internal static class UserPage
     private static string Copyable(string link, PageText text) =>
         $"""<code dir="ltr">{Encode(link)}</code><button class="button" type="button" hidden>{text.Copy}</button>""";
 
-    private static string Collapsed(string summary, string html) => $"""<details class="card"><summary>{summary}</summary>{html}</details>""";
+    private static string Collapsed(string summary, string html) =>
+        $"""<details class="card"><summary>{summary}</summary>{html}</details>""";
 
     private static string Encode(string text) => WebUtility.HtmlEncode(text);
 

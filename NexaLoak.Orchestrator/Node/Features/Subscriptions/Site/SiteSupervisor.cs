@@ -111,9 +111,7 @@ internal sealed partial class SiteSupervisor(
         try
         {
             await AdoptAsync();
-            SiteSettings? wanted = File.Exists(host.File)
-                ? SiteSettings.In(UserLists.ReadFile(host.File))
-                : null;
+            SiteSettings? wanted = File.Exists(host.File) ? SiteSettings.In(UserLists.ReadFile(host.File)) : null;
             if (wanted is null)
             {
                 await StopProcessAsync();

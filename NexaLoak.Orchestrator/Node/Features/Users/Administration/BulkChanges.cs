@@ -59,7 +59,10 @@ internal static class BulkChanges
     private static FleetUser[] Select(BulkUsersRequest request, FleetData fleet, RequestContext context)
     {
         // An unset variable in a script must not widen the selection.
-        Require(request.Group?.Trim() is not "" && request.Search?.Trim() is not "", "A filter is empty. Give it a value, or leave it out.");
+        Require(
+            request.Group?.Trim() is not "" && request.Search?.Trim() is not "",
+            "A filter is empty. Give it a value, or leave it out."
+        );
         var conditions = new ListUsersRequest(request.State, request.Group, request.Search)
         {
             Online = request.Online,
@@ -76,11 +79,10 @@ internal static class BulkChanges
 
         // A name that has been removed since the preview is no mistake.
         HashSet<ulong>? previewed = request.Selection is null ? null : [.. SelectionToken.Read(request.Selection).Numbers()];
-        IEnumerable<FleetUser> users =
-            request
-                .Names?.Select(name => previewed is null ? UserLookup.Get(fleet.Users, name) : UserLookup.Find(fleet.Users, name))
-                .OfType<FleetUser>()
-                .DistinctBy(user => user.Number)
+        IEnumerable<FleetUser> users = request
+            .Names?.Select(name => previewed is null ? UserLookup.Get(fleet.Users, name) : UserLookup.Find(fleet.Users, name))
+            .OfType<FleetUser>()
+            .DistinctBy(user => user.Number)
             ?? fleet.Users.Users.Values;
         return [.. users.Where(user => previewed?.Contains(user.Number) is not false && filter.Matches(user))];
     }

@@ -50,7 +50,12 @@ internal static class ChangeMapping
 
         long ms = DaysToMs(days, "days") ?? 0;
         Require(ms > 0 || bytes > 0, "There is nothing to add. Give 'days', 'bytes' or both.");
-        return new ChangeUsers { Patch = new PatchUser(), AddMs = ms, AddBytes = bytes ?? 0 };
+        return new ChangeUsers
+        {
+            Patch = new PatchUser(),
+            AddMs = ms,
+            AddBytes = bytes ?? 0,
+        };
     }
 
     private static void SetExpiry(ChangeUsers change, UserSettings settings, long nowUnixMs)

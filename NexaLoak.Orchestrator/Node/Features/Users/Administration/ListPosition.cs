@@ -28,5 +28,6 @@ internal readonly record struct ListPosition(ulong Value, string Name)
         Base64Url.EncodeToString(Encoding.UTF8.GetBytes(sort is null ? $"{ByName}:{Name}" : $"{sort}:{Value}:{Name}"));
 
     /// <summary>Negative if this place comes first in ascending order.</summary>
-    public int CompareTo(ListPosition other) => Value == other.Value ? string.CompareOrdinal(Name, other.Name) : Value.CompareTo(other.Value);
+    public int CompareTo(ListPosition other) =>
+        Value == other.Value ? string.CompareOrdinal(Name, other.Name) : Value.CompareTo(other.Value);
 }

@@ -44,8 +44,7 @@ internal sealed class UserFilter
 
         UserTraffic TrafficOf(FleetUser user) => fleet.Traffic.Users.GetValueOrDefault(user.Number, UserTraffic.None);
 
-        IEnumerable<FleetUser> FindOwners(string secret) =>
-            fleet.Users.OwnersOf(secret).Append(findSubscriber(secret)).OfType<FleetUser>();
+        IEnumerable<FleetUser> FindOwners(string secret) => fleet.Users.OwnersOf(secret).Append(findSubscriber(secret)).OfType<FleetUser>();
     }
 
     /// <summary>Whether there is no condition, so that every user matches.</summary>

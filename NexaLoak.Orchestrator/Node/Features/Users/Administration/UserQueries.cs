@@ -25,8 +25,7 @@ internal static class UserQueries
         long now = context.NowUnixMs;
         return new UserFilter(request, fleet, now, token => fleet.Users.Find(token, now) ?? FindSigned(token));
 
-        FleetUser? FindSigned(string token) =>
-            PanelTokens.Find(fleet.Users, token, context.Get<IFleetSecrets>().Read, now);
+        FleetUser? FindSigned(string token) => PanelTokens.Find(fleet.Users, token, context.Get<IFleetSecrets>().Read, now);
     }
 
     /// <summary>A user's traffic on each of the last days.</summary>

@@ -34,9 +34,13 @@ internal sealed record ImportMerge(UserRecord Record, uint[] Baseline, List<stri
             else
             {
                 merge.Baseline[i] = last;
-                merge.Pending.Add(string.Intern(ours[i] == last
-                    ? $"the changed {setting.Name}: use --update"
-                    : $"the file's {setting.Name}, in conflict with a local value: use --overwrite"));
+                merge.Pending.Add(
+                    string.Intern(
+                        ours[i] == last
+                            ? $"the changed {setting.Name}: use --update"
+                            : $"the file's {setting.Name}, in conflict with a local value: use --overwrite"
+                    )
+                );
             }
         }
 

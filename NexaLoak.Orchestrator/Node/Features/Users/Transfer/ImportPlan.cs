@@ -21,7 +21,10 @@ internal sealed class ImportPlan(FleetData fleet, UserImportRequest options, lon
     public Command? ToCommand() =>
         _entries.Count == 0 ? null
         : _isEnabled ? new Command { ImportUsers = new ImportUsers { Users = { _entries } } }
-        : new Command { SaveUsers = new SaveUsers { AreNew = true, Users = { _entries.Select(entry => entry.User) } } };
+        : new Command
+        {
+            SaveUsers = new SaveUsers { AreNew = true, Users = { _entries.Select(entry => entry.User) } },
+        };
 
     /// <summary>Plans one user.</summary>
     public ImportedUserResponse Plan(PanelUser user)
@@ -64,14 +67,29 @@ internal sealed class ImportPlan(FleetData fleet, UserImportRequest options, lon
     private static ImportedUserResponse Skip(PanelUser user, string reason) =>
         new(FleetRules.ToText(user.Record.Name, 2 * UserCommands.NameLength), "skipped", [], [reason], []);
 
-    private static ulong KeyOf(PanelUser user, UserRecord file) => ImportSetting.Hash($"{user.IsExported}\n{file.Name}\n{file.AddedUnixMs / TimeSpan.MillisecondsPerSecond}");
+    private static ulong KeyOf(PanelUser user, UserRecord file) =>
+        ImportSetting.Hash($"{user.IsExported}\n{file.Name}\n{file.AddedUnixMs / TimeSpan.MillisecondsPerSecond}");
 
-    private static string[] SecretsOf(UserRecord user) => Array.FindAll(
-        [user.Id, user.VmessId, user.TrojanPassword, user.ShadowsocksPassword, user.Token, user.LastId, user.LastToken, user.LastVmessId, user.LastTrojanPassword, user.LastShadowsocksPassword],
-        secret => secret.Length > 0);
+    private static string[] SecretsOf(UserRecord user) =>
+        Array.FindAll(
+            [
+                user.Id,
+                user.VmessId,
+                user.TrojanPassword,
+                user.ShadowsocksPassword,
+                user.Token,
+                user.LastId,
+                user.LastToken,
+                user.LastVmessId,
+                user.LastTrojanPassword,
+                user.LastShadowsocksPassword,
+            ],
+            secret => secret.Length > 0
+        );
 
     private static bool IsSamePerson(PanelUser user, FleetUser local) =>
-        (user.IsExported && user.Record.AddedUnixMs == local.AddedUnixMs) || SecretsOf(user.Record).Intersect(SecretsOf(local.ToRecord())).Any();
+        (user.IsExported && user.Record.AddedUnixMs == local.AddedUnixMs)
+        || SecretsOf(user.Record).Intersect(SecretsOf(local.ToRecord())).Any();
 
     // The same name and creation time identify a user. Without that time, a namesake in another panel must be told apart by the links.
     private ImportBaseline? FindBaseline(PanelUser user, UserRecord file)
@@ -82,7 +100,10 @@ internal sealed class ImportPlan(FleetData fleet, UserImportRequest options, lon
         }
 
         bool Matches(int setting) => ImportSetting.HashAll(file)[setting] == baseline.Settings.ElementAtOrDefault(setting);
-        return file.AddedUnixMs > 0 || Matches(ImportSetting.Credentials) || (file.PanelToken is [not FleetUser.Signed, ..] && Matches(ImportSetting.Subscription))
+        return
+            file.AddedUnixMs > 0
+            || Matches(ImportSetting.Credentials)
+            || (file.PanelToken is [not FleetUser.Signed, ..] && Matches(ImportSetting.Subscription))
             ? baseline
             : null;
     }
@@ -96,10 +117,24 @@ internal sealed class ImportPlan(FleetData fleet, UserImportRequest options, lon
         }
 
         user.Lose(
-            !_isEnabled && FleetUser.From(user.Record) is not ({ VmessId: "", TrojanPassword: "", ShadowsocksPassword: "", ResetDayOfMonth: 0, PanelKey: not [FleetUser.Signed, ..] }),
-            "further credentials, the reset day or the subscription URL: run 'nexaloak upgrade finish', then import with --overwrite");
+            !_isEnabled
+                && FleetUser.From(user.Record)
+                    is not (
+                        {
+                            VmessId: "",
+                            TrojanPassword: "",
+                            ShadowsocksPassword: "",
+                            ResetDayOfMonth: 0,
+                            PanelKey: not [FleetUser.Signed, ..]
+                        }
+                    ),
+            "further credentials, the reset day or the subscription URL: run 'nexaloak upgrade finish', then import with --overwrite"
+        );
         List<string> notes = [.. user.Notes];
-        if (file.PanelToken is [not FleetUser.Signed, ..] && (!_panelTokens.Add(file.PanelToken) || fleet.Users.OwnersOf(file.PanelToken).Any()))
+        if (
+            file.PanelToken is [not FleetUser.Signed, ..]
+            && (!_panelTokens.Add(file.PanelToken) || fleet.Users.OwnersOf(file.PanelToken).Any())
+        )
         {
             notes.Add("shares the old subscription URL with another user; it serves the first of them who is active");
         }
@@ -111,10 +146,21 @@ internal sealed class ImportPlan(FleetData fleet, UserImportRequest options, lon
 
         uint[] settings = ImportSetting.HashAll(file);
         _added++;
-        _entries.Add(new ImportedUser { User = file, SeenUnixMs = Math.Min(user.SeenUnixMs, nowUnixMs), Days = user.Days, Baseline = new() { Key = KeyOf(user, file), Settings = { settings } } });
-        bool needsKey = user.Record.PanelToken.StartsWith(FleetUser.Signed) && SignedSubscription.Parse(user.Record.PanelToken).KeyId.Length == 0;
-        IEnumerable<string> kept = ImportSetting.All
-            .Select((setting, i) => i == ImportSetting.Subscription && needsKey ? $"{setting.Name} (needs the signing key)" : setting.Name)
+        _entries.Add(
+            new ImportedUser
+            {
+                User = file,
+                SeenUnixMs = Math.Min(user.SeenUnixMs, nowUnixMs),
+                Days = user.Days,
+                Baseline = new() { Key = KeyOf(user, file), Settings = { settings } },
+            }
+        );
+        bool needsKey =
+            user.Record.PanelToken.StartsWith(FleetUser.Signed) && SignedSubscription.Parse(user.Record.PanelToken).KeyId.Length == 0;
+        IEnumerable<string> kept = ImportSetting
+            .All.Select(
+                (setting, i) => i == ImportSetting.Subscription && needsKey ? $"{setting.Name} (needs the signing key)" : setting.Name
+            )
             .Where((_, i) => i != ImportSetting.Credentials && settings[i] != 0);
         return new(file.Name, "added", [.. user.Credentials.Protocols, .. kept], user.Lost, notes);
     }
@@ -136,7 +182,14 @@ internal sealed class ImportPlan(FleetData fleet, UserImportRequest options, lon
                 return Skip(user, conflict);
             }
 
-            _entries.Add(new ImportedUser { User = merge.Record, Version = UserImports.VersionOf(local), Baseline = new() { Key = KeyOf(user, file), Settings = { merge.Baseline } } });
+            _entries.Add(
+                new ImportedUser
+                {
+                    User = merge.Record,
+                    Version = UserImports.VersionOf(local),
+                    Baseline = new() { Key = KeyOf(user, file), Settings = { merge.Baseline } },
+                }
+            );
         }
 
         _names.Add(local.Name);
@@ -147,8 +200,11 @@ internal sealed class ImportPlan(FleetData fleet, UserImportRequest options, lon
     private string? Claim(UserRecord user)
     {
         string[] secrets = SecretsOf(user);
-        IEnumerable<string?> owners = secrets.SelectMany(secret => fleet.Users.OwnersOf(secret).Select(other => other.Name).Append(_owners.GetValueOrDefault(secret)))
-            .Concat(fleet.Users.OwnersOf(user.PanelToken).Where(other => other.SubscriptionToken == user.PanelToken).Select(other => other.Name));
+        IEnumerable<string?> owners = secrets
+            .SelectMany(secret => fleet.Users.OwnersOf(secret).Select(other => other.Name).Append(_owners.GetValueOrDefault(secret)))
+            .Concat(
+                fleet.Users.OwnersOf(user.PanelToken).Where(other => other.SubscriptionToken == user.PanelToken).Select(other => other.Name)
+            );
         if (owners.FirstOrDefault(name => name is not null && name != user.Name) is { } owner)
         {
             return $"a credential or token belongs to {owner}";

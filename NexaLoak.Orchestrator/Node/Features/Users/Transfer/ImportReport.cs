@@ -56,12 +56,18 @@ internal sealed class ImportReport(bool listsAll)
             (LacksKey, "Old subscription URLs need the panel's signing key. Store it with 'nexaloak secrets set marzban --file FILE'."),
         ];
         return new(
-            file.Count, _added, _updated, [.. _users.Where(user => user.Result == "skipped").Select(user => user.Name)],
+            file.Count,
+            _added,
+            _updated,
+            [.. _users.Where(user => user.Result == "skipped").Select(user => user.Name)],
             Complete: !lacksPages && _users.All(user => user.Lost.Count == 0),
-            [.. warnings.Where(warning => warning.Applies).Select(warning => warning.Text)], _users);
+            [.. warnings.Where(warning => warning.Applies).Select(warning => warning.Text)],
+            _users
+        );
     }
 
-    private static string Part(string label, string separator, IReadOnlyList<string> items) => items.Count == 0 ? "" : $" {label}: {string.Join(separator, items)}.";
+    private static string Part(string label, string separator, IReadOnlyList<string> items) =>
+        items.Count == 0 ? "" : $" {label}: {string.Join(separator, items)}.";
 
     private IReadOnlyList<string> Shared(IReadOnlyList<string> list)
     {

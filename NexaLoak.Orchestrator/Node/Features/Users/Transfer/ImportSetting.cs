@@ -21,13 +21,33 @@ internal sealed record ImportSetting(string Name, Func<UserRecord, string> Value
     /// <summary>All settings. Stored baselines depend on their order and on their values' form.</summary>
     public static readonly ImportSetting[] All =
     [
-        new("credentials", user => string.Join('\n', user.Id, user.VmessId, user.TrojanPassword, user.ShadowsocksPassword), CopyCredentials),
+        new(
+            "credentials",
+            user => string.Join('\n', user.Id, user.VmessId, user.TrojanPassword, user.ShadowsocksPassword),
+            CopyCredentials
+        ),
         new("subscription URL", SubscriptionOf, (from, to) => to.PanelToken = from.PanelToken),
-        new("expiry", user => $"{user.ExpiresUnixMs} {user.HoldMs}", (from, to) => (to.ExpiresUnixMs, to.HoldMs) = (from.ExpiresUnixMs, from.HoldMs)),
+        new(
+            "expiry",
+            user => $"{user.ExpiresUnixMs} {user.HoldMs}",
+            (from, to) => (to.ExpiresUnixMs, to.HoldMs) = (from.ExpiresUnixMs, from.HoldMs)
+        ),
         new("disabled state", user => user.IsOff ? "off" : "", (from, to) => to.IsOff = from.IsOff),
         new("quota", user => $"{user.QuotaBytes}", (from, to) => to.QuotaBytes = from.QuotaBytes),
-        new("reset schedule", user => $"{user.ResetDays} {user.ResetDayOfMonth}", (from, to) => (to.ResetDays, to.ResetDayOfMonth) = (from.ResetDays, from.ResetDayOfMonth)),
-        new("usage", user => $"{user.UsedBytes}", (from, to) => (to.UsedBytes, to.CountedFromUnixMs) = (from.UsedBytes, from.CountedFromUnixMs > 0 ? from.CountedFromUnixMs : to.CountedFromUnixMs)),
+        new(
+            "reset schedule",
+            user => $"{user.ResetDays} {user.ResetDayOfMonth}",
+            (from, to) => (to.ResetDays, to.ResetDayOfMonth) = (from.ResetDays, from.ResetDayOfMonth)
+        ),
+        new(
+            "usage",
+            user => $"{user.UsedBytes}",
+            (from, to) =>
+                (to.UsedBytes, to.CountedFromUnixMs) = (
+                    from.UsedBytes,
+                    from.CountedFromUnixMs > 0 ? from.CountedFromUnixMs : to.CountedFromUnixMs
+                )
+        ),
         new("device limit", user => $"{user.Devices}", (from, to) => to.Devices = from.Devices),
         new("groups", user => user.Groups, (from, to) => to.Groups = from.Groups),
         new("note", user => user.Note, (from, to) => to.Note = from.Note),
@@ -44,7 +64,9 @@ internal sealed record ImportSetting(string Name, Func<UserRecord, string> Value
 
     // A panel signs a new sample for every response.
     private static string SubscriptionOf(UserRecord user) =>
-        user.PanelToken.StartsWith(FleetUser.Signed) ? (SignedSubscription.Parse(user.PanelToken) with { Sample = "" }).ToString() : user.PanelToken;
+        user.PanelToken.StartsWith(FleetUser.Signed)
+            ? (SignedSubscription.Parse(user.PanelToken) with { Sample = "" }).ToString()
+            : user.PanelToken;
 
     private static void CopyCredentials(UserRecord from, UserRecord to)
     {
@@ -61,6 +83,11 @@ internal sealed record ImportSetting(string Name, Func<UserRecord, string> Value
             to.Token = to.Id;
         }
 
-        (to.Id, to.VmessId, to.TrojanPassword, to.ShadowsocksPassword) = (from.Id, from.VmessId, from.TrojanPassword, from.ShadowsocksPassword);
+        (to.Id, to.VmessId, to.TrojanPassword, to.ShadowsocksPassword) = (
+            from.Id,
+            from.VmessId,
+            from.TrojanPassword,
+            from.ShadowsocksPassword
+        );
     }
 }

@@ -10,24 +10,45 @@ internal static class TransferOperations
     private static readonly UserTransferJson Json = new(ContractJson.CreateOptions());
 
     public static readonly ApiOperation<UserImportRequest, UserImportResponse> Import = new(
-        Json, "importUsers", "POST /user-imports", Scopes.Users, "Import users from Marzban, PasarGuard, 3x-ui, Remnawave or an export.",
-        (request, context) => context.Get<ImportUploads>().RunAsync(context.Http.Request.Body, request, context.Cancellation))
+        Json,
+        "importUsers",
+        "POST /user-imports",
+        Scopes.Users,
+        "Import users from Marzban, PasarGuard, 3x-ui, Remnawave or an export.",
+        (request, context) => context.Get<ImportUploads>().RunAsync(context.Http.Request.Body, request, context.Cancellation)
+    )
     {
         MaxUploadBytes = ImportUploads.MaxBytes,
         IsResumable = true,
     };
 
     public static readonly ApiOperation<EmptyRequest, IResult> ExportJson = new(
-        Json, "exportUsers", "GET /user-exports/json", Scopes.Admin, "Download all users and their credentials as a file for an import.",
-        (_, context) => Results.Stream(body => UserExport.WriteJsonAsync(body, context.Fleet, context.Get<IFleetSecrets>(), context.NowUnixMs), "application/octet-stream", "users.json"))
+        Json,
+        "exportUsers",
+        "GET /user-exports/json",
+        Scopes.Admin,
+        "Download all users and their credentials as a file for an import.",
+        (_, context) =>
+            Results.Stream(
+                body => UserExport.WriteJsonAsync(body, context.Fleet, context.Get<IFleetSecrets>(), context.NowUnixMs),
+                "application/octet-stream",
+                "users.json"
+            )
+    )
     {
         MediaType = "application/octet-stream",
         IsSecurityEvent = true,
     };
 
     public static readonly ApiOperation<EmptyRequest, IResult> ExportCsv = new(
-        Json, "exportUsersCsv", "GET /user-exports/csv", Scopes.Users, "Download all users as a table for spreadsheets.",
-        (_, context) => Results.Stream(body => UserExport.WriteCsvAsync(body, context.Fleet, context.NowUnixMs), "text/csv; charset=utf-8", "users.csv"))
+        Json,
+        "exportUsersCsv",
+        "GET /user-exports/csv",
+        Scopes.Users,
+        "Download all users as a table for spreadsheets.",
+        (_, context) =>
+            Results.Stream(body => UserExport.WriteCsvAsync(body, context.Fleet, context.NowUnixMs), "text/csv; charset=utf-8", "users.csv")
+    )
     {
         MediaType = "text/csv",
     };

@@ -14,16 +14,22 @@ namespace NexaLoak.Orchestrator.Features.Users.Transfer;
 internal static class UserExport
 {
     private const int BufferBytes = 32 << 10;
-    private const string CsvHeader = "name,state,uuid,createdAt,expiresAt,onHoldDays,quotaBytes,usedBytes,nextResetAt,deviceLimit,lastSeenAt,groups,note";
+    private const string CsvHeader =
+        "name,state,uuid,createdAt,expiresAt,onHoldDays,quotaBytes,usedBytes,nextResetAt,deviceLimit,lastSeenAt,groups,note";
 
     /// <summary>Writes the JSON that an import reads, with the keys for other panels' subscription URLs.</summary>
     public static async Task WriteJsonAsync(Stream target, FleetData fleet, IFleetSecrets secrets, long nowUnixMs)
     {
-        await using var json = new Utf8JsonWriter(target, new JsonWriterOptions { Indented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping });
+        await using var json = new Utf8JsonWriter(
+            target,
+            new JsonWriterOptions { Indented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping }
+        );
         json.WriteStartObject();
         json.WriteString("format", ExportFile.Format);
         json.WriteStartObject("signingKeys");
-        IEnumerable<string> keyIds = fleet.Users.Users.Values.Where(user => user.HasSignedTokens).Select(user => SignedSubscription.Parse(user.PanelToken).KeyId);
+        IEnumerable<string> keyIds = fleet
+            .Users.Users.Values.Where(user => user.HasSignedTokens)
+            .Select(user => SignedSubscription.Parse(user.PanelToken).KeyId);
         foreach (string name in keyIds.Distinct().Select(PanelTokens.SecretName))
         {
             json.WriteString(name, secrets.Read(name));
@@ -54,10 +60,19 @@ internal static class UserExport
             (ulong up, ulong down) = Quota.Used(user, fleet.Traffic, nowUnixMs);
             string[] cells =
             [
-                TextCell(user.Name), UserStates.Of(user, nowUnixMs), user.Id, Time(user.AddedUnixMs), Time(user.ExpiresUnixMs),
+                TextCell(user.Name),
+                UserStates.Of(user, nowUnixMs),
+                user.Id,
+                Time(user.AddedUnixMs),
+                Time(user.ExpiresUnixMs),
                 TimeSpan.FromMilliseconds(user.HoldMs).TotalDays.ToString("0.##", CultureInfo.InvariantCulture),
-                $"{user.QuotaBytes}", $"{up + down}", Time(Quota.NextReset(user, nowUnixMs)), $"{user.Devices}",
-                Time(fleet.Traffic.Users.GetValueOrDefault(user.Number)?.SeenUnixMs ?? 0), TextCell(user.Groups), TextCell(user.Note),
+                $"{user.QuotaBytes}",
+                $"{up + down}",
+                Time(Quota.NextReset(user, nowUnixMs)),
+                $"{user.Devices}",
+                Time(fleet.Traffic.Users.GetValueOrDefault(user.Number)?.SeenUnixMs ?? 0),
+                TextCell(user.Groups),
+                TextCell(user.Note),
             ];
             await csv.WriteLineAsync(string.Join(',', cells));
         }
@@ -66,14 +81,16 @@ internal static class UserExport
     /// <summary>A quoted cell. An apostrophe precedes what a spreadsheet would read as a formula, number, date or truth value.</summary>
     public static string TextCell(string text)
     {
-        bool isPlain = text.Length == 0
+        bool isPlain =
+            text.Length == 0
             || (char.IsLetter(text[0]) && !bool.TryParse(text, out _) && !DateTime.TryParse(text, CultureInfo.InvariantCulture, out _));
 
         // Where the list separator is a semicolon, a spreadsheet starts a new cell there despite the quotes.
-        IEnumerable<string> parts = text.Split(';').Select((part, i) =>
-            (i == 0 ? !isPlain : part.TrimStart(' ', '"') is ['=' or '+' or '-' or '@', ..]) ? $"'{part}" : part);
+        IEnumerable<string> parts = text.Split(';')
+            .Select((part, i) => (i == 0 ? !isPlain : part.TrimStart(' ', '"') is ['=' or '+' or '-' or '@', ..]) ? $"'{part}" : part);
         return $"\"{string.Join(';', parts).Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
     }
 
-    private static string Time(long unixMs) => Timestamp.OrNull(unixMs)?.ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture) ?? "";
+    private static string Time(long unixMs) =>
+        Timestamp.OrNull(unixMs)?.ToString("yyyy-MM-ddTHH:mm:ssZ", CultureInfo.InvariantCulture) ?? "";
 }

@@ -21,7 +21,10 @@ internal sealed class UserImport(FleetUpdates updates, FleetRequests requests, I
     public async Task<UserImportResponse> RunAsync(string path, UserImportRequest options, CancellationToken cancellationToken)
     {
         using var file = new PanelFile(path, NowUnixMs);
-        await requests.WaitForAgreementAsync(options.Update || options.Overwrite ? Command.KindOneofCase.ImportUsers : Command.KindOneofCase.SaveUsers, cancellationToken);
+        await requests.WaitForAgreementAsync(
+            options.Update || options.Overwrite ? Command.KindOneofCase.ImportUsers : Command.KindOneofCase.SaveUsers,
+            cancellationToken
+        );
         await SaveKeysAsync(file, cancellationToken);
         var report = new ImportReport(listsAll: FleetRequests.IsDryRun);
         bool hasKey = file.Keys.Count > 0 || secrets.Read(SecretNames.Marzban) is not null;
@@ -53,7 +56,11 @@ internal sealed class UserImport(FleetUpdates updates, FleetRequests requests, I
     {
         for (int attempt = 1; ; attempt++)
         {
-            var plan = new ImportPlan(FleetRequests.IsDryRun ? requests.Fleet : await updates.ReadAsync(cancellationToken), options, NowUnixMs);
+            var plan = new ImportPlan(
+                FleetRequests.IsDryRun ? requests.Fleet : await updates.ReadAsync(cancellationToken),
+                options,
+                NowUnixMs
+            );
             ImportedUserResponse[] results = Array.ConvertAll(batch, plan.Plan);
             if (plan.ToCommand() is not { } command)
             {
@@ -63,7 +70,11 @@ internal sealed class UserImport(FleetUpdates updates, FleetRequests requests, I
             if (command.CalculateSize() > MaxCommandBytes)
             {
                 int half = batch.Length / 2;
-                return [.. await SaveAsync(batch[..half], options, cancellationToken), .. await SaveAsync(batch[half..], options, cancellationToken)];
+                return
+                [
+                    .. await SaveAsync(batch[..half], options, cancellationToken),
+                    .. await SaveAsync(batch[half..], options, cancellationToken),
+                ];
             }
 
             try
