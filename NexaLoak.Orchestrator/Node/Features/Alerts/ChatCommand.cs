@@ -20,6 +20,9 @@ internal sealed record ChatCommand(string Verb, Scopes Needs, string Help)
     /// <summary>Whether that is done without a question: what was said is all that there is to it.</summary>
     public bool IsAtOnce { get; init; }
 
+    /// <summary>Whether its preview selects users, and the confirmation holds only for those.</summary>
+    public bool HasSelection { get; init; }
+
     /// <summary>What to say when it is done, where the route's own answer is not for people.</summary>
     public string Done { get; init; } = "";
 }

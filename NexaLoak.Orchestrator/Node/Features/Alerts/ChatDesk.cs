@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using System.Text.Json;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Api.Operator;
@@ -17,22 +18,21 @@ namespace NexaLoak.Orchestrator.Features.Alerts;
 /// </summary>
 internal sealed partial class ChatDesk(NodeDescription self, StatusReader reader, FleetState state, FloodGuard floods, TimeProvider time, ILogger<ChatDesk> logger)
 {
-    private const string Yes = "yes-";
     private const int UsualMuteMinutes = 120;
     private const double SaysPerSecond = 0.5;
     private const int SaysAtOnce = 20;
-    private static readonly TimeSpan QuestionValidity = TimeSpan.FromMinutes(5);
 
     private static readonly ChatCommand[] Commands =
     [
         new("status", Scopes.Read, "show the fleet's status"),
         new("servers", Scopes.Read, "list the servers"),
         new("traffic", Scopes.Read, "show online users and traffic"),
+        new("metrics", Scopes.Read, "show Raft's state, response times, CPU, memory, users, traffic, crashes and bans"),
         new("bans", Scopes.Read, "show ban states and observer reports") { Path = _ => "bans" },
-        new("users", Scopes.Users, "list the users") { Path = _ => "users/" },
-        new("user", Scopes.Users, "NAME: show a user with all links")
+        .. UserChatCommands.All,
+        new("logs", Scopes.Operate, "SERVER: show the end of the server's log")
         {
-            Path = name => $"users/one?name={Uri.EscapeDataString(name)}", NeedsName = true,
+            Path = name => $"servers/{Uri.EscapeDataString(name)}/log", NeedsName = true,
         },
         new("drain", Scopes.Operate, "SERVER: remove the server from DNS")
         {
@@ -98,7 +98,9 @@ internal sealed partial class ChatDesk(NodeDescription self, StatusReader reader
             return new ChatAnswer(Help(message.Scopes));
         }
 
-        string? consent = words.Skip(1).LastOrDefault() is { } last && last.StartsWith(Yes, StringComparison.Ordinal) ? last : null;
+        string? consent = command is { IsChange: true, IsAtOnce: false }
+            && words.Skip(command.NeedsName ? 2 : 1).LastOrDefault() is { } last
+            && last.StartsWith(ChatConfirmation.Prefix, StringComparison.Ordinal) ? last : null;
         string name = string.Join(' ', words.Skip(1).SkipLast(consent is null ? 0 : 1));
         return (message.Scopes & (command.Needs | Scopes.Admin)) == 0
             ? new ChatAnswer($"You do not have permission to use '{verb}'. Ask the fleet's operator for access.")
@@ -109,10 +111,12 @@ internal sealed partial class ChatDesk(NodeDescription self, StatusReader reader
 
     private async Task<ChatAnswer> AskAsync(IChat chat, ChatMessage message, ChatCommand command, string name, string? consent, CancellationToken cancellationToken)
     {
-        using var node = new OperatorClient(self.DataDirectory, author: $"{message.Author} ({chat.Kind})") { Key = $"{chat.Kind} {message.Id}" };
-        string path = command.Path!(name);
         try
         {
+            string path = command.Path!(name);
+            string author = $"{message.Author} ({chat.Kind})";
+            string key = consent is null ? $"{chat.Kind} {message.Id}" : ChatConfirmation.KeyOf(consent, path);
+            using var node = new OperatorClient(self.DataDirectory, author: author) { Key = key };
             if (!command.IsChange)
             {
                 return new ChatAnswer(await node.GetAsync(path, cancellationToken).ConfigureAwait(false));
@@ -123,20 +127,38 @@ internal sealed partial class ChatDesk(NodeDescription self, StatusReader reader
                 return new ChatAnswer(await node.PostAsync(path, "", cancellationToken).ConfigureAwait(false));
             }
 
+            string asked = $"{command.Verb} {name}".TrimEnd();
+            string preview = $"{path}{(path.Contains('?', StringComparison.Ordinal) ? '&' : '?')}dryRun=true";
+            string selection = command.HasSelection ? await SelectAsync(preview, author, cancellationToken) : "";
             if (consent is null)
             {
-                string effect = await node.PostAsync($"{path}{(path.Contains('?', StringComparison.Ordinal) ? '&' : '?')}dryRun=true", "", cancellationToken).ConfigureAwait(false);
-                return new ChatAnswer(effect, $"{command.Verb} {name}".TrimEnd() + $" {Yes}{(time.GetUtcNow() + QuestionValidity).ToUnixTimeSeconds():x}");
+                string effect = await node.PostAsync(preview, selection, cancellationToken);
+                return new ChatAnswer(effect, $"{asked} {ChatConfirmation.Create(time.GetUtcNow(), message.Id, selection)}");
             }
 
-            bool isGood = long.TryParse(consent[Yes.Length..], NumberStyles.HexNumber, CultureInfo.InvariantCulture, out long until) && until >= time.GetUtcNow().ToUnixTimeSeconds();
-            return !isGood ? new ChatAnswer($"This confirmation has expired. Send '{$"{command.Verb} {name}".TrimEnd()}' again.")
-                : new ChatAnswer(await node.PostAsync(path, "", cancellationToken).ConfigureAwait(false) is var done && command.Done.Length > 0 ? command.Done : done);
+            if (!ChatConfirmation.IsCurrent(consent, time.GetUtcNow()))
+            {
+                return new ChatAnswer($"This confirmation has expired. Send '{asked}' again.");
+            }
+
+            if (!ChatConfirmation.Covers(consent, selection))
+            {
+                return new ChatAnswer($"The matching users have changed, or this is already done. Send '{asked}' for a new preview.");
+            }
+
+            string done = await node.PostAsync(path, selection, cancellationToken);
+            return new ChatAnswer(command.Done.Length > 0 ? command.Done : done);
         }
         catch (OperatorException refusal)
         {
             return new ChatAnswer(refusal.Message);
         }
+    }
+
+    private async Task<string> SelectAsync(string preview, string author, CancellationToken cancellationToken)
+    {
+        using var node = new OperatorClient(self.DataDirectory, author: author) { WantsJson = true };
+        return JsonElement.Parse(await node.PostAsync(preview, "", cancellationToken)).GetProperty("selection").GetString()!;
     }
 
     private string Tell(string verb)
@@ -147,12 +169,10 @@ internal sealed partial class ChatDesk(NodeDescription self, StatusReader reader
             return string.Join('\n', summary.Servers.Select(server => $"{server.Name} {ServerReview.Word(server.State)}{(server.Why.Length > 0 && server.State != ServerState.Healthy ? $": {server.Why}" : "")}"));
         }
 
-        if (verb == "traffic")
+        if (verb is "traffic" or "metrics")
         {
-            var figures = Figures.Of(state.View.Fleet.Traffic, time.GetUtcNow().ToUnixTimeMilliseconds());
-            return string.Create(
-                CultureInfo.InvariantCulture,
-                $"{figures.Online} users online\n24 hours: {ByteSize.Describe(figures.Day)}\n7 days: {ByteSize.Describe(figures.Week)}\n30 days: {ByteSize.Describe(figures.Month)}");
+            (FleetTraffic traffic, long now) = (state.View.Fleet.Traffic, time.GetUtcNow().ToUnixTimeMilliseconds());
+            return verb == "traffic" ? ChatReports.Traffic(traffic, now) : ChatReports.Metrics(reader.Read(), traffic, now);
         }
 
         return $"{summary.Verdict.Headline}\nFleet: {summary.Verdict.Doing}\nYou: {summary.Verdict.You}";

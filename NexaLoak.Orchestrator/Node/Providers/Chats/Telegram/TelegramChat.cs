@@ -103,7 +103,8 @@ internal sealed partial class TelegramChat(
 
         // A sender who has blocked the bot gets no reply, and the next update is handled.
         (string, string)? button = told.Confirm is { } data && Encoding.UTF8.GetByteCount(data) <= LongestData ? ("Confirm", data) : null;
-        if (await SendAsync(chat.Id, told.Text, button, cancellationToken).ConfigureAwait(false) is { } refusal)
+        string reply = button is null && told.Confirm is not null ? $"{told.Text}\nTo confirm, send:\n/{told.Confirm}" : told.Text;
+        if (await SendAsync(chat.Id, reply, button, cancellationToken).ConfigureAwait(false) is { } refusal)
         {
             LogReplyRejected(chat.Id, refusal);
         }

@@ -1,0 +1,122 @@
+using Microsoft.Extensions.DependencyInjection;
+using NexaLoak.Orchestrator.Api.Operator;
+using NexaLoak.Orchestrator.Demo.Emulators.Chats;
+using NexaLoak.Orchestrator.Features.Alerts;
+using NexaLoak.Orchestrator.Fleet.Access;
+using NexaLoak.Orchestrator.Providers.Chats;
+using NexaLoak.Tests.Orchestrator.Api;
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Orchestrator.Alerts;
+
+/// <summary>The bots' commands for users and metrics, on a real node.</summary>
+[Slow]
+public sealed class UserChatTests
+{
+    private EmbeddedFleet _fleet;
+    private ChatEmulator _chats;
+    private int _messages;
+
+    [OneTimeSetUp]
+    public async Task StartAsync()
+    {
+        _chats = await ChatEmulator.StartAsync(CancellationToken.None);
+        _fleet = await EmbeddedFleet.StartAsync();
+        using var root = new OperatorClient(_fleet.Files.Data);
+        await root.PostAsync("alerts", _chats.Document.Replace("operate", "admin", StringComparison.Ordinal), CancellationToken.None);
+        await Eventually.Holds(() => Chat is not null, "the node knows the chats");
+    }
+
+    [OneTimeTearDown]
+    public async Task StopAsync()
+    {
+        await _fleet.DisposeAsync();
+        await _chats.DisposeAsync();
+    }
+
+    private IChat? Chat => _fleet.Node.Services.GetRequiredService<AlertPlanReader>().Current.Chats.FirstOrDefault(chat => chat.Kind == "telegram");
+
+    [Test]
+    public async Task A_user_is_added_changed_and_removed_and_a_double_tap_extends_once()
+    {
+        await SayAsync("add Ali R&D expires=۳۰d quota=10 GB reset=monthly:5 note=paid by=card");
+        long expiry = _fleet.State.Users.Users["Ali R&D"].ExpiresUnixMs;
+        string confirmation = (await SayAsync("extend ali r&d by=3d 1GB")).Confirm!;
+        await SayAsync(confirmation);
+        await SayAsync(confirmation);
+        await ConfirmAsync("edit Ali R&D devices=۲");
+        await ConfirmAsync("disable Ali R&D");
+
+        var user = _fleet.State.Users.Users["Ali R&D"];
+        Assert.That((user.ExpiresUnixMs - expiry, user.QuotaBytes), Is.EqualTo((3 * TimeSpan.MillisecondsPerDay, 11UL << 30)));
+        Assert.That((user.Note, user.Devices, user.IsOff, user.ResetDayOfMonth), Is.EqualTo(("paid by=card", 2U, true, 5U)));
+        Assert.That((await SayAsync($"users {user.Id}")).Text, Does.StartWith("Ali R&D: off"));
+        Assert.That((await SayAsync("usage Ali R&D")).Text, Does.Contain("never seen"));
+        await ConfirmAsync("revoke Ali R&D");
+        Assert.That(_fleet.State.Users.Users[user.Name].Id, Is.Not.EqualTo(user.Id));
+        await ConfirmAsync("delete Ali R&D");
+        Assert.That(_fleet.State.Users.Users.ContainsKey(user.Name), Is.False);
+    }
+
+    [Test]
+    public async Task Lists_have_pages_and_a_bulk_change_reaches_only_the_previewed_users()
+    {
+        for (int number = 10; number < 31; number++)
+        {
+            await _fleet.Connect().V2Async("POST", "users", $$"""{ "name": "trial{{number}}", "groups": ["trial"] }""");
+        }
+
+        Assert.That((await SayAsync("users group=trial sort=-name page=2")).Text, Does.StartWith("trial10:").And.Contain("1 of 21 users"));
+        ChatAnswer preview = await SayAsync("bulk delete group=trial");
+        Assert.That(preview.Text, Does.StartWith("21 users would be removed"));
+        await SayAsync("add late groups=trial");
+        Assert.That((await SayAsync(preview.Confirm!)).Text, Does.StartWith("The matching users have changed"));
+        Assert.That(await ConfirmAsync("bulk delete group=trial"), Does.StartWith("22 users were removed"));
+    }
+
+    [TestCase("add x qouta=5GB", "'qouta' is unknown")]
+    [TestCase("users page=0", "from 1 to")]
+    [TestCase("extend x", "Say how much")]
+    [TestCase("bulk delete", "Select the users")]
+    [TestCase("bulk delete all=yes state=", "'state' is empty")]
+    public async Task Bad_input_is_explained(string text, string error) => Assert.That((await SayAsync(text)).Text, Does.Contain(error));
+
+    [Test]
+    public async Task A_confirmation_that_is_too_long_for_a_button_can_be_typed()
+    {
+        string name = new('ж', 40);
+        await SayAsync($"add {name}");
+        _chats.Write($"/delete {name}");
+        await Eventually.Holds(() => Question() is not null, "the bot asks");
+        _chats.Write(Question()!.Text.Split('\n')[^1]);
+        await Eventually.Holds(() => !_fleet.State.Users.Users.ContainsKey(name), "the user is removed");
+
+        ChatReply? Question() => _chats.Replies.FirstOrDefault(reply => reply.Text.Contains("To confirm", StringComparison.Ordinal));
+    }
+
+    [Test]
+    public async Task Metrics_has_all_six_kinds()
+    {
+        await Eventually.Holds(() => _fleet.State.Vitals.ContainsKey("n1"), "the node has reported its load");
+
+        Assert.That(
+            (await SayAsync("/metrics")).Text,
+            Does.Match(@"^Leader n1, term \d+, commit index \d+\nn1 \w+: response time .+, CPU \d+ %, memory \d+ %, term \d+, log index")
+                .And.EndWith("0 users online\n24 hours: 0 B\n7 days: 0 B\n30 days: 0 B\nCrashes in 30 days: 0\nBans in 30 days: 0")
+        );
+    }
+
+    private async Task<string> ConfirmAsync(string text)
+    {
+        ChatAnswer question = await SayAsync(text);
+        Assert.That(question.Confirm, Is.Not.Null, question.Text);
+        return (await SayAsync(question.Confirm!)).Text;
+    }
+
+    // Each test has its own sender, and so its own rate limit.
+    private async Task<ChatAnswer> SayAsync(string text)
+    {
+        var message = new ChatMessage($"m{Interlocked.Increment(ref _messages)}", TestContext.CurrentContext.Test.ID, Scopes.Admin, text);
+        return (await _fleet.Node.Services.GetRequiredService<ChatDesk>().AnswerAsync(Chat!, message, CancellationToken.None))!;
+    }
+}
