@@ -10,7 +10,7 @@ using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Benchmarks.Fleet.Scale;
 
-/// <summary>Acts as a joined exit node that every third user is connected to: it reports their devices and traffic to real voters.</summary>
+/// <summary>Acts as an exit node that every third user is connected to: it reports their devices and traffic to real voters.</summary>
 internal static class OnlineUsers
 {
     private const int DeviceSeconds = 5;

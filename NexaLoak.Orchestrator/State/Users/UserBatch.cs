@@ -47,6 +47,9 @@ internal sealed class UserBatch(FleetData fleet, long nowUnixMs)
         }
 
         UserTraffic? counted = _traffic.GetValueOrDefault(user.Number) ?? fleet.Traffic.Users.GetValueOrDefault(user.Number);
+
+        // An import may change the usage together with the period.
+        before = _isEnabled && before is not null ? before with { UsedBytes = user.UsedBytes } : before;
         if (before is not null && FleetTraffic.IsGuarded(fleet) && Quota.CarryOver(counted, before, user, nowUnixMs) is { } carried)
         {
             (_traffic[user.Number], user) = (carried, user with { UsedBytes = 0 });

@@ -50,7 +50,7 @@ internal static class ServerRequirements
 
     private static string? Occupant(ServerFacts server)
     {
-        const string Migrate = "'nexaloak users import' takes over the users of Marzban and 3x-ui.";
+        const string Migrate = "'nexaloak users import' takes over the users of Marzban, PasarGuard, 3x-ui and Remnawave.";
         string ports = server.ListenerOn(FleetPorts.Vpn) is null ? "" : $", and port {FleetPorts.Vpn} is in use";
         if (server.One("service") is { Length: > 0 } unit)
         {
