@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using NexaLoak.Orchestrator.Features;
-using NexaLoak.Orchestrator.Features.Bans.Connections;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Bans;
