@@ -18,11 +18,12 @@ function accountPage(account) {
   shownAccount = account;
   const { user, usage, qr } = account, action = (text, command, kind) => button(text, { "data-do": command, class: kind });
   const schedule = user.resetDayOfMonth ? `monthly on day ${user.resetDayOfMonth}` : `every ${plural(user.resetDays, "day")}`;
+  const nextReset = user.resetsAt && make("span", { class: "note" }, `next on ${user.resetsAt.slice(0, 10)}`);
   return [
     userState(user),
     facts([
       ["Used", usageText(user)],
-      ["Resets", (user.resetDayOfMonth || user.resetDays) && [schedule, user.resetsAt && `, next on ${user.resetsAt.slice(0, 10)}`]],
+      ["Resets", (user.resetDayOfMonth || user.resetDays) && [schedule, nextReset]],
       ["Expires", expiryText(user, exactExpiry)],
       ["Last seen", [lastSeen(user), user.lastSeenAt && make("span", { class: "note" }, utcTime(user.lastSeenAt))]],
       ["Devices", user.maxDevices && `${user.connectedDevices} of ${user.maxDevices}`],

@@ -65,12 +65,10 @@ function linked(kind) {
   const name = location.hash.startsWith(`#${kind}/`) ? location.hash.slice(kind.length + 2) : "";
   try { return decodeURIComponent(name) } catch { return name }   // a typed link may have a bare %
 }
-let pageState;
+let shownLog = null;
 const linkedServer = () => fleet?.servers.find(server => server.id === linked("server"));
-const isPageOutdated = () => !!linked("server") && linkedServer()?.state !== pageState;
 const showPage = latestOnly(async () => linked("user") && may("users") && fetchAccount(linked("user")), account => {
   const server = linkedServer();
-  pageState = server?.state;
   if (account) openPage(account.user.name, accountPage(account));
   else if (server) openPage(server.id, serverPage(server));
   else document.getElementById("page").close();
@@ -85,7 +83,8 @@ function serverPage(server) {
   const { id, state, since } = server, path = verb => `servers/${encodeURIComponent(id)}/${verb}`;
   const seen = fleet.networks.flatMap(network => network.bans.filter(ban => ban.server === id).map(ban => make("li", {}, make("b", {}, network.name), `: ${ban.reach}${ban.since ? ` since ${moment(ban.since)}` : ""}`, ban.evidence && make("span", { class: "note" }, ban.evidence))));
   return [
-    make("p", {}, withSign(state, colourOf[state] ?? "quiet", `${state}${since ? `, since ${moment(since)}` : ""}`)), server.why && server.why !== state && make("p", { class: "quiet" }, server.why),
+    make("p", {}, withSign(state, colourOf[state] ?? "quiet", `${state}${since ? `, since ${moment(since)}` : ""}`)),
+    make("p", { class: "quiet" }, server.why !== state && server.why),
     facts([["Address", server.address], ["IPv6", server.ipv6], ["Country", server.country && countryName(server.country)],
       ["Provider", server.provider], ["Relayed through", server.through.join(", ")], ["Users", server.users],
       ["CPU", given(server.processor) ? percent(server.processor) : null],
@@ -104,21 +103,24 @@ function serverPage(server) {
         && actionButton("Confirm the ban", `bans/${encodeURIComponent(id)}/confirm`, { needs: "operate" }),
       actionButton(`Remove ${id}`, path("remove"), { needs: "operate", danger: true })),
     make("h3", {}, "Bans"), seen.length ? make("ul", {}, seen) : make("p", { class: "quiet" }, "No network is known to block it."),
-    make("h3", {}, "Log"), button("Show the last lines", { "data-do": "showLog", "data-server": id }), make("pre", { id: "log", tabindex: 0, hidden: true }),
+    make("h3", {}, "Log"), button("Show the last lines", { "data-do": "showLog", "data-server": id }),
+    shownLog?.server === id && may("operate") && make("pre", { id: "log", tabindex: 0 }, shownLog.lines.join("\n")),
   ];
 }
 commands.showLog = async ({ server }) => {
   if (!requireScope("operate")) return;
   const lines = await request(`v1/servers/${encodeURIComponent(server)}/log`).catch(error => [error.message]);
   if (linked("server") !== server) return;
+  shownLog = { server, lines };
+  await showPage();
   const log = document.getElementById("log");
-  log.textContent = lines.join("\n");
-  log.hidden = false;
-  log.scrollTop = log.scrollHeight;
+  log?.scrollTo(0, log.scrollHeight);
+  log?.scrollIntoView({ block: "nearest" });
 };
 
 document.getElementById("page").addEventListener("close", () => {
   history.replaceState(null, "", location.pathname + location.search);
+  shownLog = null;
   put("page-content");
   raiseNotification();
   showPage();   // drops a response that is still on its way

@@ -62,6 +62,9 @@ function say(...text) {
   notificationTimer = setTimeout(() => said.hidden = true, 8000);
 }
 
+/* On another user's page, a notification would seem to be about that user. */
+addEventListener("hashchange", () => document.getElementById("said").hidden = true);
+
 /* A modal dialog covers the rest of the page, also for screen readers. */
 function raiseNotification() {
   const said = document.getElementById("said"), parent = document.querySelector("#page[open]") ?? document.body;

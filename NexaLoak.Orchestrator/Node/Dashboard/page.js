@@ -39,7 +39,7 @@ function take(status) {
   clockDifference = heardAt - Date.parse(fleet.at);
   cutOff = false;
   showAll();
-  if (isPageOutdated()) showPage();
+  if (linked("server")) showPage();
 }
 function showAll() {
   for (const show of [showVerdict, showOperations, showFigures, showServers, showRented, showVpn, showNetworks, showDomain, showIncidents, showAnnouncements, showTraffic, showMesh]) show();

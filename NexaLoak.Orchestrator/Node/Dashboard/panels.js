@@ -163,7 +163,7 @@ function showTraffic() {
   const unit = 1024 ** Math.floor(Math.log2(highest) / 10), step = [.25, .5, 1, 2, 5, 10, 20, 50, 100, 200, 500].map(factor => factor * unit).find(size => highest / size <= 3.2), limit = Math.ceil(highest / step) * step;
   const x = i => +(left + slot * (i + .5)).toFixed(1), y = value => +(bottom - (bottom - top) * value / limit).toFixed(1), timeOf = i => new Date(Date.parse(hour) - (count - 1 - i) * hours * 3600000);
   const describe = i => `${day(timeOf(i))}${hours < 24 ? `, ${clock(timeOf(i))}` : ""}: ${bytes(values[i])}`;
-  const mark = i => hours === 1 ? i % 4 === 3 && clock(timeOf(i)) : i % (hours === 6 ? 4 : 5) === 2 && day(timeOf(i));
+  const mark = i => hours === 1 ? i % 4 === 1 && clock(timeOf(i)) : i % (hours === 6 ? 4 : 5) === 2 && day(timeOf(i));
   put("chart",
     make("div", { class: "chart-title" }, make("b", {}, `Traffic ${each}`),
       make("output", { class: "quiet" }, `${bytes(sum(values))} in total`)),

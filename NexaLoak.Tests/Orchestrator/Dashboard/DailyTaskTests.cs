@@ -220,6 +220,7 @@ public sealed class DailyTaskTests
     private async Task DiagnoseAsync()
     {
         await OpenUserAsync("anna", "Anna");
+        Assert.That(await _browser.TextAsync(), Does.Not.Contain("The user is removed."));
         await _page.WaitAsync(@"/Last seen\s+\d+ \w+ ago/.test(document.getElementById('page').innerText)");
         await _page.WaitAsync(@"/\d{4}-\d\d-\d\d\s+[1-9][\d.]* [KM]?B/.test(document.querySelector('.days')?.innerText)");
         await _browser.EvaluateAsync("document.querySelector('.days').scrollIntoView()");
@@ -236,6 +237,7 @@ public sealed class DailyTaskTests
         foreach (string name in (string[])[$"{_prefix}_0099", Name])
         {
             await _page.TypeAsync("Search", name);
+            await _page.ListsAsync("1 user", name);
             await _page.TapAsync($"Select {name}");
         }
 
@@ -268,14 +270,17 @@ public sealed class DailyTaskTests
 
     private async Task DrainAndReadTheLogAsync()
     {
+        const string HasLog = @"document.getElementById('log')?.innerText.split('\n').length > 3";
         await _page.TapAsync("n3");
         await ConfirmAsync("Drain n3", "Drain n3");
         await _page.ShowsAsync("Undrain n3");
         await _page.TapAsync("Show the last lines");
-        await _page.WaitAsync(@"document.getElementById('log').innerText.split('\n').length > 3");
+        await _page.WaitAsync(HasLog);
+        await _page.WaitAsync("!document.getElementById('page-content').innerText.includes('about to be removed')");
         await _page.InspectAsync("server");
         await ConfirmAsync("Undrain n3", "Undrain n3");
         await _page.ShowsAsync("Drain n3");
+        await _page.WaitAsync(HasLog);
     }
 
     private async Task RemoveManyAsync(string button, string count)

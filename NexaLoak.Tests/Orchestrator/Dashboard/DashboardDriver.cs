@@ -105,6 +105,7 @@ internal sealed class DashboardDriver(Browser browser, int width)
     private Task ReadsAsync(string expression, Func<string, bool> isExpected, string what) =>
         Eventually.ReadsAsync(() => ReadAsync(expression), isExpected, what);
 
+    // Live data can move a control between aiming and tapping. Such a tap is discarded and repeated.
     private async Task TapElementAsync(string element, int times)
     {
         string locate = $$"""
@@ -113,20 +114,49 @@ internal sealed class DashboardDriver(Browser browser, int width)
                 element.scrollIntoView({ block: 'center', behavior: 'instant' });
                 const box = element.getClientRects()[0], point = box && [box.x + box.width / 2, box.y + box.height / 2];
                 await new Promise(requestAnimationFrame);
+                removeEventListener('click', window.checkTap, true);
+                window.tapHit = false;
+                window.checkTap = event => {
+                    window.tapHit = element.contains(event.target);
+                    if (window.tapHit) return;
+                    event.preventDefault();
+                    event.stopPropagation();
+                };
+                addEventListener('click', window.checkTap, { capture: true, once: true });
                 return point && element.contains(document.elementFromPoint(...point)) && point;
             })({{element}})
             """;
         JsonElement point = default;
-        await Eventually.HoldsAsync(async () => (point = await browser.EvaluateAsync(locate)).ValueKind == JsonValueKind.Array, element);
-        for (int step = 0; step < 2 * times; step++)
+        await Eventually.HoldsAsync(TryTapAsync, element);
+        for (int count = 2; count <= times; count++)
+        {
+            await ClickAsync(point, count);
+        }
+
+        async Task<bool> TryTapAsync()
+        {
+            point = await browser.EvaluateAsync(locate);
+            if (point.ValueKind != JsonValueKind.Array)
+            {
+                return false;
+            }
+
+            await ClickAsync(point, 1);
+            return await ReadAsync("window.tapHit") == "true";
+        }
+    }
+
+    private async Task ClickAsync(JsonElement point, int count)
+    {
+        foreach (string type in (string[])["mousePressed", "mouseReleased"])
         {
             var mouse = new JsonObject
             {
-                ["type"] = step % 2 == 0 ? "mousePressed" : "mouseReleased",
+                ["type"] = type,
                 ["x"] = point[0].GetDouble(),
                 ["y"] = point[1].GetDouble(),
                 ["button"] = "left",
-                ["clickCount"] = (step / 2) + 1,
+                ["clickCount"] = count,
             };
             await browser.CallAsync("Input.dispatchMouseEvent", mouse);
         }
