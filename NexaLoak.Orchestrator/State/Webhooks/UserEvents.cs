@@ -46,7 +46,7 @@ internal static class UserEvents
     private static string? Edit(FleetUser old, FleetUser user) =>
         old.SubscriptionToken != user.SubscriptionToken ? WebhookEvent.Revoked
         : old.CountedFromUnixMs != user.CountedFromUnixMs ? WebhookEvent.UsageReset
-        : old with { UsedUpUntilUnixMs = user.UsedUpUntilUnixMs } != user ? WebhookEvent.Updated
+        : old with { UsedUpUntilUnixMs = user.UsedUpUntilUnixMs, NeedsExactName = user.NeedsExactName } != user ? WebhookEvent.Updated
         : null;
 
     private static string? StatusChange(FleetUser old, FleetUser user, long nowUnixMs) =>

@@ -52,12 +52,12 @@ public sealed class UserImportTests
     }
 
     [Test]
-    public void Rotated_credentials_end_with_the_grace_period_and_no_update_restores_them()
+    public void Rotated_credentials_end_with_the_grace_period_and_no_update_restores_them([Values] bool overwrite)
     {
         using var fleet = new ImportFleet();
         fleet.Import($"[{User("dora", 1)}]");
         fleet.Send(Renew("dora"));
-        fleet.Import($"[{User("dora", 1)}]", new(Update: true));
+        fleet.Import($"[{User("dora", 1)}]", new(Update: true, Overwrite: overwrite));
 
         Assert.That(Passwords(Now), Is.EquivalentTo(["secret 1", Id(8)]));
         Assert.That(Passwords(fleet["dora"].LastIdUntilUnixMs), Is.EqualTo([Id(8)]));

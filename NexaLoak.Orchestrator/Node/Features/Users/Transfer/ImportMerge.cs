@@ -18,10 +18,15 @@ internal sealed record ImportMerge(UserRecord Record, uint[] Baseline, List<stri
     {
         (uint[] theirs, uint[] ours) = (ImportSetting.HashAll(file), ImportSetting.HashAll(local));
         var merge = new ImportMerge(local, [.. theirs], [], []);
+
+        // Links that were replaced here may have leaked, so not even an overwrite restores them.
+        uint credentials = theirs[ImportSetting.Credentials];
+        bool areRevoked = credentials == baseline.ElementAtOrDefault(ImportSetting.Credentials) && file.Id != local.Id;
         foreach ((int i, ImportSetting setting) in ImportSetting.All.Index())
         {
             uint last = i < baseline.Count ? baseline[i] : Unknown;
-            if (theirs[i] == ours[i] || (theirs[i] == last && !options.Overwrite))
+            bool isLink = i == ImportSetting.Credentials || i == ImportSetting.Subscription;
+            if ((areRevoked && isLink) || theirs[i] == ours[i] || (theirs[i] == last && !options.Overwrite))
             {
                 continue;
             }

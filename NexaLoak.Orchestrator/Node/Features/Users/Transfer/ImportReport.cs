@@ -32,14 +32,14 @@ internal sealed class ImportReport(bool listsAll)
 
     /// <summary>One user's result, on one line.</summary>
     public static string Describe(ImportedUserResponse user) =>
-        $"{user.Name}: {user.Result}.{Part("Kept", ", ", user.Kept)}" + $"{Part(user.Result == "skipped" ? "Reason" : "Not kept", "; ", user.Lost)}{Part("Note", "; ", user.Notes)}";
+        $"{user.Name}: {user.Result}.{Part(user.Result == "updated" ? "Taken from the file" : "Kept", ", ", user.Kept)}" + $"{Part(user.Result == "skipped" ? "Reason" : "Not kept", "; ", user.Lost)}{Part("Note", "; ", user.Notes)}";
 
     /// <summary>Adds a user's result.</summary>
     public void Add(ImportedUserResponse user)
     {
         _added += user.Result == "added" ? 1 : 0;
         _updated += user.Result == "updated" ? 1 : 0;
-        if (listsAll || user.Lost.Count > 0 || user.Notes.Count > 0)
+        if (listsAll || user.Result == "updated" || user.Lost.Count > 0 || user.Notes.Count > 0)
         {
             _users.Add(user with { Kept = Shared(user.Kept), Lost = Shared(user.Lost), Notes = Shared(user.Notes) });
         }
