@@ -34,7 +34,7 @@ public sealed partial class ArchitectureTests
         ["Demo"] = ["Api", "Configuration", "Features", "Processes", "Providers"],
         ["Doctor"] = ["Api", "Configuration", "Features", "Hosting", "Processes", "Providers"],
         ["Probe"] = ["Configuration", "Features.Bans.Page", "Fleet"],
-        ["Dashboard"] = ["Api"],
+        ["Dashboard"] = ["Api", "Fleet"],
         ["Compatibility"] = ["Api", "Configuration", "Features", "Fleet"],
         ["Features"] = ["Api", "Compatibility", "Configuration", "Fleet", "Processes", "Providers.Certificates", "Providers.Chats", "Providers.Clouds", "Providers.Dns", "Providers.Reach", "Providers.Shell", "Sealing"],
         ["Api"] = ["Fleet"],

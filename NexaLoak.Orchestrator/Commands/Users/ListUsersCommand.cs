@@ -60,7 +60,7 @@ internal static class ListUsersCommand
             ("inactiveDays", filter.InactiveDays),
             ("sort", arguments.GetValue(Sort)?.Replace("last-seen", "lastSeen", StringComparison.Ordinal)),
             ("descending", arguments.GetValue(Descending)),
-            ("limit", limit),
+            ("pageSize", limit),
             ("offset", (limit ?? page) is null ? null : ((page ?? 1) - 1) * (limit ?? UserPages.DefaultLimit)),
             ("seen", showsSeen ? true : null)
         );

@@ -38,6 +38,7 @@ public sealed partial class DryRunTests
         _node = await ApiNode.StartAsync();
         await _node.CallAsync("POST", "users/add?name=anna");
         await _node.CallAsync("POST", "countries/de");
+        await _node.CallAsync("POST", "announcements?text=hello");
         string clouds = Path.Combine(_node.Files.Root, "clouds.json");
         await File.WriteAllTextAsync(Path.Combine(_node.Files.Root, "cloud.sh"), """cat >/dev/null; echo '{"servers":[]}'""");
         await File.WriteAllTextAsync(clouds, """
@@ -167,6 +168,7 @@ public sealed partial class DryRunTests
             "/api/v1/users/edit" => "name=anna&note=x",
             "/api/v1/users/extend" => "name=anna&days=1",
             "/api/v1/users/bulk" => "action=disable&names=anna",
+            "/api/v1/announcements/withdraw" => "number=1",
             "/api/v1/alerts/mute" => "server=n1&minutes=5",
             "/api/v1/engine/release" => "version=latest&baseUrl=http://127.0.0.1:9/",
             "/api/v1/countries/de" => "most=3",

@@ -126,7 +126,7 @@ public sealed class TelegramClientTests
         await Assert.ThatAsync(() => listening, Throws.InstanceOf<OperationCanceledException>());
         Assert.That(
             emulator.Replies.Select(reply => (reply.Text.Length, reply.Confirm)),
-            Is.EqualTo([(4_096, null), (904, hasButton ? answer.Confirm : null)])
+            Is.EqualTo([(4_096, null), hasButton ? (904, answer.Confirm) : (904 + $"\nTo confirm, send:\n/{answer.Confirm}".Length, null)])
         );
     }
 

@@ -2,7 +2,9 @@ using Microsoft.Extensions.DependencyInjection;
 using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Demo.Emulators.Chats;
 using NexaLoak.Orchestrator.Features.Alerts;
+using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
+using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Providers.Chats;
 using NexaLoak.Tests.Orchestrator.Api;
 using NUnit.Framework;
@@ -97,7 +99,10 @@ public sealed class UserChatTests
     [Test]
     public async Task Metrics_has_all_six_kinds()
     {
-        await Eventually.Holds(() => _fleet.State.Vitals.ContainsKey("n1"), "the node has reported its load");
+        var vitals = new ReportVitals { Processor = 250, Memory = 400, Term = 3, LogIndex = 77 };
+        FleetProposer proposer = _fleet.Node.Services.GetRequiredService<FleetProposer>();
+        await Eventually.Holds(() => proposer.TryForward(new Command { ReportVitals = vitals }), "the report is sent");
+        await Eventually.Holds(() => _fleet.State.Vitals.ContainsKey("n1"), "the report is applied");
 
         Assert.That(
             (await SayAsync("/metrics")).Text,

@@ -45,7 +45,8 @@ public sealed partial class ScopeTests
                 faults.AddRange(isRefused == isAllowed || reply.Status == 500 ? [$"{route} with '{scope}': {reply}"] : []);
             }
 
-            Assert.That(fleet.State.Access.Audited, Is.EqualTo(audited), scope);
+            // The JSON export of users is a read, but it has signing keys, and so it is audited.
+            Assert.That(fleet.State.Access.Audited, Is.EqualTo(scope == "admin" ? audited + 1 : audited), scope);
         }
 
         Assert.That(faults, Is.Empty, string.Join('\n', faults));

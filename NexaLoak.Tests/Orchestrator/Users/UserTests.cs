@@ -70,6 +70,14 @@ public sealed class UserTests
     }
 
     [Test]
+    public void An_exit_node_gets_no_signed_token_because_it_contains_the_name()
+    {
+        var user = new FleetUser { Name = "anna", Number = 1, Id = First, PanelToken = "*5,7,key,YW5uYSw1" };
+
+        Assert.That(ExitUsers.Anonymize(user).PanelToken, Is.EqualTo("*5,7,key"));
+    }
+
+    [Test]
     public void A_number_is_never_given_twice()
     {
         FleetState state = Fleet(new UserRecord { Name = "anna", Id = First });

@@ -65,21 +65,21 @@ internal sealed record V1ListQuery(
     double? InactiveDays = null,
     [property: OneOf("name", "created", "expires", "usage", "quota", "lastSeen")] string? Sort = null,
     bool? Descending = null,
-    [property: Description("Number of users to skip. Without it, the list is not paginated.")] int? Offset = null,
-    [property: Description("With offset, the size of the page: 1 to 1000.")] int? Limit = null,
+    [property: Description("Number of users to skip. Without it and pageSize, the list is not paginated.")] int? Offset = null,
+    [property: Description("The size of the page: 1 to 1000.")] int? PageSize = null,
     [property: Description("Whether the text says when each user was last seen.")] bool? Seen = null
 )
 {
     /// <summary>The request with the same meaning.</summary>
     public ListUsersRequest ToRequest() =>
-        new(State, Group, Search, Limit)
+        new(State, Group, Search, PageSize)
         {
             Online = Online,
             ExpiringDays = ExpiringDays,
             InactiveDays = InactiveDays,
             Sort = Sort,
             Descending = Descending,
-            Offset = Offset,
+            Offset = Offset ?? (PageSize is null ? null : 0),
         };
 }
 

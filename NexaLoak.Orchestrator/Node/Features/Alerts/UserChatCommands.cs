@@ -54,7 +54,7 @@ internal static class UserChatCommands
         var arguments = ChatArguments.Parse(text, [.. Filters, "sort", "page"]);
         arguments.Options.TryAdd("page", "1");
         string search = arguments.Subject.Length == 0 ? "" : Parameter("search", arguments.Subject);
-        return $"users/?seen=true&limit={PageSize}{search}{Query(arguments)}";
+        return $"users/?seen=true&pageSize={PageSize}{search}{Query(arguments)}";
     }
 
     private static string Bulk(string text)
