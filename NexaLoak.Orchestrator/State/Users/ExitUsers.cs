@@ -21,7 +21,9 @@ internal static class ExitUsers
             CountedFromUnixMs = 0,
 
             // A signed token contains the name.
-            PanelToken = user.HasSignedTokens ? (SignedSubscription.Parse(user.PanelToken) with { Sample = "" }).ToString() : user.PanelToken,
+            PanelToken = user.HasSignedTokens
+                ? (SignedSubscription.Parse(user.PanelToken) with { Sample = "" }).ToString()
+                : user.PanelToken,
         };
 
     /// <summary>What an exit node that has <paramref name="known"/> lacks, in parts that are created when they are enumerated.</summary>

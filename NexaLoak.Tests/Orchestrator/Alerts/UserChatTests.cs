@@ -36,7 +36,8 @@ public sealed class UserChatTests
         await _chats.DisposeAsync();
     }
 
-    private IChat? Chat => _fleet.Node.Services.GetRequiredService<AlertPlanReader>().Current.Chats.FirstOrDefault(chat => chat.Kind == "telegram");
+    private IChat? Chat =>
+        _fleet.Node.Services.GetRequiredService<AlertPlanReader>().Current.Chats.FirstOrDefault(chat => chat.Kind == "telegram");
 
     [Test]
     public async Task A_user_is_added_changed_and_removed_and_a_double_tap_extends_once()
@@ -99,7 +100,13 @@ public sealed class UserChatTests
     [Test]
     public async Task Metrics_has_all_six_kinds()
     {
-        var vitals = new ReportVitals { Processor = 250, Memory = 400, Term = 3, LogIndex = 77 };
+        var vitals = new ReportVitals
+        {
+            Processor = 250,
+            Memory = 400,
+            Term = 3,
+            LogIndex = 77,
+        };
         FleetProposer proposer = _fleet.Node.Services.GetRequiredService<FleetProposer>();
         await Eventually.Holds(() => proposer.TryForward(new Command { ReportVitals = vitals }), "the report is sent");
         await Eventually.Holds(() => _fleet.State.Vitals.ContainsKey("n1"), "the report is applied");

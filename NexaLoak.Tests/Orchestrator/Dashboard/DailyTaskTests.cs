@@ -52,8 +52,16 @@ public sealed class DailyTaskTests
     [OneTimeTearDown]
     public async Task StopAsync()
     {
-        await (_browser?.DisposeAsync() ?? ValueTask.CompletedTask);
-        await (_proxy?.DisposeAsync() ?? ValueTask.CompletedTask);
+        if (_browser is not null)
+        {
+            await _browser.DisposeAsync();
+        }
+
+        if (_proxy is not null)
+        {
+            await _proxy.DisposeAsync();
+        }
+
         _api?.Dispose();
         _demo?.Dispose();
     }

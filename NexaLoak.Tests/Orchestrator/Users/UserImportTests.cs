@@ -166,7 +166,8 @@ public sealed class UserImportTests
     private static string Token(int panel, string text)
     {
         string payload = Base64Url.EncodeToString(Encoding.UTF8.GetBytes(text));
-        return $"{payload}." + Base64Url.EncodeToString(HMACSHA256.HashData(Encoding.UTF8.GetBytes($"key{panel}"), Encoding.UTF8.GetBytes(payload)));
+        return $"{payload}."
+            + Base64Url.EncodeToString(HMACSHA256.HashData(Encoding.UTF8.GetBytes($"key{panel}"), Encoding.UTF8.GetBytes(payload)));
     }
 
     private static string User(string name, int number, int quota = 100, string expire = "null") =>

@@ -14,7 +14,8 @@ internal static class DeletionCheck
     public static ChaosVerdict Judge(ChaosHistory history) =>
         new(
             "no-healthy-server-deleted",
-            $"{Plural.Of(history.Deletions.Count, "deletion")}, " + $"{history.Deletions.Count(deletion => deletion.WasRequested)} of them requested",
+            $"{Plural.Of(history.Deletions.Count, "deletion")}, "
+                + $"{history.Deletions.Count(deletion => deletion.WasRequested)} of them requested",
             [
                 .. history
                     .Deletions.Where(deletion => !deletion.WasRequested && WasHealthy(history, deletion))

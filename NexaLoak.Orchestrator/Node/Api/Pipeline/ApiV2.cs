@@ -109,7 +109,9 @@ internal static partial class ApiV2
             .. from field in operation.RequestType.Fields()
             where input.ContainsKey(field.Name) && field.Attribute<SensitiveAttribute>() is null
             let value = input[field.Name]
-            let text = value is JsonValue ? value.ToString() : value is JsonArray list && list.All(item => item is JsonValue) ? $"[{string.Join(", ", list)}]" : value?.ToJsonString() ?? "null"
+            let text = value is JsonValue ? value.ToString()
+            : value is JsonArray list && list.All(item => item is JsonValue) ? $"[{string.Join(", ", list)}]"
+            : value?.ToJsonString() ?? "null"
             select $"{field.Name}={RequestBinder.Quote(text)}",
         ];
         return fields.Length == 0 ? operation.Id : $"{operation.Id} ({string.Join(", ", fields)})";

@@ -47,7 +47,13 @@ internal static class V1Input
         string path = (request.Path.StartsWithSegments(CommandRoutes.Prefix, out PathString rest) ? rest : request.Path).Value!.Trim('/');
         string query = string.Join(
             ", ",
-            request.Query.Where(part => part.Key != "author" && !part.Key.Equals("search", StringComparison.OrdinalIgnoreCase) && part.Value.ToString().Length > 0).Select(part => $"{part.Key}={part.Value}")
+            request
+                .Query.Where(part =>
+                    part.Key != "author"
+                    && !part.Key.Equals("search", StringComparison.OrdinalIgnoreCase)
+                    && part.Value.ToString().Length > 0
+                )
+                .Select(part => $"{part.Key}={part.Value}")
         );
         return $"{(HttpMethods.IsDelete(request.Method) ? "delete " : "")}{path}{(query.Length > 0 ? $" ({query})" : "")}";
     }

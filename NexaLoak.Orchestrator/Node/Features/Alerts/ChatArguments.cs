@@ -20,7 +20,9 @@ internal sealed partial record ChatArguments(string Subject, Dictionary<string, 
             string value = text[(option.Index + option.Length)..(next.Success ? next.Index : text.Length)].Trim();
             if (!known.Contains(key) || !options.TryAdd(key, value))
             {
-                throw OperatorException.Invalid($"The option '{FleetRules.ToText(key)}' is unknown or repeated. Use: {string.Join(", ", known)}.");
+                throw OperatorException.Invalid(
+                    $"The option '{FleetRules.ToText(key)}' is unknown or repeated. Use: {string.Join(", ", known)}."
+                );
             }
 
             if (value.Length == 0 && key is not ("note" or "groups"))

@@ -19,7 +19,8 @@ internal static class ChatConfirmation
 
     /// <summary>Whether the word has not expired.</summary>
     public static bool IsCurrent(string word, DateTimeOffset now) =>
-        long.TryParse(word.Split('-')[1], NumberStyles.HexNumber, CultureInfo.InvariantCulture, out long until) && until >= now.ToUnixTimeSeconds();
+        long.TryParse(word.Split('-')[1], NumberStyles.HexNumber, CultureInfo.InvariantCulture, out long until)
+        && until >= now.ToUnixTimeSeconds();
 
     /// <summary>Whether the word was created for these users.</summary>
     public static bool Covers(string word, string selection) => word.EndsWith(SuffixOf(selection), StringComparison.Ordinal);

@@ -15,10 +15,16 @@ internal static class UserChatCommands
     /// <summary>The commands, in the order of the help.</summary>
     public static ChatCommand[] All =>
         [
-            new("users", Scopes.Users, "[TEXT state=expired group=a online=yes expiring=7 inactive=30 sort=-usage page=2]: find users") { Path = List },
+            new("users", Scopes.Users, "[TEXT state=expired group=a online=yes expiring=7 inactive=30 sort=-usage page=2]: find users")
+            {
+                Path = List,
+            },
             Read("user", "NAME: show a user with all links", name => Named("one", name)),
             Read("usage", "NAME: show a user's traffic by day", name => Named("usage", name)),
-            Change("add", $"NAME {SettingsHelp}: add a user", text => WithSettings("add", text)) with { IsAtOnce = true },
+            Change("add", $"NAME {SettingsHelp}: add a user", text => WithSettings("add", text)) with
+            {
+                IsAtOnce = true,
+            },
             Change("edit", $"NAME {SettingsHelp}: change a user", text => WithSettings("edit", text)),
             Change("extend", "NAME 30d, or NAME by=30d 10GB: add time or traffic", Extend),
             Change("disable", "NAME: disable a user", name => Named("edit", name) + "&off=true"),
@@ -26,12 +32,20 @@ internal static class UserChatCommands
             Change("reset", "NAME: reset a user's used traffic", name => Named("reset", name)),
             Change("revoke", "NAME: replace a user's links at once", name => Named("renew", name) + "&days=0"),
             Change("delete", "NAME: remove a user", name => Named("remove", name)),
-            Change("bulk", "extend|edit|enable|disable|reset|delete FILTERS|all=yes [by=3d]: change many users", Bulk) with { HasSelection = true },
+            Change("bulk", "extend|edit|enable|disable|reset|delete FILTERS|all=yes [by=3d]: change many users", Bulk) with
+            {
+                HasSelection = true,
+            },
         ];
 
-    private static ChatCommand Read(string verb, string help, Func<string, string> path) => new(verb, Scopes.Users, help) { Path = path, NeedsName = true };
+    private static ChatCommand Read(string verb, string help, Func<string, string> path) =>
+        new(verb, Scopes.Users, help) { Path = path, NeedsName = true };
 
-    private static ChatCommand Change(string verb, string help, Func<string, string> path) => Read(verb, help, path) with { IsChange = true };
+    private static ChatCommand Change(string verb, string help, Func<string, string> path) =>
+        Read(verb, help, path) with
+        {
+            IsChange = true,
+        };
 
     private static string Named(string route, string name) => $"users/{route}?name={Uri.EscapeDataString(name)}";
 
@@ -63,7 +77,8 @@ internal static class UserChatCommands
         return $"users/bulk?action={Uri.EscapeDataString(arguments.Subject.ToLowerInvariant())}{Query(arguments)}";
     }
 
-    private static string Query(ChatArguments arguments) => string.Concat(arguments.Options.Select(option => Translate(option.Key, option.Value)));
+    private static string Query(ChatArguments arguments) =>
+        string.Concat(arguments.Options.Select(option => Translate(option.Key, option.Value)));
 
     private static string Translate(string key, string value) =>
         key switch
@@ -72,7 +87,15 @@ internal static class UserChatCommands
             "expiring" or "inactive" => Parameter($"{key}Days", $"{Number(key, value.TrimEnd('d'), 0)}"),
             "devices" => Parameter(key, $"{Number(key, value, 0)}"),
             "page" => Parameter("offset", $"{(Number(key, value, 1) - 1) * PageSize}"),
-            "online" or "all" => Parameter(key, value.ToLowerInvariant() switch { "yes" => "true", "no" => "false", var other => other }),
+            "online" or "all" => Parameter(
+                key,
+                value.ToLowerInvariant() switch
+                {
+                    "yes" => "true",
+                    "no" => "false",
+                    var other => other,
+                }
+            ),
             "sort" when value.StartsWith('-') => Parameter(key, value[1..]) + "&descending=true",
             _ => Parameter(key, value),
         };
