@@ -4,7 +4,7 @@ using System.Text;
 
 namespace NexaLoak.Orchestrator.Features.Alerts;
 
-/// <summary>The word that confirms a change: <c>yes-EXPIRY-QUESTION[-SELECTION]</c>. It needs no state, so any leader can read it.</summary>
+/// <summary>The word that confirms a change: <c>yes-EXPIRY-QUESTION[-SELECTION]</c>. Any leader can read it.</summary>
 internal static class ChatConfirmation
 {
     /// <summary>How the word begins.</summary>
