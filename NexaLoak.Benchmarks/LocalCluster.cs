@@ -20,7 +20,7 @@ internal static class LocalCluster
         authority.Save(Path.Combine(folder, "ca.crt"), Path.Combine(folder, "ca.key"));
         for (int id = 1; id <= Nodes; id++)
         {
-            using NodeCertificate certificate = authority.IssueNode(new NodeId((ulong)id));
+            using NodeCertificate certificate = authority.IssueNode(new NodeId((ulong)id), ["localhost"]);
             certificate.Save(Path.Combine(folder, $"{id}.crt"), Path.Combine(folder, $"{id}.key"));
         }
     }

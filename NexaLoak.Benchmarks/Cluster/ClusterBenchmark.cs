@@ -1,5 +1,5 @@
 using System.CommandLine;
-using NexaLoak.Benchmarks.Cluster.Floor;
+using System.ComponentModel;
 using NexaLoak.Benchmarks.Cluster.Measuring;
 using NexaLoak.Benchmarks.Cluster.Own;
 using NexaLoak.Benchmarks.Cluster.Own.Node;
@@ -19,16 +19,9 @@ internal static class ClusterBenchmark
 
     public static async Task<int> RunAsync(string[] args)
     {
-        switch (args)
+        if (args is ["node", ..])
         {
-            case ["node", ..]:
-                return await OwnNode.RunAsync(args[1..]);
-            case [FloorSystem.Sockets, ..]:
-                return await SocketFloor.RunAsync(args[1..]);
-            case [FloorSystem.Streams, ..]:
-                return await StreamFloor.RunAsync(args[1..]);
-            default:
-                break;
+            return await OwnNode.RunAsync(args[1..]);
         }
 
         ParseResult parsed = ClusterCommand.Create(MeasureAsync).Parse(args);
@@ -58,33 +51,30 @@ internal static class ClusterBenchmark
             await using var scratch = new ScratchFolder();
             RequireDisk(scratch.Path);
 
-            // The floors write the most, which slows the next system's disk. In a rotation that would always be the same build.
-            ISystem[] floors = options.Baseline is null ? [.. FloorSystem.All] : [];
-            ISystem[] systems = [.. await OwnSystem.PrepareAsync(options), .. floors, .. await PeerCatalog.PrepareAsync(options.Peers)];
-            IReadOnlyList<Sample> samples = await new Measurement(options, systems, scratch.Path).RunAsync();
-            string[] names = [.. systems.Select(static system => system.Name)];
-            IReadOnlyList<Figure> figures = Figure.Of(samples, names);
-            ResultTable.Print(systems, figures);
-            string goals = new GoalTable(options.ElectionTimeout).Write(figures);
-            Console.WriteLine($"\n{goals}");
-            if (options.Csv is { } csv)
-            {
-                await File.WriteAllTextAsync(csv, SampleFile.Write(samples));
-            }
+            ISystem[] systems = [.. await OwnSystem.PrepareAsync(options), .. await PeerCatalog.PrepareAsync(options)];
 
+            // An interrupted run keeps the samples that it has.
+            await using TextWriter csv = options.Csv is null ? TextWriter.Null : new StreamWriter(options.Csv) { AutoFlush = true };
+            await csv.WriteLineAsync(SampleFile.Head);
+            var measurement = new Measurement(options, systems, scratch.Path, sample => csv.WriteLine(SampleFile.Line(sample)));
+            Comparison[] rows = Comparison.Of(await measurement.RunAsync());
+            ResultTable.Print(systems, rows);
+            Console.Write($"\n{MarkdownTable.Write(rows)}");
             if (options.Markdown is { } markdown)
             {
-                await File.WriteAllTextAsync(markdown, $"{MarkdownTable.Write(names, figures)}\n{goals}");
+                await File.WriteAllTextAsync(markdown, MarkdownTable.Write(rows));
             }
 
             if (options.Picture is { } picture)
             {
-                await File.WriteAllTextAsync(picture, ResultPicture.Draw(figures));
+                await File.WriteAllTextAsync(picture, ResultPicture.Draw(rows));
             }
 
-            return 0;
+            return measurement.Failures == 0
+                ? 0
+                : throw new OperatorException($"{measurement.Failures} measurements failed and are missing. The causes are above.");
         }
-        catch (Exception e) when (e is OperatorException or PeerMissingException or IOException or UnauthorizedAccessException)
+        catch (Exception e) when (e is OperatorException or PeerMissingException or IOException or UnauthorizedAccessException or Win32Exception)
         {
             await Console.Error.WriteLineAsync($"cluster: {e.Message}");
             return 1;

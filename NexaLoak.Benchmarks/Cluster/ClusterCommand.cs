@@ -8,9 +8,6 @@ namespace NexaLoak.Benchmarks.Cluster;
 /// <summary>The options of <see cref="ClusterBenchmark"/> on the command line.</summary>
 internal static class ClusterCommand
 {
-    private static readonly TimeSpan Time = TimeSpan.FromMilliseconds(800);
-    private static readonly TimeSpan QuickTime = TimeSpan.FromMilliseconds(400);
-
     public static RootCommand Create(Func<ClusterOptions, Task<int>> run)
     {
         Option<int[]> payload = Numbers("--payload", "Bytes of a command.", 1, 1 << 20, 16, 1024);
@@ -18,48 +15,58 @@ internal static class ClusterCommand
         Option<int[]> processes = Numbers("--processes", "In how many processes the three nodes run: 3, or 1, or 3,1 for both.", 1, 3, 3);
         processes.Validators.Add(static result =>
         {
-            if (result.Tokens.Any(static token => token.Value.Split(',').Contains("2")))
+            if (Items(result).Contains("2"))
             {
                 result.AddError("--processes: the three nodes run in 3 processes or in 1.");
             }
         });
-        Option<int> rounds = Number("--rounds", "How often each row is measured.", 1, 1000, 5);
-        Option<int> election = Number("--election-timeout", "The shortest, in milliseconds, where starts and fail-overs are measured.", 50, 60_000, 150);
-        var reads = new Option<bool>("--reads") { Description = "Measure linearizable reads too, confirmed by a round of messages and by lease." };
-        var failOver = new Option<bool>("--failover") { Description = "Measure starts, and what the loss of the leader costs." };
-        var quick = new Option<bool>("--quick") { Description = "A few rows of each kind, in a few minutes." };
-        var peers = new Option<string[]>("--peers")
-        {
-            Description = $"Whom to measure beside ours: some of {string.Join(",", PeerCatalog.Names)}, or none. All if not given.",
-            HelpName = "NAME,…",
-            CustomParser = ParsePeers,
-            DefaultValueFactory = _ => PeerCatalog.Names,
-        };
+        Option<int> rounds = Number("--rounds", "Runs of all selected rows. The results are their medians.", 1, 1000, 3);
+        Option<int> seconds = Number("--seconds", "Duration of each measurement.", 1, 3600, 30);
+        Option<int> trials = Number("--trials", "Silent leader failures per round. A quarter as many leaders are killed.", 1, 1000, 20);
+        Option<int> election = Number("--election-timeout", "Minimum election timeout in the failover rows, in ms.", 50, 60_000, 150);
+        Option<string[]> rows = Names("--rows", "Rows to measure", RowCatalog.Names, ["writes", "service"]);
+        Option<string[]> peers = Names("--peers", "Systems to compare with", [.. PeerCatalog.Names, "none"], PeerCatalog.Names);
+        var reads = new Option<bool>("--reads") { Description = "Add the rows 'reads' and 'leases'." };
+        var failOver = new Option<bool>("--failover") { Description = "Add the rows 'failover', which include startup." };
+        var full = new Option<bool>("--full") { Description = "Measure the published rows: all but 'leases'. Takes about an hour." };
+        var quick = new Option<bool>("--quick") { Description = "One short round of each published kind of row, in a few minutes." };
+        var etcd = new Option<FileInfo>("--etcd") { Description = "An etcd binary to use instead of Debian's.", HelpName = "FILE" };
+        var goPath = new Option<DirectoryInfo>("--gopath") { Description = "A GOPATH with another hashicorp/raft.", HelpName = "PATH" };
+        etcd.AcceptExistingOnly();
+        goPath.AcceptExistingOnly();
         var plainText = new Option<bool>("--plain-text") { Description = "Measure ours without TLS too." };
-        var jit = new Option<bool>("--jit") { Description = "Let .NET compile ours while it runs. Otherwise it is machine code, as nexaloak is where it is installed." };
+        var jit = new Option<bool>("--jit") { Description = "Run the .NET libraries with the JIT compiler instead of Native AOT." };
         var baseline = new Option<string?>("--baseline") { Description = "Folder of another build of this program, to measure too; both as with --jit.", HelpName = "PATH" };
         var csv = new Option<string?>("--csv") { Description = "Where to write each measurement.", HelpName = "FILE" };
         var markdown = new Option<string?>("--markdown") { Description = "Where to write the medians as a table in Markdown.", HelpName = "FILE" };
-        var picture = new Option<string?>("--picture") { Description = "Where to draw the rates of writes, as SVG.", HelpName = "FILE" };
+        var picture = new Option<string?>("--picture") { Description = "Where to draw the throughput rows, as SVG.", HelpName = "FILE" };
         var command = new RootCommand("Measures clusters of three nodes, ours and others', by turns.")
         {
-            payload, inFlight, processes, rounds, election, reads, failOver, quick, peers, plainText, jit, baseline, csv, markdown, picture,
+            full, quick, rows, reads, failOver, payload, inFlight, processes, rounds, seconds, trials, election,
+            peers, etcd, goPath, plainText, jit, baseline, csv, markdown, picture,
         };
         command.SetAction(parsed =>
         {
             bool few = parsed.GetValue(quick);
+            List<string> groups = [.. (few || parsed.GetValue(full)) && IsDefault(rows) ? RowCatalog.Published : parsed.GetValue(rows)!];
+            groups.AddRange(parsed.GetValue(reads) ? ["reads", "leases"] : []);
+            groups.AddRange(parsed.GetValue(failOver) ? ["failover"] : []);
+            if (IsDefault(rows) && !parsed.GetValue(peers)!.Contains("etcd"))
+            {
+                groups.Remove("service");
+            }
+
             return run(new ClusterOptions
             {
-                Payloads = Of(payload, [16]),
-                InFlight = Of(inFlight, [1, 64]),
-                Processes = Of(processes, [3]),
-                Rounds = Of(rounds, 2),
+                Rows = RowCatalog.Select(groups, Of(payload, [16]), Of(inFlight, [1, 64]), Of(processes, [3])),
+                Rounds = Of(rounds, 1),
+                Trials = Of(trials, 2),
                 ElectionTimeout = TimeSpan.FromMilliseconds(parsed.GetValue(election)),
-                Reads = few || parsed.GetValue(reads),
-                FailOver = few || parsed.GetValue(failOver),
-                Time = few ? QuickTime : Time,
+                Time = TimeSpan.FromSeconds(Of(seconds, 3)),
                 Peers = parsed.GetValue(peers)!,
-                Jit = parsed.GetValue(jit),
+                Etcd = parsed.GetValue(etcd)?.FullName,
+                GoPath = parsed.GetValue(goPath)?.FullName,
+                Jit = parsed.GetValue(jit) || parsed.GetValue(baseline) is not null,
                 PlainText = parsed.GetValue(plainText),
                 Baseline = parsed.GetValue(baseline),
                 Csv = parsed.GetValue(csv),
@@ -68,7 +75,9 @@ internal static class ClusterCommand
             });
 
             // What is asked for by name holds with --quick too.
-            T Of<T>(Option<T> option, T whenQuick) => few && parsed.GetResult(option) is null or { Implicit: true } ? whenQuick : parsed.GetValue(option)!;
+            T Of<T>(Option<T> option, T whenQuick) => few && IsDefault(option) ? whenQuick : parsed.GetValue(option)!;
+
+            bool IsDefault(Option option) => parsed.GetResult(option) is null or { Implicit: true };
         });
         return command;
     }
@@ -86,7 +95,7 @@ internal static class ClusterCommand
         Description = description,
         HelpName = "N,…",
         DefaultValueFactory = _ => otherwise,
-        CustomParser = result => [.. result.Tokens[0].Value.Split(',').Select(text => Parse(result, text, least, most))],
+        CustomParser = result => [.. Items(result).Select(text => Parse(result, text, least, most))],
     };
 
     private static int Parse(ArgumentResult result, string text, int least, int most)
@@ -99,15 +108,23 @@ internal static class ClusterCommand
         return number;
     }
 
-    private static string[] ParsePeers(ArgumentResult result)
+    private static Option<string[]> Names(string name, string description, string[] known, string[] otherwise) => new(name)
     {
-        string text = result.Tokens[0].Value;
-        string[] names = text == "none" ? [] : text.Split(',');
-        foreach (string unknown in names.Except(PeerCatalog.Names))
+        Description = $"{description}: any of {string.Join(", ", known)}.",
+        HelpName = "NAME,…",
+        DefaultValueFactory = _ => otherwise,
+        CustomParser = result =>
         {
-            result.AddError($"--peers: '{unknown}' is none of {string.Join(", ", PeerCatalog.Names)}.");
-        }
+            string[] names = [.. Items(result)];
+            foreach (string unknown in names.Except(known))
+            {
+                result.AddError($"{name}: '{unknown}' is not one of {string.Join(", ", known)}.");
+            }
 
-        return names;
-    }
+            return names;
+        },
+    };
+
+    private static IEnumerable<string> Items(SymbolResult result)
+        => result.Tokens.SelectMany(static token => token.Value.Split(',', StringSplitOptions.TrimEntries));
 }

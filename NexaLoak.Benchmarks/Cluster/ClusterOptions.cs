@@ -1,17 +1,14 @@
+using NexaLoak.Benchmarks.Cluster.Measuring;
+
 namespace NexaLoak.Benchmarks.Cluster;
 
 /// <summary>What the benchmark is asked for.</summary>
 internal sealed record ClusterOptions
 {
-    public required int[] Payloads { get; init; }
+    public required Row[] Rows { get; init; }
 
-    public required int[] InFlight { get; init; }
-
-    public required int[] Processes { get; init; }
-
-    public required bool Reads { get; init; }
-
-    public required bool FailOver { get; init; }
+    /// <summary>Silent leader failures per round and system.</summary>
+    public required int Trials { get; init; }
 
     public required int Rounds { get; init; }
 
@@ -23,7 +20,7 @@ internal sealed record ClusterOptions
 
     public required string[] Peers { get; init; }
 
-    /// <summary>Ours is compiled while it runs, and not before.</summary>
+    /// <summary>The .NET libraries use the JIT compiler instead of Native AOT.</summary>
     public required bool Jit { get; init; }
 
     /// <summary>Ours is measured without TLS too.</summary>
@@ -36,4 +33,22 @@ internal sealed record ClusterOptions
     public string? Markdown { get; init; }
 
     public string? Picture { get; init; }
+
+    public string? Etcd { get; init; }
+
+    public string? GoPath { get; init; }
+
+    public bool HasServiceRow => Rows.Any(static row => row.Kind == RowKind.Service);
+
+    public bool HasLibraryRows => Rows.Any(static row => row.Kind != RowKind.Service);
+
+    public int TrialsOf(Row row) => row.Kind switch
+    {
+        RowKind.SilentFailOver => Trials,
+        RowKind.FailOver => (Trials + 3) / 4,
+        _ => 1,
+    };
+
+    /// <summary>The JIT compiler, which the sample always uses, needs several seconds to optimize three processes.</summary>
+    public TimeSpan WarmUpOf(Row row) => TimeSpan.FromSeconds(Jit || row.Kind == RowKind.Service ? 15 : 1);
 }

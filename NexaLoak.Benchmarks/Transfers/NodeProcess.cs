@@ -1,11 +1,15 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Runtime.InteropServices;
 
 namespace NexaLoak.Benchmarks.Transfers;
 
 /// <summary>A node in a process of its own that answers each line with a line, such as a <see cref="TransferNode"/>.</summary>
 internal sealed class NodeProcess : IDisposable
 {
+    private const int SigKill = 9;
+    private const int SigStop = 19;
+
     private readonly Process _process;
 
     private NodeProcess(int id, Process process)
@@ -69,6 +73,15 @@ internal sealed class NodeProcess : IDisposable
 
     public async Task<NodeView> LookAsync() => NodeView.Of(await AskAsync("status"));
 
+    /// <summary>Kills the process, or freezes it with its connections open.</summary>
+    public void Stop(bool silently)
+    {
+        if (Kill(_process.Id, silently ? SigStop : SigKill) != 0)
+        {
+            throw new InvalidOperationException($"Cannot signal node {Id}: {Marshal.GetLastPInvokeErrorMessage()}.");
+        }
+    }
+
     public void Dispose()
     {
         _process.Kill();
@@ -76,7 +89,10 @@ internal sealed class NodeProcess : IDisposable
         _process.Dispose();
     }
 
-    private async Task<string> ReadAsync()
+    public async Task<string> ReadAsync()
         => await _process.StandardOutput.ReadLineAsync()
             ?? throw new InvalidOperationException($"The measurement failed: node {Id} has ended; its last words are above.");
+
+    [DllImport("libc", EntryPoint = "kill", SetLastError = true)]
+    private static extern int Kill(int process, int signal);
 }

@@ -1,4 +1,5 @@
 using NexaLoak.Benchmarks.Cluster.Measuring;
+using NexaLoak.Benchmarks.Cluster.Workload;
 
 namespace NexaLoak.Benchmarks.Cluster.Floor;
 
@@ -17,9 +18,6 @@ internal sealed class FloorCluster(ICluster processes) : ICluster
 
     /// <inheritdoc/>
     public Task<Usage> UsageAsync() => processes.UsageAsync();
-
-    /// <inheritdoc/>
-    public Task KillLeaderAsync() => processes.KillLeaderAsync();
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => processes.DisposeAsync();

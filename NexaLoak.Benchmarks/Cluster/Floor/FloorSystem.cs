@@ -1,34 +1,25 @@
 using NexaLoak.Benchmarks.Cluster.Measuring;
+using NexaLoak.Benchmarks.Cluster.Own.Node;
 using Raft.Core.Consensus;
 
 namespace NexaLoak.Benchmarks.Cluster.Floor;
 
-/// <summary>A physical limit of this machine, measured like any other system.</summary>
-internal sealed class FloorSystem : ISystem
+/// <summary>The bare gRPC streams and a sync on each disk, measured like any other system.</summary>
+/// <param name="command">The program of our own nodes.</param>
+internal sealed class FloorSystem(IReadOnlyList<string> command) : ISystem
 {
-    public const string Sockets = "floor";
-    public const string Streams = "floor-grpc";
-
-    // What a message of ours carries at most.
-    private static readonly int MaxBytes = new RaftOptions().MaxAppendBytes;
-
-    private readonly Library _processes;
-
-    private FloorSystem(string name, string way) => _processes = new Library(
-        name, $"a sync on each of three disks and a round trip over {way}, nothing else", HasLeases: false,
-        "dotnet", "exec", Path.Combine(AppContext.BaseDirectory, "NexaLoak.Benchmarks.dll"), "cluster", name);
-
-    public static ISystem[] All { get; } = [new FloorSystem(Sockets, "plain sockets"), new FloorSystem(Streams, "gRPC with TLS")];
+    private static readonly int MaxMessageBytes = new RaftOptions().MaxAppendBytes;
 
     /// <inheritdoc/>
-    public string Name => _processes.Name;
+    public string Name => StreamFloor.Name;
 
     /// <inheritdoc/>
-    public string Promise => _processes.Promise;
+    public string Promise => "one gRPC round trip and one sync per node for all requests in flight; mutual TLS";
 
     /// <inheritdoc/>
-    public bool Has(Row row) => row is { Kind: RowKind.Write or RowKind.Read, Processes: 3 } && (long)row.Payload * row.InFlight <= MaxBytes;
+    public bool Has(Row row) =>
+        row is { Kind: RowKind.Write or RowKind.Read, Processes: 3 } && (long)row.Payload * row.InFlight <= MaxMessageBytes;
 
     /// <inheritdoc/>
-    public async Task<ICluster> StartAsync(ClusterSetup setup) => new FloorCluster(await _processes.StartAsync(setup));
+    public async Task<ICluster> StartAsync(ClusterSetup setup) => new FloorCluster(await ProcessCluster.StartAsync(setup, [.. command, Name]));
 }

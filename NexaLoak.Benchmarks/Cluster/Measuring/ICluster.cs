@@ -1,3 +1,5 @@
+using NexaLoak.Benchmarks.Cluster.Workload;
+
 namespace NexaLoak.Benchmarks.Cluster.Measuring;
 
 /// <summary>A running cluster of three nodes.</summary>
@@ -10,7 +12,4 @@ internal interface ICluster : IAsyncDisposable
     Task<LoadResult> LoadAsync(Row row, TimeSpan time);
 
     Task<Usage> UsageAsync();
-
-    /// <summary>Kills the leader's process.</summary>
-    Task KillLeaderAsync();
 }

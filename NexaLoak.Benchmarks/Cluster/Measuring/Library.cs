@@ -1,4 +1,4 @@
-using System.Diagnostics;
+using NexaLoak.Benchmarks.Cluster.Workload;
 
 namespace NexaLoak.Benchmarks.Cluster.Measuring;
 
@@ -10,9 +10,8 @@ namespace NexaLoak.Benchmarks.Cluster.Measuring;
 internal sealed record Library(string Name, string Promise, bool HasLeases, params IReadOnlyList<string> Command) : ISystem
 {
     /// <inheritdoc/>
-    public bool Has(Row row) => row.Kind != RowKind.LeaseRead || HasLeases;
+    public bool Has(Row row) => row.Kind != RowKind.Service && (row.Kind != RowKind.LeaseRead || HasLeases);
 
     /// <inheritdoc/>
-    public Task<ICluster> StartAsync(ClusterSetup setup)
-        => ProcessCluster.StartAsync(setup, arguments => new ProcessStartInfo(Command[0], [.. Command.Skip(1), .. arguments.Write()]));
+    public async Task<ICluster> StartAsync(ClusterSetup setup) => await ProcessCluster.StartAsync(setup, Command);
 }

@@ -1,5 +1,6 @@
 using System.Diagnostics;
-using System.Globalization;
+using System.Net;
+using NexaLoak.Benchmarks.Cluster.Workload;
 using NexaLoak.Benchmarks.Transfers;
 
 namespace NexaLoak.Benchmarks.Cluster.Measuring;
@@ -7,95 +8,108 @@ namespace NexaLoak.Benchmarks.Cluster.Measuring;
 /// <summary>A cluster whose processes understand <see cref="NodeCommands"/>.</summary>
 internal sealed class ProcessCluster : ICluster
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
-
-    private readonly List<NodeProcess> _nodes;
-
-    private ProcessCluster(List<NodeProcess> nodes) => _nodes = nodes;
+    private readonly List<NodeProcess> _nodes = [];
+    private readonly List<DelayProxy> _proxies = [];
 
     /// <summary>Starts the processes, all at once.</summary>
-    public static async Task<ICluster> StartAsync(ClusterSetup setup, Func<NodeArguments, ProcessStartInfo> program)
+    public static async Task<ProcessCluster> StartAsync(ClusterSetup setup, IReadOnlyList<string> command)
     {
         LocalCluster.CreateCredentials(setup.Folder);
-        string[] addresses = [.. Enumerable.Range(0, 3).Select(static _ => LocalCluster.FreeEndPoint().ToString())];
-        int[][] groups = setup.Processes == 1 ? [[1, 2, 3]] : [[1], [2], [3]];
-        return new ProcessCluster([.. await Task.WhenAll(groups.Select(
-            ids => NodeProcess.StartAsync(ids[0], program(new NodeArguments(setup.Folder, ids, addresses, setup.ElectionTimeout, setup.Lease)))))]);
-    }
-
-    /// <inheritdoc/>
-    public async Task WriteOnceAsync()
-    {
-        long began = Stopwatch.GetTimestamp();
-        while (!(await Task.WhenAll(_nodes.Select(static node => node.AskAsync("try")))).Any(static answer => answer[0] > 0))
+        var cluster = new ProcessCluster();
+        try
         {
-            await WaitAsync(began);
+            Row row = setup.Row;
+            string[] listen = [.. Enumerable.Range(0, 3).Select(static _ => LocalCluster.FreeEndPoint().ToString())];
+            string[] addresses = row.RoundTrip == 0 ? listen : [.. listen.Select(address => cluster.AddProxy(address, row.RoundTrip))];
+            int[][] groups = row.Processes == 1 ? [[1, 2, 3]] : [[1], [2], [3]];
+            foreach (int[] ids in groups)
+            {
+                bool lease = row.Kind == RowKind.LeaseRead;
+                var arguments = new NodeArguments(setup.Folder, ids, addresses, setup.ElectionTimeout, lease, listen, row.SnapshotEntries);
+                cluster._nodes.Add(NodeProcess.Start(ids[0], new ProcessStartInfo(command[0], [.. command.Skip(1), .. arguments.Write()])));
+            }
+
+            await Task.WhenAll(cluster._nodes.Select(static node => node.ReadAsync())).WaitAsync(Poll.Timeout);
+            return cluster;
+        }
+        catch
+        {
+            await cluster.DisposeAsync();
+            throw;
         }
     }
 
     /// <inheritdoc/>
-    public async Task<LoadResult> LoadAsync(Row row, TimeSpan time)
-    {
-        NodeProcess leader = await LeaderAsync();
-        string verb = row.Kind == RowKind.Write ? "write" : "read";
-        double[] seen = await leader.AskAsync(string.Create(CultureInfo.InvariantCulture, $"{verb} {row.Payload} {row.InFlight} {time.TotalMilliseconds:0}"));
-        return new LoadResult(seen[0], seen[1], seen[2], seen[3], seen[4], seen.Length > 5 ? new HostBeat(seen[5], seen[6], seen[7]) : null);
-    }
+    public Task WriteOnceAsync() => WriteOnceAsync(_nodes);
+
+    /// <inheritdoc/>
+    public async Task<LoadResult> LoadAsync(Row row, TimeSpan time) => await LoadAsync(await LeaderAsync(), row, time);
 
     /// <inheritdoc/>
     public async Task<Usage> UsageAsync()
     {
-        double[][] counts = await Task.WhenAll(_nodes.Select(static node => node.AskAsync("counts")));
-        return new Usage(
-            TimeSpan.FromTicks(_nodes.Sum(static node => node.ProcessorTime.Ticks)),
-            Sum(counts.Select(static count => count[0])),
-            Sum(counts.Select(static count => count[1])));
+        double[][] counts = await Task.WhenAll(_nodes.Select(static node => node.AskAsync("counts"))).WaitAsync(Poll.Timeout);
+        var processor = TimeSpan.FromTicks(_nodes.Sum(static node => node.ProcessorTime.Ticks));
+        return new Usage(processor, Column(0).Sum(), Column(1).Sum(), Column(2).Max(), Column(3).Order().ElementAt(counts.Length / 2));
 
-        static double Sum(IEnumerable<double> counts) => counts.Any(static count => count < 0) ? double.NaN : counts.Sum();
+        // An older build, as a baseline, has fewer counters.
+        IEnumerable<double> Column(int i) => counts.Select(count => i < count.Length && count[i] >= 0 ? count[i] : double.NaN);
     }
 
-    /// <inheritdoc/>
-    public async Task KillLeaderAsync()
+    /// <summary>Kills or freezes the leader while it serves a load.</summary>
+    /// <returns>The time until another node has committed a write.</returns>
+    public async Task<TimeSpan> FailLeaderAsync(Row load, TimeSpan after, bool silently)
     {
         NodeProcess leader = await LeaderAsync();
-        _nodes.Remove(leader);
-        leader.Dispose();
-    }
-
-    public ValueTask DisposeAsync()
-    {
-        foreach (NodeProcess node in _nodes)
+        NodeProcess[] followers = [.. _nodes.Where(node => node != leader)];
+        Task loading = LoadAsync(leader, load, Poll.Timeout);
+        await Task.Delay(after);
+        if (loading.IsCompleted || await FindAsync(followers, "leads") is not null)
         {
-            node.Dispose();
+            throw new InvalidOperationException("The cluster lost its leader before the fault.");
         }
 
-        return ValueTask.CompletedTask;
+        var clock = Stopwatch.StartNew();
+        leader.Stop(silently);
+        await WriteOnceAsync(followers);
+        return clock.Elapsed;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _nodes.ForEach(static node => node.Dispose());
+        foreach (DelayProxy proxy in _proxies)
+        {
+            await proxy.DisposeAsync();
+        }
+    }
+
+    private static Task WriteOnceAsync(IReadOnlyList<NodeProcess> nodes) =>
+        Poll.UntilAsync("a committed write", async () => await FindAsync(nodes, "try") is not null);
+
+    private static async Task<LoadResult> LoadAsync(NodeProcess leader, Row row, TimeSpan time)
+    {
+        (string verb, int amount) = row.Kind == RowKind.FixedRate ? ("rate", row.Rate) : (row.IsRead ? "read" : "write", row.InFlight);
+        double[] result = await leader.AskAsync($"{verb} {row.Payload} {amount} {time.TotalMilliseconds:0}").WaitAsync(time + Poll.Timeout);
+        return new LoadResult(result[0], result[1], result[2], result[3], result[4]);
+    }
+
+    private static async Task<NodeProcess?> FindAsync(IReadOnlyList<NodeProcess> nodes, string question)
+    {
+        double[][] answers = await Task.WhenAll(nodes.Select(node => node.AskAsync(question)));
+        return nodes.Where((_, i) => answers[i][0] > 0).FirstOrDefault();
     }
 
     private async Task<NodeProcess> LeaderAsync()
     {
-        long began = Stopwatch.GetTimestamp();
-        while (true)
-        {
-            foreach (NodeProcess node in _nodes)
-            {
-                if ((await node.AskAsync("leads"))[0] > 0)
-                {
-                    return node;
-                }
-            }
-
-            await WaitAsync(began);
-        }
+        NodeProcess? leader = null;
+        await Poll.UntilAsync("a leader", async () => (leader = await FindAsync(_nodes, "leads")) is not null);
+        return leader!;
     }
 
-    private static async Task WaitAsync(long began)
+    private string AddProxy(string target, int roundTrip)
     {
-        if (Stopwatch.GetElapsedTime(began) > Patience)
-        {
-            throw new InvalidOperationException("The measurement failed: nobody leads.");
-        }
-
-        await Task.Delay(1);
+        _proxies.Add(new DelayProxy(IPEndPoint.Parse(target), TimeSpan.FromMilliseconds(roundTrip)));
+        return _proxies[^1].EndPoint.ToString();
     }
 }

@@ -1,27 +1,39 @@
-using System.Globalization;
-
 namespace NexaLoak.Benchmarks.Cluster.Measuring;
 
-/// <summary>A row of the table.</summary>
+/// <summary>A row of the results.</summary>
 /// <param name="Kind">What is measured.</param>
 /// <param name="Processes">In how many processes the three nodes run.</param>
 /// <param name="Payload">Bytes of a command.</param>
-/// <param name="InFlight">Requests at a time.</param>
-internal sealed record Row(RowKind Kind, int Processes, int Payload = 0, int InFlight = 1)
+/// <param name="InFlight">Concurrent requests.</param>
+/// <param name="RoundTrip">Added round-trip time between the nodes, in milliseconds.</param>
+/// <param name="Rate">Requests per second for <see cref="RowKind.FixedRate"/>, once it is known.</param>
+internal sealed record Row(RowKind Kind, int Processes = 3, int Payload = 0, int InFlight = 1, int RoundTrip = 0, int Rate = 0)
 {
-    /// <summary>A row of single times, and not of a load.</summary>
-    public bool IsSingle => Kind is RowKind.Start or RowKind.FailOver;
+    /// <summary>Each sample is the duration of one event.</summary>
+    public bool IsSingle => Kind is RowKind.Start or RowKind.FailOver or RowKind.SilentFailOver;
+
+    /// <summary>The result is a time, so less is better.</summary>
+    public bool IsTime => IsSingle || Kind is RowKind.FixedRate or RowKind.DelayedWrite;
+
+    public bool IsRead => Kind is RowKind.Read or RowKind.LeaseRead;
+
+    /// <summary>Few clients would not reach the usual interval within a measurement.</summary>
+    public int SnapshotEntries => Kind == RowKind.Write && InFlight < 64 ? 5_000 : 100_000;
 
     public override string ToString()
     {
-        string what = Kind switch
+        string name = Kind switch
         {
-            RowKind.Write => string.Create(CultureInfo.InvariantCulture, $"writes of {Payload} B, {InFlight} in flight"),
-            RowKind.Read => string.Create(CultureInfo.InvariantCulture, $"linearizable reads, {InFlight} in flight"),
-            RowKind.LeaseRead => string.Create(CultureInfo.InvariantCulture, $"lease reads, {InFlight} in flight"),
-            RowKind.Start => "start of three processes → first committed write",
-            _ => "leader killed → next committed write",
+            RowKind.Write => $"writes of {Payload} B, {InFlight} in flight",
+            RowKind.Read => $"linearizable reads, {InFlight} in flight",
+            RowKind.LeaseRead => $"lease reads, {InFlight} in flight",
+            RowKind.Service => $"key-value service, {InFlight} writes in flight",
+            RowKind.FixedRate => "p99 write latency at a fixed rate",
+            RowKind.DelayedWrite => $"median write latency, {RoundTrip} ms round trip",
+            RowKind.Start => "first write after startup",
+            RowKind.FailOver => "failover, leader killed",
+            _ => "failover, leader silent",
         };
-        return IsSingle ? what : $"{what}, {(Processes == 1 ? "one process" : "three processes")}";
+        return Processes == 1 ? $"{name}, one process" : name;
     }
 }

@@ -12,9 +12,21 @@ internal enum RowKind
     /// <summary>Linearizable reads by the leader's lease.</summary>
     LeaseRead,
 
+    /// <summary>Writes to a key-value service over the network.</summary>
+    Service,
+
+    /// <summary>Writes that arrive at a fixed rate.</summary>
+    FixedRate,
+
+    /// <summary>Writes with a delay between the nodes.</summary>
+    DelayedWrite,
+
     /// <summary>From the start of three processes with empty folders to the first committed write.</summary>
     Start,
 
     /// <summary>From the end of the leader's process to the next committed write.</summary>
     FailOver,
+
+    /// <summary>From the freezing of the leader's process, whose connections stay open, to the next committed write.</summary>
+    SilentFailOver,
 }

@@ -1,16 +1,21 @@
 namespace NexaLoak.Benchmarks.Cluster.Measuring;
 
-/// <summary>One measurement. What can't be counted is not a number.</summary>
-/// <param name="System">Whose.</param>
+/// <summary>One measurement of one system. What was not measured is NaN.</summary>
+/// <param name="System">The system's name.</param>
 /// <param name="Row">What was measured.</param>
-/// <param name="Round">In which round.</param>
-/// <param name="Rate">Operations a second.</param>
-/// <param name="P50">Median of their times in microseconds, or the one time.</param>
-/// <param name="P99">What one of a hundred exceeds, in microseconds.</param>
-/// <param name="Processor">Microseconds of processor time an operation, of all nodes and the client.</param>
-/// <param name="Syncs">Syncs of a disk an operation, of all nodes.</param>
-/// <param name="Messages">Messages an operation, of all nodes.</param>
-/// <param name="Repeated">Runs before this one that did not count, because the leader was lost.</param>
-/// <param name="Beat">Where it was looked for.</param>
+/// <param name="Round">Counted from 1.</param>
+/// <param name="P50">Median latency, or the duration of the event, in microseconds.</param>
+/// <param name="Rate">Operations per second.</param>
+/// <param name="P99">99th percentile of the latency, in microseconds.</param>
+/// <param name="Processor">CPU time of all nodes per operation, in microseconds.</param>
+/// <param name="Syncs">Disk syncs of all nodes per operation.</param>
+/// <param name="Messages">Messages of all nodes per operation.</param>
+/// <param name="Snapshots">Snapshots that one node took.</param>
+/// <param name="Repeated">Failed attempts before this one.</param>
 internal sealed record Sample(
-    string System, Row Row, int Round, double Rate, double P50, double P99, double Processor, double Syncs, double Messages, int Repeated, HostBeat? Beat = null);
+    string System, Row Row, int Round, double P50, double Rate = double.NaN, double P99 = double.NaN, double Processor = double.NaN,
+    double Syncs = double.NaN, double Messages = double.NaN, double Snapshots = double.NaN, int Repeated = 0)
+{
+    /// <summary>What the row compares.</summary>
+    public double Value => Row switch { { Kind: RowKind.FixedRate } => P99, { IsTime: true } => P50, _ => Rate };
+}

@@ -1,8 +1,8 @@
-using System.Diagnostics;
-using System.Runtime.InteropServices;
+using NexaLoak.Benchmarks.Cluster.Floor;
 using NexaLoak.Benchmarks.Cluster.Measuring;
 using NexaLoak.Benchmarks.Cluster.Own.Node;
 using NexaLoak.Benchmarks.Cluster.Peers;
+using NexaLoak.Benchmarks.Cluster.Services;
 using NexaLoak.Orchestrator;
 
 namespace NexaLoak.Benchmarks.Cluster.Own;
@@ -13,34 +13,35 @@ internal static class OwnSystem
     public const string Name = "Raft.Core";
 
     private const string Program = "NexaLoak.Benchmarks.dll";
-    private const string Promise = "synced on a majority, then acknowledged; TLS";
+    private const string Promise = "synced on a majority; mutual TLS";
 
-    /// <summary>What the options ask for.</summary>
+    /// <summary>Builds what the options ask for.</summary>
     public static async Task<IReadOnlyList<ISystem>> PrepareAsync(ClusterOptions options)
     {
-        if (options.Baseline is { } path)
+        List<ISystem> systems = options.HasLibraryRows ? await PrepareLibrariesAsync(options) : [];
+        if (options.HasServiceRow)
         {
-            return [OfBuild(Name, AppContext.BaseDirectory), Baseline(path)];
+            await PeerTools.RequireAsync("nghttp2-client", ServiceCluster.Client);
+            string folder = await PeerTools.PublishAsync("../../docs/samples/KeyValue", native: false);
+            systems.Add(new SampleService(Path.Combine(folder, "KeyValue.dll")));
         }
 
-        string[] command = options.Jit ? CommandOf(AppContext.BaseDirectory) : [await BuildAsync()];
-        var ours = new Library(Name, Promise, HasLeases: true, command);
-        return options.PlainText
-            ? [ours, ours with { Name = "no-tls", Promise = "synced on a majority, then acknowledged; plain text", Command = [.. command, OwnNode.PlainText] }]
-            : [ours];
+        return systems;
     }
 
-    /// <summary>Compiles a node to machine code.</summary>
-    private static async Task<string> BuildAsync()
+    private static async Task<List<ISystem>> PrepareLibrariesAsync(ClusterOptions options)
     {
-        await PeerTools.RequireAsync("gcc", "/usr/bin/gcc");
-        string runtime = $"linux-{RuntimeInformation.OSArchitecture.ToString().ToLowerInvariant()}";
+        string[] command = options.Jit
+            ? CommandOf(AppContext.BaseDirectory)
+            : [Path.Combine(await PeerTools.PublishAsync("Own/Node", native: true), "own-node")];
+        List<ISystem> systems = [new Library(Name, Promise, HasLeases: true, command)];
+        if (options.PlainText)
+        {
+            systems.Add(new Library("no-tls", "synced on a majority; plaintext", HasLeases: true, [.. command, OwnNode.PlainText]));
+        }
 
-        // The runtime's packages depend on the platform. They stay out of the lock files, which are the same for all.
-        string[] lockFile = ["-p:NuGetLockFilePath=obj/publish.lock.json", "-p:RestoreLockedMode=false"];
-        string folder = await PeerTools.BuildAsync(
-            "Own/Node", target => new ProcessStartInfo("dotnet", ["publish", "-c", "Release", "-r", runtime, "-v", "quiet", "-nr:false", .. lockFile, "-o", target]));
-        return Path.Combine(folder, "own-node");
+        systems.Add(options.Baseline is { } path ? Baseline(path) : new FloorSystem(command));
+        return systems;
     }
 
     /// <summary>Another build of this program, to compare the two.</summary>
@@ -49,12 +50,10 @@ internal static class OwnSystem
     {
         string folder = Path.GetFullPath(path.EndsWith(".dll", StringComparison.Ordinal) ? Path.GetDirectoryName(path)! : path);
         return File.Exists(Path.Combine(folder, Program))
-            ? OfBuild("baseline", folder)
+            ? new Library("baseline", Promise, HasLeases: true, CommandOf(folder))
             : throw new OperatorException(
                 $"--baseline: there is no {Program} in {folder}. Name the folder of another build, such as ../before/NexaLoak.Benchmarks/bin/Release/net10.0.");
     }
-
-    private static Library OfBuild(string name, string folder) => new(name, Promise, HasLeases: true, CommandOf(folder));
 
     private static string[] CommandOf(string folder) => ["dotnet", "exec", Path.Combine(folder, Program), "cluster", "node"];
 }

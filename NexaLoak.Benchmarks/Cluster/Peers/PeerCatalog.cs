@@ -1,28 +1,28 @@
 using System.Diagnostics;
 using NexaLoak.Benchmarks.Cluster.Measuring;
-using NexaLoak.Benchmarks.Cluster.Peers.Etcd;
+using NexaLoak.Benchmarks.Cluster.Services;
 
 namespace NexaLoak.Benchmarks.Cluster.Peers;
 
-/// <summary>The systems that ours is measured beside.</summary>
+/// <summary>The systems that ours is compared with.</summary>
 internal static class PeerCatalog
 {
-    private const string Hashicorp = $"{PeerTools.Gocode}/src/github.com/hashicorp";
+    public static string[] Names { get; } = ["etcd", "hashicorp", "dotnext"];
 
-    private static readonly (string Name, Func<Task<ISystem>> Prepare)[] All =
-        [("etcd", PrepareEtcdAsync), ("hashicorp", PrepareHashicorpAsync), ("dotnext", PrepareDotNextAsync)];
-
-    public static string[] Names { get; } = [.. All.Select(static peer => peer.Name)];
-
-    /// <summary>Installs and builds what is needed. A peer that can't be had is named and left out.</summary>
-    public static async Task<IReadOnlyList<ISystem>> PrepareAsync(IReadOnlyList<string> names)
+    /// <summary>Installs and builds what the rows need. An unavailable peer is reported and skipped.</summary>
+    public static async Task<IReadOnlyList<ISystem>> PrepareAsync(ClusterOptions options)
     {
         List<ISystem> ready = [];
-        foreach ((string name, Func<Task<ISystem>> prepare) in All.Where(peer => names.Contains(peer.Name)))
+        foreach (string name in Names.Intersect(options.Peers).Where(name => name == "etcd" ? options.HasServiceRow : options.HasLibraryRows))
         {
             try
             {
-                ready.Add(await prepare());
+                ready.Add(name switch
+                {
+                    "etcd" => await PrepareEtcdAsync(options.Etcd),
+                    "hashicorp" => await PrepareHashicorpAsync(options.GoPath),
+                    _ => await PrepareDotNextAsync(options.Jit),
+                });
             }
             catch (PeerMissingException e)
             {
@@ -33,27 +33,34 @@ internal static class PeerCatalog
         return ready;
     }
 
-    private static async Task<ISystem> PrepareEtcdAsync()
+    private static async Task<ISystem> PrepareEtcdAsync(string? program)
     {
-        await PeerTools.RequireAsync("etcd-server", EtcdCluster.Program);
-        return new EtcdSystem();
+        if (program is null)
+        {
+            program = "/usr/bin/etcd";
+            await PeerTools.RequireAsync("etcd-server", program);
+        }
+
+        return new EtcdService(program, (await PeerTools.RunAsync(new ProcessStartInfo(program, "--version"))).Split('\n')[0]);
     }
 
-    private static async Task<ISystem> PrepareHashicorpAsync()
+    private static async Task<ISystem> PrepareHashicorpAsync(string? goPath)
     {
-        await PeerTools.RequireAsync("golang-github-hashicorp-raft-dev", $"{Hashicorp}/raft");
-        await PeerTools.RequireAsync("golang-github-hashicorp-raft-boltdb-dev", $"{Hashicorp}/raft-boltdb");
-        string program = await PeerTools.BuildGoAsync("Peers/Hashicorp");
-        return new Library("hashicorp", "hashicorp/raft with BoltDB: synced on a majority, then acknowledged; plain text", HasLeases: false, program);
+        if (goPath is null)
+        {
+            goPath = PeerTools.Gocode;
+            await PeerTools.RequireAsync("golang-github-hashicorp-raft-dev", $"{goPath}/src/github.com/hashicorp/raft");
+            await PeerTools.RequireAsync("golang-github-hashicorp-raft-boltdb-dev", $"{goPath}/src/github.com/hashicorp/raft-boltdb");
+        }
+
+        string program = await PeerTools.BuildGoAsync("Peers/Hashicorp", goPath);
+        return new Library("hashicorp", "hashicorp/raft with BoltDB: synced on a majority; mutual TLS", HasLeases: false, program);
     }
 
-    private static async Task<ISystem> PrepareDotNextAsync()
+    private static async Task<ISystem> PrepareDotNextAsync(bool jit)
     {
-        string folder = await PeerTools.BuildAsync(
-            "Peers/DotNext", static target => new ProcessStartInfo("dotnet", ["build", "-c", "Release", "-v", "quiet", "-nr:false", "-o", target]));
-
-        // Followers answer before they flush: seen with strace.
-        const string promise = "DotNext.Net.Cluster: acknowledged when synced on the leader alone and in memory on another; plain text";
-        return new Library("dotnext", promise, HasLeases: false, "dotnet", "exec", Path.Combine(folder, "DotNextPeer.dll"));
+        string program = Path.Combine(await PeerTools.PublishAsync("Peers/DotNext", native: !jit), "DotNextPeer");
+        string[] command = jit ? ["dotnet", $"{program}.dll"] : [program];
+        return new Library("dotnext", "DotNext.Net.Cluster: synced on a majority; mutual TLS", HasLeases: false, command);
     }
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.InteropServices;
 
 namespace NexaLoak.Benchmarks.Cluster.Peers;
 
@@ -34,7 +35,7 @@ internal static class PeerTools
     /// <param name="program">That folder, below this one's parent.</param>
     /// <param name="tool">Makes the tool's command line from where the result belongs.</param>
     /// <returns>Where the result is.</returns>
-    public static async Task<string> BuildAsync(string program, Func<string, ProcessStartInfo> tool)
+    private static async Task<string> BuildAsync(string program, Func<string, ProcessStartInfo> tool)
     {
         string source = Path.Combine(Sources, program);
         if (!Directory.Exists(source))
@@ -42,8 +43,8 @@ internal static class PeerTools
             throw new PeerMissingException($"Its sources are not in {source}: run the benchmark with 'dotnet run' from the repository.");
         }
 
-        Console.WriteLine($"building {program}");
-        string target = Path.Combine(AppContext.BaseDirectory, "measured", program);
+        Console.WriteLine($"building {Path.GetFileName(program)}");
+        string target = Path.Combine(AppContext.BaseDirectory, "built", Path.GetFileName(program));
         ProcessStartInfo start = tool(target);
         start.WorkingDirectory = source;
         string output = await RunAsync(start);
@@ -51,16 +52,32 @@ internal static class PeerTools
     }
 
     /// <summary>Builds a program in Go, from the libraries that Debian has.</summary>
-    public static async Task<string> BuildGoAsync(string program)
+    public static async Task<string> BuildGoAsync(string program, string goPath = Gocode)
     {
         await RequireAsync("golang-go", "/usr/bin/go");
-        return await BuildAsync(program, static target => new ProcessStartInfo("go", ["build", "-o", target, "."])
+        return await BuildAsync(program, target => new ProcessStartInfo("go", ["build", "-o", target, "."])
         {
-            Environment = { ["GO111MODULE"] = "off", ["GOPATH"] = Gocode },
+            Environment = { ["GO111MODULE"] = "off", ["GOPATH"] = goPath },
         });
     }
 
-    private static async Task<string> RunAsync(ProcessStartInfo start)
+    /// <summary>Publishes a .NET program, and returns its folder.</summary>
+    public static async Task<string> PublishAsync(string program, bool native)
+    {
+        // The runtime's packages depend on the platform. They stay out of the lock files, which are the same for all.
+        string[] options = ["-c", "Release", "-v", "quiet", "-nr:false", "-p:NuGetLockFilePath=obj/publish.lock.json", "-p:RestoreLockedMode=false"];
+        string[] compiler = ["-p:PublishAot=false"];
+        if (native)
+        {
+            await RequireAsync("gcc", "/usr/bin/gcc");
+            compiler = ["-r", $"linux-{RuntimeInformation.OSArchitecture.ToString().ToLowerInvariant()}"];
+        }
+
+        return await BuildAsync(program, target => new ProcessStartInfo("dotnet", ["publish", .. options, .. compiler, "-o", target]));
+    }
+
+    /// <summary>Runs a program to its end, and returns its output.</summary>
+    public static async Task<string> RunAsync(ProcessStartInfo start)
     {
         start.RedirectStandardOutput = true;
         start.RedirectStandardError = true;

@@ -1,44 +1,48 @@
 using System.Globalization;
 using NexaLoak.Benchmarks.Cluster.Measuring;
+using NexaLoak.Benchmarks.Cluster.Own;
 
 namespace NexaLoak.Benchmarks.Cluster.Reports;
 
-/// <summary>The results as a table for people: medians, and the least and the most of the rounds in brackets.</summary>
+/// <summary>Prints the details of each row as medians. CPU time, syncs and messages are per operation.</summary>
 internal static class ResultTable
 {
-    private const double Milli = 1_000;
-
-    public static void Print(IReadOnlyList<ISystem> systems, IReadOnlyList<Figure> figures)
+    public static void Print(IReadOnlyList<ISystem> systems, IReadOnlyList<Comparison> rows)
     {
         Console.WriteLine();
         foreach (ISystem system in systems)
         {
-            Console.WriteLine($"{system.Name,-10} {system.Promise}");
+            Console.WriteLine($"{system.Name,-13} {system.Promise}");
         }
 
-        foreach (IGrouping<Row, Figure> row in figures.GroupBy(static figure => figure.Row))
+        foreach (Comparison row in rows)
         {
-            Console.WriteLine();
-            Console.WriteLine(row.Key);
-            Console.WriteLine(row.Key.IsSingle
-                ? $"  {"",-10} {"ms",24} {"beside ours",18}"
-                : $"  {"",-10} {"a second",24} {"beside ours",18} {"p50 ms",7} {"p99 ms",7} {"CPU µs",7} {"syncs",6} {"messages",8}  the slowest 1 % end");
-            foreach (Figure figure in row)
+            Console.WriteLine($"\n{row.Row}");
+            PrintLine("", "our relative speed", "per second", "p50 ms", "p99 ms", "CPU µs", "syncs", "messages", "snapshots", "retries");
+            foreach (string system in row.Systems)
             {
-                Console.WriteLine($"  {figure.System,-10} {(row.Key.IsSingle ? Single(figure) : Load(figure))}");
+                Sample[] samples = row.SamplesOf(system);
+                PrintLine(
+                    system,
+                    row.Lead(OwnSystem.Name, system)?.ToString("0.00") ?? "–",
+                    Median(samples, static sample => sample.Rate, "0"),
+                    Median(samples, static sample => sample.P50 / 1000, "0.000"),
+                    Median(samples, static sample => sample.P99 / 1000, "0.00"),
+                    Median(samples, static sample => sample.Processor, "0.0"),
+                    Median(samples, static sample => sample.Syncs, "0.000"),
+                    Median(samples, static sample => sample.Messages, "0.000"),
+                    Median(samples, static sample => sample.Snapshots, "0"),
+                    $"{samples.Sum(static sample => sample.Repeated)}");
             }
         }
     }
 
-    private static string Single(Figure figure) => $"{figure.Value.ToString("0", Milli),24} {figure.Ratio.ToString("0.00"),18}";
+    private static void PrintLine(string system, string lead, params string[] cells) =>
+        Console.WriteLine($"  {system,-13}{lead,22}{string.Concat(cells.Select(static cell => cell.PadLeft(11)))}");
 
-    private static string Load(Figure figure)
+    private static string Median(Sample[] samples, Func<Sample, double> figure, string format)
     {
-        string beat = figure.Beat is { } seen ? $"  {Text(seen.Share, "0 %"),5} within 10 ms from {Text(seen.At, "0")} of each 100" : "";
-        string repeated = figure.Repeated > 0 ? $"  {figure.Repeated} runs repeated, because it lost its leader" : "";
-        return $"{figure.Value.ToString("0"),24} {figure.Ratio.ToString("0.00"),18} {Text(figure.P50 / Milli, "0.00"),7} {Text(figure.P99 / Milli, "0.00"),7} "
-            + $"{Text(figure.Processor, "0.0"),7} {Text(figure.Syncs, "0.00"),6} {Text(figure.Messages, "0.00"),8}{beat}{repeated}";
+        double median = Spread.Of(samples.Select(figure)).Median;
+        return double.IsNaN(median) ? "–" : median.ToString(format, CultureInfo.InvariantCulture);
     }
-
-    private static string Text(double value, string format) => double.IsNaN(value) ? "–" : value.ToString(format, CultureInfo.InvariantCulture);
 }

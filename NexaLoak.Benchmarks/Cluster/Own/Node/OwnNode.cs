@@ -3,10 +3,10 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
-using NexaLoak.Benchmarks.Cluster.Measuring;
-using NexaLoak.Benchmarks.Transfers;
+using NexaLoak.Benchmarks.Cluster.Workload;
 using Raft.Core.Consensus;
 using Raft.Core.Node;
+using Raft.Core.Node.Snapshots;
 using Raft.Core.StateMachine;
 using Raft.Core.Storage;
 using Raft.Storage.Faster;
@@ -15,7 +15,7 @@ using Raft.Transport.Grpc.Hosting;
 namespace NexaLoak.Benchmarks.Cluster.Own.Node;
 
 /// <summary>A node of ours as an application hosts it: TLS, FASTER's storage, default limits, snapshots.</summary>
-internal sealed class OwnNode(IRaft raft, CountingStorage storage, Func<long> messages) : IMeasuredNode
+internal sealed class OwnNode(IRaft raft, KeyValueState state, CountingStorage storage, Func<long> messages) : IMeasuredNode
 {
     public const string PlainText = "plain-text";
 
@@ -23,6 +23,9 @@ internal sealed class OwnNode(IRaft raft, CountingStorage storage, Func<long> me
 
     /// <inheritdoc/>
     public bool Leads => raft.Status.Role == Role.Leader;
+
+    /// <inheritdoc/>
+    public KeyValueState State => state;
 
     /// <inheritdoc/>
     public long Syncs => storage.Syncs;
@@ -34,6 +37,11 @@ internal sealed class OwnNode(IRaft raft, CountingStorage storage, Func<long> me
     /// <param name="args">Those of <see cref="NodeArguments"/>, after <see cref="PlainText"/> where the nodes talk without TLS.</param>
     public static async Task<int> RunAsync(string[] args)
     {
+        if (args[0] == StreamFloor.Name)
+        {
+            return await StreamFloor.RunAsync(args[1..]);
+        }
+
         bool tls = args[0] != PlainText;
         var arguments = NodeArguments.Read(tls ? args : args[1..]);
         using var sent = new SentMessages();
@@ -43,6 +51,7 @@ internal sealed class OwnNode(IRaft raft, CountingStorage storage, Func<long> me
         // The count is the process's: the first node tells it for all.
         await NodeCommands.ServeAsync([.. applications.Select((application, i) => new OwnNode(
             application.Services.GetRequiredService<IRaft>(),
+            application.Services.GetRequiredService<KeyValueState>(),
             (CountingStorage)application.Services.GetRequiredService<IRaftStorage>(),
             () => i == 0 ? sent.Count() : 0))]);
         await Task.WhenAll(applications.Select(static application => application.StopAsync()));
@@ -69,7 +78,7 @@ internal sealed class OwnNode(IRaft raft, CountingStorage storage, Func<long> me
         try
         {
             await raft.ReadBarrierAsync(ReadConsistency.Linearizable).ConfigureAwait(false);
-            return true;
+            return state.Contains(0);
         }
         catch (NotLeaderException)
         {
@@ -98,6 +107,8 @@ internal sealed class OwnNode(IRaft raft, CountingStorage storage, Func<long> me
                 options.Tls.Authority = Path.Combine(arguments.Folder, "ca.crt");
             }
 
+            options.Listen = arguments.Listen[id - 1];
+            options.Snapshots = new SnapshotPolicy { Entries = (ulong)arguments.SnapshotEntries, Bytes = long.MaxValue };
             options.Transport.AllowPlaintextOnLoopback = !tls;
             options.TickInterval = arguments.ElectionTimeout / ElectionTicks;
             options.Consensus = options.Consensus with
@@ -109,7 +120,7 @@ internal sealed class OwnNode(IRaft raft, CountingStorage storage, Func<long> me
         }).UseGrpcTransport();
         string data = Path.Combine(arguments.Folder, $"node{id}");
         builder.Services.AddSingleton<IRaftStorage>(_ => new CountingStorage(FasterRaftStorage.Open(new FasterStorageOptions { Directory = data })));
-        builder.Services.AddSingleton<IStateMachine>(new GeneratedState(0));
+        builder.Services.AddSingleton<KeyValueState>().AddSingleton<IStateMachine, OwnStateMachine>();
         WebApplication application = builder.Build();
         application.MapRaft();
         return application;

@@ -1,5 +1,5 @@
-using NexaLoak.Benchmarks.Cluster.Measuring;
 using NexaLoak.Benchmarks.Cluster.Peers.DotNext;
+using NexaLoak.Benchmarks.Cluster.Workload;
 
 var arguments = NodeArguments.Read(args);
 await NodeCommands.ServeAsync(await Task.WhenAll(arguments.Ids.Select(id => DotNextNode.StartAsync(id, arguments))));

@@ -2,51 +2,91 @@ package main
 
 import (
 	"fmt"
-	"sort"
+	"math"
+	"sync"
+	"sync/atomic"
 	"time"
 )
 
-// load is the closed loop of the benchmark's other programs: some requests in flight, each followed by the next as soon as it is answered.
-func load(request func() error, inFlight, milliseconds int) string {
+const bucketsPerLog, maxInFlight = 200, 10000
+
+// histogram, closedLoop and openLoop match the C# classes in the Workload folder.
+type histogram struct {
+	counts [4096]int64
+	failed int64
+}
+
+func (h *histogram) add(latency time.Duration, succeeded bool) {
+	if !succeeded {
+		atomic.AddInt64(&h.failed, 1)
+		return
+	}
+
+	bucket := math.Log(1+float64(latency.Nanoseconds())/1000) * bucketsPerLog
+	atomic.AddInt64(&h.counts[int(math.Min(bucket, float64(len(h.counts)-1)))], 1)
+}
+
+func (h *histogram) summarize(began time.Time) string {
+	var total int64
+	for _, count := range h.counts {
+		total += count
+	}
+
+	percentile := func(share float64) float64 {
+		bucket := 0
+		for seen := h.counts[0]; float64(seen) < float64(total)*share; seen += h.counts[bucket] {
+			bucket++
+		}
+
+		return math.Exp((float64(bucket)+0.5)/bucketsPerLog) - 1
+	}
+	return fmt.Sprint(total, time.Since(began).Seconds(), percentile(0.5), percentile(0.99), h.failed)
+}
+
+func closedLoop(request func() bool, inFlight int, duration time.Duration) string {
+	var latencies histogram
+	var clients sync.WaitGroup
 	began := time.Now()
-	end := began.Add(time.Duration(milliseconds) * time.Millisecond)
-	results := make(chan []float64, inFlight)
-	failures := make(chan bool, inFlight)
+	clients.Add(inFlight)
 	for i := 0; i < inFlight; i++ {
 		go func() {
-			var microseconds []float64
-			failed := false
-			for now := time.Now(); !failed && now.Before(end); {
+			defer clients.Done()
+			for now, succeeded := time.Since(began), true; succeeded && now < duration; {
 				sent := now
-				failed = request() != nil
-				now = time.Now()
-				if !failed {
-					microseconds = append(microseconds, float64(now.Sub(sent).Nanoseconds())/1000)
-				}
+				succeeded = request()
+				now = time.Since(began)
+				latencies.add(now-sent, succeeded)
 			}
-
-			results <- microseconds
-			failures <- failed
 		}()
 	}
 
-	var all []float64
-	failed := 0
-	for i := 0; i < inFlight; i++ {
-		all = append(all, <-results...)
-		if <-failures {
-			failed++
+	clients.Wait()
+	return latencies.summarize(began)
+}
+
+func openLoop(request func() bool, perSecond int, duration time.Duration) string {
+	var latencies histogram
+	var inFlight int64
+	began := time.Now()
+	for sent := 0; time.Since(began) < duration; {
+		due := time.Duration(sent) * time.Second / time.Duration(perSecond)
+		if due > time.Since(began) || atomic.LoadInt64(&inFlight) >= maxInFlight {
+			time.Sleep(time.Millisecond)
+			continue
 		}
+
+		sent++
+		atomic.AddInt64(&inFlight, 1)
+		go func() {
+			succeeded := request()
+			latencies.add(time.Since(began)-due, succeeded)
+			atomic.AddInt64(&inFlight, -1)
+		}()
 	}
 
-	seconds := time.Since(began).Seconds()
-	sort.Float64s(all)
-	at := func(share float64) float64 {
-		if len(all) == 0 {
-			return 0
-		}
-
-		return all[int(share*float64(len(all)-1))]
+	for atomic.LoadInt64(&inFlight) > 0 {
+		time.Sleep(time.Millisecond)
 	}
-	return fmt.Sprint(len(all), " ", seconds, " ", at(0.5), " ", at(0.99), " ", failed)
+
+	return latencies.summarize(began)
 }

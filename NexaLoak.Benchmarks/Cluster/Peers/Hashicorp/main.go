@@ -3,27 +3,23 @@ package main
 
 import (
 	"bufio"
+	"encoding/binary"
 	"fmt"
-	"io"
 	"log"
+	"math/rand"
 	"os"
-	"path/filepath"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
-	raftboltdb "github.com/hashicorp/raft-boltdb"
 )
 
-const cachedLogs = 512
-
 func main() {
-	folder, ids, addresses := os.Args[1], strings.Split(os.Args[2], ","), strings.Split(os.Args[3], ",")
-	election := time.Duration(number(os.Args[4])) * time.Millisecond
-	var nodes []*raft.Raft
-	for _, id := range ids {
-		nodes = append(nodes, start(filepath.Join(folder, "node"+id), number(id), addresses, election))
+	var nodes []node
+	for _, id := range strings.Split(os.Args[2], ",") {
+		nodes = append(nodes, start(id, os.Args[1:]))
 	}
 
 	fmt.Println("started")
@@ -33,7 +29,7 @@ func main() {
 	}
 }
 
-func answer(request []string, nodes []*raft.Raft) string {
+func answer(request []string, nodes []node) string {
 	node := nodes[0]
 	for _, other := range nodes {
 		if other.State() == raft.Leader {
@@ -42,51 +38,43 @@ func answer(request []string, nodes []*raft.Raft) string {
 	}
 
 	leads := node.State() == raft.Leader
-	write := func(bytes int) func() error {
-		command := make([]byte, bytes)
-		return func() error { return node.Apply(command, 0).Error() }
-	}
 	switch request[0] {
 	case "leads":
 		return flag(leads)
 	case "try":
-		return flag(leads && write(16)() == nil)
+		return flag(leads && node.Apply(make([]byte, 16), 0).Error() == nil)
 	case "counts":
-		return counts()
+		node.state.lock.RLock()
+		defer node.state.lock.RUnlock()
+		return fmt.Sprint(counts(), " ", node.state.snapshots, node.state.applied)
 	case "write":
-		return load(write(number(request[1])), number(request[2]), number(request[3]))
+		return closedLoop(writer(node, number(request[1])), number(request[2]), milliseconds(request[3]))
+	case "rate":
+		return openLoop(writer(node, number(request[1])), number(request[2]), milliseconds(request[3]))
 	case "read":
-		return load(func() error { return node.VerifyLeader().Error() }, number(request[2]), number(request[3]))
+		read := func() bool { return node.VerifyLeader().Error() == nil && node.state.contains(0) }
+		return closedLoop(read, number(request[2]), milliseconds(request[3]))
 	}
 
-	panic("nothing to ask for: " + request[0])
+	panic("unknown request: " + request[0])
 }
 
-func start(folder string, id int, addresses []string, election time.Duration) *raft.Raft {
-	must(os.MkdirAll(folder, 0o700))
-	config := raft.DefaultConfig()
-	config.LocalID = raft.ServerID(addresses[id-1])
-	config.HeartbeatTimeout, config.ElectionTimeout, config.LeaderLeaseTimeout = election, election, election/2
-	config.LogOutput = io.Discard
-	store, err := raftboltdb.NewBoltStore(filepath.Join(folder, "log"))
+func writer(leader node, bytes int) func() bool {
+	value := make([]byte, bytes)
+	_, err := rand.New(rand.NewSource(1)).Read(value)
 	must(err)
-	cache, err := raft.NewLogCache(cachedLogs, countedLog{store})
-	must(err)
-	snapshots, err := raft.NewFileSnapshotStore(folder, 1, io.Discard)
-	must(err)
-	network, err := raft.NewTCPTransport(addresses[id-1], nil, 3, time.Second, io.Discard)
-	must(err)
-	var servers []raft.Server
-	for _, address := range addresses {
-		servers = append(servers, raft.Server{ID: raft.ServerID(address), Address: raft.ServerAddress(address)})
+	var sequence uint32
+	return func() bool {
+		command := append([]byte(nil), value...)
+		if bytes >= 2 {
+			binary.LittleEndian.PutUint16(command, uint16(atomic.AddUint32(&sequence, 1)%keys))
+		}
+
+		return leader.Apply(command, 0).Error() == nil
 	}
-
-	transport := countedTransport{network}
-	must(raft.BootstrapCluster(config, cache, store, snapshots, transport, raft.Configuration{Servers: servers}))
-	node, err := raft.NewRaft(config, machine{}, cache, store, snapshots, transport)
-	must(err)
-	return node
 }
+
+func milliseconds(text string) time.Duration { return time.Duration(number(text)) * time.Millisecond }
 
 func flag(holds bool) string {
 	if holds {

@@ -1,6 +1,6 @@
 using System.Net;
 using Microsoft.AspNetCore.Builder;
-using NexaLoak.Benchmarks.Cluster.Measuring;
+using NexaLoak.Benchmarks.Cluster.Workload;
 using NexaLoak.Benchmarks.Storage;
 using NexaLoak.Benchmarks.Transport;
 using Raft.Core.Consensus;
@@ -10,11 +10,13 @@ using Raft.Core.Transport;
 using Raft.Transport.Grpc;
 using Raft.Transport.Grpc.Security;
 
-namespace NexaLoak.Benchmarks.Cluster.Floor;
+namespace NexaLoak.Benchmarks.Cluster.Own.Node;
 
-/// <summary>What <see cref="SocketFloor"/> does, over the streams of gRPC and TLS that nodes have: the difference is what those cost.</summary>
+/// <summary>One round trip over the gRPC transport and one sync on each node, without a log, consensus or a state machine.</summary>
 internal sealed class StreamFloor : IMeasuredNode, ITransportListener
 {
+    public const string Name = "floor-grpc";
+
     private const long FileBytes = 16 << 20;
 
     private static readonly TimeSpan _patience = TimeSpan.FromSeconds(1);
@@ -31,6 +33,9 @@ internal sealed class StreamFloor : IMeasuredNode, ITransportListener
 
     /// <inheritdoc/>
     public bool Leads => _followers.Length > 0;
+
+    /// <inheritdoc/>
+    public KeyValueState? State => null;
 
     /// <inheritdoc/>
     public long Syncs => -1;

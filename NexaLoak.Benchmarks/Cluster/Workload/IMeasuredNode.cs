@@ -1,10 +1,13 @@
-namespace NexaLoak.Benchmarks.Cluster.Measuring;
+namespace NexaLoak.Benchmarks.Cluster.Workload;
 
 /// <summary>A node of some Raft library, as <see cref="NodeCommands"/> uses it. A request that returns false failed: the node does not lead.</summary>
 internal interface IMeasuredNode
 {
     /// <summary>This node leads.</summary>
     bool Leads { get; }
+
+    /// <summary>Its state machine; <c>null</c> for the bare streams.</summary>
+    KeyValueState? State { get; }
 
     /// <summary>Syncs of the disk so far; negative where they can't be counted.</summary>
     long Syncs { get; }
@@ -15,6 +18,6 @@ internal interface IMeasuredNode
     /// <summary>Writes a command, and completes when it is committed and applied.</summary>
     ValueTask<bool> WriteAsync(ReadOnlyMemory<byte> command);
 
-    /// <summary>Waits until a read of the state machine would be linearizable.</summary>
+    /// <summary>Reads key 0 linearizably. The first write of every cluster creates it.</summary>
     ValueTask<bool> ReadAsync();
 }
