@@ -49,6 +49,6 @@ internal sealed record ClusterOptions
         _ => 1,
     };
 
-    /// <summary>The JIT compiler, which the sample always uses, needs several seconds to optimize three processes.</summary>
-    public TimeSpan WarmUpOf(Row row) => TimeSpan.FromSeconds(Jit || row.Kind == RowKind.Service ? 15 : 1);
+    /// <summary>The JIT compiler, which the sample always uses, needs about 20 s to optimize three processes on two cores.</summary>
+    public TimeSpan WarmUpOf(Row row) => TimeSpan.FromSeconds(Jit || row.Kind == RowKind.Service ? 25 : 1);
 }
