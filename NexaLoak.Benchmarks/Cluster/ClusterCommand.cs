@@ -58,7 +58,7 @@ internal static class ClusterCommand
 
             return run(new ClusterOptions
             {
-                Rows = RowCatalog.Select(groups, Of(payload, [16]), Of(inFlight, [1, 64]), Of(processes, [3])),
+                Rows = RowCatalog.Select(groups, Of(payload, [16]), Of(inFlight, [1, 64]), Of(processes, [3]), parsed.GetValue(full)),
                 Rounds = Of(rounds, 1),
                 Trials = Of(trials, 2),
                 ElectionTimeout = TimeSpan.FromMilliseconds(parsed.GetValue(election)),

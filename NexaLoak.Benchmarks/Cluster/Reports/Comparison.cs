@@ -26,8 +26,8 @@ internal sealed class Comparison(Row row, Sample[] samples)
         double[] ratios =
         [
             .. from own in ByRound(system)
-               where rivals.Contains(own.Key)
-               select row.IsTime ? rivals[own.Key].Min() / own.Value : own.Value / rivals[own.Key].Max(),
+            where rivals.Contains(own.Key)
+            select row.IsTime ? rivals[own.Key].Min() / own.Value : own.Value / rivals[own.Key].Max(),
         ];
         return ratios is [] ? null : Spread.Of(ratios);
     }

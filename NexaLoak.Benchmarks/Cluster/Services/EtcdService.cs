@@ -12,13 +12,20 @@ internal sealed class EtcdService(string program, string version) : Service
     public override string Promise => $"{version}: synced on a majority, versions in a database on disk; plaintext";
 
     public override string[] CommandLine(int node, string data, string clientUrl, string[] peerUrls) =>
-    [
-        program, $"--name=n{node}", $"--data-dir={data}", "--log-level=fatal", "--logger=zap",
-        $"--listen-client-urls={clientUrl}", $"--advertise-client-urls={clientUrl}",
-        $"--listen-peer-urls={peerUrls[node]}", $"--initial-advertise-peer-urls={peerUrls[node]}",
-        $"--initial-cluster={string.Join(',', peerUrls.Select(static (peer, i) => $"n{i}={peer}"))}",
-        "--snapshot-count=100000", "--quota-backend-bytes=8589934592",
-    ];
+        [
+            program,
+            $"--name=n{node}",
+            $"--data-dir={data}",
+            "--log-level=fatal",
+            "--logger=zap",
+            $"--listen-client-urls={clientUrl}",
+            $"--advertise-client-urls={clientUrl}",
+            $"--listen-peer-urls={peerUrls[node]}",
+            $"--initial-advertise-peer-urls={peerUrls[node]}",
+            $"--initial-cluster={string.Join(',', peerUrls.Select(static (peer, i) => $"n{i}={peer}"))}",
+            "--snapshot-count=100000",
+            "--quota-backend-bytes=8589934592",
+        ];
 
     public override string[] WriteRequest(string url, string value, string folder)
     {

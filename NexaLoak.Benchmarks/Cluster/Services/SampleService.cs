@@ -12,13 +12,19 @@ internal sealed class SampleService(string assembly) : Service
     public override string Promise => "as a service, the key-value sample: synced on a majority, values in memory; plaintext";
 
     public override string[] CommandLine(int node, string data, string clientUrl, string[] peerUrls) =>
-    [
-        "dotnet", assembly, $"--urls={clientUrl}", $"--Data={data}",
-        "--Kestrel:EndpointDefaults:Protocols=Http2", "--Logging:LogLevel:Default=Warning",
-        "--Raft:ClusterId=benchmark", $"--Raft:NodeId={node + 1}", "--Raft:Transport:AllowPlaintextOnLoopback=true",
-        $"--Raft:Consensus:Priority={(node == 0 ? 100 : 0)}",
-        .. peerUrls.Select(static (peer, i) => $"--Raft:Peers:{i + 1}={peer}"),
-    ];
+        [
+            "dotnet",
+            assembly,
+            $"--urls={clientUrl}",
+            $"--Data={data}",
+            "--Kestrel:EndpointDefaults:Protocols=Http2",
+            "--Logging:LogLevel:Default=Warning",
+            "--Raft:ClusterId=benchmark",
+            $"--Raft:NodeId={node + 1}",
+            "--Raft:Transport:AllowPlaintextOnLoopback=true",
+            $"--Raft:Consensus:Priority={(node == 0 ? 100 : 0)}",
+            .. peerUrls.Select(static (peer, i) => $"--Raft:Peers:{i + 1}={peer}"),
+        ];
 
     public override string[] WriteRequest(string url, string value, string folder) => ["-H", ":method: PUT", $"{url}/kv/k?value={value}"];
 

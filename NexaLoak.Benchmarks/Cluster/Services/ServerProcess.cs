@@ -32,7 +32,11 @@ internal sealed class ServerProcess : IDisposable
 
     public static async Task<ServerProcess> StartAsync(IEnumerable<string> commandLine, string log)
     {
-        var start = new ProcessStartInfo("/bin/sh", ["-c", Guard, log, .. commandLine]) { RedirectStandardInput = true, RedirectStandardOutput = true };
+        var start = new ProcessStartInfo("/bin/sh", ["-c", Guard, log, .. commandLine])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+        };
         Process guard = Process.Start(start)!;
         string id = (await guard.StandardOutput.ReadLineAsync())!;
         return new ServerProcess(guard, Process.GetProcessById(int.Parse(id, CultureInfo.InvariantCulture)), log);

@@ -36,8 +36,13 @@ internal static class NodeCommands
                 node.State?.Snapshots ?? -1,
                 node.State?.Applied ?? -1,
             ],
-            [string verb, string bytes, string amount, string milliseconds] =>
-                await LoadAsync(node, verb, Number(bytes), Number(amount), TimeSpan.FromMilliseconds(Number(milliseconds))),
+            [string verb, string bytes, string amount, string milliseconds] => await LoadAsync(
+                node,
+                verb,
+                Number(bytes),
+                Number(amount),
+                TimeSpan.FromMilliseconds(Number(milliseconds))
+            ),
             _ => throw new ArgumentException($"Unknown request '{request[0]}'.", nameof(request)),
         };
     }

@@ -20,8 +20,18 @@ internal static class MutualTls
         };
         return new SslOptions
         {
-            ServerOptions = { ServerCertificateContext = context, ClientCertificateRequired = true, CertificateChainPolicy = trust },
-            ClientOptions = { ClientCertificateContext = context, TargetHost = "localhost", CertificateChainPolicy = trust },
+            ServerOptions =
+            {
+                ServerCertificateContext = context,
+                ClientCertificateRequired = true,
+                CertificateChainPolicy = trust,
+            },
+            ClientOptions =
+            {
+                ClientCertificateContext = context,
+                TargetHost = "localhost",
+                CertificateChainPolicy = trust,
+            },
         };
     }
 }
