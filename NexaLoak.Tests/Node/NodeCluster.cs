@@ -3,6 +3,7 @@ using NUnit.Framework;
 using Raft.Core.Consensus;
 using Raft.Core.Membership;
 using Raft.Core.Node;
+using Raft.Core.Node.Scheduling;
 using Raft.Core.StateMachine;
 using Raft.Core.Storage;
 using Raft.Core.Transport;
@@ -17,17 +18,21 @@ internal sealed class NodeCluster : IAsyncDisposable
     private readonly Func<JournalMachine, IStateMachine> _wrap;
     private readonly Func<RaftNodeOptions, RaftNodeOptions> _configure;
     private readonly Func<NodeId, TimeProvider>? _time;
+    private readonly NodeScheduler _scheduler;
 
     /// <param name="size">Number of voters.</param>
     /// <param name="wrap">Makes of a node's journal the state machine that the node runs; the journal itself by default.</param>
     /// <param name="configure">Changes a node's options.</param>
     /// <param name="time">The time of a node; the default one for <c>null</c>.</param>
+    /// <param name="scheduler">Runs the nodes; the default one for <c>null</c>.</param>
     public NodeCluster(
         int size,
         Func<JournalMachine, IStateMachine>? wrap = null,
         Func<RaftNodeOptions, RaftNodeOptions>? configure = null,
-        Func<NodeId, TimeProvider>? time = null)
+        Func<NodeId, TimeProvider>? time = null,
+        NodeScheduler? scheduler = null)
     {
+        _scheduler = scheduler ?? NodeScheduler.Default;
         _time = time;
         _wrap = wrap ?? (static journal => journal);
         _configure = configure ?? (static options => options);
@@ -79,7 +84,7 @@ internal sealed class NodeCluster : IAsyncDisposable
         Machines[id] = machine ?? new JournalMachine();
         IRaftTransport transport = new TamperingTransport(Network.CreateTransport(id), message => Tamper(message));
         var options = new RaftNodeOptions { Id = id, Configuration = configuration ?? _configuration, TickInterval = RealTime.Tick };
-        var node = new RaftNode(_configure(options), Storages[id], transport, _wrap(Machines[id]), _time?.Invoke(id));
+        var node = new RaftNode(_configure(options), Storages[id], transport, _wrap(Machines[id]), _time?.Invoke(id), null, _scheduler);
         _running[id] = (node, transport);
         node.Start();
     }

@@ -17,6 +17,7 @@ public sealed partial class RaftCore
     private readonly List<ulong> _failedReads = [];
     private readonly ulong _askOffset;
     private ulong _newestRead;
+    private bool _readRoundDue;
     private bool _askDue;
     private int _askElapsed;
     private (long At, ulong Index)? _freshest;
@@ -88,7 +89,7 @@ public sealed partial class RaftCore
         }
 
         _reads.Enqueue(read with { Index = _log.CommitIndex });
-        _heartbeatDue = true;
+        _readRoundDue = true;
         ReleaseReads();
     }
 
@@ -124,6 +125,7 @@ public sealed partial class RaftCore
         while (_reads.TryPeek(out ReadRound read) && read.Context <= confirmed)
         {
             _reads.Dequeue();
+            NoteReadQuorum(confirmed);
             RenewLease(read);
             ReleaseRead(read);
         }
@@ -235,7 +237,7 @@ public sealed partial class RaftCore
     /// <summary>Whoever was to confirm these reads does so no more. A read that is confirmed already stays good.</summary>
     private void FailReads()
     {
-        _askDue = false;
+        _askDue = _readRoundDue = false;
         _askElapsed = 0;
         _askers.Clear();
         Fail(_reads);

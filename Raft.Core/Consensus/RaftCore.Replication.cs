@@ -146,14 +146,14 @@ public sealed partial class RaftCore
     /// </summary>
     private void ReplicateToAll()
     {
-        bool heartbeat = _heartbeatDue;
-        _heartbeatDue = false;
+        (bool heartbeat, bool readRound) = (_heartbeatDue, _readRoundDue);
+        _heartbeatDue = _readRoundDue = false;
         for (int i = 0; i < _progress.Count; i++)
         {
             NodeId peer = _progress.GetKeyAtIndex(i);
             Progress progress = _progress.GetValueAtIndex(i);
             progress.FinishRejoin(_log.CommitIndex);
-            if (heartbeat)
+            if (TakeReadHeartbeat(progress, readRound) || heartbeat)
             {
                 SendHeartbeat(peer, progress);
             }
@@ -169,7 +169,7 @@ public sealed partial class RaftCore
                 SendAppend(peer, progress, withEntries: true);
             }
 
-            if (progress.NeedsAppend(_log.CommitIndex))
+            if (progress.NeedsAppend(CommitToAnnounce))
             {
                 SendAppend(peer, progress, withEntries: false);
             }

@@ -198,7 +198,7 @@ public sealed partial class RaftCore
         ulong applicable = _restore is null ? Math.Min(_log.CommitIndex, _log.StableIndex) : 0;
         bool news = applicable > ready.ApplicableIndex;
         ready.ApplicableIndex = Math.Max(ready.ApplicableIndex, applicable);
-        _log.Evict(_options.LogCacheBytes);
+        TrimCache();
         bool isWork = news || ready.Write is not null || ready.Messages.Count > 0 || ready.Reads.Count > 0 || ready.FailedReads.Count > 0
             || ready.Restore is not null || ready.ChunksToSend.Count > 0 || ready.ChunksReceived.Count > 0;
         if (isWork)

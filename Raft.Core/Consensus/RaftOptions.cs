@@ -60,7 +60,7 @@ public sealed record RaftOptions
     /// <summary>Bytes of entries that the leader appended and that are not committed; more are refused. One proposal is always let in.</summary>
     public long MaxUncommittedBytes { get; init; } = 64 << 20;
 
-    /// <summary>Bytes of recent entries kept in memory for followers that are a little behind; entries that are not durable come on top.</summary>
+    /// <summary>Most bytes of recent entries kept in memory for followers that are a little behind; entries that are not durable come on top.</summary>
     public long LogCacheBytes { get; init; } = 16 << 20;
 
     /// <summary>Entries that a log keeps behind a snapshot, for followers that lag a little.</summary>

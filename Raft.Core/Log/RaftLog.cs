@@ -230,7 +230,8 @@ internal sealed class RaftLog
     }
 
     /// <summary>Gives up memory that old entries hold, keeping about <paramref name="keepBytes"/> of them for followers that lag a little.</summary>
-    public void Evict(long keepBytes) => _window.Evict(Math.Min(StableIndex, CommitIndex), keepBytes);
+    public void Evict(long keepBytes, ulong upTo = ulong.MaxValue)
+        => _window.Evict(Math.Min(upTo, Math.Min(StableIndex, CommitIndex)), keepBytes);
 
     /// <summary>Index of the oldest entry that is in memory.</summary>
     public ulong CachedFrom => _window.FirstIndex;

@@ -14,6 +14,7 @@ public sealed partial class RaftNode
     private readonly LeaseWindow _lease = new();
     private readonly HeldMessages _held = new();
     private readonly Action<OutboundMessage> _sendHeld;
+    private readonly MessageCoalescer _coalescer;
     private bool _readsAreTimed;
     private long _starvedTicks;
 
@@ -91,6 +92,7 @@ public sealed partial class RaftNode
         EndTransfers();
         ContinueChanges();
         BeginReadRound();
+        _coalescer.Update(_core);
         while (_core.TakeReady(_ready))
         {
             _lease.Update(_core);
@@ -206,6 +208,11 @@ public sealed partial class RaftNode
         if (!TakeForwarded(message))
         {
             _core.Step(message);
+        }
+
+        if (message.Type is MessageType.ForwardedProposal or MessageType.ReadIndexRequest)
+        {
+            _core.AwaitedIndex = _core.LastLogId.Index;
         }
 
         OnContact(message.From);
@@ -367,6 +374,7 @@ public sealed partial class RaftNode
     private async Task FinishAsync(Task applying)
     {
         _ticker?.Dispose();
+        _coalescer.Dispose();
         _mailbox.Close();
         EndLeadership();
         await AwaitAsync(applying).ConfigureAwait(false);

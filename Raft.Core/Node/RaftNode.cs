@@ -101,6 +101,7 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
         _time = BootTimeProvider.InPlaceOf(time);
         _logger = logger ?? NullLogger<RaftNode>.Instance;
         _mailbox = CreateMailbox();
+        _coalescer = new MessageCoalescer(scheduler.AwakeTime, _mailbox.Wake);
         _events = new EventHub(options.EventCapacity);
         _metrics = options.GroupMetrics ?? new NodeMetrics(options.Id, options.ClusterId, _time);
         _proposals = new PendingProposals(_metrics);

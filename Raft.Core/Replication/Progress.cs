@@ -29,6 +29,12 @@ internal sealed class Progress(ulong next, Inflights inflights)
     /// <summary>Newest read round that the member has confirmed (<see cref="Consensus.Message.ReadContext"/>).</summary>
     public ulong ReadContext { get; private set; }
 
+    /// <summary>The other members confirmed the last read round without this one.</summary>
+    public bool MissedReadQuorum { get; set; }
+
+    /// <summary>A heartbeat for a read round was postponed.</summary>
+    public bool IsReadDeferred { get; set; }
+
     /// <summary>The member was heard of since check-quorum looked last.</summary>
     public bool RecentlyActive { get; set; }
 
