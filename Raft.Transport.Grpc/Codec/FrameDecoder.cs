@@ -98,7 +98,6 @@ internal ref struct FrameDecoder(ReadOnlySpan<byte> frame, long maxMessageSize)
         };
     }
 
-    // The payloads of a message share one array that is as large as they are together.
     private readonly Entry[] ReadEntries(ReadOnlySpan<byte> block, int count)
     {
         if (count == 0)
@@ -114,7 +113,7 @@ internal ref struct FrameDecoder(ReadOnlySpan<byte> frame, long maxMessageSize)
         }
 
         var entries = new Entry[count];
-        Memory<byte> payloads = payloadBytes == 0 ? Memory<byte>.Empty : GC.AllocateUninitializedArray<byte>(payloadBytes);
+        var payloads = new PayloadArena(payloadBytes);
         var reader = new ProtoReader(block);
         for (int i = 0; i < count;)
         {
@@ -170,7 +169,7 @@ internal ref struct FrameDecoder(ReadOnlySpan<byte> frame, long maxMessageSize)
         return payload;
     }
 
-    private static Entry ReadEntry(ReadOnlySpan<byte> block, ref Memory<byte> payloads)
+    private static Entry ReadEntry(ReadOnlySpan<byte> block, ref PayloadArena payloads)
     {
         ulong term = 0, index = 0, type = 0;
         ReadOnlySpan<byte> payload = default;
@@ -187,10 +186,7 @@ internal ref struct FrameDecoder(ReadOnlySpan<byte> frame, long maxMessageSize)
             }
         }
 
-        Memory<byte> own = payloads[..payload.Length];
-        payload.CopyTo(own.Span);
-        payloads = payloads[payload.Length..];
-        return new Entry(term, index, ToEntryType(type), own);
+        return new Entry(term, index, ToEntryType(type), payloads.Copy(payload));
     }
 
     // A type that only newer versions know is ignored like a message that was lost.

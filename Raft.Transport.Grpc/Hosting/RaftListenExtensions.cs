@@ -12,11 +12,14 @@ namespace Raft.Transport.Grpc.Hosting;
 /// <summary>Opens Kestrel for the nodes of a cluster.</summary>
 public static class RaftListenExtensions
 {
+    private const int WindowBytes = 4 << 20;
+
     private static readonly TimeSpan _pingDelay = TimeSpan.FromSeconds(10);
 
     /// <summary>
     /// Listens for the nodes of a cluster, with TLS both ways. The address may also serve the application's own endpoints for them; see
     /// <see cref="RaftPeerExtensions.GetRaftPeer"/>. The whole server then pings HTTP/2 connections that are silent for ten seconds, unless it did so earlier.
+    /// Its HTTP/2 flow-control windows grow to 4 MiB, unless the application has changed one of them.
     /// </summary>
     /// <param name="kestrel">The server.</param>
     /// <param name="endPoint">Where to listen.</param>
@@ -37,6 +40,7 @@ public static class RaftListenExtensions
             kestrel.Limits.Http2.KeepAlivePingDelay = _pingDelay;
         }
 
+        RaiseDefaultWindows(kestrel.Limits.Http2);
         kestrel.Listen(endPoint, listen =>
         {
             if (authentication is null)
@@ -68,5 +72,16 @@ public static class RaftListenExtensions
         {
             OnConnection = handshake => ValueTask.FromResult(arrivals.Receive(handshake.Connection)),
         });
+    }
+
+    /// <summary>A window limits the bytes per round trip. Kestrel has no setting for a single port.</summary>
+    private static void RaiseDefaultWindows(Http2Limits limits)
+    {
+        var defaults = new Http2Limits();
+        if (limits.InitialStreamWindowSize == defaults.InitialStreamWindowSize
+            && limits.InitialConnectionWindowSize == defaults.InitialConnectionWindowSize)
+        {
+            limits.InitialStreamWindowSize = limits.InitialConnectionWindowSize = WindowBytes;
+        }
     }
 }

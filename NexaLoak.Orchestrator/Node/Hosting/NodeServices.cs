@@ -141,7 +141,12 @@ internal static partial class NodeServices
         }
 
         var credentials = kestrel.ApplicationServices.GetRequiredService<PeerAuthentication>();
+
+        // ListenRaft's larger windows would also apply to the public ports, where anyone could fill them.
+        Http2Limits http2 = kestrel.Limits.Http2;
+        (int, int) windows = (http2.InitialStreamWindowSize, http2.InitialConnectionWindowSize);
         kestrel.ListenRaft(configuration.Raft.Listen, credentials);
+        (http2.InitialStreamWindowSize, http2.InitialConnectionWindowSize) = windows;
         if (configuration.Self.Fleet is { } fleet)
         {
             kestrel.ListenFleet(
