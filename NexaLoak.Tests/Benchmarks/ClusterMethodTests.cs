@@ -1,0 +1,48 @@
+using NexaLoak.Benchmarks.Cluster.Measuring;
+using NexaLoak.Benchmarks.Cluster.Reports;
+using NexaLoak.Benchmarks.Cluster.Workload;
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Benchmarks;
+
+/// <summary>The arithmetic behind the published cluster figures.</summary>
+[Parallelizable(ParallelScope.All)]
+internal sealed class ClusterMethodTests
+{
+    [Test]
+    public void Percentiles_are_accurate_to_half_a_percent()
+    {
+        var latencies = new LatencyHistogram();
+        for (int i = 1; i <= 1000; i++)
+        {
+            latencies.Add(TimeSpan.FromMilliseconds(i));
+        }
+
+        LoadResult result = latencies.Summarize(TimeSpan.FromSeconds(1), failed: 0);
+        Assert.That(result.Answered, Is.EqualTo(1000));
+        Assert.That(result.P50, Is.EqualTo(500_000).Within(0.5).Percent);
+        Assert.That(result.P99, Is.EqualTo(990_000).Within(0.5).Percent);
+    }
+
+    [Test]
+    public void Throughput_is_compared_with_the_best_peer_of_each_round()
+    {
+        var row = new Row(RowKind.Write);
+        var comparison = new Comparison(row, [.. Rounds("ours", 100, 300, 50), .. Rounds("a", 50, 10, 100), .. Rounds("b", 20, 100, 10)]);
+        Assert.That(comparison.Lead("ours", "a", "b"), Is.EqualTo(new Spread(2, 0.5, 3)));
+        Assert.That(comparison.Lead("ours", "absent"), Is.Null);
+
+        IEnumerable<Sample> Rounds(string system, params double[] rates) =>
+            rates.Select((rate, i) => new Sample(system, row, i + 1, 0, rate));
+    }
+
+    [Test]
+    public void Failover_is_compared_by_the_median_trial_and_less_is_better()
+    {
+        var row = new Row(RowKind.SilentFailOver);
+        var comparison = new Comparison(row, [.. Trials("ours", 1, 200, 900), .. Trials("a", 400, 400, 400), .. Trials("b", 2, 300, 500)]);
+        Assert.That(comparison.Lead("ours", "a", "b")?.Median, Is.EqualTo(1.5));
+
+        IEnumerable<Sample> Trials(string system, params double[] times) => times.Select(time => new Sample(system, row, 1, time));
+    }
+}
