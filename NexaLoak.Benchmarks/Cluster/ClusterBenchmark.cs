@@ -42,6 +42,11 @@ internal static class ClusterBenchmark
     {
         try
         {
+            if (options.Picture is not null && options.Rows.All(static row => row.IsTime))
+            {
+                throw new OperatorException("--picture draws throughput. Add 'writes', 'reads' or 'service' to --rows.");
+            }
+
             foreach (string file in new[] { options.Csv, options.Markdown, options.Picture }.OfType<string>())
             {
                 // What can't be written is told now, and not after minutes.

@@ -10,8 +10,8 @@ internal static class ClusterCommand
 {
     public static RootCommand Create(Func<ClusterOptions, Task<int>> run)
     {
-        Option<int[]> payload = Numbers("--payload", "Bytes of a command.", 1, 1 << 20, 16, 1024);
-        Option<int[]> inFlight = Numbers("--inflight", "Requests at a time.", 1, 10_000, 1, 64, 256);
+        Option<int[]> payload = Numbers("--payload", "Bytes of a command in the rows 'writes'. 'latency' uses the first value.", 1, 1 << 20, 16, 1024);
+        Option<int[]> inFlight = Numbers("--inflight", "Concurrent requests in the rows 'writes'. Reads use the middle value.", 1, 10_000, 1, 64, 256);
         Option<int[]> processes = Numbers("--processes", "In how many processes the three nodes run: 3, or 1, or 3,1 for both.", 1, 3, 3);
         processes.Validators.Add(static result =>
         {
@@ -102,7 +102,7 @@ internal static class ClusterCommand
     {
         if (!int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int number) || number < least || number > most)
         {
-            result.AddError($"'{text}' is no number from {least} to {most}. 'cluster --help' shows what each option takes.");
+            result.AddError($"{((OptionResult)result.Parent!).Option.Name}: '{text}' is not a whole number from {least} to {most}.");
         }
 
         return number;
@@ -126,5 +126,5 @@ internal static class ClusterCommand
     };
 
     private static IEnumerable<string> Items(SymbolResult result)
-        => result.Tokens.SelectMany(static token => token.Value.Split(',', StringSplitOptions.TrimEntries));
+        => result.Tokens.SelectMany(static token => token.Value.Split([',', '|'], StringSplitOptions.TrimEntries));
 }

@@ -10,7 +10,7 @@ namespace NexaLoak.Tests.Node;
 /// <summary>Counts a busy leader's messages. Time stands still, so no heartbeat or timer delivers what the leader defers.</summary>
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 [Parallelizable(ParallelScope.All)]
-internal sealed class MessageCoalescingTests
+public sealed class MessageCoalescingTests
 {
     private const int Calls = 200;
 
@@ -26,7 +26,7 @@ internal sealed class MessageCoalescingTests
     [SetUp]
     public async Task ElectAsync()
     {
-        _cluster = new NodeCluster(3, configure: OnlyNode3Campaigns, time: _ => _ticks, scheduler: new Scheduler(_intervals));
+        _cluster = CreateCluster();
         await _ticks.AdvanceUntilAsync(
             () => Leader.Status.Role == Role.Leader && _cluster.Nodes.All(static n => n.Status.IsReady),
             "node 3 leads"
@@ -36,6 +36,8 @@ internal sealed class MessageCoalescingTests
             _sent.Enqueue(message);
             return message;
         };
+
+        NodeCluster CreateCluster() => new(3, configure: OnlyNode3Campaigns, time: _ => _ticks, scheduler: new Scheduler(_intervals));
 
         static RaftNodeOptions OnlyNode3Campaigns(RaftNodeOptions options) =>
             options with

@@ -10,7 +10,7 @@ internal static class ResultTable
     public static void Print(IReadOnlyList<ISystem> systems, IReadOnlyList<Comparison> rows)
     {
         Console.WriteLine();
-        foreach (ISystem system in systems)
+        foreach (ISystem system in systems.Where(system => rows.Any(row => system.Has(row.Row))))
         {
             Console.WriteLine($"{system.Name,-13} {system.Promise}");
         }
@@ -18,7 +18,7 @@ internal static class ResultTable
         foreach (Comparison row in rows)
         {
             Console.WriteLine($"\n{row.Row}");
-            PrintLine("", "our relative speed", "per second", "p50 ms", "p99 ms", "CPU µs", "syncs", "messages", "snapshots", "retries");
+            PrintLine("", "our speed / theirs", "per second", "p50 ms", "p99 ms", "CPU µs", "syncs", "messages", "snapshots", "repeated");
             foreach (string system in row.Systems)
             {
                 Sample[] samples = row.SamplesOf(system);

@@ -18,7 +18,6 @@ internal sealed class SampleService(string assembly) : Service
             $"--urls={clientUrl}",
             $"--Data={data}",
             "--Kestrel:EndpointDefaults:Protocols=Http2",
-            "--Logging:LogLevel:Default=Warning",
             "--Raft:ClusterId=benchmark",
             $"--Raft:NodeId={node + 1}",
             "--Raft:Transport:AllowPlaintextOnLoopback=true",

@@ -37,6 +37,8 @@ internal sealed class ServerProcess : IDisposable
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
         };
+        // A killed .NET process would leave its diagnostic sockets in the temporary folder.
+        start.Environment["TMPDIR"] = Path.GetDirectoryName(log);
         Process guard = Process.Start(start)!;
         string id = (await guard.StandardOutput.ReadLineAsync())!;
         return new ServerProcess(guard, Process.GetProcessById(int.Parse(id, CultureInfo.InvariantCulture)), log);

@@ -5,6 +5,7 @@ using Raft.Transport.Grpc.Hosting;
 
 // The first argument disables the configuration file watcher, which would otherwise process every write to the Raft log.
 var builder = WebApplication.CreateBuilder(["--hostBuilder:reloadConfigOnChange=false", .. args]);
+builder.Logging.AddFilter("Microsoft.AspNetCore", LogLevel.Warning);
 builder.Logging.AddFilter("Microsoft.AspNetCore.Hosting.Diagnostics", LogLevel.None); // no log scope or activity per request
 builder.Services.AddRaft(builder.Configuration.GetSection("Raft"))
     .UseGrpcTransport()
