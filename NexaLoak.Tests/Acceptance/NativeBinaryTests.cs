@@ -24,11 +24,7 @@ public sealed class NativeBinaryTests
     [OneTimeSetUp]
     public async Task StartAsync()
     {
-        if (Environment.GetEnvironmentVariable("NEXALOAK_PACKAGE") is not { Length: > 0 } package)
-        {
-            Assert.Ignore("There is no package. Run ./test.sh --acceptance, or set NEXALOAK_PACKAGE.");
-            return;
-        }
+        string package = Prerequisites.Package();
 
         _cloud = await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, CancellationToken.None);
         _files = new FleetFiles(plan => Alone.Reaching(_cloud, plan) with { Nodes = plan.Nodes });

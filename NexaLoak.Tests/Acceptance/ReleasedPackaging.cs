@@ -1,5 +1,4 @@
 using NexaLoak.Tests.Storage;
-using NUnit.Framework;
 
 namespace NexaLoak.Tests.Acceptance;
 
@@ -18,10 +17,7 @@ internal static class ReleasedPackaging
         string archive = Path.Combine(folder.Path, "released.tar");
         string[] paths = ["NexaLoak.Orchestrator/Packaging", "LICENSE", "docs/installing.md"];
         CommandResult git = await HostProcess.RunAsync(["git", "-C", Repository.Root, "archive", "-o", archive, Commit, .. paths]);
-        if (git.ExitCode != 0)
-        {
-            Assert.Ignore($"This clone does not have {Commit} in its history: {git.Error}");
-        }
+        Prerequisites.Require(git.ExitCode == 0, "git-history", $"This clone does not have {Commit}: {git.Error}");
 
         await server.CopyAsync(archive, "released/source.tar");
         await server.RunAsync($"""

@@ -1,4 +1,3 @@
-using NexaLoak.Tests.Orchestrator.Vpn;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Acceptance;
@@ -79,6 +78,8 @@ public sealed class UpFaultTests
 
         string printed = await workstation.RunAsync($"{command} --accept-new-host-keys");
 
+        // No release is published here, so this tests the fallback also on a machine with Xray.
+        UpFleet.AssertEngine(printed, isXray: false);
         Assert.That(
             await workstation.RunAsync("grep -oE 'passphrase|sudo password|s password' prompts"),
             Is.EqualTo("passphrase\npassphrase\ns password\nsudo password\n")
@@ -108,13 +109,14 @@ public sealed class UpFaultTests
         await using World world = await UpFleet.StartWorldAsync();
         UpFleet fleet = await UpFleet.BootAsync(world);
         string engine = "";
-        if (Installed.Xray is { } xray)
+        if (UpFleet.Xray is { } xray)
         {
             await fleet.Workstation.CopyAsync(xray, "xray");
             engine = "--engine xray";
         }
 
         string printed = await fleet.Workstation.RunAsync($"nexaloak up root@{fleet.Servers[0].Address} {UpFleet.Options} {engine}");
+        UpFleet.AssertEngine(printed, isXray: UpFleet.Xray is not null);
         Uri subscription = FirstFleet.SubscriptionIn(printed);
         await FirstFleet.AssertServesAsync(world, subscription, "n1");
 

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.IO.Compression;
-using NexaLoak.Tests.Orchestrator.Vpn;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Acceptance;
@@ -23,6 +22,9 @@ internal sealed class UpFleet(World world, Server workstation, Server[] servers)
         rm nexaloak_*.deb token .ssh/id_ed25519 .ssh/config /etc/apt/apt.conf.d/90assume-yes
         sed -i /DEBIAN_FRONTEND/d /etc/environment
         """;
+
+    /// <summary>The Xray on <c>PATH</c>, if there is one. Without it, the tests expect the fallback to V2Ray.</summary>
+    public static string? Xray { get; } = Prerequisites.Find("xray");
 
     public Server Workstation => workstation;
 
@@ -55,10 +57,14 @@ internal sealed class UpFleet(World world, Server workstation, Server[] servers)
         }
     }
 
+    /// <summary>Checks which engine and preset a new fleet got. The plan at the start of the output names both.</summary>
+    public static void AssertEngine(string printed, bool isXray) =>
+        Assert.That(printed, Does.Match(isXray ? @"Xray .*runs the preset reality" : "V2Ray runs the preset tls"));
+
     /// <summary>Offers the Xray on <c>PATH</c>, if there is one, as the latest release. Otherwise the fleet gets Debian's V2Ray.</summary>
     public async Task PublishXrayAsync()
     {
-        if (Installed.Xray is not { } xray)
+        if (Xray is not { } xray)
         {
             return;
         }
@@ -86,7 +92,8 @@ internal sealed class UpFleet(World world, Server workstation, Server[] servers)
 
         world.Report($"a client is served {elapsed.TotalSeconds:0} s after 'nexaloak up' started");
         Assert.That(printed, Does.Contain("█").And.Contain("nexaloak dashboard"));
-        Assert.That(printed, Does.Contain(Installed.Xray is null ? "preset tls" : "preset reality"));
+        AssertEngine(printed, isXray: Xray is not null);
+        Assert.That(client.UsesReality, Is.EqualTo(Xray is not null));
         return (elapsed, subscription);
     }
 

@@ -1,7 +1,6 @@
 using System.Collections.Specialized;
 using System.Text;
 using System.Web;
-using NexaLoak.Tests.Orchestrator.Vpn;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Acceptance;
@@ -24,6 +23,8 @@ internal sealed class VpnClient : IAsyncDisposable
         _engine = world.Start("env", $"SSL_CERT_FILE={Authority}", program, "-config", config);
     }
 
+    public bool UsesReality { get; private init; }
+
     /// <summary>Connects by the subscription's first link, or waits until it has a link to the given address and port.</summary>
     public static async Task<VpnClient> SubscribeAsync(World world, Uri subscription, string? address = null, int? port = null)
     {
@@ -42,7 +43,8 @@ internal sealed class VpnClient : IAsyncDisposable
         string config = $"{World.Files}/client-{port}.json";
         address ??= link.HostNameType == UriHostNameType.Dns ? (await ResolveAsync(world, link.Host))[0] : link.Host;
         (await world.TryAsync(["tee", config], Encoding.UTF8.GetBytes(Configure(link, address, port)))).Require(config);
-        var client = new VpnClient(world, port, link.Query.Contains("security=reality") ? Installed.Xray! : "v2ray", config);
+        bool isReality = link.Query.Contains("security=reality");
+        var client = new VpnClient(world, port, isReality ? Prerequisites.Program("xray") : "v2ray", config) { UsesReality = isReality };
         await Poll.UntilAsync(
             () => Task.FromResult(client._engine.Output + client._engine.Error),
             log => log.Contains(" started", StringComparison.Ordinal),

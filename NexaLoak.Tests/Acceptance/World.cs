@@ -36,17 +36,10 @@ internal sealed class World : IAsyncDisposable
     public static async Task<World> StartAsync(params string[] debian13)
     {
         CommandResult probe = await HostProcess.RunAsync([Script("probe")]);
-        if (probe.ExitCode == CannotBoot)
-        {
-            Assert.Ignore(probe.Output.Trim());
-        }
+        Prerequisites.Require(probe.ExitCode != CannotBoot, "containers", probe.Output);
 
         probe.Require("checking whether containers can boot");
-        string? package = Environment.GetEnvironmentVariable("NEXALOAK_PACKAGE");
-        if (package is null)
-        {
-            Assert.Ignore("A plain 'dotnet test' has no package to install. Run ./test.sh --acceptance, or set NEXALOAK_PACKAGE.");
-        }
+        string package = Prerequisites.Package();
 
         Assert.That(package, Does.Exist, "NEXALOAK_PACKAGE must be the absolute path of a Debian package");
         string newer = debian13.Length > 0 ? await ImageAsync("13") : "";

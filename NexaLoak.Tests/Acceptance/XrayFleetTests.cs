@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using System.Text.RegularExpressions;
-using NexaLoak.Tests.Orchestrator.Vpn;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Acceptance;
@@ -18,7 +17,7 @@ public sealed class XrayFleetTests
     [Test]
     public async Task Links_survive_a_stopped_node_and_a_ban_and_probes_spare_a_third_party_target()
     {
-        string xray = Installed.Require(isXray: true).Program;
+        string xray = Prerequisites.Program("xray");
         await using World world = _world = await World.StartAsync();
         Uri subscription = await FirstFleet.SetUpAsync(world);
         _n1 = await world.ServerAsync("n1");

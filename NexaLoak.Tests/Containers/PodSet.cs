@@ -106,18 +106,16 @@ internal sealed class PodSet : IDisposable
 
     private static Sandbox CreateBridge()
     {
-        if (!Environment.IsPrivilegedProcess)
-        {
-            Assert.Ignore("network namespaces need root");
-        }
+        Prerequisites.Root();
+        Prerequisites.Program("openssl");
 
         try
         {
-            return new Sandbox("command -v openssl >&2\nip link add pods type bridge\nip link set pods up");
+            return new Sandbox("ip link add pods type bridge\nip link set pods up");
         }
         catch (Exception error) when (error is Win32Exception or InvalidOperationException)
         {
-            throw new IgnoreException($"needs unshare, ip, openssl, and a bridge in a network namespace: {error.Message}", error);
+            throw Prerequisites.Missing("namespaces", error.Message);
         }
     }
 

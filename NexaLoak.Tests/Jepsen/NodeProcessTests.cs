@@ -76,10 +76,8 @@ internal sealed class NodeProcessTests
     [Test]
     public void Nodes_run_what_was_built_with_its_machine_code()
     {
-        if (typeof(NodeProgram).Assembly.GetCustomAttribute<AssemblyConfigurationAttribute>()?.Configuration != "Release")
-        {
-            Assert.Ignore("Only a release build compiles them ahead of time.");
-        }
+        string? configuration = typeof(NodeProgram).Assembly.GetCustomAttribute<AssemblyConfigurationAttribute>()?.Configuration;
+        Prerequisites.Require(configuration == "Release", "release-build", "Only a release build compiles them ahead of time.");
 
         string program = typeof(NodeProgram).Assembly.Location, folder = Path.GetDirectoryName(program)!;
         string ahead = Path.Combine(folder, NodeProgram.AheadFolder);

@@ -1,4 +1,3 @@
-using NUnit.Framework;
 using Raft.Jepsen;
 using Raft.Jepsen.Running.Disks;
 
@@ -17,7 +16,7 @@ internal static class PowerCuttableDisks
         }
         catch (HarnessException error)
         {
-            Assert.Ignore(error.Message);
+            throw Prerequisites.Missing("loop-devices", error.Message);
         }
     }
 

@@ -1,4 +1,3 @@
-using NUnit.Framework;
 using Raft.Jepsen.Running.Faults;
 
 namespace NexaLoak.Tests.Jepsen;
@@ -14,12 +13,5 @@ internal static class Shims
     }
 
     /// <summary>Ignores the test where no C compiler is installed.</summary>
-    public static void Require()
-    {
-        string[] folders = Environment.GetEnvironmentVariable("PATH")?.Split(':') ?? [];
-        if (!folders.Any(folder => File.Exists(Path.Combine(folder, "cc"))))
-        {
-            Assert.Ignore("cc is not installed");
-        }
-    }
+    public static void Require() => Prerequisites.Program("cc");
 }

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using NUnit.Framework;
 using Raft.Jepsen.Running.Network.Namespaces;
 using Raft.Jepsen.Simulation;
 
@@ -34,7 +33,7 @@ internal sealed class SwitchUnderTest : IAsyncDisposable
     {
         if (NamespaceNetwork.Probe() is { } obstacle)
         {
-            Assert.Ignore($"network namespaces and TUN devices can't be used here: {obstacle}");
+            throw Prerequisites.Missing("namespaces", obstacle);
         }
     }
 

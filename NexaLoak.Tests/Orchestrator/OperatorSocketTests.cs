@@ -42,10 +42,9 @@ public sealed class OperatorSocketTests
         using HttpResponseMessage outside = await http.GetAsync(new Uri("operator/v1/dns/found", UriKind.Relative));
         Assert.That(outside.StatusCode, Is.EqualTo(HttpStatusCode.NotFound), "over TCP the routes are not there");
 
-        if (Environment.UserName != "root" || !File.Exists("/usr/bin/setpriv") || !File.Exists("/usr/bin/python3"))
-        {
-            Assert.Ignore("Only root can try it as another user, with setpriv and Debian's python3.");
-        }
+        Prerequisites.Root();
+        Prerequisites.Program("/usr/bin/setpriv");
+        Prerequisites.Program("/usr/bin/python3");
 
         // Even where the files let him through.
         for (string? path = socket; path is not null && path != "/tmp"; path = Path.GetDirectoryName(path))

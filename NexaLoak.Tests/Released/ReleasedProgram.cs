@@ -22,10 +22,7 @@ internal static class ReleasedProgram
                 "sh", "-c", """git -C "$0" archive "$1" | tar -x -C "$2" """, Repository.Root, version, source);
             ProgramResult unpacked = await archive.WaitAsync(Eventually.Limit);
             string project = Path.Combine(source, "NexaLoak.Orchestrator");
-            if (!Directory.Exists(project))
-            {
-                Assert.Ignore($"This clone does not have {version} in its history: {string.Concat(unpacked.Errors)}");
-            }
+            Prerequisites.Require(Directory.Exists(project), "git-history", $"{version}: {string.Concat(unpacked.Errors)}");
 
             // An interrupted build must not count as cached, and advisories published since the release must not fail it.
             string partial = $"{cache}.partial";

@@ -19,7 +19,7 @@ internal sealed class Sandbox : IAsyncDisposable
         await Eventually.Holds(() => _init.HasExited || _init.Output.Count > 0, "the namespaces exist");
         if (_init.HasExited)
         {
-            Assert.Ignore($"This test needs root and namespaces: {string.Concat((await _init.WaitAsync(Eventually.Limit)).Errors)}");
+            throw Prerequisites.Missing("namespaces", string.Concat((await _init.WaitAsync(Eventually.Limit)).Errors));
         }
     }
 

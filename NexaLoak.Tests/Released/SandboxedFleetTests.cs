@@ -87,9 +87,9 @@ internal abstract class SandboxedFleetTests(string archive = "fleet.tar.gz")
 
     protected async Task RequireAsync(params string[] programs)
     {
-        if ((await Sandbox.RunAsync(["which", .. programs])).ExitCode != 0)
+        foreach (string program in programs)
         {
-            Assert.Ignore($"This test needs {string.Join(", ", programs)}.");
+            Prerequisites.Require((await Sandbox.RunAsync(["which", program])).ExitCode == 0, program);
         }
     }
 

@@ -22,10 +22,7 @@ internal sealed class SmallDisk : IDisposable
     /// <summary>Mounts it on a folder. Ignores the test where that can't be done.</summary>
     public static SmallDisk Mount(string folder, int megabytes)
     {
-        if (!Environment.IsPrivilegedProcess)
-        {
-            Assert.Ignore("mounting a small disk needs root");
-        }
+        Prerequisites.Root();
 
         try
         {
@@ -35,15 +32,14 @@ internal sealed class SmallDisk : IDisposable
             if (disk._holder.StandardOutput.ReadLine() != "mounted")
             {
                 disk.Dispose();
-                Assert.Ignore("a small disk can't be mounted here");
+                throw Prerequisites.Missing("namespaces", "A tmpfs cannot be mounted.");
             }
 
             return disk;
         }
-        catch (Win32Exception)
+        catch (Win32Exception error)
         {
-            Assert.Ignore("unshare is not installed");
-            throw;
+            throw Prerequisites.Missing("unshare", error.Message);
         }
     }
 

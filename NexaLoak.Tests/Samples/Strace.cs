@@ -1,6 +1,4 @@
-using System.ComponentModel;
 using System.Diagnostics;
-using NUnit.Framework;
 
 namespace NexaLoak.Tests.Samples;
 
@@ -18,10 +16,7 @@ internal sealed class Strace : IDisposable
         using Process trial = Start([.. words, "true"]);
         string errors = trial.StandardError.ReadToEnd();
         trial.WaitForExit();
-        if (trial.ExitCode != 0)
-        {
-            Assert.Ignore($"strace can't be used here: {errors}");
-        }
+        Prerequisites.Require(trial.ExitCode == 0, "ptrace", errors);
 
         return ["strace", .. words];
     }
@@ -37,7 +32,7 @@ internal sealed class Strace : IDisposable
         if (line is null || !line.Contains("attached", StringComparison.Ordinal))
         {
             strace.Dispose();
-            Assert.Ignore($"strace can't be used here: {line}");
+            throw Prerequisites.Missing("ptrace", line ?? "");
         }
 
         // Nobody reads the rest, and it must not fill the pipe.
@@ -58,14 +53,7 @@ internal sealed class Strace : IDisposable
 
     private static Process Start(IEnumerable<string> words)
     {
-        try
-        {
-            return Process.Start(new ProcessStartInfo("strace", words) { RedirectStandardError = true })!;
-        }
-        catch (Win32Exception)
-        {
-            Assert.Ignore("strace is not installed");
-            throw;
-        }
+        Prerequisites.Program("strace");
+        return Process.Start(new ProcessStartInfo("strace", words) { RedirectStandardError = true })!;
     }
 }

@@ -16,20 +16,14 @@ public sealed class FailedSyncTests
     [TestCase("Xfs")]
     public void What_is_acknowledged_after_a_failed_sync_survives_the_next_mount(string fileSystem)
     {
-        if (!Environment.IsPrivilegedProcess)
-        {
-            Assert.Ignore("a disk that loses writes needs root, for a loop device and a mount namespace");
-        }
+        Prerequisites.Root();
 
         using var directory = new TempDirectory();
         using Process process = StartInNamespace(fileSystem, directory.Path);
         Task<string> errors = process.StandardError.ReadToEndAsync();
         string output = process.StandardOutput.ReadToEnd() + errors.GetAwaiter().GetResult();
         process.WaitForExit();
-        if (process.ExitCode == FailedSyncProcess.Unavailable)
-        {
-            Assert.Ignore(output.Trim());
-        }
+        Prerequisites.Require(process.ExitCode != FailedSyncProcess.Unavailable, "loop-devices", output);
 
         Assert.That(process.ExitCode, Is.Zero, output);
         Assert.That(output, Does.Contain("Sync of ").And.Contain("No space left on device. Make room on the disk, then restart the node."));
@@ -44,8 +38,7 @@ public sealed class FailedSyncTests
         }
         catch (UnavailableException e)
         {
-            Assert.Ignore(e.Message);
-            throw;
+            throw Prerequisites.Missing("namespaces", e.Message);
         }
     }
 }

@@ -28,10 +28,8 @@ public sealed class LocalDiskTests
         file.Read(0, left);
         Assert.That(file.Length, Is.EqualTo(content.Length));
         Assert.That(left.AsSpan(discarded).SequenceEqual(content.AsSpan(discarded)), Is.True, "what was not given back is as it was");
-        if (left.AsSpan(0, discarded).SequenceEqual(content.AsSpan(0, discarded)))
-        {
-            Assert.Ignore("The file system of the temporary directory can't give back a part of a file.");
-        }
+        bool isChanged = !left.AsSpan(0, discarded).SequenceEqual(content.AsSpan(0, discarded));
+        Prerequisites.Require(isChanged, "hole-punching", "The temporary directory's file system cannot free a part of a file.");
 
         Assert.That(left.AsSpan(0, discarded).ContainsAnyExcept((byte)0), Is.False, "what was given back is gone");
     }

@@ -108,9 +108,6 @@ public sealed class PowerCutTests
 
     private static void SkipIfUnavailable(int code, string why)
     {
-        if (code == PowerCutsCommand.Unavailable)
-        {
-            Assert.Ignore(why.Trim());
-        }
+        Prerequisites.Require(code != PowerCutsCommand.Unavailable, "loop-devices", why);
     }
 }

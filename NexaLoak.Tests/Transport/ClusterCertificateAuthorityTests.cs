@@ -89,8 +89,7 @@ public sealed class ClusterCertificateAuthorityTests
     {
         if (OperatingSystem.IsWindows())
         {
-            Assert.Ignore("Windows has no file modes.");
-            return;
+            throw Prerequisites.Missing("unix", "Windows has no file modes.");
         }
 
         using var folder = new TemporaryFolder();

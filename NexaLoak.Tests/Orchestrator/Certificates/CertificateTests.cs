@@ -29,7 +29,7 @@ namespace NexaLoak.Tests.Orchestrator.Certificates;
 public sealed class CertificateTests
 {
     // Debian 12's pebble has no ARI. Name a newer one to test that too.
-    private static readonly string Program = Environment.GetEnvironmentVariable("NEXALOAK_PEBBLE") ?? "/usr/bin/pebble";
+    private static readonly string Program = Prerequisites.Find("pebble") ?? "";
 
     private SkippingTimeProvider _time = null!;
     private TempDirectory _folder = null!;
@@ -42,10 +42,7 @@ public sealed class CertificateTests
     [SetUp]
     public async Task StartAsync()
     {
-        if (!File.Exists(Program))
-        {
-            Assert.Ignore("pebble is not installed (Debian: pebble)");
-        }
+        Prerequisites.Require(File.Exists(Program), "pebble");
 
         _time = new SkippingTimeProvider();
         _time.Advance(DateTimeOffset.UtcNow - DateTimeOffset.UnixEpoch);

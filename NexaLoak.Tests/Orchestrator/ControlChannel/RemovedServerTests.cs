@@ -35,11 +35,9 @@ public sealed class RemovedServerTests
 
         Assert.That(ended.ExitCode, Is.Zero, string.Join('\n', ended.Errors));
         Assert.That(await File.ReadAllTextAsync(forwards), Is.Empty);
-        if (Environment.IsPrivilegedProcess)
-        {
-            Assert.That(await File.ReadAllTextAsync(mesh), Is.Empty);
-            Assert.That(await File.ReadAllTextAsync(calls), Does.Contain("delete table ip nexaloak-forwards").And.Contain("delete table inet nexaloak-mesh"));
-        }
+        Prerequisites.Root();
+        Assert.That(await File.ReadAllTextAsync(mesh), Is.Empty);
+        Assert.That(await File.ReadAllTextAsync(calls), Does.Contain("delete table ip nexaloak-forwards").And.Contain("delete table inet nexaloak-mesh"));
 
         void Stub(string name, string script)
         {

@@ -17,7 +17,7 @@ internal sealed class ControllerFaultTests
     public async Task Every_controller_throws_while_downloads_continue()
     {
         V2Ray.Require();
-        Assume.That(File.Exists("/usr/sbin/haproxy"), "haproxy is not installed (Debian: haproxy)");
+        Prerequisites.Program("/usr/sbin/haproxy");
         await using CloudflareEmulator cloud = await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, default);
         using var files = new FleetFiles(plan => Alone.Reaching(cloud, plan) with { VpnPort = Alone.FreePort() });
         files.Edit(root => HostedNode.EnableEverything(root, files.Root));

@@ -27,11 +27,8 @@ internal sealed class Browser : IAsyncDisposable
     /// <summary>Starts a browser; ignores the test where none is installed.</summary>
     public static async Task<Browser> StartAsync()
     {
-        string? program = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').SelectMany(_ => Names, Path.Combine).FirstOrDefault(File.Exists);
-        if (program is null)
-        {
-            Assert.Ignore("No Chromium is installed (package chromium): the dashboard is not looked at.");
-        }
+        string? program = Names.Select(Prerequisites.Find).FirstOrDefault(path => path is not null);
+        Prerequisites.Require(program is not null, "chromium");
 
         string profile = Directory.CreateTempSubdirectory("nexaloak-browser-").FullName;
         string[] root = Environment.IsPrivilegedProcess ? ["--no-sandbox"] : [];

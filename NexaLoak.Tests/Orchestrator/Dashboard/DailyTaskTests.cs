@@ -27,17 +27,11 @@ public sealed class DailyTaskTests
     [OneTimeSetUp]
     public async Task StartAsync()
     {
-        if (!File.Exists(DashboardDriver.AxePath))
-        {
-            Assert.Ignore("axe-core is not installed. Run: npm ci --prefix .ci/linters");
-        }
+        Prerequisites.Require(File.Exists(DashboardDriver.AxePath), "axe-core", "Run: npm ci --prefix .ci/linters");
 
         _browser = await Browser.StartAsync();
         _demo = await DemoProcess.StartAsync("--nodes", "3");
-        if (_demo.VpnPidOf("n1") is null)
-        {
-            Assert.Ignore("V2Ray is not installed (package v2ray).");
-        }
+        Prerequisites.Require(_demo.VpnPidOf("n1") is not null, "v2ray");
 
         var link = new Uri(_demo.Ready.GetProperty("log_in").GetString()!);
         _proxy = new MeteredProxy(link);

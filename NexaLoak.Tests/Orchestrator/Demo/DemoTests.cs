@@ -71,6 +71,7 @@ public sealed class DemoTests
         Assert.That(exitCode, Is.Zero);
         Assert.That(Kind(demo.Events[^1]), Is.EqualTo("result"));
         Assert.That(demo.IsGone(), Is.True, "nothing is left when the demo has ended");
+        Prerequisites.Require(demo.VpnPidOf(follower) is not null, "v2ray", "The engine's exit was not checked.");
     }
 
     [TestCase("STOP")]
@@ -79,10 +80,7 @@ public sealed class DemoTests
     {
         using DemoProcess demo = await DemoProcess.StartAsync("--nodes", "3", "--no-restarts");
         JsonElement node = demo.Ready.GetProperty("nodes")[1];
-        if (node.GetProperty("vpn").GetString() != "v2ray")
-        {
-            Assert.Ignore("v2ray is not installed");
-        }
+        Prerequisites.Require(node.GetProperty("vpn").ValueEquals("v2ray"), "v2ray");
 
         string name = node.GetProperty("id").GetString()!;
         int service = node.GetProperty("vpn_pid").GetInt32();
@@ -104,10 +102,7 @@ public sealed class DemoTests
     public async Task An_operator_stops_and_starts_the_VPN_service_of_another_server()
     {
         using DemoProcess demo = await DemoProcess.StartAsync("--nodes", "3");
-        if (demo.Ready.GetProperty("nodes")[1].GetProperty("vpn").GetString() != "v2ray")
-        {
-            Assert.Ignore("v2ray is not installed");
-        }
+        Prerequisites.Require(demo.VpnPidOf("n2") is not null, "v2ray");
 
         string asked = Directory.EnumerateFiles(demo.Folder, "nexaloak.json", SearchOption.AllDirectories).First(file => file.Contains("/n1/", StringComparison.Ordinal));
         Assert.That((await ProgramRun.RunAsync("vpn", "stop", "n2", "--config", asked)).ExitCode, Is.Zero);

@@ -22,5 +22,7 @@ public sealed class NetworkDemoTests
         {
             Assert.That(said, Does.Contain("which requires root. Run it with sudo."));
         }
+
+        Prerequisites.Root();
     }
 }

@@ -40,10 +40,7 @@ public sealed class Ipv6Tests
     [Test]
     public async Task The_domain_names_an_IPv6_address_as_long_as_the_VPN_service_answers_there()
     {
-        if (!Socket.OSSupportsIPv6)
-        {
-            Assert.Ignore("this machine has no IPv6");
-        }
+        Prerequisites.Require(Socket.OSSupportsIPv6, "ipv6");
 
         await using CloudflareEmulator cloud = await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, CancellationToken.None);
         using var files = new FleetFiles(plan => Alone.Reaching(cloud, plan) with { VpnPort = Alone.FreePort() });

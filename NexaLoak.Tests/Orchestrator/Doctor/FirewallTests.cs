@@ -60,11 +60,10 @@ internal sealed class FirewallTests
     [Platform(Include = "Linux", Reason = "The real nft loads the rules, in a network namespace of its own.")]
     public async Task Nftables_blocks(string input, string other, string blocked)
     {
-        string? nft = CommandOutput.Locate("nft");
-        Assume.That(nft, Is.Not.Null, "nft is not installed (Debian: nftables)");
-        using (ProgramRun probe = ProgramRun.StartCommand("unshare", "--map-root-user", "--net", nft!, "list", "ruleset"))
+        string nft = Prerequisites.Program("nft");
+        using (ProgramRun probe = ProgramRun.StartCommand("unshare", "--map-root-user", "--net", nft, "list", "ruleset"))
         {
-            Assume.That((await probe.WaitAsync(Eventually.Limit)).ExitCode, Is.Zero, "nftables does not work in a network namespace");
+            Prerequisites.Require((await probe.WaitAsync(Eventually.Limit)).ExitCode == 0, "namespaces", "nft does not work in one.");
         }
 
         string rules = $$"""
@@ -81,7 +80,7 @@ internal sealed class FirewallTests
             "sh",
             "-c",
             """printf '%s\n' "$1" | "$0" -f - && "$0" --json list ruleset""",
-            nft!,
+            nft,
             rules,
         ];
         var ruleset = new NftRuleset(await CommandOutput.ReadAsync("unshare", load, CancellationToken.None));

@@ -25,10 +25,7 @@ public sealed class EdgeTests
     [Test]
     public async Task Names_lead_to_their_servers_and_follow_the_fleet_without_a_restart()
     {
-        if (!File.Exists(Program))
-        {
-            Assert.Ignore("haproxy is not installed");
-        }
+        Prerequisites.Program(Program);
 
         var door = new IPEndPoint(IPAddress.Loopback, Alone.FreePort());
         int port = Alone.FreePort();
@@ -83,10 +80,7 @@ public sealed class EdgeTests
     [Test]
     public async Task The_next_node_adopts_the_proxy_and_its_table_unless_the_settings_have_changed()
     {
-        if (!File.Exists(Program))
-        {
-            Assert.Ignore("haproxy is not installed");
-        }
+        Prerequisites.Program(Program);
 
         var settings = new EdgeSettings(new IPEndPoint(IPAddress.Loopback, Alone.FreePort()), Program, 10_000);
         int port = Alone.FreePort();
@@ -149,10 +143,7 @@ public sealed class EdgeTests
     [Test]
     public async Task Connections_over_the_limit_are_rejected_only_on_request_and_never_counted([Values] bool rejects)
     {
-        if (!File.Exists(Program))
-        {
-            Assert.Ignore("haproxy is not installed");
-        }
+        Prerequisites.Program(Program);
 
         var settings = new EdgeSettings(new IPEndPoint(IPAddress.Loopback, Alone.FreePort()), Program, 5) { RejectsExcess = rejects };
         int port = Alone.FreePort();

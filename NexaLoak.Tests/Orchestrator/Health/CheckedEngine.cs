@@ -22,35 +22,30 @@ using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Health;
 
-/// <summary>A real engine, a target and the check, all on loopback. The engine is V2Ray, or the Xray that NEXALOAK_XRAY names.</summary>
+/// <summary>A real engine, a target and the check, all on loopback.</summary>
 internal sealed class CheckedEngine : IVpnEngine, IAsyncDisposable
 {
-    private static readonly string? Xray = Environment.GetEnvironmentVariable("NEXALOAK_XRAY");
-
     private readonly string _folder = Directory.CreateTempSubdirectory("nexaloak-check-").FullName;
     private readonly ChildLauncher _launcher = new();
     private readonly Socket _silentResolver = new(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
     private readonly int _targetPort = Alone.FreePort();
-    private readonly Engine _engine = Xray is null
-        ? new Engine(V2Ray.Program, EngineKind.V2Ray, new Version(4, 34))
-        : new Engine(Xray, EngineKind.Xray, new Version(26, 5));
-
+    private readonly Engine _engine;
     private readonly VpnSite _site;
     private readonly CheckClient _client;
     private WebApplication? _target;
     private ChildProcess? _server;
     private int _requests;
 
-    public CheckedEngine()
+    public CheckedEngine(Engine engine)
     {
-        V2Ray.Require();
+        _engine = engine;
         _silentResolver.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         _site = new VpnSite("n1", IPAddress.Loopback, _folder, _folder, []) { CheckUser = () => User };
         _client = new CheckClient(_site, this, _launcher, TimeProvider.System, NullLogger<CheckClient>.Instance);
         Host = new FakeHost(_folder);
     }
 
-    public static bool IsXray => Xray is not null;
+    public bool IsXray => _engine.Kind is EngineKind.Xray;
 
     public string User { get; } = Guid.NewGuid().ToString();
 

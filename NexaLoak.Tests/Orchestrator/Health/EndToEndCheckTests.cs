@@ -1,8 +1,5 @@
 using System.Net;
-using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
-using Microsoft.AspNetCore.Builder;
-using Microsoft.AspNetCore.Hosting;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Health;
 using NexaLoak.Orchestrator.Features.Health.Checks;
@@ -19,12 +16,19 @@ namespace NexaLoak.Tests.Orchestrator.Health;
 
 /// <summary>The check against a real engine.</summary>
 [Slow]
-public sealed class EndToEndCheckTests
+[TestFixtureSource(nameof(Engines))]
+public sealed class EndToEndCheckTests(bool isXray)
 {
+    private static readonly TestFixtureData[] Engines =
+    [
+        new TestFixtureData(false).SetArgDisplayNames("v2ray"),
+        new TestFixtureData(true).SetArgDisplayNames("xray"),
+    ];
+
     [Test]
     public async Task Every_kind_of_inbound_is_checked_or_shown_as_unchecked()
     {
-        await using var engine = new CheckedEngine();
+        await using var engine = new CheckedEngine(Installed.Require(isXray));
         JsonObject own = Inbound("own-users");
         own["settings"]!["clients"]![0]!["id"] = V2Ray.User;
         JsonObject inner = Inbound(
@@ -71,7 +75,7 @@ public sealed class EndToEndCheckTests
     [TestCase("""{ "protocol": "blackhole", "settings": { "response": { "type": "http" } } }""", "Response")]
     public async Task The_check_takes_the_routes_of_a_user(string firstOutbound, string stage)
     {
-        await using var engine = new CheckedEngine();
+        await using var engine = new CheckedEngine(Installed.Require(isXray));
         await engine.StartAsync([Inbound("users")], firstOutbound);
         await engine.ExpectAsync(engine.Target(), $"users {stage}");
         Assert.That(engine.Requests, Is.Zero);
@@ -80,7 +84,7 @@ public sealed class EndToEndCheckTests
     [Test]
     public async Task The_check_user_cannot_reach_a_private_address()
     {
-        await using var engine = new CheckedEngine { Inside = InsideAddresses.With([]) };
+        await using var engine = new CheckedEngine(Installed.Require(isXray)) { Inside = InsideAddresses.With([]) };
         await engine.StartAsync([Inbound("users")]);
         await engine.ExpectAsync(engine.Target(), "users Egress");
         Assert.That(engine.Requests, Is.Zero);
@@ -90,7 +94,7 @@ public sealed class EndToEndCheckTests
     [TestCase(true, "the engine reaches target.test by its address, but not by its name")]
     public async Task A_broken_resolver_fails_the_DNS_stage(bool systemResolves, string detail)
     {
-        await using var engine = new CheckedEngine { Resolved = systemResolves ? IPAddress.Loopback : null };
+        await using var engine = new CheckedEngine(Installed.Require(isXray)) { Resolved = systemResolves ? IPAddress.Loopback : null };
         await engine.StartAsync([Inbound("users")]);
         Assert.That((await engine.ExpectAsync(engine.Target("target.test"), "users Dns")).Single().Detail, Is.EqualTo(detail));
     }
@@ -98,7 +102,7 @@ public sealed class EndToEndCheckTests
     [Test]
     public async Task Response_authentication_and_handshake_are_told_apart()
     {
-        await using var engine = new CheckedEngine();
+        await using var engine = new CheckedEngine(Installed.Require(isXray));
         JsonObject inbound = Inbound("users", "trojan");
         await engine.StartAsync([inbound]);
         await engine.ExpectAsync(engine.Target(status: 503), "users Response");
@@ -116,7 +120,7 @@ public sealed class EndToEndCheckTests
     [TestCase(SiteCertificate.Domain, -1, "the certificate expired")]
     public async Task A_self_signed_certificate_is_validated_but_only_advisory(string name, int endsInDays, string detail)
     {
-        await using var engine = new CheckedEngine();
+        await using var engine = new CheckedEngine(Installed.Require(isXray));
         await engine.StartAsync([Inbound("users", stream: engine.Tls(name, endsInDays))]);
         IReadOnlyList<CheckResult> results = await engine.ExpectAsync(engine.Target(), "users None");
 
@@ -128,42 +132,9 @@ public sealed class EndToEndCheckTests
     }
 
     [Test]
-    public async Task A_lost_REALITY_target_fails_the_handshake_and_is_named()
-    {
-        Assume.That(IsXray, "NEXALOAK_XRAY does not name an Xray");
-        await using var engine = new CheckedEngine();
-        int port = Alone.FreePort();
-        using X509Certificate2 certificate = Certificate("www.example.com");
-        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder
-            .WebHost.UseKestrelCore()
-            .UseKestrelHttpsConfiguration()
-            .ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, port, listen => listen.UseHttps(certificate)));
-        await using WebApplication site = builder.Build();
-        await site.StartAsync();
-        JsonObject vision = Inbound("vision", stream: Reality("raw"));
-        vision["settings"]!["clients"]![0]!["flow"] = "xtls-rprx-vision";
-        await engine.StartAsync([vision, Inbound("xhttp", stream: Reality("xhttp"))]);
-        await engine.ExpectAsync(engine.Target(), "vision None", "xhttp None");
-
-        await site.StopAsync();
-        IReadOnlyList<CheckResult> results = await engine.ExpectAsync(engine.Target(), "vision Handshake", "xhttp Handshake");
-        Assert.That(results[0].Detail, Does.EndWith($"REALITY target 127.0.0.1:{port}"));
-
-        JsonNode Reality(string network) =>
-            JsonNode.Parse(
-                $$"""
-                { "network": "{{network}}", "security": "reality", "xhttpSettings": { "path": "/x" }, "realitySettings": {
-                  "target": "127.0.0.1:{{port}}", "serverNames": ["www.example.com"], "shortIds": ["6ba8"],
-                  "privateKey": "MPO3GdebWwoR4eyk60y-BE0eH8b6_tKPBKgO9QucVXc" } }
-                """
-            )!;
-    }
-
-    [Test]
     public async Task A_hung_engine_is_restarted()
     {
-        await using var engine = new CheckedEngine();
+        await using var engine = new CheckedEngine(Installed.Require(isXray));
         await engine.StartAsync([Inbound("users")]);
         EngineSupervisor supervisor = engine.Supervisor();
         EngineWatchdog watchdog = engine.Watchdog(

@@ -34,10 +34,7 @@ internal sealed class ServiceProbeTests
     [TestCaseSource(nameof(Inbounds))]
     public async Task V2Ray_answers_and_logs_nothing_and_is_silent_when_it_hangs(System.Text.Json.Nodes.JsonNode inbound)
     {
-        if (!File.Exists(Executable))
-        {
-            Assert.Ignore("v2ray is not installed");
-        }
+        Prerequisites.Program(Executable);
 
         using var folder = new TemporaryFolder();
         WriteCertificate(folder.FullName);

@@ -122,10 +122,9 @@ public sealed class MeshNetworkTests
     // Three servers, of which the last one does not vote, ask each other.
     private static async Task<string[]> AskAsync(string questions, bool usesIpv6 = false)
     {
-        if (!Environment.IsPrivilegedProcess || !File.Exists("/usr/bin/wg") || !File.Exists("/usr/bin/wireguard-go"))
-        {
-            Assert.Ignore("Only root makes networks, and wireguard-tools and wireguard-go have to be installed.");
-        }
+        Prerequisites.Root();
+        Prerequisites.Program("wg");
+        Prerequisites.Program("wireguard-go");
 
         using var folder = new TempDirectory();
         string[][] keys = [.. (await RunAsync("bash", "-c", "for i in 1 2 3; do k=$(wg genkey); echo \"$k $(wg pubkey <<<\"$k\")\"; done")).Select(line => line.Split(' '))];

@@ -17,7 +17,7 @@ public sealed class PrometheusTests
     [Test]
     public async Task Prometheus_reads_a_node_and_knows_each_figure_that_the_rules_and_the_dashboard_name()
     {
-        Require("prometheus");
+        Prerequisites.Program("prometheus");
         await using CloudflareEmulator cloud = await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, CancellationToken.None);
         using var files = new FleetFiles(plan => Alone.Reaching(cloud, plan));
         using ProgramRun node = ProgramRun.Start("serve", "--config", files.Config);
@@ -56,8 +56,8 @@ public sealed class PrometheusTests
     [Test]
     public async Task The_tools_accept_the_files_and_the_rules_fire_when_they_should()
     {
-        Require("promtool");
-        Require("amtool");
+        Prerequisites.Program("promtool");
+        Prerequisites.Program("amtool");
         Assert.That(await RunAsync("promtool", "", "check", "config", Path.Combine(Files, "prometheus.yml")), Does.Contain("SUCCESS").And.Not.Contain("FAILED"));
         Assert.That(await RunAsync("promtool", "", "test", "rules", Path.Combine(Files, "alerts-test.yml")), Does.Contain("SUCCESS").And.Not.Contain("FAILED"));
         Assert.That(await RunAsync("amtool", "", "check-config", Path.Combine(Files, "alertmanager.yml")), Does.Contain("SUCCESS").And.Not.Contain("FAILED"));
@@ -83,14 +83,6 @@ public sealed class PrometheusTests
         {
             // It is just starting.
             return 0;
-        }
-    }
-
-    private static void Require(string program)
-    {
-        if (!(Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Any(folder => File.Exists(Path.Combine(folder, program))))
-        {
-            Assert.Ignore($"{program} is not installed (Debian: prometheus, prometheus-alertmanager)");
         }
     }
 

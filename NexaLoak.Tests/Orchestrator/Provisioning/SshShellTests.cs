@@ -26,10 +26,7 @@ public sealed class SshShellTests
     [OneTimeSetUp]
     public async Task StartAsync()
     {
-        if (!SshServer.IsInstalled)
-        {
-            Assert.Ignore("sshd is not installed (package openssh-server).");
-        }
+        Prerequisites.Program("/usr/sbin/sshd");
 
         await SshServer.StartAsync(_launcher, _place, _folder.Path, HostKey.ToPrivateText(), OwnKey.PublicLine);
         await Eventually.HoldsAsync(

@@ -39,11 +39,7 @@ public sealed class UserDataSchemaTests
 
     private static JsonSchema Load()
     {
-        string directory = Environment.GetEnvironmentVariable(Variable) ?? "";
-        if (directory.Length == 0)
-        {
-            Assert.Ignore($"Set {Variable} to a directory with {FileName}. See docs/development/provider-contracts.md.");
-        }
+        string directory = Prerequisites.Variable(Variable, "cloud-init-schema", "See docs/development/provider-contracts.md.");
 
         JsonNode document = JsonNode.Parse(File.ReadAllText(Path.GetFullPath(Path.Combine(directory, FileName), Repository.Root)))!;
 

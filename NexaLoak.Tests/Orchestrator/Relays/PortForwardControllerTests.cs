@@ -17,10 +17,8 @@ public sealed class PortForwardControllerTests
     [Test]
     public async Task The_kernel_leads_on_what_comes_to_a_port_that_no_other_program_has_until_the_relay_is_closed()
     {
-        if (!Environment.IsPrivilegedProcess || !File.Exists("/usr/sbin/nft"))
-        {
-            Assert.Ignore("Only root makes networks, and nftables has to be installed.");
-        }
+        Prerequisites.Root();
+        Prerequisites.Program("nft");
 
         var fleet = new LoopbackFleet(servicePort: 443);
         int wish = fleet.Open();

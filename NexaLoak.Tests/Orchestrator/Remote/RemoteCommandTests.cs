@@ -1,7 +1,6 @@
 using System.Runtime.Versioning;
 using System.Text.RegularExpressions;
 using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
-using NexaLoak.Orchestrator.Demo.Processes;
 using NexaLoak.Orchestrator.Remote;
 using NUnit.Framework;
 
@@ -52,10 +51,7 @@ public sealed class RemoteCommandTests
     [SetUp]
     public async Task StartSsh()
     {
-        if (!SshServer.IsInstalled)
-        {
-            Assert.Ignore("sshd is not installed (package openssh-server).");
-        }
+        Prerequisites.Program("/usr/sbin/sshd");
 
         _machine = await Workstation.StartAsync(_files.Data);
     }

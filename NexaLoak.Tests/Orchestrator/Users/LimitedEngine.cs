@@ -248,10 +248,7 @@ internal sealed class LimitedEngine : IAsyncDisposable
 
     private async Task StartNginxAsync(string requiredFile, string configuration)
     {
-        if (!File.Exists(requiredFile))
-        {
-            Assert.Ignore($"{requiredFile} is missing (Debian: nginx, libnginx-mod-stream)");
-        }
+        Prerequisites.Require(File.Exists(requiredFile), "nginx", $"{requiredFile} is missing (Debian: nginx, libnginx-mod-stream).");
 
         string file = Path.Combine(_folder.Path, "nginx.conf");
         await File.WriteAllTextAsync(file, Fill($"daemon off; master_process off; pid <folder>/nginx.pid; {configuration}"));

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Vpn;
 
@@ -10,13 +9,7 @@ internal static class V2Ray
     public const string Program = "/usr/bin/v2ray";
     public const string User = "a3482e88-686a-4a58-8126-99c9df64b7bf";
 
-    public static void Require()
-    {
-        if (!File.Exists(Program))
-        {
-            Assert.Ignore("v2ray is not installed (Debian: v2ray)");
-        }
-    }
+    public static void Require() => Prerequisites.Program(Program);
 
     /// <summary>A document with one VLESS inbound for one user.</summary>
     public static JsonObject Document() => JsonNode.Parse($$"""

@@ -18,8 +18,7 @@ internal static class VirtualWire
         }
         catch (HarnessException error)
         {
-            Assert.Ignore($"network namespaces can't be used here: {error.Message}");
-            throw;
+            throw Prerequisites.Missing("namespaces", error.Message);
         }
     }
 

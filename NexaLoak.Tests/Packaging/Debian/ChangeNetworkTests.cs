@@ -75,10 +75,8 @@ public sealed class ChangeNetworkTests
     [TestCase(Remove, "0", TestName = "A_removed_package_leaves_no_way_behind")]
     public async Task The_kernel_has(string change, string left)
     {
-        if (!Environment.IsPrivilegedProcess || !File.Exists("/usr/sbin/nft"))
-        {
-            Assert.Ignore("Only root makes networks, and nftables has to be installed.");
-        }
+        Prerequisites.Root();
+        Prerequisites.Program("nft");
 
         using var folder = new TempDirectory();
         await File.WriteAllTextAsync(Path.Combine(folder.Path, "forwards"), "20001 203.0.113.7 443\n");

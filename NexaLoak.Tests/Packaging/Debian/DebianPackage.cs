@@ -12,13 +12,7 @@ internal static class DebianPackage
     public static string Sources => Path.Combine(Repository.Root, "NexaLoak.Orchestrator", "Packaging");
 
     /// <summary>Ignores the test where there is no <c>dpkg</c>.</summary>
-    public static void Require()
-    {
-        if (!File.Exists("/usr/bin/dpkg-deb"))
-        {
-            Assert.Ignore("dpkg-deb is not installed.");
-        }
-    }
+    public static void Require() => Prerequisites.Program("dpkg-deb");
 
     /// <summary>Makes a package.</summary>
     /// <returns>Its path.</returns>

@@ -92,10 +92,9 @@ public sealed class FirewallRuleTests
 
     private static async Task<string> RunAsync(string firewall, string script)
     {
-        if (!Environment.IsPrivilegedProcess || !File.Exists("/usr/sbin/nft") || !File.Exists(firewall))
-        {
-            Assert.Ignore($"Only root makes networks, and nftables and {firewall} have to be installed.");
-        }
+        Prerequisites.Root();
+        Prerequisites.Program("nft");
+        Prerequisites.Program(firewall);
 
         using var folder = new TempDirectory();
         string said = await DebianPackage.RunAsync(

@@ -18,10 +18,7 @@ public sealed class SignedUpgradeTests : IDisposable
     public async Task SetUpAsync()
     {
         DebianPackage.Require();
-        if (!File.Exists("/usr/bin/ssh-keygen"))
-        {
-            Assert.Ignore("ssh-keygen is not installed.");
-        }
+        Prerequisites.Program("ssh-keygen");
 
         await ShellAsync(
             """
@@ -112,13 +109,22 @@ public sealed class SignedUpgradeTests : IDisposable
             ("ln -sf missing $keys", "is not a regular file"),
             ("chmod g+w $keys", "other users can change it"),
             ("chmod o+w etc", "other users can change"),
-            .. Environment.IsPrivilegedProcess ? [("chown 65534 $keys", "other users can change it")] : Array.Empty<(string, string)>(),
         ];
         foreach ((string change, string error) in cases)
         {
             await ShellAsync($"keys=etc/nexaloak-upgrade.pub; chmod 755 etc; rm $keys; cp trusted.pub $keys; {change}");
             await AssertRefusedAsync(package, error);
         }
+    }
+
+    [Test]
+    public async Task A_key_file_of_another_user_refuses_every_package()
+    {
+        Prerequisites.Root();
+        string package = await SignedAsync("1.1");
+        await ShellAsync("chown 65534 etc/nexaloak-upgrade.pub");
+
+        await AssertRefusedAsync(package, "other users can change it");
     }
 
     private async Task AssertRefusedAsync(string package, string error)

@@ -12,10 +12,7 @@ public sealed class UnitFileTests
     [Test]
     public async Task Systemd_understands_every_line()
     {
-        if (!File.Exists("/usr/bin/systemd-analyze"))
-        {
-            Assert.Ignore("systemd-analyze is not installed.");
-        }
+        Prerequisites.Program("systemd-analyze");
 
         // The programs are not installed here, and systemd looks for them.
         using var folder = new TempDirectory();

@@ -21,10 +21,7 @@ internal sealed class PythonGrpc : IDisposable
     /// <summary>Ends the test as skipped where the package is missing.</summary>
     public static void Require()
     {
-        if (!File.Exists(Interpreter) || !HasGrpc())
-        {
-            Assert.Ignore("python3-grpcio is not installed, so there is no other gRPC to talk to: apt-get install python3-grpcio");
-        }
+        Prerequisites.Require(File.Exists(Interpreter) && HasGrpc(), "python3-grpcio");
     }
 
     public static PythonGrpc Start(string script) => new(Run(Path.Combine(FindFolder(), script)));

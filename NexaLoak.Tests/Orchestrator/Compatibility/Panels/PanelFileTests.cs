@@ -113,10 +113,7 @@ public sealed class PanelFileTests
 
     private static async Task<Content> WriteAndReadAsync(string script, params string[] arguments)
     {
-        if (!File.Exists("/usr/bin/python3"))
-        {
-            Assert.Ignore("python3 is not installed, which writes the database");
-        }
+        Prerequisites.Program("/usr/bin/python3");
 
         using var folder = new TempDirectory();
         string file = Path.Combine(folder.Path, "panel.db");

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Xml.Linq;
+using NexaLoak.Orchestrator.Demo.Chaos.World;
 using NexaLoak.Tests.Acceptance;
 using NexaLoak.Tests.Transport;
 using NUnit.Framework;
@@ -12,13 +13,7 @@ public sealed class ChaosRunTests
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(15);
 
     [SetUp]
-    public void RequireRoot()
-    {
-        if (!Environment.IsPrivilegedProcess)
-        {
-            Assert.Ignore("The scenario creates network namespaces, which requires root.");
-        }
-    }
+    public void RequireRoot() => Prerequisites.Root();
 
     [Test]
     public async Task A_short_run_passes_every_verdict_and_draws_its_faults()
@@ -47,6 +42,12 @@ public sealed class ChaosRunTests
             Is.EqualTo(7)
         );
         Assert.That(XDocument.Load(report.GetProperty("chart").GetString()!).Root!.Value, Does.Contain("full-disk"));
+
+        // The scenario leaves out what needs a missing program. Such a run is checked above, but does not count as a pass.
+        Prerequisites.Program("xray");
+        Prerequisites.Program("sing-box");
+        Prerequisites.Program("sshd");
+        Prerequisites.Require(ChaosFleet.FakeTime is not null, "libfaketime");
     }
 
     [Test]

@@ -115,10 +115,9 @@ public sealed class DigTests
             Assert.That(process.ExitCode, Is.Zero, output + await errors);
             return output;
         }
-        catch (Win32Exception)
+        catch (Win32Exception error)
         {
-            Assert.Ignore("dig is not installed (Debian: bind9-dnsutils)");
-            throw;
+            throw Prerequisites.Missing("dig", error.Message);
         }
     }
 }

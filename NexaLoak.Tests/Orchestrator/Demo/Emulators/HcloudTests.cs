@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using NexaLoak.Orchestrator.Demo.Emulators.Clouds;
-using NexaLoak.Orchestrator.Doctor;
 using NexaLoak.Tests.Orchestrator.Provisioning;
 using NexaLoak.Tests.Storage;
 using NUnit.Framework;
@@ -16,11 +15,7 @@ public sealed class HcloudTests
     [CancelAfter(120_000)]
     public async Task Hcloud_creates_lists_and_deletes_a_server(CancellationToken cancellationToken)
     {
-        string? program = CommandOutput.Locate("hcloud");
-        if (program is null)
-        {
-            Assert.Ignore("hcloud is not installed (Debian: hcloud-cli)");
-        }
+        string program = Prerequisites.Program("hcloud");
 
         using var home = new TempDirectory();
         var datacenter = new Datacenter(new EmptyRoom(), TimeSpan.FromMilliseconds(100), TimeProvider.System);

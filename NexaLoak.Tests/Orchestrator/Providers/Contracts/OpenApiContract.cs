@@ -15,11 +15,7 @@ internal sealed class OpenApiContract(JsonNode document)
     /// <summary>Reads a service's document and applies the exemptions. Skips the test if no directory is configured.</summary>
     public static OpenApiContract Load(string service)
     {
-        string directory = Environment.GetEnvironmentVariable(Variable) ?? "";
-        if (directory.Length == 0)
-        {
-            Assert.Ignore($"Set {Variable} to a directory with {service}.openapi.json. See docs/development/provider-contracts.md.");
-        }
+        string directory = Prerequisites.Variable(Variable, "openapi", "See docs/development/provider-contracts.md.");
 
         string path = Path.GetFullPath(Path.Combine(directory, $"{service}.openapi.json"), Repository.Root);
         Assert.That(path, Does.Exist, $"{Variable} must name a directory with {service}.openapi.json");

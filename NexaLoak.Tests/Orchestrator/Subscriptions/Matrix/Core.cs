@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Tests.Orchestrator.Vpn;
-using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Subscriptions.Matrix;
 
@@ -10,24 +9,7 @@ internal sealed record Core(string Name, string Program)
     public bool IsSingBox => Name == "sing-box";
 
     /// <summary>Finds it on PATH, or reports the test as skipped.</summary>
-    public static Core Require(string name)
-    {
-        Core? core = Find(name);
-        if (core is null)
-        {
-            Assert.Ignore($"{name} is not on PATH; only the recorded links and profiles are checked");
-        }
-
-        return core!;
-    }
-
-    public static Core? Find(string name) =>
-        (name == "v2ray" ? [Path.GetDirectoryName(V2Ray.Program)!] : (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':'))
-            .Select(folder => Path.Combine(folder, name))
-            .FirstOrDefault(File.Exists)
-            is { } program
-            ? new Core(name, program)
-            : null;
+    public static Core Require(string name) => new(name, Prerequisites.Program(name == "v2ray" ? V2Ray.Program : name));
 
     /// <summary>Starts it. It trusts only the <c>site.crt</c> in the folder, where its config is written too.</summary>
     public ProgramRun Start(JsonNode config, string folder)

@@ -32,15 +32,7 @@ internal sealed class SiteNodeTests : VpnNodeTests
     [Test]
     public async Task With_REALITY_the_site_serves_them_on_the_VPN_port()
     {
-        string? xray = Environment
-            .GetEnvironmentVariable("PATH")!
-            .Split(':')
-            .Select(folder => Path.Combine(folder, "xray"))
-            .FirstOrDefault(File.Exists);
-        if (xray is null)
-        {
-            Assert.Ignore("xray is not on PATH");
-        }
+        string xray = Prerequisites.Program("xray");
 
         Files.Edit(root => root["vpn"]!["engine"] = "xray");
         await File.WriteAllTextAsync(Path.Combine(Path.GetDirectoryName(Files.Config)!, "reality.key"), new string('A', 43));

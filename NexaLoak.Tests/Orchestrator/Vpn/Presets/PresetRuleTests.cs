@@ -27,15 +27,7 @@ public sealed class PresetRuleTests
     [Test]
     public async Task Port_25_and_BitTorrent_are_blocked_and_other_traffic_passes([Values("v2ray", "xray")] string name)
     {
-        string? program = Environment
-            .GetEnvironmentVariable("PATH")!
-            .Split(':')
-            .Select(path => Path.Combine(path, name))
-            .FirstOrDefault(File.Exists);
-        if (program is null)
-        {
-            Assert.Ignore($"{name} is not on PATH");
-        }
+        string program = Prerequisites.Program(name);
 
         using var folder = new TempDirectory();
         using var target = new TcpListener(IPAddress.Loopback, 0);
