@@ -1,13 +1,16 @@
 #!/usr/bin/env bash
-# Builds everything and runs the tests. Real programs from Debian take part in some of them: missing ones are installed where that is possible
-# (as root, with apt-get), and named where it is not. Every phase has a time limit, and one that does not finish counts as a failed test.
+# Builds everything and runs the tests. Real programs from Debian take part in some of them: missing ones are installed where that is
+# possible (as root, with apt-get), and named where it is not. A phase that exceeds its time limit counts as a failed test.
 #
-#   ./test.sh               all but long scenarios and acceptance tests; ten minutes
-#   ./test.sh --quick       only what needs no processes, fleets or disks of its own; two minutes
-#   ./test.sh --long        only the scenarios of half a minute and more
-#   ./test.sh --acceptance  only the native package and the manual on Debian servers; as root. NEXALOAK_PACKAGE names a prebuilt package
-#   ./test.sh --all         all of the above
-#   ./test.sh --faults      a separate campaign: failed checks, bad changes, restarts, lost servers, full disks, upgrades from old releases
+#   ./test.sh               the default tests; ten minutes
+#   ./test.sh --quick       only those that need no processes, fleets or disks of their own
+#   ./test.sh --long        the long scenarios and searches
+#   ./test.sh --acceptance  the native package and the manual on Debian servers; as root. NEXALOAK_PACKAGE names a prebuilt package
+#   ./test.sh --all         all of the above, as .ci/run does
+#   ./test.sh --nightly     the longest scenarios and searches
+#   ./test.sh --faults      the fault campaign: failed checks, bad changes, lost servers, full disks, upgrades from old releases; as root
+#   ./test.sh --scenarios   every demo scenario, with the native binary; as root
+#   Several options run one after the other.
 set -euo pipefail
 [ -z "${NEXALOAK_PACKAGE:-}" ] || NEXALOAK_PACKAGE="$(realpath -m "$NEXALOAK_PACKAGE")"
 cd "$(dirname "$0")"
@@ -19,77 +22,30 @@ export DOTNET_TieredPGO=0
 # When no test starts or finishes for this long, the test assembly names the hung tests, kills their processes and fails.
 export NEXALOAK_HANG_SECONDS="${NEXALOAK_HANG_SECONDS:-600}"
 
-mode="$*"
-filter="TestCategory!=Acceptance&TestCategory!=Faults"
-long="scenarios and searches of half a minute and more: ./test.sh --long; the package on Debian servers: ./test.sh --acceptance"
-case "$mode" in
-    "") filter+="&TestCategory!=Long" left="$long" ;;
-    --quick) filter+="&TestCategory!=Long&TestCategory!=Slow" left="tests with processes, fleets, disks or builds: ./test.sh; $long" ;;
-    --long) filter+="&TestCategory=Long" left="all others: ./test.sh --all" ;;
-    --acceptance) left="all others: ./test.sh --all" ;;
-    --all) left="the fault campaign: ./test.sh --faults" ;;
-    --faults) left="all others: ./test.sh --all" ;;
-    *) sed -n 's/^#   //p' test.sh >&2; exit 2 ;;
-esac
+needs_programs="" needs_package=""
+[ $# -gt 0 ] || set -- default
+for mode; do
+    case "$mode" in
+        --quick) ;;
+        default | --long | --nightly) needs_programs=yes ;;
+        --acceptance) needs_package=yes ;;
+        --all | --faults | --scenarios) needs_programs=yes needs_package=yes ;;
+        *) sed -n 's/^#   //p' test.sh >&2; exit 2 ;;
+    esac
+done
+if [ "$(printf '%s\n' "$@" | sort | uniq -d)" ]; then
+    echo "An option is repeated. Name each option once." >&2
+    exit 2
+fi
+
+if [ -n "${NEXALOAK_PACKAGE:-}" ] && [ ! -f "$NEXALOAK_PACKAGE" ]; then
+    echo "NEXALOAK_PACKAGE: there is no file $NEXALOAK_PACKAGE. Name a Debian package, or unset the variable to build one." >&2
+    exit 2
+fi
 
 . .ci/phases
-
-has_v2ray() { command -v v2ray; }
-has_dig() { command -v dig; }
-has_cc() { command -v cc; }
-has_libc() { echo "#include <stdio.h>" | cc -E - ; }
-has_strace() { command -v strace; }
-has_xfs() { command -v mkfs.xfs; }
-has_browser() { command -v chromium; }
-has_sshd() { command -v sshd || [ -x /usr/sbin/sshd ]; }
-has_pebble() { command -v pebble; }
-has_prometheus() { command -v prometheus; }
-has_amtool() { command -v amtool; }
-has_nft() { command -v nft || [ -x /usr/sbin/nft ]; }
-has_haproxy() { command -v haproxy || [ -x /usr/sbin/haproxy ]; }
-has_wg() { command -v wg; }
-has_ufw() { [ -x /usr/sbin/ufw ]; }
-has_wireguard_go() { command -v wireguard-go; }
-has_hcloud() { command -v hcloud; }
-has_grpcio() { /usr/bin/python3 -c 'import grpc'; }
-
-# install PACKAGE CHECK WHAT_FOR
-install() {
-    "$2" >/dev/null 2>&1 && return
-    apt_install "$1" || echo "skipped: $3 (package $1 is missing and can't be installed here)"
-}
-
-install_axe() {
-    [ ! .ci/linters/node_modules/.package-lock.json -nt .ci/linters/package-lock.json ] || return 0
-    { command -v npm >/dev/null || apt_install npm; } &&
-        phase "installing axe-core" 600 env -C .ci/linters npm ci --ignore-scripts --no-audit --no-fund --loglevel=error ||
-        echo "skipped: the dashboard's daily tasks (axe-core can't be installed from npm here)"
-}
-
-install_test_programs() {
-    install v2ray has_v2ray "a real V2Ray behind the demo's VPN ports; plain listeners stand in"
-    install bind9-dnsutils has_dig "asking the emulator's name server with dig"
-    install gcc has_cc "disks and clocks that go wrong under the nodes of a run"
-    install libc6-dev has_libc "disks and clocks that go wrong under the nodes of a run"
-    install strace has_strace "disk errors under a real node"
-    install xfsprogs has_xfs "power cuts on XFS; those on ext4 are done"
-    install chromium has_browser "the dashboard in a real browser"
-    install_axe
-    install openssh-server has_sshd "setting new servers up through a real sshd"
-    install pebble has_pebble "getting certificates from a real authority's test server"
-    install prometheus has_prometheus "a real Prometheus that reads the fleet's figures"
-    install prometheus-alertmanager has_amtool "checking the configuration for alerts"
-    install haproxy has_haproxy "a real HAProxy as the front door"
-    install nftables has_nft "machines with networks of their own, and a censor between them"
-    install ufw has_ufw "the rules that a node keeps in a real ufw"
-    install wireguard-tools has_wg "a mesh of real links"
-    install wireguard-go has_wireguard_go "a mesh of real links, where the kernel has none"
-    install hcloud-cli has_hcloud "Hetzner's CLI against the Hetzner emulator"
-    install python3-grpcio has_grpcio "talking to another implementation of gRPC"
-}
-
-# count FILE ATTRIBUTE: one of the counters in a results file; 0 without the file.
-count() { { grep -so "<Counters [^>]*" "$1" || true; } | sed "s/.* $2=\"\([0-9]*\)\".*/\1/" | awk '{ sum += $1 } END { print sum + 0 }'; }
+. .ci/test-programs
+. .ci/results
 
 # execute_tests NAME SECONDS FILTER WORKERS
 execute_tests() {
@@ -97,48 +53,8 @@ execute_tests() {
     phase "running the $1 tests" "$2" "${launcher[@]}" dotnet test NexaLoak.Tests -c Release --no-build --filter "$3" \
         --results-directory "$results" \
         --blame-hang-timeout "$((NEXALOAK_HANG_SECONDS + 120))s" --blame-hang-dump-type none \
-        --logger "trx;LogFileName=$1.trx" --logger "console;verbosity=minimal" -- "NUnit.NumberOfTestWorkers=$4"
-}
-
-decode_xml() { sed 's/&lt;/</g; s/&gt;/>/g; s/&quot;/"/g; s/&amp;/\&/g'; }
-
-# describe_failures FILE: each failed test of a results file, with both ends of its message and the lines that it failed at.
-describe_failures() {
-    awk '
-        /<UnitTestResult / { failed = /outcome="Failed"/; message = lines = frames = 0 }
-        /<UnitTestResult / && failed { sub(/.* testName="/, ""); sub(/".*/, ""); print "failed: " $0 }
-        failed && sub(/.*<Message>/, "") { message = 1 }
-        message {
-            message = !sub(/<\/Message>.*/, ""); text[++lines] = "    " substr($0, 1, 300)
-            if (!message) for (i = 1; i <= lines; i++) if (i <= 10 || i > lines - 10) print text[i]; else if (i == 11) print "    ..."
-        }
-        failed && /\.cs:line / && ++frames <= 2 { sub(/<\/StackTrace>.*/, ""); sub(/.*\//, ""); print "    at " $0 }
-    ' "$1" | decode_xml
-}
-
-# describe_abort FILE: the start of each error that belongs to no test, such as a crash or a failed one-time teardown.
-describe_abort() {
-    awk '
-        /<RunInfo / { error = /outcome="Error"/; lines = 0 }
-        error && sub(/.*<Text>/, "") { message = 1 }
-        message { message = !sub(/<\/Text>.*/, ""); if (++lines <= 12 && ++shown <= 60) print "    " substr($0, 1, 300) }
-    ' "$1" | decode_xml
-}
-
-# add_results NAME EXIT_CODE
-add_results() {
-    local file="$results/$1.trx" code="$2" total good bad
-    total="$(count "$file" total)"
-    good="$(count "$file" passed)"
-    bad=$(($(count "$file" failed) + $(count "$file" error) + $(count "$file" timeout) + $(count "$file" aborted)))
-    timeline+="${timeline:+, }$1 $SECONDS ($good passed)"
-    passed=$((passed + good)) failed=$((failed + bad)) skipped=$((skipped + total - good - bad))
-    [ ! -f "$file" ] || describe_failures "$file" >>"$results/failed"
-    if [ "$bad" = 0 ] && { [ "$code" != 0 ] || [ "$total" = 0 ]; }; then
-        echo "failed: the $1 tests were aborted with exit code $code after $good passed" >>"$results/failed"
-        [ ! -f "$file" ] || describe_abort "$file" >>"$results/failed"
-        failed=$((failed + 1))
-    fi
+        --logger "trx;LogFileName=$1.trx" --logger "console;verbosity=minimal" \
+        -- "NUnit.NumberOfTestWorkers=$4" "NUnit.TestOutputXml=$results" "NUnit.TestOutputXmlFileName=$1"
 }
 
 # run_tests NAME SECONDS FILTER WORKERS
@@ -172,10 +88,31 @@ wait_for_package() {
     preparation=""
 }
 
-# run_acceptance_tests [FILTER WORKERS]
-run_acceptance_tests() {
+# The fleet's tests start hundreds of processes. With the native binary, they test what users run and need no JIT compiler.
+use_native_binary() {
     wait_for_package
-    NEXALOAK_PACKAGE="$package" run_tests acceptance 1800 "${1:-TestCategory=Acceptance&TestCategory!=Faults}" "${2:-$(($(nproc) + 4))}"
+    [ -n "$package" ] || return 0
+    [ -d "$results/package" ] || dpkg-deb --extract "$package" "$results/package"
+    export NEXALOAK_PROGRAM="$results/package/usr/bin/nexaloak"
+}
+
+# run_package_tests NAME SECONDS FILTER WORKERS
+run_package_tests() {
+    use_native_binary
+    NEXALOAK_PACKAGE="$package" run_tests "$@"
+}
+
+run_acceptance_tests() { run_package_tests "$1" 1800 "TestCategory=Acceptance&$not_nightly" $(($(nproc) + 4)); }
+
+# The scenarios count as one test.
+run_scenarios() {
+    use_native_binary
+    if phase "running the demo scenarios" 14400 .ci/scenarios "${NEXALOAK_PROGRAM:-$jit_program}" artifacts/scenario-logs; then
+        passed=$((passed + 1))
+    else
+        echo "failed: the demo scenarios; their logs are in artifacts/scenario-logs" >>"$results/failed"
+        failed=$((failed + 1))
+    fi
 }
 
 # More workers than there are processors: many tests wait for a fleet more than they compute.
@@ -210,21 +147,16 @@ run_beside() {
 # The upgrade and demo scenarios cannot run in parallel and mostly wait, so each group shares the CPU with another phase.
 run_all_tests() {
     local fleet=(Orchestrator Released Documentation) upgrades=(Released.MixedFleetTests)
-    local demos=(Orchestrator.{Demo.Demo,Dashboard.Dashboard,Dashboard.DailyTask}Tests) program=""
+    local demos=(Orchestrator.{Demo.Demo,Dashboard.Dashboard,Dashboard.DailyTask}Tests) filter="$in_ci"
     run_beside execute_serially upgrade "$filter&$(any_of "${upgrades[@]}")" \
         run_regular_tests library "$filter&$(none_of "${fleet[@]}" Simulation)"
 
-    # The fleet's tests start hundreds of processes. With the native binary, they test what users run and need no JIT compiler.
-    wait_for_package
-    if [ -n "$package" ]; then
-        dpkg-deb --extract "$package" "$results/package"
-        program="$results/package/usr/bin/nexaloak"
-    fi
-    NEXALOAK_PROGRAM="$program" run_beside execute_serially demo "$(any_of "${demos[@]}")" \
+    use_native_binary
+    run_beside execute_serially demo "$(any_of "${demos[@]}")" \
         run_regular_tests fleet "$filter&($(any_of "${fleet[@]}"))&$(none_of "${upgrades[@]}" "${demos[@]}")"
 
     # Simulations run in virtual time, so they can use the CPU that the acceptance tests leave idle.
-    run_beside execute_at_low_priority simulation "$filter&$(any_of Simulation)" run_acceptance_tests
+    run_beside execute_at_low_priority simulation "$filter&$(any_of Simulation)" run_acceptance_tests all-acceptance
 }
 
 finish() {
@@ -232,36 +164,40 @@ finish() {
     jobs -pr | xargs -r kill || true
     wait
     [ -z "$timeline" ] || echo "seconds from the start to the end of each group of tests: $timeline"
-    [ ! -f "$results/failed" ] || cat "$results/failed"
+    keep_durations artifacts/test-durations
+    report_skips "${NEXALOAK_ALLOWED_SKIPS:-}"
+    cat "$results/failed"
     rm -rf "$results"
     if [ -z "$completed" ]; then
         echo "the run was aborted while $phase_name" >&2
         failed=$((failed + 1))
     fi
-    [ -z "$left" ] || echo "left out: $left"
     echo "$passed passed, $failed failed$([ "$skipped" = 0 ] || echo ", $skipped skipped")"
     exit $((failed > 0))
 }
 
-if [ -n "${NEXALOAK_PACKAGE:-}" ] && [ ! -f "$NEXALOAK_PACKAGE" ]; then
-    echo "NEXALOAK_PACKAGE: there is no file $NEXALOAK_PACKAGE. Name a Debian package, or unset the variable to build one." >&2
-    exit 2
-fi
-
-passed=0 failed=0 skipped=0 completed="" timeline="" launcher=()
+not_nightly="TestCategory!=Nightly&TestCategory!=Faults"
+in_ci="$not_nightly&TestCategory!=Acceptance"
+jit_program=NexaLoak.Orchestrator/bin/Release/net10.0/nexaloak
+completed="" launcher=()
 preparing="preparing the Debian image and the native package" preparation="" package=""
-results="$(mktemp -d)"
 trap finish EXIT
 
-[ "$mode" = --quick ] || [ "$mode" = --acceptance ] || [ "$mode" = --faults ] || install_test_programs
+[ -z "$needs_programs" ] || install_test_programs
 # Most of the native build uses one core, so it runs beside the other build and the library's tests.
-case "$mode" in --all | --acceptance | --faults) prepare_acceptance ;; esac
+[ -z "$needs_package" ] || prepare_acceptance
 phase "restoring and building" 1800 flock -o . dotnet build NexaLoak.sln -c Release -v quiet
 
-case "$mode" in
-    --acceptance) run_acceptance_tests ;;
-    --faults) run_acceptance_tests TestCategory=Faults "$(nproc)" ;;
-    --all) run_all_tests ;;
-    *) run_regular_tests regular "$filter" ;;
-esac
+for mode; do
+    case "$mode" in
+        default) run_regular_tests regular "$in_ci&TestCategory!=Long" ;;
+        --quick) run_regular_tests quick "$in_ci&TestCategory!=Long&TestCategory!=Slow" ;;
+        --long) run_regular_tests long "$in_ci&TestCategory=Long" ;;
+        --acceptance) run_acceptance_tests acceptance ;;
+        --all) run_all_tests ;;
+        --nightly) run_regular_tests nightly "TestCategory=Nightly" ;;
+        --faults) run_package_tests faults 14400 TestCategory=Faults "$(nproc)" ;;
+        --scenarios) run_scenarios ;;
+    esac
+done
 completed=yes

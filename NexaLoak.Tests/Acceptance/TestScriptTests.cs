@@ -9,27 +9,27 @@ public sealed class TestScriptTests
     private const string WriteResults = """
         [ "$1" = test ] || exit 0
         while [ "$1" != --results-directory ]; do shift; done
-        echo '<Counters total="3" passed="2" failed="0" error="0" timeout="0" aborted="0" />' >"$2/regular.trx"
+        echo '<Counters total="3" passed="2" failed="0" error="0" timeout="0" aborted="0" />' >"$2/quick.trx"
 
         """;
 
     private const string WriteFailure = WriteResults + """
-        echo '<Counters total="1" passed="0" failed="1" error="0" timeout="0" aborted="0" />' >"$2/regular.trx"
-        echo '<UnitTestResult testId="1" testName="Broken" outcome="Failed">' >>"$2/regular.trx"
-        printf '<Message>Expected: &lt;1&gt;\nBut was: 2</Message>\n<StackTrace>at X() in /a/B.cs:line 7</StackTrace>\n' >>"$2/regular.trx"
+        echo '<Counters total="1" passed="0" failed="1" error="0" timeout="0" aborted="0" />' >"$2/quick.trx"
+        echo '<UnitTestResult testId="1" testName="Broken" outcome="Failed">' >>"$2/quick.trx"
+        printf '<Message>Expected: &lt;1&gt;\nBut was: 2</Message>\n<StackTrace>at X() in /a/B.cs:line 7</StackTrace>\n' >>"$2/quick.trx"
         exit 1
         """;
 
     private const string ShownFailure = "failed: Broken\n    Expected: <1>\n    But was: 2\n    at B.cs:line 7\n";
 
     private const string WriteCrash = WriteResults + """
-        printf '<RunInfo outcome="Warning">\n<Text>[0:00:30] 1 finished, failures: 0</Text>\n' >>"$2/regular.trx"
-        printf '<RunInfo outcome="Error">\n<Text>Test host process crashed\nat &lt;Main&gt;</Text>\n' >>"$2/regular.trx"
+        printf '<RunInfo outcome="Warning">\n<Text>[0:00:30] 1 finished, failures: 0</Text>\n' >>"$2/quick.trx"
+        printf '<RunInfo outcome="Error">\n<Text>Test host process crashed\nat &lt;Main&gt;</Text>\n' >>"$2/quick.trx"
         exit 1
         """;
 
     private const string ShownCrash = """
-        failed: the regular tests were aborted with exit code 1 after 2 passed
+        failed: the quick tests were aborted with exit code 1 after 2 passed
             Test host process crashed
             at <Main>
 
