@@ -41,11 +41,11 @@ internal static class AlertsCommand
         });
         var test = new Command("test", "Send a test message to every channel.") { LocalNode.Config, LocalNode.Json };
         test.WithExamples("nexaloak alerts test");
-        test.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.PostAsync("alerts/test", "", cancellation)));
+        test.SetPost(_ => "alerts/test");
         var mute = new Command("mute", "Mute alerts for a number of hours.") { Server, Hours, LocalNode.Config, LocalNode.Json };
         mute.WithExamples("nexaloak alerts mute n4 --hours 8", "nexaloak alerts mute n4 --hours 0");
-        mute.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.PostAsync(
-            string.Create(CultureInfo.InvariantCulture, $"alerts/mute?server={Uri.EscapeDataString(arguments.GetValue(Server) ?? "")}&minutes={arguments.GetValue(Hours) * MinutesPerHour}"), "", cancellation)));
+        mute.SetPost(arguments =>
+            string.Create(CultureInfo.InvariantCulture, $"alerts/mute?server={Uri.EscapeDataString(arguments.GetValue(Server) ?? "")}&minutes={arguments.GetValue(Hours) * MinutesPerHour}"));
         var command = new Command("alerts", "Show open alerts; configure, test or mute them.")
         {
             set,
@@ -55,7 +55,7 @@ internal static class AlertsCommand
             LocalNode.Json,
         };
         command.WithExamples("nexaloak alerts");
-        command.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.GetAsync("alerts/", cancellation)));
+        command.SetQuery("alerts/");
         return command;
     }
 }

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Globalization;
 using NexaLoak.Orchestrator.Commands.Help;
 
 namespace NexaLoak.Orchestrator.Commands;
@@ -43,7 +42,7 @@ internal static class AnnounceCommand
             }
         });
         command.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => string.Join(' ', arguments.GetValue(Text) ?? []) is { Length: > 0 } text
-            ? node.PostAsync(string.Create(CultureInfo.InvariantCulture, $"announcements?hours={arguments.GetValue(Hours)}&text={Uri.EscapeDataString(text)}"), "", cancellation)
+            ? node.PostAsync(V1Url.Of("announcements", ("hours", arguments.GetValue(Hours)), ("text", text)), "", cancellation)
             : arguments.GetValue(Withdraw) is { } number ? node.PostAsync($"announcements/withdraw?number={number}", "", cancellation)
             : node.GetAsync("announcements", cancellation)));
         return command;

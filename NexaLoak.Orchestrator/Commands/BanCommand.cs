@@ -27,7 +27,7 @@ internal static class BanCommand
     {
         var list = new Command("list", "List each server's ban state, and which networks reach it.") { LocalNode.Config, LocalNode.Json };
         list.WithExamples("nexaloak ban list");
-        list.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.GetAsync("bans", cancellation)));
+        list.SetQuery("bans");
         var observers = new Command("observers", "List or set the observers that test the servers from the users' countries.")
         {
             Document,
@@ -59,18 +59,16 @@ internal static class BanCommand
             string path = $"probes/{Uri.EscapeDataString(arguments.GetRequiredValue(Probe))}";
             return arguments.GetValue(Revoke)
                 ? node.DeleteAsync(path, cancellation)
-                : node.PostAsync($"{path}?{Query("network", arguments.GetValue(Network))}{Query("country", arguments.GetValue(Country))}", "", cancellation);
+                : node.PostAsync(
+                    V1Url.Of(path, ("network", arguments.GetValue(Network)), ("country", arguments.GetValue(Country))), "", cancellation);
         }));
         return command;
     }
 
-    private static string Query(string key, string? value) => value is null ? "" : $"{key}={Uri.EscapeDataString(value)}&";
-
     private static Command BuildSettle(string verb, string description)
     {
         var command = new Command(verb, description) { Name, LocalNode.Config, LocalNode.Json };
-        command.SetAction((arguments, cancellation) => LocalNode.AskAsync(
-            arguments, node => node.PostAsync($"bans/{Uri.EscapeDataString(arguments.GetRequiredValue(Name))}/{verb}", "", cancellation)));
+        command.SetPost(arguments => $"bans/{Uri.EscapeDataString(arguments.GetRequiredValue(Name))}/{verb}");
         return command;
     }
 

@@ -56,7 +56,7 @@ internal static class CertificateCommand
             LocalNode.Json,
         };
         command.WithExamples("nexaloak certificate");
-        command.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.GetAsync("certificate", cancellation)));
+        command.SetQuery("certificate");
         return command;
     }
 

@@ -27,7 +27,7 @@ internal static class CloudsCommand
             LocalNode.Json,
         };
         resume.WithExamples("nexaloak clouds resume");
-        resume.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.PostAsync("clouds/resume", "", cancellation)));
+        resume.SetPost(_ => "clouds/resume");
         var command = new Command("clouds", "Show or set cloud providers, cost limits and autoscaling.")
         {
             Document,
@@ -41,8 +41,7 @@ internal static class CloudsCommand
             LocalNode.Config, LocalNode.Json,
         };
         allow.WithExamples("nexaloak clouds allow-deletions");
-        allow.SetAction((arguments, cancellation) =>
-            LocalNode.AskAsync(arguments, node => node.PostAsync("clouds/allow-deletions", "", cancellation)));
+        allow.SetPost(_ => "clouds/allow-deletions");
         command.Add(
             BuildDecision("keep", "Exempt an unknown server or an orphaned address from automatic deletion.")
                 .WithExamples("nexaloak clouds keep hetzner/4711")
@@ -65,8 +64,7 @@ internal static class CloudsCommand
     {
         var server = new Argument<string>("SERVER") { Description = "The server's name or address, or CLOUD/ID as in 'nexaloak clouds'." };
         var command = new Command(verb, description) { server, LocalNode.Config, LocalNode.Json };
-        command.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node =>
-            node.PostAsync($"clouds/{verb}?server={Uri.EscapeDataString(arguments.GetRequiredValue(server))}", "", cancellation)));
+        command.SetPost(arguments => $"clouds/{verb}?server={Uri.EscapeDataString(arguments.GetRequiredValue(server))}");
         return command;
     }
 

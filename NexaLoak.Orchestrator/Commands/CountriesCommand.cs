@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Globalization;
 using NexaLoak.Orchestrator.Commands.Help;
 using NexaLoak.Orchestrator.Fleet.Countries;
 
@@ -54,8 +53,10 @@ internal static class CountriesCommand
             LocalNode.Json,
         };
         set.WithExamples("nexaloak countries set nl --min 2 --max 5", "nexaloak countries set ir --for-users");
-        set.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.PostAsync(
-            $"{PathOf(arguments)}{Query("name", arguments.GetValue(Name))}{Query("least", Text(arguments.GetValue(Least)))}{Query("most", Text(arguments.GetValue(Most)))}{Query("strategy", arguments.GetValue(Strategy))}{Query("forUsers", arguments.GetValue(ForUsers) switch { true => "true", false => "false", null => null })}", "", cancellation)));
+        set.SetPost(arguments =>
+            PathOf(
+                arguments, ("name", arguments.GetValue(Name)), ("least", arguments.GetValue(Least)), ("most", arguments.GetValue(Most)),
+                ("strategy", arguments.GetValue(Strategy)), ("forUsers", arguments.GetValue(ForUsers))));
         var remove = new Command("remove", "Remove a country's DNS name. Its servers stay.")
         {
             Country,
@@ -76,14 +77,10 @@ internal static class CountriesCommand
             remove,
         };
         command.WithExamples("nexaloak countries");
-        command.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.GetAsync("countries", cancellation)));
+        command.SetQuery("countries");
         return command;
     }
 
-    private static string PathOf(ParseResult arguments) =>
-        $"countries/{Uri.EscapeDataString(arguments.GetRequiredValue(Country))}?dryRun={(arguments.GetValue(DryRun) ? "true" : "false")}";
-
-    private static string? Text(int? number) => number?.ToString(CultureInfo.InvariantCulture);
-
-    private static string Query(string key, string? value) => value is null ? "" : $"&{key}={Uri.EscapeDataString(value)}";
+    private static string PathOf(ParseResult arguments, params (string Name, object? Value)[] parameters) => V1Url.Of(
+        $"countries/{Uri.EscapeDataString(arguments.GetRequiredValue(Country))}", [("dryRun", arguments.GetValue(DryRun)), .. parameters]);
 }

@@ -18,36 +18,42 @@ internal static class DashboardCommand
         )
         {
             LocalNode.Config,
+            LocalNode.Json,
         };
         command.WithExamples("nexaloak dashboard");
         command.SetAction(async (arguments, cancellation) =>
         {
+            bool wantsJson = arguments.GetValue(LocalNode.Json);
             using RemoteFleet? fleet = LocalNode.FindFleet(arguments);
             if (fleet is not null)
             {
-                return await DashboardTunnel.RunAsync(fleet, arguments.InvocationConfiguration.Output, cancellation);
+                return await DashboardTunnel.RunAsync(fleet, arguments.InvocationConfiguration.Output, wantsJson, cancellation);
             }
 
             NodeConfiguration node = LocalNode.Read(arguments);
             using var client = new OperatorClient(node.DataDirectory);
             string code = await client.PostAsync("log-in-links", "", cancellation);
-            await arguments.InvocationConfiguration.Output.WriteLineAsync(Describe(node, code));
+            await arguments.InvocationConfiguration.Output.WriteLineAsync(Describe(node, code, wantsJson));
             return 0;
         });
         return command;
     }
 
-    private static string Describe(NodeConfiguration node, string code)
+    private static string Describe(NodeConfiguration node, string code, bool wantsJson)
     {
         const string Once = "valid for ten minutes and one login";
         if (node.ApiTls is not null)
         {
             string host = node.ApiName.Length > 0 ? node.ApiName : node.Api.Address.Equals(IPAddress.Any) ? node.Address.ToString() : node.Api.Address.ToString();
-            return $"Open this link ({Once}):\n  https://{host}:{node.Api.Port}/#log-in/{code}";
+            string url = $"https://{host}:{node.Api.Port}/#log-in/{code}";
+            return wantsJson ? DashboardTunnel.ToJson(url, tunnelTarget: null) : $"Open this link ({Once}):\n  {url}";
         }
 
-        string inside = node.Api.Address.Equals(IPAddress.Any) ? "127.0.0.1" : node.Api.Address.ToString();
-        return $"On your own machine, keep this running:\n  ssh -L {node.Api.Port}:{inside}:{node.Api.Port} root@{node.Address}\n"
-            + $"Then open this link there ({Once}):\n  http://localhost:{node.Api.Port}/#log-in/{code}";
+        string target = $"{(node.Api.Address.Equals(IPAddress.Any) ? IPAddress.Loopback : node.Api.Address)}:{node.Api.Port}";
+        string local = $"http://localhost:{node.Api.Port}/#log-in/{code}";
+        return wantsJson
+            ? DashboardTunnel.ToJson(local, target)
+            : $"On your own machine, keep this running:\n  ssh -L {node.Api.Port}:{target} root@{node.Address}\n"
+                + $"Then open this link there ({Once}):\n  {local}";
     }
 }

@@ -14,7 +14,7 @@ internal static class EdgeCommand
             LocalNode.Json,
         };
         command.WithExamples("nexaloak edge");
-        command.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.GetAsync("edge", cancellation)));
+        command.SetQuery("edge");
         return command;
     }
 }

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Globalization;
-using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Commands.Help;
 using NexaLoak.Orchestrator.Fleet;
 
@@ -42,11 +41,9 @@ internal static class JoinTokenCommand
 
     private static async Task<int> RunAsync(ParseResult arguments, CancellationToken cancellationToken)
     {
-        using OperatorClient node = LocalNode.Connect(arguments);
         string query = string.Create(
             CultureInfo.InvariantCulture,
             $"join-token?minutes={arguments.GetValue(Minutes)}&name={arguments.GetValue(Name)}&address={arguments.GetValue(Address)}");
-        await arguments.InvocationConfiguration.Output.WriteLineAsync(await node.PostAsync(query, "", cancellationToken));
-        return 0;
+        return await LocalNode.AskAsync(arguments, node => node.PostAsync(query, "", cancellationToken));
     }
 }

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Globalization;
 using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Commands.Help;
 
@@ -44,13 +43,13 @@ internal static class LeaveCommands
             string? seized = verb == "remove" && arguments.GetValue(Seized) ? arguments.GetRequiredValue(Name) : null;
             using OperatorClient node = LocalNode.Connect(arguments, distrusted: seized);
             string path = $"servers/{Uri.EscapeDataString(arguments.GetRequiredValue(Name))}/{verb}";
-            await arguments.InvocationConfiguration.Output.WriteLineAsync(await node.PostAsync(verb == "remove" ? path + Query(arguments) : path, "", cancellation));
+            string route = verb == "remove"
+                ? V1Url.Of(path, ("seized", arguments.GetValue(Seized)), ("waitSeconds", arguments.GetValue(Wait)))
+                : path;
+            await arguments.InvocationConfiguration.Output.WriteLineAsync(await node.PostAsync(route, "", cancellation));
             LocalNode.Forget(arguments, seized);
             return 0;
         });
         return command;
     }
-
-    private static string Query(ParseResult arguments) => string.Create(
-        CultureInfo.InvariantCulture, $"?seized={(arguments.GetValue(Seized) ? "true" : "false")}{(arguments.GetValue(Wait) is { } seconds ? $"&waitSeconds={seconds}" : "")}");
 }

@@ -70,6 +70,14 @@ internal static class LocalNode
         return 0;
     }
 
+    /// <summary>Makes a command print the node's answer to a GET request.</summary>
+    public static void SetQuery(this Command command, string path) =>
+        command.SetAction((arguments, cancellation) => AskAsync(arguments, node => node.GetAsync(path, cancellation)));
+
+    /// <summary>Makes a command print the node's answer to a POST request without a body.</summary>
+    public static void SetPost(this Command command, Func<ParseResult, string> path) =>
+        command.SetAction((arguments, cancellation) => AskAsync(arguments, node => node.PostAsync(path(arguments), "", cancellation)));
+
     private static FleetProfile? FindProfile(ParseResult arguments) =>
         arguments.GetValue(Config) is null && RemoteNode.FromEnvironment() is null && !Places.Any(File.Exists) ? FleetProfile.Load() : null;
 

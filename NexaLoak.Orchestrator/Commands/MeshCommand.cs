@@ -72,7 +72,7 @@ internal static class MeshCommand
                 .WithExamples("nexaloak mesh manage Node_super.yaml"),
         };
         command.WithExamples("nexaloak mesh");
-        command.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.GetAsync("mesh", cancellation)));
+        command.SetQuery("mesh");
         return command;
     }
 

@@ -40,7 +40,7 @@ internal static class MeshGuestsCommand
             LocalNode.Config,
         };
         move.WithExamples("nexaloak mesh guests move laptop n3");
-        move.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.PostAsync($"{PathOf(arguments)}/gate?server={Uri.EscapeDataString(arguments.GetRequiredValue(Server))}", "", cancellation)));
+        move.SetPost(arguments => $"{PathOf(arguments)}/gate?server={Uri.EscapeDataString(arguments.GetRequiredValue(Server))}");
         var command = new Command(
             "guests",
             "List or change the external WireGuard peers (guests): machines in the mesh that are not fleet servers."
@@ -54,7 +54,7 @@ internal static class MeshGuestsCommand
             LocalNode.Json,
         };
         command.WithExamples("nexaloak mesh guests");
-        command.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.GetAsync("mesh/guests", cancellation)));
+        command.SetQuery("mesh/guests");
         return command;
     }
 
@@ -73,7 +73,7 @@ internal static class MeshGuestsCommand
     private static string WithKey(string file, string key) => file.Replace(GuestFile.PrivateKeyPlace, key, StringComparison.Ordinal);
 
     private static Task<string> AddAsync(OperatorClient node, string name, string key, ulong? id, string? gate, CancellationToken cancellationToken) => node.PostAsync(
-        $"mesh/guests?name={Uri.EscapeDataString(name)}&key={Uri.EscapeDataString(key)}{(id is null ? "" : $"&id={id}")}{(gate is null ? "" : $"&gate={Uri.EscapeDataString(gate)}")}", "", cancellationToken);
+        V1Url.Of("mesh/guests", ("name", name), ("key", key), ("id", id), ("gate", gate)), "", cancellationToken);
 
     private static string PathOf(ParseResult arguments) => $"mesh/guests/{Uri.EscapeDataString(arguments.GetRequiredValue(Name))}";
 }

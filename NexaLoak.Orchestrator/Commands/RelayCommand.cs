@@ -40,10 +40,10 @@ internal static class RelayCommand
             LocalNode.Json,
         };
         serve.WithExamples("nexaloak relay serve n2");
-        serve.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.PostAsync($"relays/serve{OfferOf(arguments)}", "", cancellation)));
+        serve.SetPost(arguments => $"relays/serve{OfferOf(arguments)}");
         var stop = new Command("stop", "Stop using a server as a relay.") { Server, DryRun, LocalNode.Config, LocalNode.Json };
         stop.WithExamples("nexaloak relay stop n2");
-        stop.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.PostAsync($"relays/stop{OfferOf(arguments)}", "", cancellation)));
+        stop.SetPost(arguments => $"relays/stop{OfferOf(arguments)}");
         var connect = new Command("connect", "Mark this server as behind NAT, and route its users through relays.")
         {
             Address,
@@ -53,8 +53,8 @@ internal static class RelayCommand
             LocalNode.Json,
         };
         connect.WithExamples("nexaloak relay connect", "nexaloak relay connect 203.0.113.7 --port 22");
-        connect.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.PostAsync(
-            $"relays/wish?through={arguments.GetValue(Address)}{ListOf(arguments, Ports, "port")}{ListOf(arguments, Without, "without")}", "", cancellation)));
+        connect.SetPost(arguments =>
+            $"relays/wish?through={arguments.GetValue(Address)}{ListOf(arguments, Ports, "port")}{ListOf(arguments, Without, "without")}");
         var disconnect = new Command("disconnect", "Mark a server as no longer behind NAT. Run it on a voter.")
         {
             Hidden,
@@ -64,8 +64,10 @@ internal static class RelayCommand
             LocalNode.Json,
         };
         disconnect.WithExamples("nexaloak relay disconnect n4 203.0.113.9");
-        disconnect.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.PostAsync(
-            $"relays/disconnect?dryRun={(arguments.GetValue(DryRun) ? "true" : "false")}&server={Uri.EscapeDataString(arguments.GetValue(Hidden)!)}&address={arguments.GetValue(Own)}", "", cancellation)));
+        disconnect.SetPost(arguments =>
+            V1Url.Of(
+                "relays/disconnect", ("dryRun", arguments.GetValue(DryRun)),
+                ("server", arguments.GetValue(Hidden)), ("address", arguments.GetValue(Own))));
         var command = new Command("relay", "Show or set relays for servers that are blocked or behind NAT.")
         {
             LocalNode.Config, LocalNode.Json, serve, stop, connect, disconnect,
@@ -76,7 +78,7 @@ internal static class RelayCommand
                 .WithExamples("nexaloak relay addresses"),
         };
         command.WithExamples("nexaloak relay");
-        command.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.GetAsync("relays", cancellation)));
+        command.SetQuery("relays");
         return command;
     }
 

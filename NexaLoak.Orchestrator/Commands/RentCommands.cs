@@ -92,8 +92,9 @@ internal static class RentCommands
             LocalNode.Json,
         };
         command.WithExamples("nexaloak scale 8 --dry-run");
-        command.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.PostAsync(
-            string.Create(CultureInfo.InvariantCulture, $"scale/{arguments.GetValue(Servers)}?dryRun={(arguments.GetValue(DryRun) ? "true" : "false")}{(arguments.GetValue(Wait) is { } seconds ? $"&waitSeconds={seconds}" : "")}"), "", cancellation)));
+        command.SetPost(arguments =>
+            V1Url.Of(
+                $"scale/{arguments.GetValue(Servers)}", ("dryRun", arguments.GetValue(DryRun)), ("waitSeconds", arguments.GetValue(Wait))));
         return command;
     }
 
@@ -101,7 +102,9 @@ internal static class RentCommands
     {
         using OperatorClient node = LocalNode.Connect(arguments);
         bool isDryRun = arguments.GetValue(DryRun);
-        string query = $"machines?dryRun={(isDryRun ? "true" : "false")}{Query("replaces", replaces)}{Query("cloud", arguments.GetValue(Cloud))}{Query("region", arguments.GetValue(Region))}";
+        string query = V1Url.Of(
+            "machines", ("dryRun", isDryRun), ("replaces", replaces),
+            ("cloud", arguments.GetValue(Cloud)), ("region", arguments.GetValue(Region)));
         string answer = await node.PostAsync(query, "", cancellationToken);
         TextWriter output = arguments.InvocationConfiguration.Output;
         if (isDryRun || node.WantsJson)
@@ -147,6 +150,4 @@ internal static class RentCommands
             await Task.Delay(Interval, cancellationToken);
         }
     }
-
-    private static string Query(string key, string? value) => value is null ? "" : $"&{key}={Uri.EscapeDataString(value)}";
 }

@@ -2,8 +2,6 @@ using System.Collections.Immutable;
 using System.Net;
 using System.Security.Cryptography;
 using System.Text;
-using System.Text.Encodings.Web;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using Google.Protobuf;
 using NexaLoak.Orchestrator.Configuration;
@@ -29,7 +27,6 @@ namespace NexaLoak.Orchestrator.Commands;
 internal sealed class SavedFleet(string file, string keyFile, string authorityFolder)
 {
     private const string DataFolder = "data";
-    private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>Opens a backup.</summary>
     /// <exception cref="OperatorException">It can't be opened.</exception>
@@ -131,7 +128,7 @@ internal sealed class SavedFleet(string file, string keyFile, string authorityFo
             configuration["dns"]!["tokenFile"] = FleetFolder.TokenFile;
         }
 
-        File.WriteAllText(Path.Combine(folder, FleetFolder.ConfigurationFile), configuration.ToJsonString(Indented) + "\n");
+        File.WriteAllText(Path.Combine(folder, FleetFolder.ConfigurationFile), configuration.ToJsonString(ReadableJson.Options) + "\n");
     }
 
     // Whoever had the old state key can read nothing that is set from now on.

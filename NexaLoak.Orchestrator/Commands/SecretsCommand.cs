@@ -31,7 +31,7 @@ internal static class SecretsCommand
         set.SetAction(SetAsync);
         var list = new Command("list", "List the secrets' names, and when they were set.") { LocalNode.Config, LocalNode.Json };
         list.WithExamples("nexaloak secrets list");
-        list.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.GetAsync("secrets", cancellation)));
+        list.SetQuery("secrets");
         var remove = new Command("remove", "Remove a secret.") { Name, LocalNode.Config, LocalNode.Json };
         remove.WithExamples("nexaloak secrets remove hetzner");
         remove.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.DeleteAsync(Path(arguments), cancellation)));

@@ -134,7 +134,7 @@ internal static class SnapshotCommand
             LocalNode.Json,
         };
         command.WithExamples("nexaloak confirm", "nexaloak confirm n4");
-        command.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.PostAsync($"confirm?name={Uri.EscapeDataString(arguments.GetValue(Name) ?? "")}", "", cancellation)));
+        command.SetPost(arguments => $"confirm?name={Uri.EscapeDataString(arguments.GetValue(Name) ?? "")}");
         return command;
     }
 

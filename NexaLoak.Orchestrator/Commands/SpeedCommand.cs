@@ -28,7 +28,7 @@ internal static class SpeedCommand
         };
         command.WithExamples("nexaloak speed n4");
         command.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => arguments.GetValue(Server) is { } server
-            ? node.PostAsync($"servers/{Uri.EscapeDataString(server)}/speed{(arguments.GetValue(Url) is { } url ? $"?url={Uri.EscapeDataString(url)}" : "")}", "", cancellation)
+            ? node.PostAsync(V1Url.Of($"servers/{Uri.EscapeDataString(server)}/speed", ("url", arguments.GetValue(Url))), "", cancellation)
             : node.GetAsync("speed", cancellation)));
         return command;
     }

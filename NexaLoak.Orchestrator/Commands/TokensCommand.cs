@@ -43,15 +43,13 @@ internal static class TokensCommand
             LocalNode.Json,
         };
         add.WithExamples("nexaloak tokens add billing --scope users --days 90");
-        add.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.PostAsync(
+        add.SetPost(arguments =>
             string.Create(
                 CultureInfo.InvariantCulture,
-                $"{Path(arguments)}?scopes={Uri.EscapeDataString(arguments.GetValue(Scope)!)}{(arguments.GetValue(Days) is { } days ? $"&days={days}" : "")}{(arguments.GetValue(PerSecond) is { } limit ? $"&perSecond={limit}" : "")}"),
-            "",
-            cancellation)));
+                $"{Path(arguments)}?scopes={Uri.EscapeDataString(arguments.GetValue(Scope)!)}{(arguments.GetValue(Days) is { } days ? $"&days={days}" : "")}{(arguments.GetValue(PerSecond) is { } limit ? $"&perSecond={limit}" : "")}"));
         var list = new Command("list", "List the API tokens and their scopes.") { LocalNode.Config, LocalNode.Json };
         list.WithExamples("nexaloak tokens list");
-        list.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.GetAsync("tokens", cancellation)));
+        list.SetQuery("tokens");
         var remove = new Command("remove", "Revoke an API token.") { Name, LocalNode.Config, LocalNode.Json };
         remove.WithExamples("nexaloak tokens remove billing");
         remove.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.DeleteAsync(Path(arguments), cancellation)));
@@ -65,7 +63,7 @@ internal static class TokensCommand
     {
         var command = new Command("audit", "Show the audit log: who changed what, and when.") { LocalNode.Config, LocalNode.Json };
         command.WithExamples("nexaloak audit");
-        command.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.GetAsync("audit", cancellation)));
+        command.SetQuery("audit");
         return command;
     }
 

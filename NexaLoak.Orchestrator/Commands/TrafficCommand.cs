@@ -14,7 +14,7 @@ internal static class TrafficCommand
             LocalNode.Json,
         };
         command.WithExamples("nexaloak traffic");
-        command.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.GetAsync("traffic", cancellation)));
+        command.SetQuery("traffic");
         return command;
     }
 }

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Commands.Help;
 using NexaLoak.Orchestrator.Processes;
 
@@ -26,12 +25,7 @@ internal static class UpgradeCommand
             LocalNode.Config, LocalNode.Json,
         };
         finish.WithExamples("nexaloak upgrade finish");
-        finish.SetAction(async (arguments, cancellation) =>
-        {
-            using OperatorClient node = LocalNode.Connect(arguments);
-            await arguments.InvocationConfiguration.Output.WriteLineAsync(await node.PostAsync("upgrade/finish", "", cancellation));
-            return 0;
-        });
+        finish.SetPost(_ => "upgrade/finish");
         var command = new Command("upgrade", "Upgrade or roll back all servers, one at a time. It stops at the first failure.")
         {
             Package,
@@ -58,11 +52,8 @@ internal static class UpgradeCommand
 
         using var launcher = new ChildLauncher();
         string[] fields = await ReadAsync(launcher, file, cancellationToken);
-        using OperatorClient node = LocalNode.Connect(arguments);
-        string answer = await node.PostFileAsync(
-            $"upgrade?version={Uri.EscapeDataString(fields[1])}&architecture={Uri.EscapeDataString(fields[2])}", file, cancellationToken);
-        await arguments.InvocationConfiguration.Output.WriteLineAsync(answer);
-        return 0;
+        string route = V1Url.Of("upgrade", ("version", fields[1]), ("architecture", fields[2]));
+        return await LocalNode.AskAsync(arguments, node => node.PostFileAsync(route, file, cancellationToken));
     }
 
     private static async Task<string[]> ReadAsync(ChildLauncher launcher, string file, CancellationToken cancellationToken)

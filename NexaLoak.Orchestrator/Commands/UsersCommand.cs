@@ -2,9 +2,7 @@ using System.CommandLine;
 using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Commands.Help;
 using NexaLoak.Orchestrator.Commands.Users;
-using NexaLoak.Orchestrator.Compatibility.ApiV1;
 using NexaLoak.Orchestrator.Fleet.Users.Input;
-using QRCoder;
 
 namespace NexaLoak.Orchestrator.Commands;
 
@@ -12,7 +10,7 @@ namespace NexaLoak.Orchestrator.Commands;
 internal static class UsersCommand
 {
     private static readonly Argument<string> Name = new("NAME") { Description = "The user's name." };
-    private static readonly Option<bool> Qr = new("--qr") { Description = "Also show the links as QR codes." };
+    private static readonly Option<bool> Qr = new("--qr") { Description = "Also show the links as QR codes, except with --json." };
     private static readonly Option<bool> Off = new("--disable", "--off") { Description = "Disable the user." };
     private static readonly Option<bool> On = new("--enable", "--on") { Description = "Enable the user." };
 
@@ -33,7 +31,9 @@ internal static class UsersCommand
             LocalNode.Json,
         };
         show.WithExamples("nexaloak users show alice --qr");
-        show.SetAction((arguments, cancellation) => AskAsync(arguments, node => node.GetAsync(Route("one", arguments), cancellation)));
+        show.SetAction((arguments, cancellation) => AskAsync(arguments, async node => node.WantsJson
+            ? new UserOutput(await node.GetAsync(Route("one", arguments), cancellation), [], [])
+            : await UserOutput.ShowAsync(node, arguments.GetRequiredValue(Name), cancellation)));
         Command add = Post("add", "Add a user, and print the subscription URL and connection links.", [.. UserOptions.All, Qr]);
         add.WithExamples("nexaloak users add alice --qr", "nexaloak users add bob --quota 50GB --reset 30d --expires 90d");
         Command edit = Post(
@@ -79,7 +79,8 @@ internal static class UsersCommand
             LocalNode.Config,
             LocalNode.Json,
         };
-        usage.SetAction((arguments, cancellation) => AskAsync(arguments, node => node.GetAsync(Route("usage", arguments), cancellation)));
+        usage.SetAction(
+            (arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.GetAsync(Route("usage", arguments), cancellation)));
         return usage.WithExamples("nexaloak users usage alice");
     }
 
@@ -102,7 +103,7 @@ internal static class UsersCommand
         extend.SetAction((arguments, cancellation) =>
         {
             string route = Route("extend", arguments, ("by", string.Join(' ', arguments.GetRequiredValue(amount))));
-            return AskAsync(arguments, node => node.PostAsync(route, "", cancellation));
+            return LocalNode.AskAsync(arguments, node => node.PostAsync(route, "", cancellation));
         });
         return extend.WithExamples("nexaloak users extend alice 30d", "nexaloak users extend alice 30d 50GB");
     }
@@ -123,12 +124,14 @@ internal static class UsersCommand
             int? days = options.Contains(Days) ? arguments.GetValue(Days) : null;
             if (options.Contains(Confirmation.Yes) && !node.WantsJson && Confirmation.ShouldAsk(arguments))
             {
-                string user = (await node.GetAsync(Route("one", arguments), cancellation)).Split('\n')[0];
-                await Confirmation.AskAsync($"{user}\n{Question(verb)}", cancellation);
+                UserOutput user = await UserOutput.ShowAsync(node, arguments.GetRequiredValue(Name), cancellation);
+                await Confirmation.AskAsync($"{user.Text.Split('\n')[0]}\n{Question(verb)}", cancellation);
             }
 
             string route = Route(verb, arguments, [.. UserOptions.ToParameters(arguments), ("off", off), ("days", days)]);
-            return await node.PostAsync(route, "", cancellation);
+            return options.Contains(Qr) && !node.WantsJson
+                ? UserOutput.FromJson(await node.PostForJsonAsync(route, cancellation), isNewUser: verb == "add")
+                : new UserOutput(await node.PostAsync(route, "", cancellation), [], []);
         }));
         return command;
     }
@@ -142,39 +145,28 @@ internal static class UsersCommand
         };
 
     private static string Route(string verb, ParseResult arguments, params IEnumerable<(string Name, object? Value)> parameters) =>
-        UserRoute.Of(verb, parameters.Prepend(("name", arguments.GetRequiredValue(Name))));
+        V1Url.Of($"users/{verb}", parameters.Prepend(("name", arguments.GetRequiredValue(Name))));
 
-    private static async Task<int> AskAsync(ParseResult arguments, Func<OperatorClient, Task<string>> ask)
+    private static async Task<int> AskAsync(ParseResult arguments, Func<OperatorClient, Task<UserOutput>> ask)
     {
         using OperatorClient node = LocalNode.Connect(arguments);
-
-        // Scripts take every line of the output for a link.
-        string[] warned = (await ask(node)).Split($"\n{UserText.Warning}", 2);
-        string[] parts = warned[0].Split($"\n{UserText.NoSubscription}", 2);
-        string answer = parts[0];
-        TextWriter output = arguments.InvocationConfiguration.Output;
-        await output.WriteLineAsync(answer);
-        foreach (string link in arguments.GetValue(Qr) ? answer.Split('\n').Where(line => line.Contains("://", StringComparison.Ordinal)) : [])
+        UserOutput answer = await ask(node);
+        (TextWriter output, TextWriter errors) = (arguments.InvocationConfiguration.Output, arguments.InvocationConfiguration.Error);
+        await output.WriteLineAsync(answer.Text);
+        foreach (string link in arguments.GetValue(Qr) ? answer.Links : [])
         {
-            using QRCodeData code = QRCodeGenerator.GenerateQrCode(link, QRCodeGenerator.ECCLevel.L);
-            using var picture = new AsciiQRCode(code);
-            await output.WriteLineAsync(picture.GetGraphicSmall());
+            await output.WriteLineAsync(QrPicture.Draw(link));
         }
 
         await UserOptions.ExplainExpiryAsync(arguments);
-        if (warned is [_, var warning])
+        foreach (string warning in answer.Warnings)
         {
-            await arguments.InvocationConfiguration.Error.WriteLineAsync(UserText.Warning + warning);
-        }
-
-        if (parts is [_, var problem])
-        {
-            await arguments.InvocationConfiguration.Error.WriteLineAsync(UserText.NoSubscription + problem);
+            await errors.WriteLineAsync(warning);
         }
 
         if (arguments.CommandResult.Command.Options.Contains(Days) && arguments.GetValue(Days) > 0)
         {
-            await arguments.InvocationConfiguration.Error.WriteLineAsync(
+            await errors.WriteLineAsync(
                 "The old links still work, and the old subscription returns the new ones. If a link has leaked, repeat with --days 0.");
         }
 

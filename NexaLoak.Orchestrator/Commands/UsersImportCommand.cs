@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Api.Pipeline;
@@ -69,7 +68,7 @@ internal static class UsersImportCommand
                 .Concat(upload.WalBytes is { } bytes ? [$"walBytes={bytes}"] : [])
         );
         string response = await node.PostFileAsync($"{ApiV2.Prefix}/user-imports?{query}", upload.BodyFile, cancellationToken);
-        UserImportResponse import = JsonSerializer.Deserialize(response, TransferOperations.Import.ResponseType!)!;
+        UserImportResponse import = TransferOperations.Import.ReadResponse(response);
         string summary = ImportReport.Summary(import, arguments.GetValue(DryRun));
         (TextWriter output, TextWriter errors) = (arguments.InvocationConfiguration.Output, arguments.InvocationConfiguration.Error);
         if (node.WantsJson)

@@ -58,7 +58,7 @@ internal static class VpnCommand
     private static Command Steer(string verb, string description)
     {
         var command = new Command(verb, description) { Server, LocalNode.Config, LocalNode.Json };
-        command.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.PostAsync($"servers/{Uri.EscapeDataString(arguments.GetRequiredValue(Server))}/service/{verb}", "", cancellation)));
+        command.SetPost(arguments => $"servers/{Uri.EscapeDataString(arguments.GetRequiredValue(Server))}/service/{verb}");
         return command;
     }
 
@@ -70,9 +70,7 @@ internal static class VpnCommand
         // The node checks it once more; here the messages name the file.
         OperatorDocument.ParseNew(text, file);
         string dryRun = arguments.GetValue(DryRun) ? "&dryRun=true" : "";
-        using OperatorClient node = LocalNode.Connect(arguments);
-        await arguments.InvocationConfiguration.Output.WriteLineAsync(await node.PostAsync($"vpn?{dryRun}", text, cancellationToken));
-        return 0;
+        return await LocalNode.AskAsync(arguments, node => node.PostAsync($"vpn?{dryRun}", text, cancellationToken));
     }
 
     private static async Task<int> ShowAsync(ParseResult arguments, CancellationToken cancellationToken)

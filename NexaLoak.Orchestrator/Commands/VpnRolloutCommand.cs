@@ -1,6 +1,7 @@
 using System.CommandLine;
 using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Commands.Help;
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 
 namespace NexaLoak.Orchestrator.Commands;
@@ -35,9 +36,7 @@ internal static class VpnRolloutCommand
     private static Command End(string verb, string description)
     {
         var command = new Command(verb, description) { LocalNode.Config, LocalNode.Json };
-        command.SetAction(
-            (arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.PostAsync($"vpn/rollout/{verb}", "", cancellation))
-        );
+        command.SetPost(_ => $"vpn/rollout/{verb}");
         return command;
     }
 
@@ -56,15 +55,16 @@ internal static class VpnRolloutCommand
         using OperatorClient client = LocalNode.Connect(arguments);
         for (string last = ""; ; await Task.Delay(Interval, cancellationToken))
         {
-            string text = await client.GetAsync("vpn/rollout", cancellationToken);
+            VpnRolloutResponse rollout = await client.CallAsync(VpnRolloutOperations.Get, new EmptyRequest(), cancellationToken);
+            string text = VpnRolloutText.Describe(rollout);
             if (text != last)
             {
                 await arguments.InvocationConfiguration.Output.WriteLineAsync(last = text);
             }
 
-            if (!text.StartsWith(VpnRolloutText.Active, StringComparison.Ordinal))
+            if (rollout.Change is null)
             {
-                return text.StartsWith(VpnRolloutText.RolledBack, StringComparison.Ordinal) ? 1 : 0;
+                return rollout.RolledBack is null ? 0 : 1;
             }
         }
     }

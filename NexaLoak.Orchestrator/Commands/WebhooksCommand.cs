@@ -34,7 +34,7 @@ internal static class WebhooksCommand
         set.SetAction(SetAsync);
         var list = new Command("list", "List the webhooks with their queues and errors.") { LocalNode.Config, LocalNode.Json };
         list.WithExamples("nexaloak webhooks list");
-        list.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.GetAsync("webhooks", cancellation)));
+        list.SetQuery("webhooks");
         var remove = new Command("remove", "Remove a webhook and its queue.") { Name, LocalNode.Config, LocalNode.Json };
         remove.WithExamples("nexaloak webhooks remove shop");
         remove.SetAction(

@@ -46,7 +46,8 @@ internal sealed record ServerResponse(
     uint? LatencyMs,
     double? MegabitsPerSecond,
     [property: Description("Servers that reach its VPN port.")] IReadOnlyList<string> ReachableFrom,
-    IReadOnlyList<string> UnreachableFrom
+    IReadOnlyList<string> UnreachableFrom,
+    [property: Description("Networks whose observers do not reach it.")] IReadOnlyList<string>? BlockedFrom = null
 );
 
 internal sealed record IncidentResponse(

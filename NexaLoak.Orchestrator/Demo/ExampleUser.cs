@@ -1,5 +1,5 @@
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Demo.Processes;
-using NexaLoak.Orchestrator.Demo.Scenarios;
 
 namespace NexaLoak.Orchestrator.Demo;
 
@@ -14,8 +14,11 @@ internal sealed class ExampleUser(DemoFleet fleet, Guid id)
 
     /// <summary>Lets the user in.</summary>
     /// <exception cref="DemoException">The fleet does not.</exception>
-    public static async Task<ExampleUser> AddAsync(DemoFleet fleet, DemoServer leader, CancellationToken cancellationToken) =>
-        new(fleet, await ScenarioContext.AddUserAsync(leader, Name, ["--quota", "10GB", "--reset", "30d"], cancellationToken));
+    public static async Task<ExampleUser> AddAsync(DemoFleet fleet, DemoServer leader, CancellationToken cancellationToken)
+    {
+        var request = new UserRequest(Name) { QuotaText = "10GB", ResetDays = 30 };
+        return new(fleet, (await DemoUser.AddAsync(leader.DataDirectory, request, cancellationToken)).Id);
+    }
 
     /// <summary>Asks for a page every other second, through another server when one fails.</summary>
     public async Task BrowseAsync(CancellationToken cancellationToken)

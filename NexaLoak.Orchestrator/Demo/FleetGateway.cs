@@ -24,10 +24,7 @@ internal sealed class FleetGateway : IAsyncDisposable
     private FleetGateway(DemoFleet fleet)
     {
         _fleet = fleet;
-        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.Services.AddSingleton<IHostLifetime, EmbeddedHostLifetime>();
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
-        _app = builder.Build();
+        _app = EmbeddedHostLifetime.Build(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
         _app.Run(HandleAsync);
     }
 

@@ -4,6 +4,7 @@ using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Demo.Observation;
 using NexaLoak.Orchestrator.Demo.Processes;
+using NexaLoak.Orchestrator.Demo.Scenarios;
 using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Orchestrator.Demo;
@@ -26,9 +27,11 @@ internal sealed class Newcomers(ChildLauncher launcher, string folder, FleetPlan
     public async Task<DemoServer> JoinAsync(DemoServer asked, CancellationToken cancellationToken)
     {
         var planned = new PlannedNode(FormattableString.Invariant($"n{++_count}"), LoopbackPlan.AddressOf(_count));
-        string token = await RunAsync(["join-token", "--name", planned.Name, "--config", asked.Configuration], cancellationToken);
+        string token = await ScenarioContext.CommandAsync(
+            cancellationToken, "join-token", "--name", planned.Name, "--config", asked.Configuration);
         string own = Path.Combine(folder, planned.Name);
-        await RunAsync(["join", token, "--address", planned.Address.ToString(), "--out", own, "--no-start"], cancellationToken);
+        await ScenarioContext.CommandAsync(
+            cancellationToken, "join", "--no-start", token, "--address", planned.Address.ToString(), "--out", own);
         return await StartAsync(planned);
     }
 
@@ -59,11 +62,5 @@ internal sealed class Newcomers(ChildLauncher launcher, string folder, FleetPlan
         JsonNode root = JsonNode.Parse(File.ReadAllText(server.Configuration))!;
         root["runtimeDirectory"] = server.RuntimeDirectory;
         File.WriteAllText(server.Configuration, root.ToJsonString(Indented));
-    }
-
-    private static async Task<string> RunAsync(string[] arguments, CancellationToken cancellationToken)
-    {
-        CommandRun run = await CommandRun.RunAsync(arguments, cancellationToken);
-        return run.ExitCode == 0 ? run.Text : throw new DemoException($"'nexaloak {arguments[0]}' failed: {run.Text}");
     }
 }

@@ -1,6 +1,6 @@
-using System.Text.Json;
 using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Provisioning;
 
 namespace NexaLoak.Orchestrator.Doctor;
 
@@ -38,11 +38,7 @@ internal sealed class CloudsCheck : IDoctorCheck
     /// <inheritdoc/>
     public async Task<Finding> LookAsync(Patient patient, CancellationToken cancellationToken)
     {
-        using var node = new OperatorClient(patient.Configuration.DataDirectory) { WantsJson = true };
-        JsonElement answer = JsonElement.Parse(await node.GetAsync("clouds/checks", cancellationToken));
-        return Judge([.. answer.GetProperty("checks").EnumerateArray().Select(Read)]);
+        using var node = new OperatorClient(patient.Configuration.DataDirectory);
+        return Judge((await node.CallAsync(ProvisioningOperations.CheckClouds, new EmptyRequest(), cancellationToken)).Checks!);
     }
-
-    private static CloudCheck Read(JsonElement check) =>
-        new(check.GetProperty("target").GetString()!, check.GetProperty("state").GetString()!, check.GetProperty("message").GetString()!);
 }

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Sockets;
 
 namespace NexaLoak.Orchestrator;
@@ -7,14 +8,26 @@ internal static class LocalSocket
 {
     /// <summary>A handler whose requests all go to one socket, whatever address they name.</summary>
     public static SocketsHttpHandler HandlerFor(string path) =>
-        new() { UseProxy = false, ActivityHeadersPropagator = null, ConnectCallback = (_, cancellation) => ConnectAsync(path, cancellation) };
+        new()
+        {
+            UseProxy = false,
+            ActivityHeadersPropagator = null,
+            ConnectCallback = (_, cancellation) => ConnectAsync(new UnixDomainSocketEndPoint(path), cancellation),
+        };
 
-    private static async ValueTask<Stream> ConnectAsync(string path, CancellationToken cancellationToken)
+    /// <summary>Connects to a Unix or TCP socket, and sends the greeting if there is one.</summary>
+    public static async ValueTask<Stream> ConnectAsync(
+        EndPoint target, CancellationToken cancellationToken, ReadOnlyMemory<byte> greeting = default)
     {
-        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        var socket = new Socket(target.AddressFamily, SocketType.Stream, ProtocolType.Unspecified);
         try
         {
-            await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), cancellationToken);
+            await socket.ConnectAsync(target, cancellationToken);
+            if (!greeting.IsEmpty)
+            {
+                await socket.SendAsync(greeting, cancellationToken);
+            }
+
             return new NetworkStream(socket, ownsSocket: true);
         }
         catch (Exception)

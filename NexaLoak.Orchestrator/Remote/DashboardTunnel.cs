@@ -1,4 +1,6 @@
 using System.Net;
+using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using NexaLoak.Orchestrator.Processes;
 
@@ -7,44 +9,64 @@ namespace NexaLoak.Orchestrator.Remote;
 /// <summary><c>nexaloak dashboard</c> on the operator's machine: forwards a local port to a voter's dashboard.</summary>
 internal static partial class DashboardTunnel
 {
+    private const int UsageError = 2;
     private const string Validity = "The link works once, within ten minutes";
 
     private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Prints a login link. If it needs a tunnel, holds the tunnel open until the process is stopped.</summary>
     /// <exception cref="OperatorException">The tunnel cannot be opened, or its connection ends.</exception>
-    public static async Task<int> RunAsync(RemoteFleet fleet, TextWriter output, CancellationToken cancellationToken)
+    public static async Task<int> RunAsync(RemoteFleet fleet, TextWriter output, bool wantsJson, CancellationToken cancellationToken)
     {
         string server = await fleet.OpenAsync(cancellationToken);
         SshSession session = fleet.Session;
-
-        // Only the server knows its API's address and whether it has TLS.
-        SshResult printed = await session.RunAsRootAsync("cd /; nexaloak dashboard", null, cancellationToken);
-        if (printed.ExitCode != 0 || Link().Match(printed.Output) is not { Success: true } link)
+        (Uri link, IPEndPoint? target) = await CreateLinkAsync(session, server, cancellationToken);
+        if (target is null)
         {
-            throw new OperatorException($"{server} did not create a login link: {printed.Reason} Check it with 'nexaloak status'.");
-        }
-
-        if (Forwarding().Match(printed.Output) is not { Success: true } forwarding)
-        {
-            await output.WriteLineAsync($"Open this link. {Validity}:\n  {link.Value}");
+            await PrintAsync(link.AbsoluteUri);
             return 0;
         }
 
         var local = new IPEndPoint(IPAddress.Loopback, FreePorts.Find([IPAddress.Loopback], 1)[0]);
-        SshResult opened = await session.ForwardAsync($"{local}:{forwarding.Groups[1].Value}", cancellationToken);
+        SshResult opened = await session.ForwardAsync($"{local}:{target}", cancellationToken);
         if (opened.ExitCode != 0)
         {
             throw new OperatorException($"Cannot listen on {local}: {opened.Reason} Run the command again to try another port.");
         }
 
         await CheckAsync(local, server, cancellationToken);
-        await output.WriteLineAsync(
-            $"Open this link. {Validity}:\n  http://{local}/{link.Groups[1].Value}\n"
-                + $"The SSH tunnel to {server} stays open until you press Ctrl-C."
-        );
+        await PrintAsync($"http://{local}/{link.Fragment}", $"\nThe SSH tunnel to {server} stays open until you press Ctrl-C.");
         await session.WaitForEndAsync(cancellationToken);
         throw OperatorException.Unavailable($"The SSH tunnel to {server} has closed. Run 'nexaloak dashboard' again.");
+
+        Task PrintAsync(string url, string note = "") =>
+            output.WriteLineAsync(wantsJson ? ToJson(url, tunnelTarget: null) : $"Open this link. {Validity}:\n  {url}{note}");
+    }
+
+    /// <summary>The output of <c>--json</c>. With a tunnel target, the link works only through a tunnel to that address.</summary>
+    public static string ToJson(string url, string? tunnelTarget) =>
+        new JsonObject { ["url"] = url, ["tunnelTarget"] = tunnelTarget }.ToJsonString();
+
+    // Only the server knows its API's address and whether it has TLS.
+    private static async Task<(Uri Link, IPEndPoint? Target)> CreateLinkAsync(
+        SshSession session,
+        string server,
+        CancellationToken cancellationToken
+    )
+    {
+        SshResult printed = await session.RunAsRootAsync("cd /; nexaloak dashboard --json", null, cancellationToken);
+        JsonElement answer = printed.ExitCode == 0 ? JsonElement.Parse(printed.Output) : default;
+        (string url, string target) = (answer.Text("url"), answer.Text("tunnelTarget"));
+        if (printed.ExitCode == UsageError)
+        {
+            // An earlier version has only text.
+            printed = await session.RunAsRootAsync("cd /; nexaloak dashboard", null, cancellationToken);
+            (url, target) = (Link().Match(printed.Output).Value, Forwarding().Match(printed.Output).Groups[1].Value);
+        }
+
+        return Uri.TryCreate(url, UriKind.Absolute, out Uri? link) && link.Scheme is "http" or "https"
+            ? (link, target.Length == 0 ? null : IPEndPoint.Parse(target))
+            : throw new OperatorException($"{server} did not create a login link: {printed.Reason} Check it with 'nexaloak status'.");
     }
 
     // A server that forbids forwarding only says so when a connection is made.
@@ -64,7 +86,7 @@ internal static partial class DashboardTunnel
         }
     }
 
-    [GeneratedRegex(@"https?://[!-~]+/(#log-in/[!-~]+)")]
+    [GeneratedRegex(@"https?://[!-~]+/#log-in/[!-~]+")]
     private static partial Regex Link();
 
     [GeneratedRegex(@"ssh -L [0-9]+:([0-9.]+:[0-9]+) ")]

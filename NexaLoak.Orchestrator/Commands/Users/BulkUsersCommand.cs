@@ -1,11 +1,10 @@
 using System.CommandLine;
 using System.Text.Json;
-using System.Text.Json.Serialization;
 using NexaLoak.Orchestrator.Api.Operator;
-using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Commands.Help;
 using NexaLoak.Orchestrator.Compatibility.ApiV1;
 using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Fleet.Users.Input;
 
 namespace NexaLoak.Orchestrator.Commands.Users;
@@ -13,8 +12,6 @@ namespace NexaLoak.Orchestrator.Commands.Users;
 /// <summary><c>nexaloak users bulk</c>: previews a change to many users, and applies it to those users.</summary>
 internal static class BulkUsersCommand
 {
-    // Thousands of names do not fit into a v1 query string.
-    private const string Route = $"{ApiV2.Prefix}/user-changes";
     private const int NotConfirmed = 2;
 
     private static readonly Argument<string[]> Names = new("NAME")
@@ -84,16 +81,9 @@ internal static class BulkUsersCommand
 
     private static async Task<int> RunAsync(string action, ParseResult arguments, CancellationToken cancellationToken)
     {
-        // A null would clear its field, and a newer node may answer with more fields.
-        JsonSerializerOptions options = ContractJson.CreateOptions();
-        (options.DefaultIgnoreCondition, options.UnmappedMemberHandling) = (
-            JsonIgnoreCondition.WhenWritingNull,
-            JsonUnmappedMemberHandling.Skip
-        );
-        var json = new UsersJson(options);
         using OperatorClient node = LocalNode.Connect(arguments);
         BulkUsersRequest request = Read(action, arguments);
-        BulkUsersResponse preview = await SendAsync($"{Route}?dryRun=true", request);
+        BulkUsersResponse preview = await node.CallAsync(UserOperations.Bulk, request, cancellationToken, isDryRun: true);
         await UserOptions.ExplainExpiryAsync(arguments);
         if (arguments.GetValue(DryRun) || preview.Changed == 0)
         {
@@ -112,18 +102,14 @@ internal static class BulkUsersCommand
             return NotConfirmed;
         }
 
-        await PrintAsync(await SendAsync(Route, request with { Selection = preview.Selection }));
+        await PrintAsync(await node.CallAsync(UserOperations.Bulk, request with { Selection = preview.Selection }, cancellationToken));
         return 0;
-
-        async Task<BulkUsersResponse> SendAsync(string route, BulkUsersRequest body) =>
-            JsonSerializer.Deserialize(
-                await node.PostAsync(route, JsonSerializer.Serialize(body, json.BulkUsersRequest), cancellationToken),
-                json.BulkUsersResponse
-            )!;
 
         Task PrintAsync(BulkUsersResponse result) =>
             arguments.InvocationConfiguration.Output.WriteLineAsync(
-                node.WantsJson ? JsonSerializer.Serialize(result, json.BulkUsersResponse) : UserAdministrationText.Bulk(result)
+                node.WantsJson
+                    ? JsonSerializer.Serialize(result, OperationMessages.ForClient(UserOperations.Bulk.ResponseType!))
+                    : UserAdministrationText.Bulk(result)
             );
     }
 }

@@ -50,8 +50,8 @@ internal static class ListUsersCommand
 
         // Scripts parse the lines of a plain 'users list'.
         bool showsSeen = !Console.IsOutputRedirected || Options.Any(option => arguments.GetResult(option) is { Implicit: false });
-        return UserRoute.Of(
-            "",
+        return V1Url.Of(
+            "users/",
             ("search", filter.Search),
             ("state", filter.State),
             ("group", filter.Group),

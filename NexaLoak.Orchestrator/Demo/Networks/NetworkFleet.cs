@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
 using NexaLoak.Orchestrator.Demo.Events;
 using NexaLoak.Orchestrator.Demo.Processes;
@@ -24,7 +25,6 @@ internal sealed class NetworkFleet(ChildLauncher launcher, NetworkWorld world, s
     private const int FirstNetwork = 101;
     private const int CloudPort = 8080;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(90);
-    private static readonly TimeSpan Again = TimeSpan.FromMilliseconds(100);
 
     private readonly List<NetworkServer> _servers = [];
     private readonly List<Doorway> _doorways = [];
@@ -120,18 +120,19 @@ internal sealed class NetworkFleet(ChildLauncher launcher, NetworkWorld world, s
     /// <summary>Connects all servers by the mesh, and waits until each reaches all others.</summary>
     public async Task ConnectAsync(CancellationToken cancellationToken)
     {
+        if (!OwnNetworks.IsOnPath("wg"))
+        {
+            throw new DemoException("wg is missing. Run: apt-get install wireguard-tools");
+        }
+
         await _servers[0].CommandAsync(cancellationToken, "mesh", "on");
-        await ExpectAsync("all servers reach each other through the mesh", async () => await AskAsync(_servers[0], "mesh", cancellationToken) is { } mesh && MeshReport.IsWhole(mesh), Patience, cancellationToken);
+        await MeshReport.ExpectWholeAsync(_servers[0], Patience, cancellationToken);
     }
 
     /// <summary>Adds a user of the VPN.</summary>
     /// <returns>By which the servers know him.</returns>
-    public async Task<DemoUser> AddUserAsync(string name, CancellationToken cancellationToken)
-    {
-        using var node = new OperatorClient(_servers[0].DataDirectory);
-        string answer = await node.PostAsync($"users/add?name={Uri.EscapeDataString(name)}", "", cancellationToken);
-        return DemoUser.Read(answer);
-    }
+    public Task<DemoUser> AddUserAsync(string name, CancellationToken cancellationToken) =>
+        DemoUser.AddAsync(_servers[0].DataDirectory, new UserRequest(name), cancellationToken);
 
     /// <summary>Lets the fleet look for bans every two seconds, by how its users' connections fare.</summary>
     public async Task WatchBansAsync(CancellationToken cancellationToken)
@@ -159,13 +160,9 @@ internal sealed class NetworkFleet(ChildLauncher launcher, NetworkWorld world, s
     /// <exception cref="DemoException">It did not in time.</exception>
     public static async Task ExpectAsync(string what, Func<Task<bool>> holds, TimeSpan limit, CancellationToken cancellationToken)
     {
-        for (long begun = TimeProvider.System.GetTimestamp(); !await holds(); await Task.Delay(Again, cancellationToken))
+        if (!await Polling.UntilAsync(holds, isTrue => isTrue, limit, cancellationToken, intervalMs: 100))
         {
-            if (TimeProvider.System.GetElapsedTime(begun) > limit)
-            {
-                throw new DemoException(
-                    string.Create(CultureInfo.InvariantCulture, $"Timed out after {limit.TotalSeconds:0} s waiting until {what}."));
-            }
+            throw new DemoException($"Timed out after {limit.TotalSeconds:0} s waiting until {what}.");
         }
     }
 

@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Demo.Processes;
+using NexaLoak.Orchestrator.Demo.Scenarios;
 using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Orchestrator.Demo.Networks;
@@ -45,11 +46,8 @@ internal sealed class NetworkServer(ChildLauncher launcher, Machine machine, str
 
     /// <summary>Runs a command of the program there, as its operator would.</summary>
     /// <exception cref="DemoException">It failed.</exception>
-    public async Task<string> CommandAsync(CancellationToken cancellationToken, params string[] arguments)
-    {
-        CommandRun run = await CommandRun.RunAsync([.. arguments, "--config", Configuration], cancellationToken);
-        return run.ExitCode == 0 ? run.Text : throw new DemoException($"'nexaloak {string.Join(' ', arguments.Take(2))} …' on {Name} failed: {run.Text}");
-    }
+    public Task<string> CommandAsync(CancellationToken cancellationToken, params string[] arguments) =>
+        ScenarioContext.CommandAsync(cancellationToken, [.. arguments, "--config", Configuration]);
 
     /// <summary>Ends it as a crash of its machine would: everything that runs there goes with it.</summary>
     public async Task KillAsync()

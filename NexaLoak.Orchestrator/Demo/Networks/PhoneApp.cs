@@ -42,8 +42,8 @@ internal sealed class PhoneApp(Machine machine, DemoUser user)
     /// <summary>Downloads the subscription in a format such as <c>xray</c>; <c>null</c> when the server does not answer.</summary>
     public async Task<string?> DownloadAsync(IPEndPoint server, string format, CancellationToken cancellationToken)
     {
-        using var handler = new SocketsHttpHandler { UseProxy = false, ConnectCallback = machine.ConnectAsync };
-        handler.SslOptions.RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate?.Subject == "CN=vpn.example.com";
+        using SocketsHttpHandler handler = DemoUser.CreateHandler();
+        handler.ConnectCallback = machine.ConnectAsync;
         using var app = new HttpClient(handler) { Timeout = Patience };
         try
         {

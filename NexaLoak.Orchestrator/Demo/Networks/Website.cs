@@ -31,10 +31,7 @@ internal sealed class Website : IAsyncDisposable
     /// <summary>Opens it.</summary>
     public static async Task<Website> OpenAsync(CancellationToken cancellationToken)
     {
-        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.Services.AddSingleton<IHostLifetime, EmbeddedHostLifetime>();
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(Place));
-        WebApplication app = builder.Build();
+        WebApplication app = EmbeddedHostLifetime.Build(kestrel => kestrel.Listen(Place));
         byte[] page = new byte[PageBytes];
         app.Run(context =>
         {

@@ -17,7 +17,6 @@ internal sealed class Adopt : IScenario
 
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan CrashDeadline = TimeSpan.FromSeconds(15);
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(500);
 
     /// <inheritdoc/>
     public string Name => "adopt";
@@ -65,24 +64,15 @@ internal sealed class Adopt : IScenario
     // The fleet looks at the domain while it starts, and uses the command once all nodes have said that they know it.
     private static async Task FindAsync(DemoServer asked, EmulatedRecord[] own, CancellationToken cancellationToken)
     {
-        using var patience = new CancellationTokenSource(Deadline);
-        string last = "";
-        while (!patience.IsCancellationRequested)
-        {
-            CommandRun found = await CommandRun.RunAsync(["dns", "adopt", "--dry-run", "--config", asked.Configuration], cancellationToken);
-            last = found.Text;
-            if (found.ExitCode == 0 && own.All(record => last.Contains(record.Content, StringComparison.Ordinal)))
-            {
-                Require(last.Contains(Comment, StringComparison.Ordinal),
-                    $"The dry run does not show the comment that will be replaced: {last}");
-                Require(!last.Contains(Stranger, StringComparison.Ordinal), $"The dry run shows the unrelated record: {last}");
-                return;
-            }
+        CommandRun found = await Polling.UntilAsync(
+            () => CommandRun.RunAsync(["dns", "adopt", "--dry-run", "--config", asked.Configuration], cancellationToken),
+            ShowsAll, Deadline, cancellationToken);
+        Require(ShowsAll(found), $"The manually created records were not found: {found.Text}");
+        Require(found.Text.Contains(Comment, StringComparison.Ordinal), $"The dry run does not show the old comment: {found.Text}");
+        Require(!found.Text.Contains(Stranger, StringComparison.Ordinal), $"The dry run shows the unrelated record: {found.Text}");
 
-            await Task.Delay(Pause, cancellationToken);
-        }
-
-        throw new DemoException($"The manually created records were not found: {last}");
+        bool ShowsAll(CommandRun run) =>
+            run.ExitCode == 0 && own.All(record => run.Text.Contains(record.Content, StringComparison.Ordinal));
     }
 
     private static bool IsTaken(CloudflareEmulator cloud, EmulatedRecord record) =>

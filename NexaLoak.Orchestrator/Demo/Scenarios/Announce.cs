@@ -35,8 +35,7 @@ internal sealed class Announce : IScenario
             {
                 if (message == Messages / 2)
                 {
-                    await leader.KillAsync();
-                    context.Fleet.Board.SetNode(leader.Name, null);
+                    await context.KillAsync(leader);
                 }
 
                 await SendAsync(context, message, patience.Token);

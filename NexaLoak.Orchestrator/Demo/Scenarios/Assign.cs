@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Globalization;
 using System.Text.Json;
-using NexaLoak.Orchestrator.Api.Operator;
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Demo.Events;
 using NexaLoak.Orchestrator.Demo.Processes;
 
@@ -30,7 +30,7 @@ internal sealed class Assign : IScenario
         DemoServer leader = await context.LeaderAsync(cancellationToken);
         if (leader.VpnKind != V2RayService.ServiceKind)
         {
-            throw new DemoException("This scenario needs V2Ray. Run: apt-get install v2ray");
+            throw DemoException.NeedsV2Ray();
         }
 
         await UserDocument.SetAsync(leader, cancellationToken);
@@ -69,12 +69,8 @@ internal sealed class Assign : IScenario
     private static async Task<DemoUser[]> AddAsync(DemoServer leader, CancellationToken cancellationToken)
     {
         var users = new ConcurrentBag<DemoUser>();
-        using var node = new OperatorClient(leader.DataDirectory);
         await Parallel.ForAsync(0, Users, new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancellationToken }, async (number, cancellation) =>
-        {
-            string path = string.Create(CultureInfo.InvariantCulture, $"users/add?name=user{number}");
-            users.Add(DemoUser.Read(await node.PostAsync(path, "", cancellation)));
-        });
+            users.Add(await DemoUser.AddAsync(leader.DataDirectory, new UserRequest($"user{number}"), cancellation)));
         return [.. users];
     }
 
@@ -84,9 +80,7 @@ internal sealed class Assign : IScenario
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         patience.CancelAfter(Deadline);
-        using var handler = new SocketsHttpHandler { UseProxy = false };
-        handler.SslOptions.RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate?.Subject == "CN=vpn.example.com";
-        using var app = new HttpClient(handler);
+        using var app = new HttpClient(DemoUser.CreateHandler());
         IReadOnlyList<DemoServer> servers = context.Fleet.Alive;
         try
         {

@@ -38,12 +38,11 @@ internal sealed class Ban : IScenario
         {
             country.Block(server);
             await context.ExpectAsync(
-                () => context.ServerIn(server)?.Why.Contains("unreachable from", StringComparison.Ordinal) is true,
+                () => context.ServerIn(server)?.BlockedFrom is { Count: > 0 },
                 Deadline, $"the fleet has not detected that {server.Name} is banned", cancellationToken);
             if (context.Fleet.Servers.Count >= FewestToLoseTwo)
             {
-                await leader.KillAsync();
-                context.Fleet.Board.SetNode(leader.Name, null);
+                await context.KillAsync(leader);
             }
         }
     }

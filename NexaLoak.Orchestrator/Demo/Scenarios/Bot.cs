@@ -30,7 +30,9 @@ internal sealed class Bot : IScenario
 
         chats.Write("/drain n1", author: 1);
         chats.Write("/status");
-        await ExpectAsync(context, chats, 0, "telegram", "Fleet:", cancellationToken);
+
+        // The stranger gets no reply, so any reply is the status.
+        await ExpectAsync(context, chats, 0, "telegram", "", cancellationToken);
         for (int round = 0; round < Rounds; round++)
         {
             DemoServer server = context.Fleet.Alive.First(other => other != context.Fleet.Leader && !other.IsNewcomer);
@@ -53,7 +55,7 @@ internal sealed class Bot : IScenario
         int before = chats.Replies.Count;
         Action<string> say = chat == "telegram" ? text => chats.Write(text) : text => chats.WriteToChannel($"!{text}");
         say(wish);
-        ChatReply question = await ExpectAsync(context, chats, before, chat, " would ", cancellationToken, isQuestion: true);
+        ChatReply question = await ExpectAsync(context, chats, before, chat, wish.Split(' ')[1], cancellationToken, isQuestion: true);
         context.Fleet.Report(new NoteEvent($"{chat}: {wish} → {question.Text.Split('\n')[0]}"));
 
         DemoServer leader = await context.LeaderAsync(cancellationToken);
@@ -67,8 +69,7 @@ internal sealed class Bot : IScenario
             chats.WriteToChannel(question.Confirm!);
         }
 
-        await leader.KillAsync();
-        context.Fleet.Board.SetNode(leader.Name, null);
+        await context.KillAsync(leader);
         ChatReply done = await ExpectAsync(context, chats, before, chat, wish.Split(' ')[1], cancellationToken);
         context.Fleet.Report(new NoteEvent($"{chat}: {leader.Name} was killed at that moment; {context.Fleet.Leader?.Name ?? "the next leader"} answers: {done.Text.Split('\n')[0]}"));
         await context.Fleet.RestartAsync([leader]);

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using System.Text.Json;
 using NexaLoak.Orchestrator.Demo.Events;
@@ -11,7 +10,6 @@ internal sealed class CountryNames : IScenario
 {
     private const string Domain = "vpn.example.com";
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(40);
-    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(100);
 
     /// <inheritdoc/>
     public string Name => "countries";
@@ -40,8 +38,7 @@ internal sealed class CountryNames : IScenario
             await ExpectAsync(context, dns, country, all, cancellationToken);
         }
 
-        await victim.KillAsync();
-        context.Fleet.Board.SetNode(victim.Name, null);
+        await context.KillAsync(victim);
         await ExpectAsync(context, dns, here, [.. servers.Where(server => server != victim)], cancellationToken);
         await ExpectAsync(context, dns, there, others, cancellationToken);
         await context.Fleet.RestartAsync([victim]);
@@ -61,16 +58,12 @@ internal sealed class CountryNames : IScenario
     {
         string name = $"{country}.{Domain}";
         string wanted = string.Join(' ', servers.Select(server => server.Address).Order(StringComparer.Ordinal));
-        string answer;
-        long begun = Stopwatch.GetTimestamp();
-        while ((answer = string.Join(' ', (IEnumerable<IPAddress>)await dns.QueryAsync(name, cancellationToken))) != wanted)
+        string answer = await Polling.UntilAsync(
+            async () => string.Join(' ', (IEnumerable<IPAddress>)await dns.QueryAsync(name, cancellationToken)),
+            found => found == wanted, Deadline, cancellationToken, intervalMs: 100);
+        if (answer != wanted)
         {
-            if (Stopwatch.GetElapsedTime(begun) > Deadline)
-            {
-                throw new DemoException($"{name} answers with '{answer}' instead of '{wanted}'.");
-            }
-
-            await Task.Delay(Interval, cancellationToken);
+            throw new DemoException($"{name} answers with '{answer}' instead of '{wanted}'.");
         }
 
         context.Fleet.Report(new NoteEvent(

@@ -3,7 +3,9 @@ using System.Globalization;
 using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Demo.Events;
+using NexaLoak.Orchestrator.Demo.Networks;
 using NexaLoak.Orchestrator.Demo.Processes;
 using NexaLoak.Orchestrator.Processes;
 
@@ -18,7 +20,6 @@ internal sealed class FrontDoor : IScenario
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(60);
     private static readonly TimeSpan MostTrouble = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Watched = TimeSpan.FromSeconds(6);
-    private static readonly TimeSpan Again = TimeSpan.FromMilliseconds(50);
 
     /// <inheritdoc/>
     public string Name => "edge";
@@ -29,11 +30,11 @@ internal sealed class FrontDoor : IScenario
         DemoServer leader = await context.LeaderAsync(cancellationToken);
         if (leader.VpnKind != V2RayService.ServiceKind)
         {
-            throw new DemoException("This scenario needs V2Ray. Run: apt-get install v2ray");
+            throw DemoException.NeedsV2Ray();
         }
 
         await UserDocument.SetAsync(leader, cancellationToken);
-        Guid user = await ScenarioContext.AddUserAsync(leader, "Anna", [], cancellationToken);
+        Guid user = (await DemoUser.AddAsync(leader.DataDirectory, new UserRequest("Anna"), cancellationToken)).Id;
         DemoServer host = context.Fleet.Alive.First(server => server != leader);
         int port = await OpenAsync(context, host, cancellationToken);
         await ScenarioContext.CommandAsync(cancellationToken, "countries", "set", Country, "--config", leader.Configuration);
@@ -57,19 +58,9 @@ internal sealed class FrontDoor : IScenario
         return port;
     }
 
-    private static async Task ReachAsync(Guid user, string name, int port, CancellationToken cancellationToken)
-    {
-        long begun = Stopwatch.GetTimestamp();
-        while (await ConnectAsync(user, name, Door.ToString(), port, cancellationToken) is null)
-        {
-            if (Stopwatch.GetElapsedTime(begun) > Deadline)
-            {
-                throw new DemoException($"After {Deadline.TotalSeconds:0} s no client gets through the edge proxy with the name {name}.");
-            }
-
-            await Task.Delay(Again, cancellationToken);
-        }
-    }
+    private static Task ReachAsync(Guid user, string name, int port, CancellationToken cancellationToken) => NetworkFleet.ExpectAsync(
+        $"a client gets through the edge proxy with the name {name}",
+        async () => await ConnectAsync(user, name, Door.ToString(), port, cancellationToken) is not null, Deadline, cancellationToken);
 
     private static async Task CompareAsync(ScenarioContext context, Guid user, DemoServer server, int port, CancellationToken cancellationToken)
     {
@@ -116,8 +107,7 @@ internal sealed class FrontDoor : IScenario
     private static async Task LoseAsync(ScenarioContext context, Guid user, DemoServer victim, int port, CancellationToken cancellationToken)
     {
         long killed = Stopwatch.GetTimestamp();
-        await victim.KillAsync();
-        context.Fleet.Board.SetNode(victim.Name, null);
+        await context.KillAsync(victim);
         TimeSpan trouble = TimeSpan.Zero;
         int connected = 0;
         while (Stopwatch.GetElapsedTime(killed) < Watched)

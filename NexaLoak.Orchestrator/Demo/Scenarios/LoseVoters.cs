@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Demo.Processes;
 
 namespace NexaLoak.Orchestrator.Demo.Scenarios;
@@ -30,8 +31,7 @@ internal sealed class LoseVoters : IScenario
         for (int lost = 1; lost <= Spares; lost++)
         {
             DemoServer victim = lost == 1 ? await context.LeaderAsync(cancellationToken) : context.Fleet.Alive.First(founders.Contains);
-            await victim.KillAsync();
-            context.Fleet.Board.SetNode(victim.Name, null);
+            await context.KillAsync(victim);
             int replaced = lost;
             await context.ExpectAsync(
                 () => Voters(context).Count == founders.Length && Voters(context).Count(name => spares.Exists(server => server.Name == name)) == replaced,
@@ -41,10 +41,9 @@ internal sealed class LoseVoters : IScenario
         if (founders.Length > Spares)
         {
             DemoServer last = context.Fleet.Alive.First(founders.Contains);
-            await last.KillAsync();
-            context.Fleet.Board.SetNode(last.Name, null);
+            await context.KillAsync(last);
             await context.ExpectAsync(
-                () => context.Fleet.Board.Leader?.Verdict?.You.Contains("nexaloak admit", StringComparison.Ordinal) is true, Deadline, "the fleet does not ask for another voter",
+                () => context.Reports(FindingCodes.VoterNotReplaced), Deadline, "the fleet does not ask for another voter",
                 cancellationToken);
         }
 

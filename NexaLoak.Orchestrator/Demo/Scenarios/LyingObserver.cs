@@ -21,7 +21,7 @@ internal sealed class LyingObserver : IScenario
         DemoServer server = context.Fleet.Alive.First(other => other != leader);
         country.Block(server, CensorEmulator.Networks[0]);
         await context.ExpectAsync(
-            () => context.ServerIn(server)?.Why.Contains(CensorEmulator.Networks[0], StringComparison.Ordinal) is true,
+            () => context.ServerIn(server)?.BlockedFrom?.Contains(CensorEmulator.Networks[0]) is true,
             Deadline, $"the fleet does not report that {CensorEmulator.Networks[0]} cannot reach {server.Name}", cancellationToken);
 
         // An address that leaves the domain now is a violation, which every expectation looks for.

@@ -1,5 +1,6 @@
-using NexaLoak.Orchestrator.Demo.Processes;
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Demo.Events;
+using NexaLoak.Orchestrator.Demo.Processes;
 
 namespace NexaLoak.Orchestrator.Demo.Scenarios;
 
@@ -27,7 +28,7 @@ internal sealed class MassBan : IScenario
         }
 
         await context.ExpectAsync(
-            () => banned.Count(server => context.ServerIn(server)?.State == "banned") == 1 && context.Headline.Contains("looks banned", StringComparison.Ordinal),
+            () => banned.Count(server => context.ServerIn(server)?.State == "banned") == 1 && context.Reports(FindingCodes.BanSuspected),
             Deadline, "the fleet does not hold the bans back", cancellationToken);
         await country.PassAsync(spared, Rounds, cancellationToken);
         if (context.Fleet.Board.Dns.Count != before - 1)

@@ -21,7 +21,6 @@ internal sealed class Relay : INetworkScenario
     private static readonly TimeSpan Promised = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(90);
     private static readonly TimeSpan Answer = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan Again = TimeSpan.FromMilliseconds(50);
 
     /// <inheritdoc/>
     public string Name => "relay";
@@ -99,16 +98,10 @@ internal sealed class Relay : INetworkScenario
 
     private static async Task<TimeSpan> BrowseAsync(List<VpnClient> clients, long since, CancellationToken cancellationToken)
     {
-        for (int next = 0; !await clients[next % clients.Count].GetsThroughAsync(cancellationToken); next++)
-        {
-            if (Stopwatch.GetElapsedTime(since) > Deadline)
-            {
-                throw new DemoException($"No client gets through within {Deadline.TotalSeconds:0} s.");
-            }
-
-            await Task.Delay(Again, cancellationToken);
-        }
-
+        int next = 0;
+        await NetworkFleet.ExpectAsync(
+            "a client gets through", () => clients[next++ % clients.Count].GetsThroughAsync(cancellationToken),
+            Deadline - Stopwatch.GetElapsedTime(since), cancellationToken);
         return Stopwatch.GetElapsedTime(since);
     }
 

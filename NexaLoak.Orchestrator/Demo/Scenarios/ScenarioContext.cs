@@ -26,13 +26,13 @@ internal sealed class ScenarioContext(DemoFleet fleet, Func<string, int> deletio
     /// <summary>The emulated Cloudflare.</summary>
     public required CloudflareEmulator Cloud { get; init; }
 
-    /// <summary>The leader's verdict on the fleet in a few words; empty while there is none.</summary>
-    public string Headline => Board.Leader?.Verdict?.Headline ?? "";
-
     private FleetBoard Board => fleet.Board;
 
     /// <summary>A server as the leader sees it; <c>null</c> while there is none.</summary>
     public ServerStatus? ServerIn(DemoServer server) => Board.Leader?.Servers?.FirstOrDefault(known => known.Id == server.Name);
+
+    /// <summary>Whether the leader reports a finding with this code.</summary>
+    public bool Reports(string code) => Board.Leader?.Problems?.Any(problem => problem.Code == code) is true;
 
     /// <summary>Waits until a living node leads.</summary>
     public async Task<DemoServer> LeaderAsync(CancellationToken cancellationToken)
@@ -47,14 +47,15 @@ internal sealed class ScenarioContext(DemoFleet fleet, Func<string, int> deletio
     /// </summary>
     public async Task CrashAsync(DemoServer server, TimeSpan deadline, CancellationToken cancellationToken)
     {
-        await LeaveAsync(server, KillAsync, deadline, cancellationToken);
+        await LeaveAsync(server, () => KillAsync(server), deadline, cancellationToken);
         await ExpectAsync(() => fleet.Leader is { IsAlive: true }, ElectionPatience, "no node leads", cancellationToken);
+    }
 
-        async Task KillAsync()
-        {
-            await server.KillAsync();
-            Board.SetNode(server.Name, null);
-        }
+    /// <summary>Kills a server, and forgets its last status.</summary>
+    public async Task KillAsync(DemoServer server)
+    {
+        await server.KillAsync();
+        Board.SetNode(server.Name, null);
     }
 
     /// <summary>Lets something happen for which a server's address has to leave the domain in time, its record deleted once.</summary>
@@ -151,15 +152,6 @@ internal sealed class ScenarioContext(DemoFleet fleet, Func<string, int> deletio
     {
         CommandRun run = await CommandRun.RunAsync(arguments, cancellationToken);
         return run.ExitCode == 0 ? run.Text : throw new DemoException($"'nexaloak {string.Join(' ', arguments.Take(2))} …' failed: {run.Text}");
-    }
-
-    /// <summary>Adds a user to the fleet.</summary>
-    /// <returns>By which the servers know the user.</returns>
-    /// <exception cref="DemoException">It failed.</exception>
-    public static async Task<Guid> AddUserAsync(DemoServer server, string name, string[] options, CancellationToken cancellationToken)
-    {
-        string answer = await CommandAsync(cancellationToken, ["users", "add", name, .. options, "--config", server.Configuration]);
-        return DemoUser.Read(answer).Id;
     }
 
     /// <summary>Waits for something that has to come true.</summary>

@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Demo.Processes;
 
 namespace NexaLoak.Orchestrator.Demo.Scenarios;
@@ -20,12 +21,12 @@ internal sealed class Shutdown : IScenario
         await country.PassAsync(leader, 1, cancellationToken);
         country.CloseBorder(true);
         await context.ExpectAsync(
-            () => context.Headline.Contains("no server at all", StringComparison.Ordinal), Deadline,
+            () => context.Reports(FindingCodes.NetworkIsolated), Deadline,
             "the fleet does not report the internet shutdown", cancellationToken);
         await country.PassAsync(leader, Rounds, cancellationToken);
         country.CloseBorder(false);
         await context.ExpectAsync(
-            () => !context.Headline.Contains("no server at all", StringComparison.Ordinal), Deadline,
+            () => !context.Reports(FindingCodes.NetworkIsolated), Deadline,
             "the fleet does not detect the end of the internet shutdown", cancellationToken);
         await context.HealthyAsync(Deadline, cancellationToken);
     }

@@ -1,7 +1,8 @@
-using System.Diagnostics;
 using System.Runtime.InteropServices;
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Demo.Events;
 using NexaLoak.Orchestrator.Demo.Processes;
+using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Orchestrator.Demo.Scenarios;
 
@@ -62,7 +63,7 @@ internal sealed class Upgrade : IScenario
         string package = await PackAsync(folder, cancellationToken);
         await ScenarioContext.CommandAsync(cancellationToken, "upgrade", package, "--config", leader.Configuration);
         await context.ExpectAsync(
-            () => installer.Installed.Count == context.Fleet.Servers.Count && context.Headline.Contains("All servers run version", StringComparison.Ordinal),
+            () => installer.Installed.Count == context.Fleet.Servers.Count && context.Reports(FindingCodes.UpgradeUnfinished),
             Deadline, $"only {string.Join(", ", installer.Installed)} have the new version", cancellationToken);
         await stop.CancelAsync();
         await installing;
@@ -86,7 +87,7 @@ internal sealed class Upgrade : IScenario
         }
 
         // A fleet of version 0893640 activates the new command kinds by itself; a later one asks for this command.
-        if (context.Fleet.Board.Leader?.Verdict?.You.Contains("upgrade finish", StringComparison.Ordinal) == true)
+        if (context.Reports(FindingCodes.UpgradeUnfinished))
         {
             await ScenarioContext.CommandAsync(cancellationToken, "upgrade", "finish", "--config", last.Configuration);
         }
@@ -104,9 +105,8 @@ internal sealed class Upgrade : IScenario
             $"Package: nexaloak\nVersion: 99\nArchitecture: {(RuntimeInformation.ProcessArchitecture is Architecture.X64 ? "amd64" : "arm64")}\nMaintainer: demo\nDescription: demo\n",
             cancellationToken);
         string file = Path.Combine(folder, "next.deb");
-        using Process pack = Process.Start(new ProcessStartInfo(DpkgDeb, ["--build", tree, file]) { RedirectStandardOutput = true })
-            ?? throw new DemoException("dpkg-deb can't be started.");
-        await pack.WaitForExitAsync(cancellationToken);
-        return pack.ExitCode == 0 ? file : throw new DemoException("dpkg-deb could not build a package.");
+        using var launcher = new ChildLauncher();
+        ProgramOutcome built = await ProgramOutcome.OfAsync(launcher, [DpkgDeb, "--build", tree, file], cancellationToken);
+        return built.IsSuccess ? file : throw new DemoException($"dpkg-deb failed: {built.LastLine}");
     }
 }

@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Demo.Events;
 using NexaLoak.Orchestrator.Demo.Processes;
 
@@ -19,14 +20,15 @@ internal sealed class UseUp : IScenario
     {
         DemoServer leader = await context.LeaderAsync(cancellationToken);
         await UserDocument.SetAsync(leader, cancellationToken);
-        Guid id = await ScenarioContext.AddUserAsync(leader, User, ["--quota", "1MB", "--reset", "30d"], cancellationToken);
+        DemoUser user = await DemoUser.AddAsync(
+            leader.DataDirectory, new UserRequest(User) { QuotaText = "1MB", ResetDays = 30 }, cancellationToken);
         DemoServer[] servers = [.. context.Fleet.Servers.Take(2)];
         var clients = new List<VpnClient>();
         try
         {
             foreach (DemoServer server in servers)
             {
-                VpnClient client = await server.StartClientAsync(id) ?? throw new DemoException("This scenario needs V2Ray. Run: apt-get install v2ray");
+                VpnClient client = await server.StartClientAsync(user.Id) ?? throw DemoException.NeedsV2Ray();
                 clients.Add(client);
                 await context.ExpectClientAsync(server, client, getsThrough: true, cancellationToken);
             }
@@ -49,14 +51,9 @@ internal sealed class UseUp : IScenario
     // All clients ask for pages without a pause until all of them are let in, or none is.
     private static async Task UseAsync(ScenarioContext context, List<VpnClient> clients, bool until, CancellationToken cancellationToken)
     {
-        using var patience = new CancellationTokenSource(Deadline);
-        bool[] getThrough;
-        do
-        {
-            getThrough = await Task.WhenAll(clients.Select(client => client.GetsThroughAsync(cancellationToken)));
-        }
-        while (getThrough.Contains(!until) && !patience.IsCancellationRequested);
-
+        bool[] getThrough = await Polling.UntilAsync(
+            () => Task.WhenAll(clients.Select(client => client.GetsThroughAsync(cancellationToken))),
+            results => !results.Contains(!until), Deadline, cancellationToken, intervalMs: 0);
         if (getThrough.Contains(!until))
         {
             throw new DemoException(

@@ -75,6 +75,9 @@ internal sealed record ServerStatus
     /// <summary>One of the words of <see cref="EndToEndStatus"/>; <c>null</c> from earlier versions.</summary>
     public string? EndToEnd { get; init; }
 
+    /// <summary>The networks whose observers do not reach it; <c>null</c> from earlier versions.</summary>
+    public IReadOnlyList<string>? BlockedFrom { get; init; }
+
     /// <summary>Names of the nodes that reach its VPN port.</summary>
     public required IReadOnlyList<string> ReachedBy { get; init; }
 

@@ -110,13 +110,13 @@ internal static class StatusOperations
     private static ServerResponse ToResponse(ServerStatus server) =>
         new(
             server.Id,
-            NullIfEmpty(server.Address),
+            server.Address.NullIfEmpty(),
             server.Ipv6,
             server.Role,
             server.State,
             server.Since,
             server.Published,
-            NullIfEmpty(server.Why),
+            server.Why.NullIfEmpty(),
             server.Country,
             server.Provider,
             server.Users,
@@ -125,7 +125,8 @@ internal static class StatusOperations
             server.ResponseMs,
             server.MegabitsPerSecond,
             server.ReachedBy,
-            server.NotReachedBy
+            server.NotReachedBy,
+            server.BlockedFrom
         );
 
     private static IncidentResponse ToResponse(IncidentStatus incident) =>
@@ -137,6 +138,4 @@ internal static class StatusOperations
             incident.Address,
             incident.Note
         );
-
-    private static string? NullIfEmpty(string text) => text.Length == 0 ? null : text;
 }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json;
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Dns.Operations;
 using NexaLoak.Orchestrator.Fleet.Health;
@@ -41,7 +42,7 @@ internal sealed class StatusReader(
             UptimeSeconds = Math.Round(time.GetElapsedTime(_started).TotalSeconds, 1),
             Role = node.IsExit ? "exit" : Word(status.Role),
             Ready = status.IsReady,
-            Trouble = NullIfEmpty(Joined(RaftHealth.Evaluate(status).Reason, disk.Trouble, DnsTrouble())),
+            Trouble = Joined(RaftHealth.Evaluate(status).Reason, disk.Trouble, DnsTrouble()).NullIfEmpty(),
             Term = status.Term,
             Leader = NameOf(status.Leader),
             LastIndex = status.LastIndex,
@@ -75,7 +76,7 @@ internal sealed class StatusReader(
             Word(incident.Kind),
             incident.Node,
             incident.Address,
-            NullIfEmpty(incident.Note))),
+            incident.Note.NullIfEmpty())),
     ];
 
     /// <summary>What people read about the fleet, from this node.</summary>
@@ -115,7 +116,8 @@ internal sealed class StatusReader(
 
     /// <summary>A verdict as the API words it.</summary>
     public static VerdictStatus Verdict(Verdict verdict) => new(
-        JsonNamingPolicy.KebabCaseLower.ConvertName(verdict.Level.ToString()), verdict.Headline, Moment(verdict.SinceUnixMs), verdict.Doing, verdict.You);
+        JsonNamingPolicy.KebabCaseLower.ConvertName(verdict.Level.ToString()),
+        verdict.Headline, Moment(verdict.SinceUnixMs), verdict.Doing, verdict.You, verdict.Code);
 
     /// <summary>The servers as the API words them.</summary>
     public ServerStatus[] Servers(FleetData fleet, FleetSummary summary, RaftStatus status)
@@ -129,11 +131,11 @@ internal sealed class StatusReader(
     public static VpnStatus Vpn(FleetData fleet, NodeView own) => new(
         Word(own.Vpn.State),
         VpnReview.Describe(own.Vpn),
-        NullIfEmpty(own.Vpn.Engine),
+        own.Vpn.Engine.NullIfEmpty(),
         own.Vpn.DocumentVersion,
-        NullIfEmpty(own.Vpn.Error),
+        own.Vpn.Error.NullIfEmpty(),
         fleet.Vpn.Version == 0 ? null : new VpnDocumentStatus(
-            fleet.Vpn.Version, NullIfEmpty(fleet.Vpn.Author), NullIfEmpty(fleet.Vpn.Node), DateTimeOffset.FromUnixTimeMilliseconds(fleet.Vpn.SetUnixMs)))
+            fleet.Vpn.Version, fleet.Vpn.Author.NullIfEmpty(), fleet.Vpn.Node.NullIfEmpty(), DateTimeOffset.FromUnixTimeMilliseconds(fleet.Vpn.SetUnixMs)))
     {
         Users = fleet.Users.Users.Count,
         Traffic = fleet.Traffic.Servers.IsEmpty || own.IsExit ? null : Traffic(fleet.Traffic, own.NowUnixMs),
@@ -154,7 +156,7 @@ internal sealed class StatusReader(
                 : Members(status).Any(member => NameOf(member) == server.Name) ? "voter"
                 : node is not null ? "exit" : null,
             RaftAddress = raftUrl?.Split("://")[^1].TrimEnd('/'),
-            FleetAddress = raftUrl is null ? null : NullIfEmpty(node!.Profile.FleetAddress),
+            FleetAddress = raftUrl is null ? null : node!.Profile.FleetAddress.NullIfEmpty(),
             State = ServerReview.Word(server.State),
             Since = Moment(server.SinceUnixMs),
             Published = server.IsPublished,
@@ -163,8 +165,8 @@ internal sealed class StatusReader(
             Through = node is null ? [] : [.. fleet.Relays.OpenTo(node).Select(relay => relay.Entry)],
             Relays = fleet.Relays.Entries.Contains(server.Name),
             DocumentVersion = fleet.DocumentUses.GetValueOrDefault(server.Name, DocumentUse.None).Version,
-            Country = NullIfEmpty(node?.Profile.Country ?? ""),
-            Provider = NullIfEmpty(node?.Profile.Provider ?? ""),
+            Country = node?.Profile.Country.NullIfEmpty(),
+            Provider = node?.Profile.Provider.NullIfEmpty(),
             Users = fleet.Traffic.Servers.GetValueOrDefault(server.Name) is { } traffic ? Figures.Of(traffic, nowUnixMs).Online : null,
             Processor = vitals?.Processor / Whole,
             Memory = vitals?.Memory / Whole,
@@ -172,6 +174,7 @@ internal sealed class StatusReader(
             Term = vitals is { Term: > 0 } ? vitals.Term : null,
             LogIndex = vitals is { LogIndex: > 0 } ? vitals.LogIndex : null,
             EndToEnd = EndToEndStatus.Of(fleet.ChecksOf(server.Name)),
+            BlockedFrom = node is null ? [] : fleet.Bans.Accusers(node),
             ReachedBy = status.IsReady ? Observers(fleet, server.Name, ServiceState.Up) : [],
             NotReachedBy = status.IsReady ? Observers(fleet, server.Name, ServiceState.Down) : [],
         };
@@ -194,11 +197,11 @@ internal sealed class StatusReader(
             MachineReview.Describe(machine),
             DateTimeOffset.FromUnixTimeMilliseconds(machine.StageUnixMs),
             machine.MonthlyCents / 100m,
-            NullIfEmpty(machine.Note.Length > 0 ? machine.Note : machine.Quality),
+            machine.Note.NullIfEmpty() ?? machine.Quality.NullIfEmpty(),
             [.. machine.Stages.Select(stage =>
                 new RentedStageStatus(MachineReview.Describe(stage.Stage), DateTimeOffset.FromUnixTimeMilliseconds(stage.UnixMs)))])
         {
-            Currency = NullIfEmpty(machine.Currency),
+            Currency = machine.Currency.NullIfEmpty(),
         }),
     ];
 
@@ -264,10 +267,8 @@ internal sealed class StatusReader(
         operation.Term,
         operation.Attempt,
         DateTimeOffset.FromUnixTimeMilliseconds(operation.ChangedUnixMs),
-        NullIfEmpty(operation.Note),
-        operation.Subject.Domain == domain ? null : NullIfEmpty(operation.Subject.Domain));
-
-    private static string? NullIfEmpty(string text) => text.Length == 0 ? null : text;
+        operation.Note.NullIfEmpty(),
+        operation.Subject.Domain == domain ? null : operation.Subject.Domain.NullIfEmpty());
 
     private static string Word<T>(T value)
         where T : struct, Enum
@@ -277,8 +278,8 @@ internal sealed class StatusReader(
         DomainOf(fleet, own),
         [.. fleet.Published.Keys],
         Moment(fleet.Domain.ListedUnixMs),
-        NullIfEmpty(fleet.Domain.Frozen),
-        NullIfEmpty(fleet.Domain.Error));
+        fleet.Domain.Frozen.NullIfEmpty(),
+        fleet.Domain.Error.NullIfEmpty());
 
     // A node that is still to hear of its cluster knows the members that it was told of. Who is still catching up does not vote yet.
     private IEnumerable<NodeId> Members(RaftStatus status) =>

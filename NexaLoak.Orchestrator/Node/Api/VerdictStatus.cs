@@ -6,4 +6,5 @@ namespace NexaLoak.Orchestrator.Api;
 /// <param name="Since">Since when; <c>null</c> when that is not known.</param>
 /// <param name="Doing">What the fleet does about it.</param>
 /// <param name="You">What the operator has to do.</param>
-internal sealed record VerdictStatus(string Level, string Headline, DateTimeOffset? Since, string Doing, string You);
+/// <param name="Code">Identifies a problem for programs; <c>null</c> for most, and in the fleet's verdict.</param>
+internal sealed record VerdictStatus(string Level, string Headline, DateTimeOffset? Since, string Doing, string You, string? Code = null);

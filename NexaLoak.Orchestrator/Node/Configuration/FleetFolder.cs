@@ -1,5 +1,3 @@
-using System.Text.Encodings.Web;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using Raft.Core.Membership;
 using Raft.Transport.Grpc.Security;
@@ -14,9 +12,6 @@ internal static class FleetFolder
 
     /// <summary>Name of the file for the DNS provider's token in a node's folder.</summary>
     public const string TokenFile = "cloudflare.token";
-
-    private static readonly JsonSerializerOptions Indented =
-        new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>Writes the files into a folder that must not hold anything yet. Either all of it is there in the end, or nothing.</summary>
     /// <exception cref="OperatorException">There is something already, or it can't be written.</exception>
@@ -69,7 +64,7 @@ internal static class FleetFolder
             issued.Save(Path.Combine(own, "node.crt"), Path.Combine(own, "node.key"));
             File.WriteAllText(Path.Combine(own, "node.revocation"), authority.Revoke(issued.Certificate));
             PrivateFile.Replace(Path.Combine(own, TokenFile), plan.Token is null ? "" : plan.Token + "\n");
-            File.WriteAllText(Path.Combine(own, ConfigurationFile), Configuration(plan, node).ToJsonString(Indented) + "\n");
+            File.WriteAllText(Path.Combine(own, ConfigurationFile), Configuration(plan, node).ToJsonString(ReadableJson.Options) + "\n");
         }
     }
 

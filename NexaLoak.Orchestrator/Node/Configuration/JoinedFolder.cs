@@ -1,7 +1,5 @@
 using System.Globalization;
 using System.Net;
-using System.Text.Encodings.Web;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 
 namespace NexaLoak.Orchestrator.Configuration;
@@ -9,14 +7,12 @@ namespace NexaLoak.Orchestrator.Configuration;
 /// <summary>Writes the files of a server that has joined.</summary>
 internal static class JoinedFolder
 {
-    private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
-
     /// <summary>What there is to write, by name of the file. The configuration comes last: with it the server is whole.</summary>
     public static IReadOnlyList<(string Name, string Content)> Files(JoinedServer server) =>
     [
         ("ca.crt", server.Authority),
         ("node.key", server.Key),
-        (FleetFolder.ConfigurationFile, Configuration(server).ToJsonString(Indented) + "\n"),
+        (FleetFolder.ConfigurationFile, Configuration(server).ToJsonString(ReadableJson.Options) + "\n"),
     ];
 
     /// <summary>Its configuration.</summary>

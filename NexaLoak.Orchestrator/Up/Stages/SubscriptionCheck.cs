@@ -1,6 +1,5 @@
 using System.Buffers.Text;
 using System.Net;
-using System.Net.Sockets;
 using System.Text;
 
 namespace NexaLoak.Orchestrator.Up.Stages;
@@ -21,7 +20,8 @@ internal static class SubscriptionCheck
             UseProxy = false,
             AllowAutoRedirect = false,
             ActivityHeadersPropagator = null,
-            ConnectCallback = (context, cancellation) => ConnectAsync(new IPEndPoint(server, context.DnsEndPoint.Port), cancellation),
+            ConnectCallback = (context, cancellation) =>
+                LocalSocket.ConnectAsync(new IPEndPoint(server, context.DnsEndPoint.Port), cancellation),
         };
         using var http = new HttpClient(handler) { Timeout = Timeout, MaxResponseContentBufferSize = MaxBytes };
         try
@@ -42,19 +42,4 @@ internal static class SubscriptionCheck
     public static bool HasLinks(byte[] body) =>
         Base64.IsValid(body)
         && Encoding.UTF8.GetString(Convert.FromBase64String(Encoding.ASCII.GetString(body))).Contains("://", StringComparison.Ordinal);
-
-    private static async ValueTask<Stream> ConnectAsync(IPEndPoint server, CancellationToken cancellationToken)
-    {
-        var socket = new Socket(server.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
-        try
-        {
-            await socket.ConnectAsync(server, cancellationToken);
-            return new NetworkStream(socket, ownsSocket: true);
-        }
-        catch (Exception)
-        {
-            socket.Dispose();
-            throw;
-        }
-    }
 }

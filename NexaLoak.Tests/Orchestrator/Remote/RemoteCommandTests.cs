@@ -157,12 +157,14 @@ public sealed class RemoteCommandTests
         Assert.That(result.Errors.Single(), Does.Contain("lists no server to use"));
     }
 
-    [Test]
-    public async Task The_dashboard_tunnel_works_and_ends_with_a_killed_process()
+    [TestCase("--json")]
+    [TestCase("")] // An earlier version refuses --json.
+    public async Task The_dashboard_tunnel_works_and_ends_with_a_killed_process(string option)
     {
         string nexaloak = string.Join(' ', ProgramRun.Nexaloak.Select(SshSession.Quote));
         string path = SshSession.Quote(Environment.GetEnvironmentVariable("PATH")!);
-        _machine.WriteScript("server/bin/nexaloak", $"PATH={path} exec {nexaloak} \"$@\" --config '{_files.Config}'");
+        string guard = $"[ \"$2\" = '{option}' ] || exit 2";
+        _machine.WriteScript("server/bin/nexaloak", $"{guard}; PATH={path} exec {nexaloak} \"$@\" --config '{_files.Config}'");
         using ProgramRun run = _machine.Start([], "dashboard");
         await Eventually.Holds(() => run.HasExited || run.Output.Count == 3, "the link is printed");
         Assert.That(run.Errors, Is.Empty);

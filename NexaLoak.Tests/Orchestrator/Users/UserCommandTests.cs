@@ -32,6 +32,12 @@ internal sealed class UserCommandTests : VpnNodeTests
         using TcpClient session = await GetThroughAsync(anna);
         Assert.That((await RunAsync("users", "list")).Output.Single(), Does.StartWith("Anna Ж & co: on, until ").And.EndsWith(" (a friend)"));
 
+        await RunAsync("users", "edit", "Anna Ж & co", "--note", "paid, https://t.me/anna");
+        ProgramResult shown = await RunAsync("users", "show", "Anna Ж & co", "--qr");
+        Assert.That(shown.Output.Skip(1), Is.EqualTo(added.Output), "a URL in the note gets no QR code");
+        ProgramResult json = await RunAsync("users", "show", "Anna Ж & co", "--qr", "--json");
+        Assert.That((string?)JsonNode.Parse(string.Concat(json.Output))!["id"], Is.EqualTo(anna));
+
         Assert.That((await RunAsync("users", "remove", "Anna Ж & co")).ExitCode, Is.Zero);
         await Eventually.HoldsAsync(async () => !await ReadAsync(session), "the open connection ends");
         using TcpClient late = await ConnectAsync(anna);

@@ -27,7 +27,12 @@ internal sealed class FleetMonitor(ChaosFleet fleet, DemoUser user)
     /// <summary>Whether a server's row claims that users can use it. The row of a suspected ban shows that they may not.</summary>
     public static bool IsShownAsHealthy(JsonElement server) =>
         server.GetProperty("state").ValueEquals("healthy")
-        && server.GetProperty("reason").GetString()?.StartsWith("unreachable from ", StringComparison.Ordinal) is not true;
+        && (
+            // The builds that --from runs may lack the field.
+            server.TryGetProperty("blockedFrom", out JsonElement networks)
+                ? networks.GetArrayLength() == 0
+                : !server.Text("reason").StartsWith("unreachable from ", StringComparison.Ordinal)
+        );
 
     /// <summary>Adds the entries of a subscription to the probed endpoints. Some lead through relays.</summary>
     public void Learn(PhoneApp phone)

@@ -121,15 +121,12 @@ internal sealed class CloudflareEmulator : IAsyncDisposable
 
     private static WebApplication CreateApp(CloudflareEmulatorOptions options)
     {
-        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.Services.AddSingleton<IHostLifetime, EmbeddedHostLifetime>();
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
+        return EmbeddedHostLifetime.Build(kestrel =>
         {
             kestrel.AddServerHeader = false;
             kestrel.Limits.MaxRequestBodySize = MaxBodyBytes;
             kestrel.Listen(IPAddress.Loopback, options.ApiPort);
         });
-        return builder.Build();
     }
 
     private static Task HandleAsync(HttpContext context, ApiEndpoint api, ControlEndpoint control)

@@ -30,10 +30,7 @@ internal sealed class CloudEmulator : IAsyncDisposable
             new VultrApi(datacenter, time),
         ];
         Faults = new FaultBoard<EmulatedMachine>(() => datacenter.Machines, time);
-        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.Services.AddSingleton<IHostLifetime, EmbeddedHostLifetime>();
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
-        _app = builder.Build();
+        _app = EmbeddedHostLifetime.Build(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
         _app.Run(HandleAsync);
     }
 

@@ -1,12 +1,16 @@
+using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using NexaLoak.Orchestrator.Api.Access;
+using NexaLoak.Orchestrator.Api.Pipeline;
+using NexaLoak.Orchestrator.Contracts;
 
 namespace NexaLoak.Orchestrator.Api.Operator;
 
 /// <summary>Gives a node commands: that of this machine through its operator's socket, any other one by a token.</summary>
+/// <remarks>Every request throws an <see cref="OperatorException"/> if the node can't be reached, or with the node's refusal.</remarks>
 internal sealed class OperatorClient : IDisposable
 {
     /// <summary>Says who gives a command through the socket.</summary>
@@ -60,17 +64,25 @@ internal sealed class OperatorClient : IDisposable
     /// <summary>A key for the next commands, so that each is carried out once however often it is sent; <c>null</c> for none.</summary>
     public string? Key { get; init; }
 
+    /// <summary>Runs an operation through API v2. A node without that API gives <see cref="ApiError.NotFound"/>.</summary>
+    public async Task<TResponse> CallAsync<TRequest, TResponse>(
+        ApiOperation<TRequest, TResponse> operation, TRequest request, CancellationToken cancellationToken, bool isDryRun = false)
+        where TRequest : class
+        where TResponse : class =>
+        operation.ReadResponse(await SendAsync(OperationMessages.CreateRequest(operation, request, isDryRun), cancellationToken));
+
+    /// <summary>Posts to a v1 route, and returns the answer's JSON form whatever <see cref="WantsJson"/> says.</summary>
+    public Task<string> PostForJsonAsync(string path, CancellationToken cancellationToken) =>
+        SendAsync(new HttpRequestMessage(HttpMethod.Post, path) { Headers = { Accept = { new("application/json") } } }, cancellationToken);
+
     /// <summary>Asks for <paramref name="path"/>, and returns the answer's text.</summary>
-    /// <exception cref="OperatorException">The node can't be reached, or refused; the message is the node's.</exception>
     public Task<string> GetAsync(string path, CancellationToken cancellationToken) => SendAsync(new HttpRequestMessage(HttpMethod.Get, path), cancellationToken);
 
     /// <summary>Asks for <paramref name="path"/>, and returns the answer's bytes.</summary>
-    /// <exception cref="OperatorException">The node can't be reached, or refused; the message is the node's.</exception>
     public Task<byte[]> GetBytesAsync(string path, CancellationToken cancellationToken) =>
         SendAsync(new HttpRequestMessage(HttpMethod.Get, path), content => content.ReadAsByteArrayAsync(cancellationToken), cancellationToken);
 
     /// <summary>Posts a text to <paramref name="path"/>, and returns the answer's text.</summary>
-    /// <exception cref="OperatorException">The node can't be reached, or refused; the message is the node's.</exception>
     public Task<string> PostAsync(string path, string body, CancellationToken cancellationToken) =>
         SendAsync(new HttpRequestMessage(HttpMethod.Post, path) { Content = new StringContent(body, Encoding.UTF8) }, cancellationToken);
 
@@ -90,7 +102,6 @@ internal sealed class OperatorClient : IDisposable
     }
 
     /// <summary>Deletes <paramref name="path"/>, and returns the answer's text.</summary>
-    /// <exception cref="OperatorException">The node can't be reached, or refused; the message is the node's.</exception>
     public Task<string> DeleteAsync(string path, CancellationToken cancellationToken) => SendAsync(new HttpRequestMessage(HttpMethod.Delete, path), cancellationToken);
 
     /// <inheritdoc/>
@@ -115,7 +126,11 @@ internal sealed class OperatorClient : IDisposable
                 request.Headers.Add(KeyHeader, Key);
             }
 
-            request.Headers.Accept.ParseAdd(WantsJson ? "application/json" : "text/plain");
+            if (request.Headers.Accept.Count == 0)
+            {
+                request.Headers.Accept.ParseAdd(WantsJson ? "application/json" : "text/plain");
+            }
+
             string? remote = _channel is null ? null : await _channel.OpenAsync(cancellationToken);
             long uploadBytes = _socket is null ? request.Content?.Headers.ContentLength ?? 0 : 0;
             TimeSpan timeout = _timeout + TimeSpan.FromSeconds(uploadBytes / MinBytesPerSecond);
@@ -133,7 +148,10 @@ internal sealed class OperatorClient : IDisposable
                 throw new OperatorException(
                     text.Length > 0 ? MessageIn(text, answer.Content.Headers.ContentType?.MediaType)
                     : $"The node does not support this command (HTTP {(int)answer.StatusCode}). "
-                        + "Run it on a voter, or upgrade the node if it runs another version.");
+                        + "Run it on a voter, or upgrade the node if it runs another version.")
+                {
+                    Error = answer.StatusCode == HttpStatusCode.NotFound ? ApiError.NotFound : ApiError.Conflict,
+                };
             }
             catch (HttpRequestException error)
             {

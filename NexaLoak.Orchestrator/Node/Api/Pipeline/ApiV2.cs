@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Contracts;
 
 namespace NexaLoak.Orchestrator.Api.Pipeline;
@@ -50,6 +51,11 @@ internal static partial class ApiV2
                 ? null
                 : http.Response.StatusCode switch
                 {
+                    StatusCodes.Status404NotFound
+                        when OperatorSocket.IsOperator(http) && http.RequestServices.GetService<IVoterReferral>() is { } referral => new(
+                        ApiError.NotFound,
+                        referral.Message
+                    ),
                     StatusCodes.Status404NotFound => new(
                         ApiError.NotFound,
                         $"No such route on this node. A voter lists all at {Prefix}/docs."

@@ -26,6 +26,9 @@ internal static class UserText
     /// <summary>The links, one per line.</summary>
     public static string Links(UserResponse user) => user.Links is { Count: > 0 } links ? string.Join('\n', links) : NoInbound;
 
+    /// <summary>The user on one line, and then the links.</summary>
+    public static string Details(UserResponse user, long nowUnixMs) => $"{Describe(user, nowUnixMs, showsSeen: true)}\n{Links(user)}";
+
     /// <summary>A new user's links, and what is missing.</summary>
     public static string Added(UserResponse user) =>
         user.Links is not { Count: > 0 } ? $"{user.Name} was added, but has no link. {NoInbound}"

@@ -22,7 +22,7 @@ internal static class UsersV1
                 JsonType = Json.V1UserArray,
             },
             new V1Route<NameRequest, UserResponse>(UserOperations.Get, "GET /users/one", (user, context) =>
-                UserText.WithWarning(user, $"{UserText.Describe(user, context.NowUnixMs, showsSeen: true)}\n{UserText.Links(user)}")
+                UserText.WithWarning(user, UserText.Details(user, context.NowUnixMs))
             )
             {
                 Json = (user, _) => JsonSerializer.SerializeToNode(new V1UserDetails(user), Json.V1UserDetails)!,

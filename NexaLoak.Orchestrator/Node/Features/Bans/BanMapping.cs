@@ -22,10 +22,10 @@ internal static class BanMapping
             select new BanObservation(
                 observer.Key,
                 observer.Value.Network,
-                OrNull(observer.Value.Country),
+                observer.Value.Country.NullIfEmpty(),
                 KindOf(reach.Class),
                 Timestamp.OrNull(reach.SinceUnixMs),
-                OrNull(reach.Evidence)
+                reach.Evidence.NullIfEmpty()
             ),
         ];
         return bans.Of(node) is { } ban
@@ -35,7 +35,7 @@ internal static class BanMapping
                 ban.State == BanState.Held ? "suspected" : "banned",
                 KindOf(ban.Class),
                 [.. ban.Networks],
-                OrNull(ban.HeldBecause),
+                ban.HeldBecause.NullIfEmpty(),
                 ban.IsConfirmed,
                 Timestamp.OrNull(ban.SinceUnixMs),
                 observations
@@ -53,11 +53,16 @@ internal static class BanMapping
                 .. from entry in fleet.Bans.Observers
                 let seen = entry.Value
                 where seen.IsFrom(entry.Key, source.Name)
-                select new ObserverNetwork(seen.Network, OrNull(seen.Country), Timestamp.Of(seen.SeenUnixMs), seen.BlindSinceUnixMs > 0),
+                select new ObserverNetwork(
+                    seen.Network,
+                    seen.Country.NullIfEmpty(),
+                    Timestamp.Of(seen.SeenUnixMs),
+                    seen.BlindSinceUnixMs > 0
+                ),
             ],
-            OrNull(status.Error),
+            status.Error.NullIfEmpty(),
             Timestamp.OrNull(status.FailingSinceUnixMs),
-            OrNull(status.Warning),
+            status.Warning.NullIfEmpty(),
             ToQuota(source, fleet)
         );
     }
@@ -85,6 +90,4 @@ internal static class BanMapping
             ReachClass.Dark => "ip_blocked",
             _ => "unknown",
         };
-
-    private static string? OrNull(string text) => text.Length == 0 ? null : text;
 }

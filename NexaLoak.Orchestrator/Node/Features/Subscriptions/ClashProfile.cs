@@ -1,6 +1,4 @@
 using System.Globalization;
-using System.Text.Encodings.Web;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using NexaLoak.Orchestrator.Features.Users;
@@ -13,11 +11,9 @@ namespace NexaLoak.Orchestrator.Features.Subscriptions;
 /// <summary>Writes a profile for Clash Meta, which is YAML. So is JSON.</summary>
 internal static partial class ClashProfile
 {
-    private static readonly JsonSerializerOptions Readable = new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
-
     /// <summary>The profile. YAML lacks one thing that JSON has: a sign in two halves, as flags are written.</summary>
     public static string Write(IReadOnlyList<ClientServer> servers, DirectSites direct) => Halves().Replace(
-        Of(ProfilePlan.For(ClientApp.Clash, servers, direct)).ToJsonString(Readable),
+        Of(ProfilePlan.For(ClientApp.Clash, servers, direct)).ToJsonString(ReadableJson.Options),
         halves => string.Concat(halves.Groups[1].Captures.Concat(halves.Groups[2].Captures).Select(half => (char)ushort.Parse(half.ValueSpan, NumberStyles.HexNumber, CultureInfo.InvariantCulture))));
 
     private static JsonObject Of(ProfilePlan plan) => new()

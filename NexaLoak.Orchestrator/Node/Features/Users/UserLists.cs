@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
@@ -22,8 +21,6 @@ internal static class UserLists
 
     // Random, so that no string of the operator's config contains it.
     private static readonly string Here = $"nexaloak-users-{Guid.NewGuid():N}-";
-
-    private static readonly JsonSerializerOptions Readable = new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>Reads a configuration, but for the fleet's users.</summary>
     /// <exception cref="JsonException">It is none.</exception>
@@ -89,7 +86,7 @@ internal static class UserLists
 
         using var text = new StreamWriter(content, bufferSize: BufferChars, leaveOpen: true);
         string separator = "";
-        foreach (ReadOnlySpan<char> line in copy.ToJsonString(Readable).AsSpan().EnumerateLines())
+        foreach (ReadOnlySpan<char> line in copy.ToJsonString(ReadableJson.Options).AsSpan().EnumerateLines())
         {
             if (line.IndexOf(Here, StringComparison.Ordinal) is >= 0 and var begin)
             {

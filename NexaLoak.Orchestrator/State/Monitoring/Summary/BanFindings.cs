@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Protos;
@@ -49,7 +50,8 @@ internal static class BanFindings
         $"{node.Name} looks banned: {ban.Describe()}",
         ban.SinceUnixMs,
         $"{node.Name} stays in DNS: {ban.HeldBecause}",
-        $"Test {node.Name} from inside the country. Then run 'nexaloak ban confirm {node.Name}' or 'nexaloak ban clear {node.Name}'.");
+        $"Test {node.Name} from inside the country. Then run 'nexaloak ban confirm {node.Name}' or 'nexaloak ban clear {node.Name}'.",
+        FindingCodes.BanSuspected);
 
     private static IEnumerable<Verdict> Blind(FleetData fleet)
     {
@@ -68,7 +70,8 @@ internal static class BanFindings
                 $"{places} {(blind.Count == 1 ? "reaches" : "reach")} no server at all",
                 blind.Min(observer => observer.BlindSinceUnixMs),
                 "No server is marked as banned, because this looks like an internet shutdown. DNS stays unchanged.",
-                areAll ? RemedyLadder.Advice(Remedy.Hold, "") : Findings.NothingToDo),
+                areAll ? RemedyLadder.Advice(Remedy.Hold, "") : Findings.NothingToDo,
+                FindingCodes.NetworkIsolated),
         ];
     }
 }

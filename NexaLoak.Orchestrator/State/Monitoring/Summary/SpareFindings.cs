@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Protos;
@@ -51,7 +52,8 @@ internal static class SpareFindings
                 "",
                 chosen.Length > 0
                     ? $"{Admit(fleet, chosen)}, or repair {Names(lost)}."
-                    : $"Repair {Names(lost)}, or add another server and run 'nexaloak admit' for it."
+                    : $"Repair {Names(lost)}, or add another server and run 'nexaloak admit' for it.",
+                FindingCodes.VoterNotReplaced
             );
         }
         else if (candidates.Where(node => node.Health == NodeHealth.Healthy).Take(view.WantedSpares - spares).ToArray() is [_, ..] healthy)

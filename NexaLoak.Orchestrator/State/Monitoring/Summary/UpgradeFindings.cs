@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Protos;
@@ -37,7 +38,8 @@ internal static class UpgradeFindings
                     rollout.BegunUnixMs,
                     "Features that the previous version does not support stay off.",
                     "If the fleet is healthy, run 'nexaloak upgrade finish'. Until then you can roll back: "
-                        + "run 'nexaloak upgrade' with the previous package."),
+                        + "run 'nexaloak upgrade' with the previous package.",
+                    FindingCodes.UpgradeUnfinished),
             },
         ];
     }
@@ -58,9 +60,9 @@ internal static class UpgradeFindings
 
         return !CommandKinds.AwaitsFinish(fleet) ? null
             : ServerVersion.TooOldFor(fleet, CommandKinds.Known) is { Count: > 0 } old
-                ? Older(old, Pending, " Then run 'nexaloak upgrade finish'.")
+                ? Older(old, Pending, " Then run 'nexaloak upgrade finish'.") with { Code = FindingCodes.UpgradeUnfinished }
             : new(VerdictLevel.NeedsYou, "The upgrade is not finished", 0, Pending,
-                "If the fleet is healthy, run 'nexaloak upgrade finish'.");
+                "If the fleet is healthy, run 'nexaloak upgrade finish'.", FindingCodes.UpgradeUnfinished);
     }
 
     private static Verdict Older(List<string> servers, string effect, string nextStep) => new(

@@ -6,4 +6,5 @@ namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 /// <param name="SinceUnixMs">Since when; 0 when that is not known.</param>
 /// <param name="Doing">What the fleet does about it.</param>
 /// <param name="You">What the operator has to do.</param>
-internal sealed record Verdict(VerdictLevel Level, string Headline, long SinceUnixMs, string Doing, string You);
+/// <param name="Code">Identifies a finding for programs; <c>null</c> for most.</param>
+internal sealed record Verdict(VerdictLevel Level, string Headline, long SinceUnixMs, string Doing, string You, string? Code = null);

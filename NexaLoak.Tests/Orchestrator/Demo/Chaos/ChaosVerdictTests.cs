@@ -70,11 +70,18 @@ public sealed class ChaosVerdictTests
     [TestCase("healthy", null, true)]
     [TestCase("healthy", "unchecked: the protocol is not supported", true)]
     [TestCase("healthy", "failed check: egress", true)]
-    [TestCase("healthy", "unreachable from AS64501", false)]
+    [TestCase("healthy", "in other words", false, "AS64501")]
     [TestCase("banned", null, false)]
-    public void Only_a_suspected_ban_qualifies_the_state_healthy(string state, string? reason, bool isClaim)
+    public void Only_a_suspected_ban_qualifies_the_state_healthy(string state, string? reason, bool isClaim, params string[] blockedFrom)
     {
-        JsonElement row = JsonSerializer.SerializeToElement(new { state, reason });
+        JsonElement row = JsonSerializer.SerializeToElement(
+            new
+            {
+                state,
+                reason,
+                blockedFrom,
+            }
+        );
 
         Assert.That(FleetMonitor.IsShownAsHealthy(row), Is.EqualTo(isClaim));
     }

@@ -19,7 +19,8 @@ internal sealed partial class SiteRequests(SiteSettings settings, TimeProvider t
     private readonly HttpMessageInvoker _gate = ReverseProxy.Client(
         new SocketsHttpHandler
         {
-            ConnectCallback = (_, cancellation) => ConnectToGateAsync(settings.GateSocket, cancellation),
+            ConnectCallback = (_, cancellation) =>
+                LocalSocket.ConnectAsync(new UnixDomainSocketEndPoint(settings.GateSocket), cancellation, VisitorLine.FromSite),
             MaxConnectionsPerServer = MaxLookups,
 
             // The node closes a connection after 15 idle seconds.
@@ -112,22 +113,6 @@ internal sealed partial class SiteRequests(SiteSettings settings, TimeProvider t
 
         await ReverseProxy.CopyAsync(response, context, cancellationToken);
         return true;
-    }
-
-    private static async ValueTask<Stream> ConnectToGateAsync(string path, CancellationToken cancellationToken)
-    {
-        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-        try
-        {
-            await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), cancellationToken);
-            await socket.SendAsync(VisitorLine.FromSite, cancellationToken);
-            return new NetworkStream(socket, ownsSocket: true);
-        }
-        catch (Exception)
-        {
-            socket.Dispose();
-            throw;
-        }
     }
 
     // Only a web server on this machine learns who the visitor is.

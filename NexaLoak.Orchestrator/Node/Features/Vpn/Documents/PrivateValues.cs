@@ -1,4 +1,3 @@
-using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 
@@ -9,8 +8,6 @@ internal static class PrivateValues
 {
     private const int ShortestSecret = 6;
     private const string Hidden = "…";
-
-    private static readonly JsonSerializerOptions Readable = new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     // Of REALITY, WireGuard, post-quantum signatures and Encrypted Client Hello.
     private static readonly HashSet<string> Keys = new(StringComparer.OrdinalIgnoreCase) { "privateKey", "secretKey", "mldsa65Seed", "echServerKeys" };
@@ -24,7 +21,7 @@ internal static class PrivateValues
     /// <summary>A configuration for people: without what it holds in secret, and without comments.</summary>
     /// <exception cref="JsonException">It is not JSON.</exception>
     public static string Strip(string configuration) =>
-        Strip(JsonElement.Parse(HashComments.Blank(configuration), OperatorDocument.Syntax), isSecret: false)?.ToJsonString(Readable) ?? "";
+        Strip(JsonElement.Parse(HashComments.Blank(configuration), OperatorDocument.Syntax), isSecret: false)?.ToJsonString(ReadableJson.Options) ?? "";
 
     /// <summary>Takes out of a message what a configuration holds in secret.</summary>
     public static string Hide(string message, string configuration)

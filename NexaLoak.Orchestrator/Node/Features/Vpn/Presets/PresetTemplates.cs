@@ -1,5 +1,3 @@
-using System.Text.Encodings.Web;
-using System.Text.Json;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
@@ -57,15 +55,9 @@ internal static class PresetTemplates
         }
         """;
 
-    private static readonly JsonSerializerOptions Readable = new()
-    {
-        WriteIndented = true,
-        Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
-    };
-
     /// <summary>VLESS over TLS, for V2Ray and Xray.</summary>
     /// <param name="current">The fleet's template, whose top-level NexaLoak settings are kept.</param>
-    public static string Tls(JsonObject current) => Compose(JsonNode.Parse(TlsInbounds)!, current).ToJsonString(Readable);
+    public static string Tls(JsonObject current) => Compose(JsonNode.Parse(TlsInbounds)!, current).ToJsonString(ReadableJson.Options);
 
     /// <summary>VLESS with Vision and with XHTTP, both behind REALITY on one port.</summary>
     /// <param name="current">The fleet's template, whose top-level NexaLoak settings are kept.</param>
@@ -95,7 +87,7 @@ internal static class PresetTemplates
             root.Part(OwnOptions).Part("site")["port"] ??= vpnPort == SitePort ? OtherSitePort : SitePort;
         }
 
-        return root.ToJsonString(Readable);
+        return root.ToJsonString(ReadableJson.Options);
     }
 
     private static JsonObject Compose(JsonNode inbounds, JsonObject current)

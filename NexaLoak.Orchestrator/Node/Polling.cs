@@ -1,18 +1,17 @@
 using System.Diagnostics;
 
-namespace NexaLoak.Orchestrator.Up;
+namespace NexaLoak.Orchestrator;
 
 /// <summary>Waits for the fleet to reach a state.</summary>
 internal static class Polling
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
-
     /// <summary>Reads a value until it is as wanted or the timeout has passed, and returns the last one.</summary>
     public static async Task<T> UntilAsync<T>(
         Func<Task<T>> read,
         Predicate<T> isDone,
         TimeSpan timeout,
-        CancellationToken cancellationToken
+        CancellationToken cancellationToken,
+        int intervalMs = 1_000
     )
     {
         long started = Stopwatch.GetTimestamp();
@@ -24,7 +23,7 @@ internal static class Polling
                 return value;
             }
 
-            await Task.Delay(Interval, cancellationToken);
+            await Task.Delay(intervalMs, cancellationToken);
         }
     }
 }

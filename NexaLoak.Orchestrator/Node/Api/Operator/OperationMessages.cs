@@ -1,0 +1,59 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+using NexaLoak.Orchestrator.Api.Access;
+using NexaLoak.Orchestrator.Api.Pipeline;
+
+namespace NexaLoak.Orchestrator.Api.Operator;
+
+/// <summary>Converts between an operation's records and HTTP messages, on the client's side.</summary>
+internal static class OperationMessages
+{
+    /// <summary>The v2 request, with each field in the path, the query or the body.</summary>
+    public static HttpRequestMessage CreateRequest(ApiOperation operation, object request, bool isDryRun)
+    {
+        JsonObject fields = JsonSerializer.SerializeToNode(request, ForClient(operation.RequestType))!.AsObject();
+        string path = ApiV2.Prefix + operation.Route.Path;
+        foreach (string name in operation.Route.Parameters)
+        {
+            path = path.Replace($"{{{name}}}", Uri.EscapeDataString($"{fields[name]}"), StringComparison.Ordinal);
+            fields.Remove(name);
+        }
+
+        QueryString query = isDryRun ? QueryString.Create(DryRunFlag.Name, "true") : QueryString.Empty;
+        var method = HttpMethod.Parse(operation.Route.Method);
+        if (operation.HasJsonBody)
+        {
+            return new(method, path + query.ToUriComponent())
+            {
+                Content = new StringContent(fields.ToJsonString(), null, "application/json"),
+            };
+        }
+
+        foreach ((string name, JsonNode? value) in fields)
+        {
+            JsonNode?[] items = value is JsonArray list ? list.ToArray() : [value];
+            query = items.Aggregate(query, (all, item) => all.Add(name, $"{item}"));
+        }
+
+        return new(method, path + query.ToUriComponent());
+    }
+
+    /// <summary>Reads a response of v2, or the default JSON form of v1.</summary>
+    public static TResponse ReadResponse<TRequest, TResponse>(this ApiOperation<TRequest, TResponse> operation, string json)
+        where TRequest : class
+        where TResponse : class => (TResponse)JsonSerializer.Deserialize(json, ForClient(operation.ResponseType!))!;
+
+    /// <summary>The type without nulls, which would clear their fields, and tolerant of the fields that a newer node adds.</summary>
+    public static JsonTypeInfo ForClient(JsonTypeInfo type)
+    {
+        var options = new JsonSerializerOptions(type.Options)
+        {
+            DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+            UnmappedMemberHandling = JsonUnmappedMemberHandling.Skip,
+        };
+        options.MakeReadOnly();
+        return options.GetTypeInfo(type.Type);
+    }
+}
