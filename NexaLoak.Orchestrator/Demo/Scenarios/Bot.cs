@@ -2,6 +2,7 @@ using System.Text.Json;
 using NexaLoak.Orchestrator.Demo.Emulators.Chats;
 using NexaLoak.Orchestrator.Demo.Events;
 using NexaLoak.Orchestrator.Demo.Processes;
+using NexaLoak.Orchestrator.Features.Alerts;
 
 namespace NexaLoak.Orchestrator.Demo.Scenarios;
 
@@ -30,9 +31,7 @@ internal sealed class Bot : IScenario
 
         chats.Write("/drain n1", author: 1);
         chats.Write("/status");
-
-        // The stranger gets no reply, so any reply is the status.
-        await ExpectAsync(context, chats, 0, "telegram", "", cancellationToken);
+        await ExpectAsync(context, chats, 0, "telegram", ChatDesk.FleetLabel, cancellationToken);
         for (int round = 0; round < Rounds; round++)
         {
             DemoServer server = context.Fleet.Alive.First(other => other != context.Fleet.Leader && !other.IsNewcomer);

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text.Json;
 using NexaLoak.Orchestrator.Demo.Networks;
+using NexaLoak.Orchestrator.Features.Mesh;
 
 namespace NexaLoak.Orchestrator.Demo.Scenarios;
 
@@ -55,7 +56,8 @@ internal sealed class Mesh : INetworkScenario
             """,
             cancellationToken);
         await NetworkFleet.ExpectAsync($"{shut.Name} reports the firewall problem", async () =>
-            await NetworkFleet.AskAsync(asked, "mesh", cancellationToken) is { } mesh && MeshReport.TroublesOf(mesh).Any(),
+            await NetworkFleet.AskAsync(asked, "mesh", cancellationToken) is { } mesh
+                && MeshReport.TroublesOf(mesh).Any(trouble => trouble.Contains(ArrivalWatch.Blocked, StringComparison.Ordinal)),
             Deadline, cancellationToken);
         await fleet.World.RunAsync(
             $"""

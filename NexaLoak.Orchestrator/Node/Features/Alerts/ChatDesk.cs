@@ -18,6 +18,8 @@ namespace NexaLoak.Orchestrator.Features.Alerts;
 /// </summary>
 internal sealed partial class ChatDesk(NodeDescription self, StatusReader reader, FleetState state, FloodGuard floods, TimeProvider time, ILogger<ChatDesk> logger)
 {
+    public const string FleetLabel = "Fleet:";
+
     private const int UsualMuteMinutes = 120;
     private const double SaysPerSecond = 0.5;
     private const int SaysAtOnce = 20;
@@ -175,7 +177,7 @@ internal sealed partial class ChatDesk(NodeDescription self, StatusReader reader
             return verb == "traffic" ? ChatReports.Traffic(traffic, now) : ChatReports.Metrics(reader.Read(), traffic, now);
         }
 
-        return $"{summary.Verdict.Headline}\nFleet: {summary.Verdict.Doing}\nYou: {summary.Verdict.You}";
+        return $"{summary.Verdict.Headline}\n{FleetLabel} {summary.Verdict.Doing}\nYou: {summary.Verdict.You}";
     }
 
     private static string Help(Scopes scopes)

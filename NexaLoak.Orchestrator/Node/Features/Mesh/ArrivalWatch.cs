@@ -5,6 +5,9 @@ namespace NexaLoak.Orchestrator.Features.Mesh;
 /// <summary>Notices when links answer, and yet nothing arrives that comes over them: a firewall that knows nothing of the mesh lets in answers only, as those to pings. Thread-safe.</summary>
 internal sealed class ArrivalWatch(TimeProvider time)
 {
+    public const string Blocked =
+        "Its links are up, but its firewall drops their traffic. Allow all incoming traffic on the interfaces nexalink* and nexamesh*.";
+
     private long _last = time.GetTimestamp();
 
     /// <summary>Something has arrived.</summary>
@@ -20,8 +23,6 @@ internal sealed class ArrivalWatch(TimeProvider time)
             Take();
         }
 
-        return time.GetElapsedTime(Volatile.Read(ref _last)).TotalMilliseconds < settings.PeerAliveTimeoutMs ? ""
-            : "Its links are up, but its firewall drops their traffic. "
-                + "Allow all incoming traffic on the interfaces nexalink* and nexamesh*.";
+        return time.GetElapsedTime(Volatile.Read(ref _last)).TotalMilliseconds < settings.PeerAliveTimeoutMs ? "" : Blocked;
     }
 }
