@@ -18,8 +18,8 @@ public sealed class DataPlaneTests
     // Per download: its HTTP header, the page that the client loads first, and what is on its way when it ends.
     private const int MaxOverheadBytes = 300;
 
-    private readonly Stack<IAsyncDisposable> _processes = [];
-    private readonly List<HostProcess> _downloads = [];
+    private readonly Stack<IDisposable> _processes = [];
+    private readonly List<ProgramRun> _downloads = [];
     private World _world = null!;
     private Server _n1 = null!;
     private Server _n2 = null!;
@@ -31,9 +31,9 @@ public sealed class DataPlaneTests
     public async Task RemoveWorld()
     {
         await EndDownloadsAsync();
-        while (_processes.TryPop(out IAsyncDisposable? process))
+        while (_processes.TryPop(out IDisposable? process))
         {
-            await process.DisposeAsync();
+            process.Dispose();
         }
 
         if (_world is not null)
@@ -56,7 +56,7 @@ public sealed class DataPlaneTests
             }
         }
 
-        HostProcess bob = Track(await (await ConnectAsync(await AddUserAsync("bob"), _n2)).StartDownloadAsync());
+        ProgramRun bob = Track(await (await ConnectAsync(await AddUserAsync("bob"), _n2)).StartDownloadAsync());
         await OnAllAsync("systemctl restart nexaloak");
         await AssertResumedAsync("a restart");
         await OnAllAsync(
@@ -123,26 +123,26 @@ public sealed class DataPlaneTests
             await _n1.WaitAsync($"curl -fsS -A v2rayNG --resolve {World.Domain}:443:{server.Address} {subscription}");
         }
 
-        int[] received = [.. _downloads.Select(download => download.Output.Length)];
+        int[] received = [.. _downloads.Select(download => download.Text.Length)];
         await Eventually.Holds(
-            () => _downloads.Index().All(one => one.Item.HasExited || one.Item.Output.Length > received[one.Index]),
+            () => _downloads.Index().All(one => one.Item.HasExited || one.Item.Text.Length > received[one.Index]),
             "each download continues or ends"
         );
         Assert.That(_downloads.Count(download => download.HasExited), Is.Zero, $"downloads cut by {after}");
         _world.Report($"0 of {_downloads.Count} downloads were cut after {after}");
     }
 
-    private async Task AssertDisconnectsAsync(HostProcess bob)
+    private async Task AssertDisconnectsAsync(ProgramRun bob)
     {
         VpnClient client = await ConnectAsync(await AddUserAsync("dave"), _n2);
         await client.LoadPageAsync();
         await _n2.RunAsync("systemctl stop nexaloak");
-        HostProcess dave = Track(await client.StartDownloadAsync());
+        ProgramRun dave = Track(await client.StartDownloadAsync());
         await _n1.RunAsync("nexaloak users remove dave");
         await _n2.RunAsync("systemctl start nexaloak");
         await Eventually.Holds(() => dave.HasExited, "a connection from the node's downtime ends with its user");
 
-        Assert.That(bob.HasExited, Is.False, bob.Error);
+        Assert.That(bob.HasExited, Is.False, bob.ErrorText);
         await _n1.RunAsync("nexaloak users edit bob --quota 100B");
         await Eventually.Holds(() => bob.HasExited, "a connection from before the restarts ends at its quota");
         _world.Report("a removed user and one over quota are disconnected");
@@ -156,13 +156,13 @@ public sealed class DataPlaneTests
 
     private async Task AssertCountedAsync(string user)
     {
-        long received = _downloads.Sum(download => download.Output.Length);
-        HostProcess[] downloads = [.. _downloads];
+        long received = _downloads.Sum(download => download.Text.Length);
+        ProgramRun[] downloads = [.. _downloads];
         await EndDownloadsAsync();
 
         // The downloads continue until their processes have ended, which takes a while on a loaded machine.
-        long most = downloads.Sum(download => download.Output.Length + MaxOverheadBytes);
-        long counted = await Poll.UntilAsync(ReadAsync, bytes => bytes >= received, $"{received} bytes are counted");
+        long most = downloads.Sum(download => download.Text.Length + MaxOverheadBytes);
+        long counted = await Eventually.UntilAsync(ReadAsync, bytes => bytes >= received, $"{received} bytes are counted");
         Assert.That(counted, Is.LessThanOrEqualTo(most), "no byte is counted twice");
         _world.Report($"{counted} bytes are counted: at least {received}, at most {most}");
 
@@ -194,12 +194,12 @@ public sealed class DataPlaneTests
         Assert.That(await clients[0].LoadPageAsync(), Is.EqualTo(_n1.Address));
         Assert.That(await _n1.RunAsync("ps -u nexaloak -o unit= | sort -u"), Is.EqualTo("nexaloak.service\n"));
         await _n2.RunAsync("apt-get remove nexaloak");
-        Assert.That((await _n2.TryAsync("pgrep -a -u nexaloak; ls -d /run/nexaloak*")).Output, Is.Empty);
+        Assert.That((await _n2.TryAsync("pgrep -a -u nexaloak; ls -d /run/nexaloak*")).Text, Is.Empty);
     }
 
     private async Task EndDownloadsAsync()
     {
-        await Task.WhenAll(_downloads.Select(download => Task.Run(() => download.DisposeAsync().AsTask())));
+        await Task.WhenAll(_downloads.Select(download => Task.Run(download.Dispose)));
         _downloads.Clear();
     }
 
@@ -217,7 +217,7 @@ public sealed class DataPlaneTests
     private Task<string[]> OnAllAsync(string script) => Task.WhenAll(Servers.Select(server => server.RunAsync(script)));
 
     private T Track<T>(T process)
-        where T : IAsyncDisposable
+        where T : IDisposable
     {
         _processes.Push(process);
         return process;

@@ -20,11 +20,11 @@ public sealed class FirstBootTests
     public async Task A_server_with_ufw_and_locked_apt_serves_on_all_inbounds(string release)
     {
         await using World world = await World.StartAsync();
-        CommandResult image = await HostProcess.RunAsync([World.Script("cloud-image"), release], timeout: TimeSpan.FromMinutes(20));
+        ProgramResult image = await ProgramRun.RunCommandAsync([World.Script("cloud-image"), release], limit: TimeSpan.FromMinutes(20));
         await world.RunAsync("ln", "-s", image.Require("creating the provider's image").Trim(), $"{World.Files}/cloud-image");
         Server n1 = await world.ServerAsync("n1");
         await n1.InstallAsync("v2ray", "nftables", "wireguard-tools", "wireguard-go");
-        await (await SingleVoter.SetUpAsync(world)).DisposeAsync();
+        (await SingleVoter.SetUpAsync(world)).Dispose();
         Uri subscription = FirstFleet.SubscriptionIn(await n1.RunAsync("nexaloak users add bob"));
         await SetSecondInboundAsync(n1, 8443);
 
@@ -33,7 +33,7 @@ public sealed class FirstBootTests
         await AssertServesAsync(world, subscription, server, 443, 8443);
         await AssertFirstBootAsync(n1, server, release);
         await n1.RunAsync("nexaloak mesh on");
-        await Poll.UntilAsync(
+        await Eventually.UntilAsync(
             () => n1.WaitAsync("nexaloak mesh send hello"),
             receivers => receivers.Contains(Name, StringComparison.Ordinal),
             "the mesh passes ufw"
@@ -61,7 +61,7 @@ public sealed class FirstBootTests
         await world.FollowAsync("guides/provisioning-and-autoscaling.md", "cloud-config", ("TOKEN", token));
         await voter.RunAsync(CloudConfig);
         world.Report(await voter.RunAsync("timeout 400 nexaloak provision 2>&1"));
-        string[] addresses = await Poll.UntilAsync(() => world.ResolveAsync(), found => found.Length == 2, "DNS has the new server");
+        string[] addresses = await Eventually.UntilAsync(() => world.ResolveAsync(), found => found.Length == 2, "DNS has the new server");
         return new Server(world, Name, addresses.Single(address => address != voter.Address));
     }
 
@@ -69,7 +69,7 @@ public sealed class FirstBootTests
     {
         foreach (int port in ports)
         {
-            await using VpnClient client = await VpnClient.SubscribeAsync(world, subscription, server.Address, port);
+            using VpnClient client = await VpnClient.SubscribeAsync(world, subscription, server.Address, port);
             Assert.That(await client.LoadPageAsync(), Is.EqualTo(server.Address));
             world.Report($"a client is served at {server.Address}:{port}");
         }
@@ -78,14 +78,14 @@ public sealed class FirstBootTests
     private static async Task AssertFirstBootAsync(Server voter, Server server, string release)
     {
         string log = await voter.RunAsync("cat /var/lib/nexaloak/set-up/*.log");
-        CommandResult cloudInit = await server.TryAsync("cloud-init status --long");
-        CommandResult schema = await server.TryAsync("cloud-init schema --config-file /var/lib/cloud/seed/nocloud/user-data");
+        ProgramResult cloudInit = await server.TryAsync("cloud-init status --long");
+        ProgramResult schema = await server.TryAsync("cloud-init schema --config-file /var/lib/cloud/seed/nocloud/user-data");
         string system = await server.RunAsync("cat /etc/debian_version; ufw status verbose");
         using (Assert.EnterMultipleScope())
         {
             Assert.That(log.Split("installing nexaloak"), Has.Length.EqualTo(2), $"one server and one attempt:\n{log}");
             Assert.That(log, Does.Contain("apt update is waiting").And.Contain("apt install is waiting"));
-            Assert.That(cloudInit.Output, Does.Contain("status: done").And.Contain("DataSourceNoCloud"));
+            Assert.That(cloudInit.Text, Does.Contain("status: done").And.Contain("DataSourceNoCloud"));
             Assert.That(schema.ExitCode, Is.Zero, schema.ToString());
             Assert.That(system, Does.StartWith($"{release}.").And.Contain("Status: active").And.Contain("deny (incoming)"));
         }

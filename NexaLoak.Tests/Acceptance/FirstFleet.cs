@@ -23,7 +23,7 @@ internal static partial class FirstFleet
         foreach (string name in servers)
         {
             Server server = await world.ServerAsync(name);
-            await using VpnClient client = await VpnClient.SubscribeAsync(world, subscription, server.Address);
+            using VpnClient client = await VpnClient.SubscribeAsync(world, subscription, server.Address);
             Assert.That(await client.LoadPageAsync(), Is.EqualTo(server.Address));
         }
 

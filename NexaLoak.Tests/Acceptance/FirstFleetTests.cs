@@ -15,7 +15,7 @@ public sealed class FirstFleetTests : FleetFixture
         Server leader = await World.ServerAsync((await N1.WaitAsync("nexaloak status --json | jq -er .leader")).Trim());
         string[] survivors = [.. FirstFleet.Servers.Where(name => name != leader.Name)];
         await World.WaitForDnsAsync(FirstFleet.Servers);
-        await using VpnClient before = await VpnClient.SubscribeAsync(World, Subscription, leader.Address);
+        using VpnClient before = await VpnClient.SubscribeAsync(World, Subscription, leader.Address);
         Assert.That(await before.LoadPageAsync(), Is.EqualTo(leader.Address));
 
         long cut = Stopwatch.GetTimestamp();
@@ -24,7 +24,7 @@ public sealed class FirstFleetTests : FleetFixture
         TimeSpan failover = Stopwatch.GetElapsedTime(cut);
         World.Report($"the leader's address left DNS {failover.TotalSeconds:0.0} s after the power cut");
 
-        await using VpnClient after = await VpnClient.SubscribeAsync(World, Subscription);
+        using VpnClient after = await VpnClient.SubscribeAsync(World, Subscription);
         Assert.That(await after.TryLoadPageAsync(), Is.AnyOf(await World.ResolveAsync()), "the first link of the refreshed subscription");
 
         await leader.BootAsync();
@@ -37,18 +37,18 @@ public sealed class FirstFleetTests : FleetFixture
     {
         Server server = await World.ServerAsync(name);
         Uri subscription = FirstFleet.SubscriptionIn(await N1.RunAsync($"nexaloak users add bob-{name}"));
-        await using VpnClient removed = await VpnClient.SubscribeAsync(World, subscription, server.Address);
-        await using VpnClient kept = await VpnClient.SubscribeAsync(World, Subscription, server.Address);
-        await using HostProcess removedDownload = await removed.StartDownloadAsync();
-        await using HostProcess keptDownload = await kept.StartDownloadAsync();
+        using VpnClient removed = await VpnClient.SubscribeAsync(World, subscription, server.Address);
+        using VpnClient kept = await VpnClient.SubscribeAsync(World, Subscription, server.Address);
+        using ProgramRun removedDownload = await removed.StartDownloadAsync();
+        using ProgramRun keptDownload = await kept.StartDownloadAsync();
         Assert.That(removedDownload.HasExited, Is.False);
 
         await N1.RunAsync($"nexaloak users remove bob-{name}");
 
         await Eventually.Holds(() => removedDownload.HasExited, "the removed user's download ends", Promised);
         Assert.That(await removed.TryLoadPageAsync(), Is.Null, "the removed user connects again");
-        int received = keptDownload.Output.Length;
-        await Eventually.Holds(() => keptDownload.Output.Length > received, "the other user's download continues");
+        int received = keptDownload.Text.Length;
+        await Eventually.Holds(() => keptDownload.Text.Length > received, "the other user's download continues");
     }
 
     [Test]
@@ -64,7 +64,7 @@ public sealed class FirstFleetTests : FleetFixture
     [Test]
     public async Task Doctor_finds_no_fault([Values("n1", "n2", "n3")] string name)
     {
-        CommandResult doctor = await (await World.ServerAsync(name)).TryAsync("nexaloak doctor");
+        ProgramResult doctor = await (await World.ServerAsync(name)).TryAsync("nexaloak doctor");
 
         Assert.That(doctor.ExitCode, Is.Zero, doctor.ToString());
     }

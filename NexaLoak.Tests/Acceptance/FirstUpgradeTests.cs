@@ -12,7 +12,7 @@ public sealed class FirstUpgradeTests
         await using World world = await World.StartAsync();
         Server n1 = await world.ServerAsync("n1");
         await n1.InstallAsync("v2ray");
-        await using VpnClient client = await SingleVoter.SetUpAsync(world);
+        using VpnClient client = await SingleVoter.SetUpAsync(world);
         string version = await n1.InstalledVersionAsync();
 
         await StartBrokenUpgradeAsync(n1);
@@ -31,7 +31,7 @@ public sealed class FirstUpgradeTests
         await using World world = await World.StartAsync();
         Server n1 = await world.ServerAsync("n1");
         await ReleasedPackaging.InstallAsync(n1, "v2ray");
-        await using VpnClient client = await SingleVoter.SetUpAsync(world);
+        using VpnClient client = await SingleVoter.SetUpAsync(world);
 
         await StartBrokenUpgradeAsync(n1);
         await n1.WaitForStatusAsync($"rolls back to {ReleasedPackaging.Version}");

@@ -22,7 +22,7 @@ public sealed class FullDiskTests : FleetFixture
             """
         );
         await FirstFleet.AssertServesAsync(World, Subscription, FirstFleet.Servers);
-        await using VpnClient alice = await VpnClient.SubscribeAsync(World, Subscription, full.Address);
+        using VpnClient alice = await VpnClient.SubscribeAsync(World, Subscription, full.Address);
 
         await full.RunAsync($"! cat /dev/zero >{Data}/fill");
         await N1.RunAsync("for user in $(seq 15); do nexaloak users add u$user --note $(printf %0400d 0); done");

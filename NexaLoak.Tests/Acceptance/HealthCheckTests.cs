@@ -76,7 +76,7 @@ public sealed class HealthCheckTests : FleetFixture
     private async Task AssertServesAsync(Uri subscription, Server server)
     {
         await World.WaitForDnsAsync(FirstFleet.Servers);
-        await using VpnClient client = await VpnClient.SubscribeAsync(World, subscription, server.Address);
+        using VpnClient client = await VpnClient.SubscribeAsync(World, subscription, server.Address);
         Assert.That(await client.LoadPageAsync(), Is.EqualTo(server.Address));
     }
 

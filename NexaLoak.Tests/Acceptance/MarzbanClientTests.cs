@@ -23,11 +23,11 @@ public sealed class MarzbanClientTests
     [SetUp]
     public async Task StartAsync()
     {
-        _cloud = await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, CancellationToken.None);
+        _cloud = await Alone.StartCloudAsync();
         _files = new FleetFiles(plan => Alone.Reaching(_cloud, plan) with { Nodes = plan.Nodes });
         if (Environment.GetEnvironmentVariable("NEXALOAK_PACKAGE") is { Length: > 0 } package)
         {
-            (await HostProcess.RunAsync(["dpkg-deb", "--extract", package, Path.Combine(_files.Root, "package")])).Require("unpacking");
+            await ProgramRun.CheckAsync("dpkg-deb", "--extract", package, Path.Combine(_files.Root, "package"));
             _program = [Path.Combine(_files.Root, "package/usr/bin/nexaloak")];
         }
 
@@ -55,9 +55,9 @@ public sealed class MarzbanClientTests
     {
         string client = Path.Combine(_files.Root, "client");
         (
-            await HostProcess.RunAsync(["cp", "-r", Path.Combine(Repository.Root, "NexaLoak.Tests/Acceptance/MarzbanClient"), client])
+            await ProgramRun.RunCommandAsync(["cp", "-r", Path.Combine(Repository.Root, "NexaLoak.Tests/Acceptance/MarzbanClient"), client])
         ).Require("cp");
-        (await HostProcess.RunAsync(["env", "-C", client, "npm", "ci", "--ignore-scripts", "--no-audit"])).Require("npm ci");
+        await ProgramRun.CheckAsync("env", "-C", client, "npm", "ci", "--ignore-scripts", "--no-audit");
         await using WebhookReceiver shop = await WebhookReceiver.StartAsync();
         string token = await RunAsync("tokens add shop --scope users --per-second 100000");
         Assert.That(await RunAsync($"webhooks set shop {shop.Url} --usage 80%,95", WebhookReceiver.Secret), Does.Contain("80%, 95%"));
@@ -68,7 +68,7 @@ public sealed class MarzbanClientTests
             "there is a leader"
         );
         string api = $"http://{ApiOf(Names.First(name => name != leader)).Authority}";
-        await using var bot = new HostProcess(
+        using ProgramRun bot = ProgramRun.StartTree([
             "env",
             "-C",
             client,
@@ -76,8 +76,8 @@ public sealed class MarzbanClientTests
             $"NEXALOAK_TOKEN={token}",
             "npm",
             "start",
-            "--silent"
-        );
+            "--silent",
+        ]);
         await Eventually.Holds(() => bot.HasExited || !shop.Events.IsEmpty, "the first event has arrived");
 
         // The leader dies with undelivered events, while the bot keeps working.
@@ -93,15 +93,15 @@ public sealed class MarzbanClientTests
 
         Task SellMoreAsync()
         {
-            int wanted = bot.Output.Split('\n').Length + 3;
-            return Eventually.Holds(() => bot.HasExited || bot.Output.Split('\n').Length >= wanted, "the bot has sold more accounts");
+            int wanted = bot.Text.Split('\n').Length + 3;
+            return Eventually.Holds(() => bot.HasExited || bot.Text.Split('\n').Length >= wanted, "the bot has sold more accounts");
         }
     }
 
     private Uri ApiOf(string name) => new($"http://127.0.0.{name[1]}:{_files.Api.Port}");
 
     private async Task<string> RunAsync(string command, string input = "") =>
-        (await HostProcess.RunAsync([.. _program, .. command.Split(' '), "--config", _files.Config], Encoding.UTF8.GetBytes(input)))
+        (await ProgramRun.RunCommandAsync([.. _program, .. command.Split(' '), "--config", _files.Config], Encoding.UTF8.GetBytes(input)))
             .Require(command)
             .Trim();
 }

@@ -15,7 +15,7 @@ public sealed class MeshChangeTests
         Server[] servers = await Task.WhenAll(FirstFleet.Servers.Select(world.ServerAsync));
         (Server n1, Server n2, Server n3) = (servers[0], servers[1], servers[2]);
         await Task.WhenAll(servers.Select(server => server.InstallAsync("v2ray", "nftables", "wireguard-tools", "wireguard-go")));
-        await using VpnClient client = await SingleVoter.SetUpAsync(world);
+        using VpnClient client = await SingleVoter.SetUpAsync(world);
         foreach (Server exit in servers[1..])
         {
             await exit.RunAsync($"nexaloak join \"$(ssh root@{n1.Address} nexaloak join-token --name {exit.Name})\"");

@@ -14,7 +14,7 @@ public sealed class NativeBinaryTests
     private const long MaxIdleBytes = 110 << 20;
     private static readonly TimeSpan IdleTime = TimeSpan.FromMinutes(1);
 
-    private readonly List<HostProcess> _voters = [];
+    private readonly List<ProgramRun> _voters = [];
     private long[] _idleBytes = [];
     private CloudflareEmulator? _cloud;
     private FleetFiles _files = null!;
@@ -26,9 +26,9 @@ public sealed class NativeBinaryTests
     {
         string package = Prerequisites.Package();
 
-        _cloud = await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, CancellationToken.None);
+        _cloud = await Alone.StartCloudAsync();
         _files = new FleetFiles(plan => Alone.Reaching(_cloud, plan) with { Nodes = plan.Nodes });
-        (await HostProcess.RunAsync(["dpkg-deb", "--extract", package, Path.Combine(_files.Root, "package")])).Require("unpacking");
+        await ProgramRun.CheckAsync("dpkg-deb", "--extract", package, Path.Combine(_files.Root, "package"));
         foreach (string name in (string[])["n1", "n2", "n3"])
         {
             string config = Path.Combine(_files.Fleet, name, FleetFolder.ConfigurationFile);
@@ -37,10 +37,10 @@ public sealed class NativeBinaryTests
                 config,
                 text.Replace(_files.Api.Authority, $"127.0.0.{name[1]}:{_files.Api.Port}", StringComparison.Ordinal)
             );
-            _voters.Add(new HostProcess(Program, "serve", "--config", config));
+            _voters.Add(ProgramRun.StartTree([Program, "serve", "--config", config]));
         }
 
-        await Eventually.HoldsAsync(() => Alone.IsServingAsync(_files.Api), "the fleet has a leader");
+        await _files.WaitForLeaderAsync();
 
         // The voters are idle only before the tests use them. The delay is the measurement's duration, not a wait for an event.
         await Task.Delay(IdleTime);
@@ -50,7 +50,7 @@ public sealed class NativeBinaryTests
     [OneTimeTearDown]
     public async Task StopAsync()
     {
-        await Task.WhenAll(_voters.Select(voter => voter.DisposeAsync().AsTask()));
+        _voters.ForEach(voter => voter.Dispose());
         if (_cloud is not null)
         {
             _files.Dispose();
@@ -77,13 +77,13 @@ public sealed class NativeBinaryTests
             File.Copy(file, Path.Combine(sample, Path.GetFileName(file)));
         }
 
-        string token = (await HostProcess.RunAsync([Program, "tokens", "add", "shop", "--scope", "users", "--config", _files.Config]))
+        string token = (await ProgramRun.RunCommandAsync([Program, "tokens", "add", "shop", "--scope", "users", "--config", _files.Config]))
             .Require("creating a token")
             .Trim();
         string[] environment = ["env", "-C", sample, $"NEXALOAK_API=http://{_files.Api.Authority}", $"NEXALOAK_TOKEN={token}"];
         const string Steps = "(npm ci --ignore-scripts --no-audit && npm run generate && npm run build) >&2 && npm start --silent";
 
-        string output = (await HostProcess.RunAsync([.. environment, "sh", "-c", Steps])).Require("the TypeScript sample");
+        string output = (await ProgramRun.RunCommandAsync([.. environment, "sh", "-c", Steps])).Require("the TypeScript sample");
 
         Assert.That(
             output.TrimEnd().Split('\n'),

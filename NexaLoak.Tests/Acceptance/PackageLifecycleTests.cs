@@ -20,7 +20,7 @@ public sealed class PackageLifecycleTests
 
         Assert.That(await server.RunAsync("stat -c '%U %a' /etc/nexaloak"), Is.EqualTo("nexaloak 750\n"));
         Assert.That(await server.RunAsync("ls -A /etc/nexaloak"), Is.Empty);
-        Assert.That((await server.TryAsync("systemctl is-active nexaloak")).Output, Is.EqualTo("inactive\n"));
+        Assert.That((await server.TryAsync("systemctl is-active nexaloak")).Text, Is.EqualTo("inactive\n"));
         Assert.That(await server.RunAsync("systemctl --failed --no-legend list-units 'nexaloak*'"), Is.Empty);
     }
 
@@ -67,7 +67,7 @@ public sealed class PackageLifecycleTests
     private static async Task RemoveAndPurgeAsync(Server server)
     {
         await server.RunAsync("apt-get remove nexaloak");
-        Assert.That((await server.TryAsync("pgrep -a -u nexaloak")).Output, Is.Empty, "processes after removal");
+        Assert.That((await server.TryAsync("pgrep -a -u nexaloak")).Text, Is.Empty, "processes after removal");
         Assert.That(await server.RunAsync(Leftovers), Is.EqualTo("/etc/nexaloak\n/var/lib/nexaloak\n"));
 
         await server.RunAsync("apt-get purge nexaloak");

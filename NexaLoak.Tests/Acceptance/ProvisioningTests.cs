@@ -35,28 +35,28 @@ public sealed class ProvisioningTests : FleetFixture
         Assert.That(await N1.RunAsync(list), Does.Contain(listed));
         await server.CutPowerAsync();
         await WaitForNewAddressAsync(server.Address, moved);
-        await Poll.UntilAsync(
+        await Eventually.UntilAsync(
             () => N1.RunAsync(list), servers => !servers.Contains(listed, StringComparison.Ordinal), "the dead server is deleted");
     }
 
     /// <summary>Returns the command lines that were seen meanwhile.</summary>
     private async Task<string> ProvisionAsync()
     {
-        await using HostProcess watcher = World.Start("sh", "-c", WatchCommandLines);
+        using ProgramRun watcher = World.Start("sh", "-c", WatchCommandLines);
         await World.FollowAsync("guides/provisioning-and-autoscaling.md", "clouds");
         await N1.RunAsync("nexaloak provision");
-        return watcher.Output;
+        return watcher.Text;
     }
 
     /// <summary>Waits until DNS has another address of the provider, and loads a page through it.</summary>
     private async Task<string> WaitForNewAddressAsync(params string[] known)
     {
-        string address = await Poll.UntilAsync(
+        string address = await Eventually.UntilAsync(
             async () => (await World.ResolveAsync()).Except(known)
                 .FirstOrDefault(address => address.StartsWith(CloudNetwork, StringComparison.Ordinal), ""),
             address => address.Length > 0,
             "DNS has a new address of the provider");
-        await using VpnClient client = await VpnClient.SubscribeAsync(World, Subscription, address);
+        using VpnClient client = await VpnClient.SubscribeAsync(World, Subscription, address);
         Assert.That(await client.LoadPageAsync(), Does.StartWith(CloudNetwork));
         World.Report($"a client is served at {address}");
         return address;
@@ -85,10 +85,10 @@ public sealed class ProvisioningTests : FleetFixture
             string visible = await each.RunAsync("nexaloak status --json | jq -e .; journalctl");
             Assert.That(secrets.Where(visible.Contains), Is.Empty, $"secrets in the status or journal of {each.Name}");
             string directories = each == server ? "/ /tmp /run/nexaloak" : "/var/lib/nexaloak";
-            CommandResult files = await each.TryAsync(
+            ProgramResult files = await each.TryAsync(
                 $"find {directories} -xdev -type f -exec grep -lF -e {string.Join(" -e ", secrets)} {{}} +");
-            Assert.That(files.ExitCode, Is.AnyOf(0, 1), files.Error);
-            Assert.That(files.Output, Is.Empty, $"secrets in files of {each.Name}");
+            Assert.That(files.ExitCode, Is.AnyOf(0, 1), files.ErrorText);
+            Assert.That(files.Text, Is.Empty, $"secrets in files of {each.Name}");
         }
     }
 
@@ -97,7 +97,7 @@ public sealed class ProvisioningTests : FleetFixture
         Server[] voters = await Task.WhenAll(FirstFleet.Servers.Select(World.ServerAsync));
         await Task.WhenAll(voters.Select(voter => voter.RunAsync("apt-get install nftables wireguard-tools wireguard-go")));
         await N1.RunAsync("nexaloak mesh on");
-        await Poll.UntilAsync(
+        await Eventually.UntilAsync(
             () => N1.WaitAsync("nexaloak mesh send hello"),
             receivers => receivers.Contains(server.Name, StringComparison.Ordinal),
             "the mesh reaches the provisioned server");

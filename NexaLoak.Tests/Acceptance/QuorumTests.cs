@@ -73,7 +73,7 @@ public sealed class QuorumTests
 
         await _n2.RunAsync("apt-get install ufw; ufw allow 22,443,7400/tcp; ufw --force enable");
         Assert.That(
-            (await _n1.TryAsync("nexaloak doctor")).Output,
+            (await _n1.TryAsync("nexaloak doctor")).Text,
             Does.Match($"(?m)^wrong +members +n2 can't be reached at {_n2.Address}:7401")
         );
         await RepairAsync(_n2, ("firewall", "ufw allow 7401/tcp"));
@@ -107,8 +107,8 @@ public sealed class QuorumTests
     {
         await _world.WaitForDnsAsync(All);
         Uri bob = await AddUserAsync(_n3, "bob");
-        await using VpnClient bobAtVoter = await VpnClient.SubscribeAsync(_world, bob, _n3.Address);
-        await using VpnClient bobAtExit = await VpnClient.SubscribeAsync(_world, bob, _exit.Address);
+        using VpnClient bobAtVoter = await VpnClient.SubscribeAsync(_world, bob, _n3.Address);
+        using VpnClient bobAtExit = await VpnClient.SubscribeAsync(_world, bob, _exit.Address);
         await Task.WhenAll(bobAtVoter.LoadPageAsync(), bobAtExit.LoadPageAsync());
 
         // The command line takes no time shorter than an hour. Whoever knows carol knows bob's expiry date, too.
@@ -131,7 +131,7 @@ public sealed class QuorumTests
         foreach ((Server server, VpnClient expired) in new[] { (_n3, bobAtVoter), (_exit, bobAtExit) })
         {
             await AssertServesAsync(server, _alice);
-            await Poll.UntilAsync(expired.TryLoadPageAsync, page => page is null, $"{server.Name} refuses bob");
+            await Eventually.UntilAsync(expired.TryLoadPageAsync, page => page is null, $"{server.Name} refuses bob");
             await AssertServesAsync(server, _alice);
             Assert.That(await expired.TryLoadPageAsync(), Is.Null, $"bob at {server.Name}, which serves alice");
         }
@@ -144,8 +144,8 @@ public sealed class QuorumTests
         Assert.That(await bobAtExit.TryLoadPageAsync(), Is.Null, "bob at the rebooted exit node");
         string links = await FetchAsync(_exit, _alice, "200");
         string id = new Uri(Encoding.UTF8.GetString(Convert.FromBase64String(links)).Split('\n')[0]).UserInfo;
-        CommandResult onDisk = await _exit.TryAsync($"grep -rl -e {id} -e {_alice.Segments[^1]} /etc/nexaloak /var/lib/nexaloak /var/log");
-        Assert.That((onDisk.ExitCode, onDisk.Output), Is.EqualTo((1, "")), "a user's ID or token on the exit node's disk");
+        ProgramResult onDisk = await _exit.TryAsync($"grep -rl -e {id} -e {_alice.Segments[^1]} /etc/nexaloak /var/lib/nexaloak /var/log");
+        Assert.That((onDisk.ExitCode, onDisk.Text), Is.EqualTo((1, "")), "a user's ID or token on the exit node's disk");
 
         await _n1.BootAsync();
         await _n3.WaitAsync("nexaloak status");
@@ -157,13 +157,13 @@ public sealed class QuorumTests
 
     private static async Task RepairAsync(Server server, params (string Check, string Remedy)[] faults)
     {
-        CommandResult doctor = await server.TryAsync("nexaloak doctor");
+        ProgramResult doctor = await server.TryAsync("nexaloak doctor");
         Assert.That(doctor.ExitCode, Is.EqualTo(1), doctor.ToString());
         foreach ((string check, string remedy) in faults)
         {
             string pattern = $"(?m)^wrong +{check} .*'({Regex.Escape(remedy)}[^']*)'";
-            Assert.That(doctor.Output, Does.Match(pattern));
-            await server.RunAsync(Regex.Match(doctor.Output, pattern).Groups[1].Value);
+            Assert.That(doctor.Text, Does.Match(pattern));
+            await server.RunAsync(Regex.Match(doctor.Text, pattern).Groups[1].Value);
         }
 
         await server.WaitAsync("nexaloak doctor");
@@ -172,7 +172,7 @@ public sealed class QuorumTests
     // The subscription comes from the server itself, and so does the page.
     private async Task AssertServesAsync(Server server, Uri subscription)
     {
-        Uri? link = await Poll.UntilAsync(
+        Uri? link = await Eventually.UntilAsync(
             async () =>
                 Encoding
                     .UTF8.GetString(Convert.FromBase64String(await FetchAsync(server, subscription, "200")))
@@ -182,7 +182,7 @@ public sealed class QuorumTests
             found => found is not null,
             $"a link to {server.Name}"
         );
-        await using VpnClient client = await VpnClient.ConnectAsync(_world, link!);
+        using VpnClient client = await VpnClient.ConnectAsync(_world, link!);
         Assert.That(await client.LoadPageAsync(), Is.EqualTo(server.Address));
     }
 
@@ -203,12 +203,12 @@ public sealed class QuorumTests
             subscription.AbsoluteUri,
         ];
         long began = Stopwatch.GetTimestamp();
-        CommandResult answer = await Poll.UntilAsync(
+        ProgramResult answer = await Eventually.UntilAsync(
             () => _world.TryAsync(curl),
-            result => result.Output.TrimEnd().Split('\n')[^1] == status,
+            result => result.Text.TrimEnd().Split('\n')[^1] == status,
             $"{server.Name} answers {subscription} with {status}"
         );
         _world.Report($"{server.Name} answered a subscription with {status} after {Stopwatch.GetElapsedTime(began).TotalSeconds:0.00} s");
-        return answer.Output.Split('\n')[0];
+        return answer.Text.Split('\n')[0];
     }
 }

@@ -26,7 +26,7 @@ public sealed class RejoinTests
         await FirstFleet.AssertServesAsync(world, link, FirstFleet.Servers);
         foreach (string command in (string[])["vpn set <(nexaloak vpn example)", "upgrade nexaloak_*.deb"])
         {
-            Assert.That((await n3.TryAsync($"nexaloak {command}")).Error, Does.Contain($"on a voter: n1 ({n1.Address})"));
+            Assert.That((await n3.TryAsync($"nexaloak {command}")).ErrorText, Does.Contain($"on a voter: n1 ({n1.Address})"));
         }
 
         // The root-side units have to notice requests in a data directory that was deleted under them.

@@ -16,8 +16,8 @@ internal static class ReleasedPackaging
         using var folder = new TempDirectory();
         string archive = Path.Combine(folder.Path, "released.tar");
         string[] paths = ["NexaLoak.Orchestrator/Packaging", "LICENSE", "docs/installing.md"];
-        CommandResult git = await HostProcess.RunAsync(["git", "-C", Repository.Root, "archive", "-o", archive, Commit, .. paths]);
-        Prerequisites.Require(git.ExitCode == 0, "git-history", $"This clone does not have {Commit}: {git.Error}");
+        ProgramResult git = await ProgramRun.RunCommandAsync(["git", "-C", Repository.Root, "archive", "-o", archive, Commit, .. paths]);
+        Prerequisites.Require(git.ExitCode == 0, "git-history", $"This clone does not have {Commit}: {git.ErrorText}");
 
         await server.CopyAsync(archive, "released/source.tar");
         await server.RunAsync($"""

@@ -29,8 +29,8 @@ public sealed class RemedyTests
         Assert.That(await n1.RunAsync("ss -Hltn"), Does.Not.Contain(":10086"));
 
         await n1.WaitAsync("nexaloak status");
-        CommandResult early = await n1.TryAsync("nexaloak vpn example > service.json; nexaloak vpn set service.json");
-        await n1.RunAsync($"{Quoted(early.Error, "nexaloak certificate")} && nexaloak vpn set service.json");
+        ProgramResult early = await n1.TryAsync("nexaloak vpn example > service.json; nexaloak vpn set service.json");
+        await n1.RunAsync($"{Quoted(early.ErrorText, "nexaloak certificate")} && nexaloak vpn set service.json");
         Uri link = FirstFleet.SubscriptionIn(await n1.RunAsync("nexaloak users add alice"));
 
         string data = await FindingAsync(n1, "wrong", "data");
@@ -41,16 +41,16 @@ public sealed class RemedyTests
             """);
         await n1.WaitAsync("nexaloak doctor");
 
-        Assert.That((await n1.TryAsync("nexaloak install fleet/n1")).Error, Does.Contain("this server is or was a member of a fleet"));
+        Assert.That((await n1.TryAsync("nexaloak install fleet/n1")).ErrorText, Does.Contain("this server is or was a member of a fleet"));
         string recovered = await n1.RunAsync("systemctl stop nexaloak; nexaloak recover --config /etc/nexaloak --yes-i-lost-the-quorum");
         await n1.RunAsync(Quoted(recovered, "chown"));
         await world.WaitForDnsAsync("n1");
-        await using VpnClient client = await VpnClient.SubscribeAsync(world, link);
+        using VpnClient client = await VpnClient.SubscribeAsync(world, link);
         Assert.That(await client.LoadPageAsync(), Is.EqualTo(n1.Address));
     }
 
     private static async Task<string> FindingAsync(Server server, string state, string check) =>
-        Find((await server.TryAsync("nexaloak doctor")).Output, $"(?m)^{state} +{check} +(.*)");
+        Find((await server.TryAsync("nexaloak doctor")).Text, $"(?m)^{state} +{check} +(.*)");
 
     private static string Quoted(string message, string start) => Find(message, $"'({start}[^']*)'");
 

@@ -31,7 +31,7 @@ public sealed class RestoreTests
         Server n9 = await world.ServerAsync("n9");
         await n5.WaitAsync("""nexaloak status --json | jq -e '.leader == "n9"'""");
         await world.WaitForDnsAsync("n5", "n9");
-        await using VpnClient client = await VpnClient.SubscribeAsync(world, link, n9.Address);
+        using VpnClient client = await VpnClient.SubscribeAsync(world, link, n9.Address);
         Assert.That(await client.LoadPageAsync(), Is.EqualTo(n9.Address));
         Assert.That(await workstation.RunAsync("nexaloak admit --authority fleet --ask 203.0.113.9:7401"), Does.Match("n9 .* votes"));
 

@@ -16,9 +16,9 @@ public sealed class RolloutTests : FleetFixture
         foreach ((string pem, string refusal) in TestCertificates.Bad)
         {
             await N1.WriteAsync("bad.pem", pem);
-            CommandResult set = await N1.TryAsync("nexaloak secrets set domain-tls --file bad.pem");
+            ProgramResult set = await N1.TryAsync("nexaloak secrets set domain-tls --file bad.pem");
             Assert.That(set.ExitCode, Is.EqualTo(1));
-            Assert.That(set.Error, Does.Contain(refusal));
+            Assert.That(set.ErrorText, Does.Contain(refusal));
         }
 
         await FirstFleet.AssertServesAsync(World, Subscription, FirstFleet.Servers);
@@ -30,7 +30,7 @@ public sealed class RolloutTests : FleetFixture
         string[] before = await SerialsAsync();
         await N1.WriteAsync("own.pem", TestCertificates.Create(TestCertificates.Domain));
         await N1.RunAsync("nexaloak secrets set domain-tls --file own.pem");
-        Assert.That((await N1.TryAsync("nexaloak vpn rollout --wait")).Output, Does.Contain("Rolled back the new secret domain-tls"));
+        Assert.That((await N1.TryAsync("nexaloak vpn rollout --wait")).Text, Does.Contain("Rolled back the new secret domain-tls"));
         await N1.RunAsync("nexaloak vpn rollout cancel");
         await FirstFleet.AssertServesAsync(World, Subscription, FirstFleet.Servers);
         Assert.That(await SerialsAsync(), Is.EqualTo(before));
@@ -72,10 +72,10 @@ public sealed class RolloutTests : FleetFixture
 
     private async Task AssertRolledBackAsync(Action<JsonNode> spoil, string cause)
     {
-        await using VpnClient first = await ConnectAsync("n1"),
+        using VpnClient first = await ConnectAsync("n1"),
             second = await ConnectAsync("n2"),
             third = await ConnectAsync("n3");
-        await using HostProcess canary = await first.StartDownloadAsync(),
+        using ProgramRun canary = await first.StartDownloadAsync(),
             other = await second.StartDownloadAsync(),
             another = await third.StartDownloadAsync();
         JsonNode config = JsonNode.Parse(ExampleDocument.Text)!;
@@ -86,13 +86,13 @@ public sealed class RolloutTests : FleetFixture
         await N1.RunAsync("nexaloak vpn set bad.json");
         await World.WaitForDnsAsync("n2", "n3");
         Assert.That(canary.HasExited, Is.False, "the canary leaves DNS before its engine restarts");
-        CommandResult rollout = await N1.TryAsync("nexaloak vpn rollout --wait");
+        ProgramResult rollout = await N1.TryAsync("nexaloak vpn rollout --wait");
         await first.LoadPageAsync();
-        World.Report($"the canary serves again after {watch.Elapsed.TotalSeconds:0} s:\n{rollout.Output}");
+        World.Report($"the canary serves again after {watch.Elapsed.TotalSeconds:0} s:\n{rollout.Text}");
 
         Assert.That(watch.Elapsed, Is.LessThan(TimeSpan.FromSeconds(60)));
         Assert.That(rollout.ExitCode, Is.EqualTo(1));
-        Assert.That(rollout.Output, Does.Contain(cause));
+        Assert.That(rollout.Text, Does.Contain(cause));
         Assert.That((other.HasExited, another.HasExited), Is.EqualTo((false, false)), "only the canary is affected");
         await N1.WaitForStatusAsync("Rolled back version");
         await N1.RunAsync("nexaloak vpn rollout cancel");

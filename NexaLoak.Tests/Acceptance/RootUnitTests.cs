@@ -32,8 +32,8 @@ public sealed class RootUnitTests
         await world.FollowAsync("reference/systemd-units.md", "no-root-requests");
         await RequestAsync(n1, 251, 251);
         await n1.RunAsync($"dpkg -i {ReleasedPackaging.Package}; dpkg -i nexaloak_*.deb");
-        Assert.That((await n1.TryAsync($"systemctl is-enabled {Watchers} | uniq")).Output.Trim(), Is.EqualTo("disabled"));
-        Assert.That((await n1.TryAsync($"systemctl is-active {Watchers} | uniq")).Output.Trim(), Is.EqualTo("inactive"));
+        Assert.That((await n1.TryAsync($"systemctl is-enabled {Watchers} | uniq")).Text.Trim(), Is.EqualTo("disabled"));
+        Assert.That((await n1.TryAsync($"systemctl is-active {Watchers} | uniq")).Text.Trim(), Is.EqualTo("inactive"));
         Assert.That(await n1.RunAsync("ip address; nft list ruleset"), Does.Not.Contain("192.0.2.251"));
 
         world.Report("pending requests across a reboot");

@@ -33,7 +33,7 @@ public sealed class SelfHealingTests
             await workstation.RunAsync("nexaloak admit --authority fleet"),
             Does.Match("n4 .* votes").And.Match("hetzner-. .* may vote")
         );
-        await Poll.UntilAsync(() => world.ResolveAsync(), found => found.Contains(first.Address), $"{first.Name} is back in DNS");
+        await Eventually.UntilAsync(() => world.ResolveAsync(), found => found.Contains(first.Address), $"{first.Name} is back in DNS");
         await AssertServeAsync(world, subscription, [first.Address]);
 
         await AssertNoCaKeyAsync(world, workstation, [.. addresses, first.Address]);
@@ -81,7 +81,11 @@ public sealed class SelfHealingTests
     private static async Task<Server> LoseFoundersAsync(World world)
     {
         Server observer = await world.ServerAsync("n1");
-        string[] leaders = await Poll.UntilAsync(() => NamesAsync(observer, "leader"), names => names.Length == 1, "there is a leader");
+        string[] leaders = await Eventually.UntilAsync(
+            () => NamesAsync(observer, "leader"),
+            names => names.Length == 1,
+            "there is a leader"
+        );
         Server leader = await world.ServerAsync(leaders[0]);
         Server[] followers = await Task.WhenAll(Founders.Except(leaders).Select(world.ServerAsync));
         await leader.RunAsync(
@@ -102,9 +106,13 @@ public sealed class SelfHealingTests
         {
             await founder.CutPowerAsync();
             world.Report($"{founder.Name} is lost");
-            await Poll.UntilAsync(() => world.ResolveAsync(), found => !found.Contains(founder.Address), $"{founder.Name} leaves DNS");
+            await Eventually.UntilAsync(
+                () => world.ResolveAsync(),
+                found => !found.Contains(founder.Address),
+                $"{founder.Name} leaves DNS"
+            );
             world.Report($"{founder.Name} has left DNS");
-            await Poll.UntilAsync(
+            await Eventually.UntilAsync(
                 () => NamesAsync(watcher, "leader", "voter"),
                 voters => voters.Length == 3 && !voters.Contains(founder.Name),
                 $"a spare has the vote of {founder.Name}"
@@ -113,7 +121,7 @@ public sealed class SelfHealingTests
     }
 
     private static Task<string[]> WaitForCapacityAsync(World world, int count) =>
-        Poll.UntilAsync(
+        Eventually.UntilAsync(
             () => world.ResolveAsync(),
             found => found.Length == count && found.Count(address => address.StartsWith(CloudNetwork, StringComparison.Ordinal)) == 3,
             "DNS has the spares and a successor for each founder"
@@ -123,7 +131,7 @@ public sealed class SelfHealingTests
     {
         foreach (string address in addresses)
         {
-            await using VpnClient client = await VpnClient.SubscribeAsync(world, subscription, address);
+            using VpnClient client = await VpnClient.SubscribeAsync(world, subscription, address);
             Assert.That(await client.LoadPageAsync(), Is.EqualTo(address));
         }
 

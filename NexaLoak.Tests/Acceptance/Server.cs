@@ -11,16 +11,16 @@ internal sealed class Server(World world, string name, string address, string im
     public string Address => address;
 
     /// <summary>Runs a script, whatever its exit code.</summary>
-    public Task<CommandResult> TryAsync(string script) => world.TryAsync(Command("ssh", script));
+    public Task<ProgramResult> TryAsync(string script) => world.TryAsync(Command("ssh", script));
 
     /// <summary>Runs a script and returns its standard output. A non-zero exit code fails the test.</summary>
     public async Task<string> RunAsync(string script) => (await TryAsync(script)).Require($"{name}: {script}");
 
     /// <summary>Repeats a script until it succeeds, and returns its standard output.</summary>
-    public Task<string> WaitAsync(string script) => Poll.UntilSuccessAsync(() => TryAsync(script), $"{name}: {script}");
+    public Task<string> WaitAsync(string script) => Eventually.SucceedsAsync(() => TryAsync(script), $"{name}: {script}");
 
     /// <summary>Waits until <c>nexaloak status</c> prints a text, wherever it breaks its lines.</summary>
-    public Task WaitForStatusAsync(string text) => Poll.UntilAsync(
+    public Task WaitForStatusAsync(string text) => Eventually.UntilAsync(
         () => RunAsync("nexaloak status 2>&1 | tr -s '[:space:]' ' '"),
         status => status.Contains(text, StringComparison.Ordinal),
         $"the status on {name} has '{text}'");

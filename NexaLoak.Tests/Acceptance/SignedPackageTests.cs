@@ -15,7 +15,7 @@ public sealed class SignedPackageTests
         await using World world = await World.StartAsync();
         Server n1 = await world.ServerAsync("n1");
         await n1.InstallAsync("v2ray");
-        await using VpnClient client = await SingleVoter.SetUpAsync(world);
+        using VpnClient client = await SingleVoter.SetUpAsync(world);
         string version = await n1.InstalledVersionAsync();
         await n1.RunAsync($"mv {await n1.RepackAsync("0.2.0")} nexaloak_0.2.0_amd64.deb");
         await world.FollowAsync(Page, "signing-key", ("-f upgrade-key", "-N '' -f upgrade-key"));

@@ -25,7 +25,7 @@ public sealed class UpFaultTests
         for (int stage = 1; stage <= Stages; stage++)
         {
             // The kill comes after the delay, or when the next stage begins. The last stage may have little left to do.
-            CommandResult run = await fleet.Workstation.TryAsync(
+            ProgramResult run = await fleet.Workstation.TryAsync(
                 $"""
                 : >log
                 {fleet.Command} >>log 2>&1 &
@@ -36,9 +36,9 @@ public sealed class UpFaultTests
                 wait $!
                 """
             );
-            Assert.That(run.ExitCode, Is.EqualTo(Killed), run.Output);
-            Assert.That(run.Output, Does.Contain($"[{stage}/{Stages}]"));
-            world.Report($"killed after: {run.Output.TrimEnd().Split('\n')[^1].Trim()}");
+            Assert.That(run.ExitCode, Is.EqualTo(Killed), run.Text);
+            Assert.That(run.Text, Does.Contain($"[{stage}/{Stages}]"));
+            world.Report($"killed after: {run.Text.TrimEnd().Split('\n')[^1].Trim()}");
             await fleet.Workstation.WaitAsync("! pgrep -x ssh");
         }
 
@@ -74,7 +74,7 @@ public sealed class UpFaultTests
         string command =
             $"{AskPass}; nexaloak up root@{servers[0].Address} admin@{servers[1].Address} admin@{servers[2].Address}:2222 "
             + $"--identity fleet.key {UpFleet.Options}";
-        Assert.That((await workstation.TryAsync(command)).Error, Does.Contain("is unknown").And.Contain("--accept-new-host-keys"));
+        Assert.That((await workstation.TryAsync(command)).ErrorText, Does.Contain("is unknown").And.Contain("--accept-new-host-keys"));
 
         string printed = await workstation.RunAsync($"{command} --accept-new-host-keys");
 

@@ -86,7 +86,7 @@ internal sealed class UpFleet(World world, Server workstation, Server[] servers)
         long began = Stopwatch.GetTimestamp();
         string printed = await world.FollowAsync("getting-started/first-fleet.md", "up");
         Uri subscription = FirstFleet.SubscriptionIn(printed);
-        await using VpnClient client = await VpnClient.SubscribeAsync(world, subscription);
+        using VpnClient client = await VpnClient.SubscribeAsync(world, subscription);
         Assert.That(servers.Select(server => server.Address), Does.Contain(await client.LoadPageAsync()));
         TimeSpan elapsed = Stopwatch.GetElapsedTime(began);
 

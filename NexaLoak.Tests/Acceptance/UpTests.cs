@@ -61,13 +61,13 @@ public sealed class UpTests
     {
         string[][] before = await DescribeWorldAsync();
 
-        CommandResult result = await _fleet.Workstation.TryAsync(command);
+        ProgramResult result = await _fleet.Workstation.TryAsync(command);
 
-        _world.Report(result.Error.Trim());
-        Assert.That(result.ExitCode, Is.EqualTo(1), result.Output);
-        Assert.That(result.Error, Does.Match(@"\Anexaloak: .+\n\z").And.Contain(cause).And.Contain(remedy));
+        _world.Report(result.ErrorText.Trim());
+        Assert.That(result.ExitCode, Is.EqualTo(1), result.Text);
+        Assert.That(result.ErrorText, Does.Match(@"\Anexaloak: .+\n\z").And.Contain(cause).And.Contain(remedy));
         Assert.That(await DescribeWorldAsync(), Is.EqualTo(before));
-        return result.Error;
+        return result.ErrorText;
     }
 
     private async Task<string[][]> DescribeWorldAsync()
@@ -82,9 +82,7 @@ public sealed class UpTests
         Server workstation = _fleet.Workstation;
         string printed = await _world.FollowAsync("guides/remote-administration.md", "remote-commands");
         Assert.That(printed, Does.Contain("n1").And.Contain("n2").And.Contain("n3"));
-        await using (
-            VpnClient client = await VpnClient.SubscribeAsync(_world, FirstFleet.SubscriptionIn(printed), _fleet.Servers[1].Address)
-        )
+        using (VpnClient client = await VpnClient.SubscribeAsync(_world, FirstFleet.SubscriptionIn(printed), _fleet.Servers[1].Address))
         {
             Assert.That(await client.LoadPageAsync(), Is.EqualTo(_fleet.Servers[1].Address));
         }

@@ -6,7 +6,7 @@ using NUnit.Framework;
 namespace NexaLoak.Tests.Acceptance;
 
 /// <summary>A real client, V2Ray or for REALITY Xray, that knows only what a user's app knows, and verifies certificates.</summary>
-internal sealed class VpnClient : IAsyncDisposable
+internal sealed class VpnClient : IDisposable
 {
     private const string Authority = $"{World.Files}/ca.crt";
 
@@ -14,7 +14,7 @@ internal sealed class VpnClient : IAsyncDisposable
 
     private readonly World _world;
     private readonly int _port;
-    private readonly HostProcess _engine;
+    private readonly ProgramRun _engine;
 
     private VpnClient(World world, int port, string program, string config)
     {
@@ -28,7 +28,7 @@ internal sealed class VpnClient : IAsyncDisposable
     /// <summary>Connects by the subscription's first link, or waits until it has a link to the given address and port.</summary>
     public static async Task<VpnClient> SubscribeAsync(World world, Uri subscription, string? address = null, int? port = null)
     {
-        string links = await Poll.UntilAsync(
+        string links = await Eventually.UntilAsync(
             () => FetchLinksAsync(world, subscription), links => Choose(links) is not null, $"a link to {address ?? "any server"}");
         return await ConnectAsync(world, Choose(links)!);
 
@@ -45,8 +45,8 @@ internal sealed class VpnClient : IAsyncDisposable
         (await world.TryAsync(["tee", config], Encoding.UTF8.GetBytes(Configure(link, address, port)))).Require(config);
         bool isReality = link.Query.Contains("security=reality");
         var client = new VpnClient(world, port, isReality ? Prerequisites.Program("xray") : "v2ray", config) { UsesReality = isReality };
-        await Poll.UntilAsync(
-            () => Task.FromResult(client._engine.Output + client._engine.Error),
+        await Eventually.UntilAsync(
+            () => Task.FromResult(client._engine.Text + client._engine.ErrorText),
             log => log.Contains(" started", StringComparison.Ordinal),
             "the client starts");
         return client;
@@ -54,31 +54,31 @@ internal sealed class VpnClient : IAsyncDisposable
 
     /// <summary>Waits until the page loads, and returns the address from which the site saw the request.</summary>
     public async Task<string> LoadPageAsync() =>
-        (await Poll.UntilSuccessAsync(RequestPageAsync, "the page loads through the VPN")).Trim();
+        (await Eventually.SucceedsAsync(RequestPageAsync, "the page loads through the VPN")).Trim();
 
     /// <summary>Tries once: returns the address from which the site saw the request, or <c>null</c>.</summary>
-    public async Task<string?> TryLoadPageAsync() => await RequestPageAsync() is { ExitCode: 0 } page ? page.Output.Trim() : null;
+    public async Task<string?> TryLoadPageAsync() => await RequestPageAsync() is { ExitCode: 0 } page ? page.Text.Trim() : null;
 
     /// <summary>Starts a download that the site never ends, and waits for its first data.</summary>
-    public async Task<HostProcess> StartDownloadAsync()
+    public async Task<ProgramRun> StartDownloadAsync()
     {
         await LoadPageAsync();
-        HostProcess download = _world.Start(Curl("--no-buffer", "http://site.test/download"));
-        await Eventually.Holds(() => download.HasExited || download.Output.Length > 0, "the download starts");
-        Assert.That(download.HasExited, Is.False, download.Error);
+        ProgramRun download = _world.Start(Curl("--no-buffer", "http://site.test/download"));
+        await Eventually.Holds(() => download.HasExited || download.Text.Length > 0, "the download starts");
+        Assert.That(download.HasExited, Is.False, download.ErrorText);
         return download;
     }
 
-    public ValueTask DisposeAsync() => _engine.DisposeAsync();
+    public void Dispose() => _engine.Dispose();
 
     private static Task<string[]> ResolveAsync(World world, string name) =>
-        Poll.UntilAsync(() => world.ResolveAsync(name), addresses => addresses.Length > 0, $"{name} is in DNS");
+        Eventually.UntilAsync(() => world.ResolveAsync(name), addresses => addresses.Length > 0, $"{name} is in DNS");
 
     private static async Task<string> FetchLinksAsync(World world, Uri subscription)
     {
-        return Encoding.UTF8.GetString(Convert.FromBase64String(await Poll.UntilSuccessAsync(FetchAsync, $"{subscription} answers")));
+        return Encoding.UTF8.GetString(Convert.FromBase64String(await Eventually.SucceedsAsync(FetchAsync, $"{subscription} answers")));
 
-        async Task<CommandResult> FetchAsync() => await world.TryAsync(
+        async Task<ProgramResult> FetchAsync() => await world.TryAsync(
         [
             "curl", "-fsS", "--max-time", "20", "--cacert", Authority, "--user-agent", "v2rayNG", subscription.AbsoluteUri,
             "--resolve", $"{subscription.Host}:{subscription.Port}:{string.Join(',', await ResolveAsync(world, subscription.Host))}",
@@ -131,7 +131,7 @@ internal sealed class VpnClient : IAsyncDisposable
         }
         """;
 
-    private Task<CommandResult> RequestPageAsync() => _world.TryAsync(Curl("--max-time", "10", "http://site.test/"));
+    private Task<ProgramResult> RequestPageAsync() => _world.TryAsync(Curl("--max-time", "10", "http://site.test/"));
 
     private string[] Curl(params string[] arguments) => ["curl", "-fsS", "--socks5-hostname", $"127.0.0.1:{_port}", .. arguments];
 }

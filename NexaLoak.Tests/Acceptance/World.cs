@@ -24,10 +24,10 @@ internal sealed class World : IAsyncDisposable
     private readonly ConcurrentDictionary<string, Lazy<Task<Server>>> _servers = new();
     private readonly string _name = TestContext.CurrentContext.Test.ClassName!.Split('.')[^1];
     private readonly Stopwatch _age = Stopwatch.StartNew();
-    private readonly HostProcess _process;
+    private readonly ProgramRun _process;
     private readonly Dictionary<string, string> _images = [];
 
-    private World(string image, string package) => _process = new HostProcess([.. CleanEnvironment, Script("world"), image, package]);
+    private World(string image, string package) => _process = ProgramRun.StartTree([.. CleanEnvironment, Script("world"), image, package]);
 
     public static string Script(string name) => Path.Combine(Repository.Root, "NexaLoak.Tests", "Acceptance", "Scripts", name);
 
@@ -35,8 +35,8 @@ internal sealed class World : IAsyncDisposable
     /// <param name="debian13">The machines that get Debian 13 instead of Debian 12.</param>
     public static async Task<World> StartAsync(params string[] debian13)
     {
-        CommandResult probe = await HostProcess.RunAsync([Script("probe")]);
-        Prerequisites.Require(probe.ExitCode != CannotBoot, "containers", probe.Output);
+        ProgramResult probe = await ProgramRun.RunCommandAsync([Script("probe")]);
+        Prerequisites.Require(probe.ExitCode != CannotBoot, "containers", probe.Text);
 
         probe.Require("checking whether containers can boot");
         string package = Prerequisites.Package();
@@ -45,11 +45,11 @@ internal sealed class World : IAsyncDisposable
         string newer = debian13.Length > 0 ? await ImageAsync("13") : "";
         var world = new World(await ImageAsync("12"), Path.GetFullPath(package));
         Array.ForEach(debian13, machine => world._images[machine] = newer);
-        HostProcess process = world._process;
-        await Eventually.Holds(() => process.HasExited || process.Output.Length > 0, "the world starts", 2 * Eventually.Limit);
+        ProgramRun process = world._process;
+        await Eventually.Holds(() => process.HasExited || process.Text.Length > 0, "the world starts", 2 * Eventually.Limit);
         if (process.HasExited)
         {
-            await using (process)
+            using (process)
             {
                 Assert.Fail($"The world did not start: {await process.FinishAsync()}");
             }
@@ -103,14 +103,14 @@ internal sealed class World : IAsyncDisposable
     public Task WaitForDnsAsync(params string[] machines)
     {
         string expected = string.Join(' ', machines.Select(AddressOf).Order(StringComparer.Ordinal));
-        return Poll.UntilAsync(async () => string.Join(' ', await ResolveAsync()), found => found == expected, $"DNS has {expected}");
+        return Eventually.UntilAsync(async () => string.Join(' ', await ResolveAsync()), found => found == expected, $"DNS has {expected}");
     }
 
     /// <summary>Starts a program of the host on the world's network, outside all servers.</summary>
-    public HostProcess Start(params string[] command) => new(Enter(command));
+    public ProgramRun Start(params string[] command) => ProgramRun.StartTree(Enter(command));
 
     /// <summary>Runs a program of the host on the world's network, outside all servers.</summary>
-    public Task<CommandResult> TryAsync(string[] command, byte[]? input = null) => HostProcess.RunAsync(Enter(command), input);
+    public Task<ProgramResult> TryAsync(string[] command, byte[]? input = null) => ProgramRun.RunCommandAsync(Enter(command), input);
 
     /// <summary>Like <see cref="TryAsync"/>, but returns the standard output and fails the test on a non-zero exit code.</summary>
     public async Task<string> RunAsync(params string[] command) => (await TryAsync(command)).Require(string.Join(' ', command));
@@ -120,13 +120,13 @@ internal sealed class World : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await using (_process)
+        using (_process)
         {
             TestContext.ResultAdapter result = TestContext.CurrentContext.Result;
             if (!_process.HasExited && (result.Outcome.Status == TestStatus.Failed || result.Assertions.Any()))
             {
-                CommandResult logs = await TryAsync([Script("logs")]);
-                Report($"failed. The logs end with:\n{logs.Output}{logs.Error}");
+                ProgramResult logs = await TryAsync([Script("logs")]);
+                Report($"failed. The logs end with:\n{logs.AllText}");
             }
 
             (await _process.FinishAsync()).Require("removing the world");
@@ -134,14 +134,14 @@ internal sealed class World : IAsyncDisposable
     }
 
     private static async Task<string> ImageAsync(string release) =>
-        (await HostProcess.RunAsync([Script("image"), release], timeout: TimeSpan.FromMinutes(15)))
+        (await ProgramRun.RunCommandAsync([Script("image"), release], limit: TimeSpan.FromMinutes(15)))
             .Require($"creating the Debian {release} image").Trim();
 
     private static string AddressOf(string machine) => $"203.0.113.{(machine == "workstation" ? "100" : machine[1..])}";
 
     private string[] Enter(string[] command)
     {
-        Assert.That(_process.HasExited, Is.False, $"The world has ended: {_process.Error}");
-        return [.. CleanEnvironment, "nsenter", "--target", _process.Output.Trim(), "--pid", "--mount", "--net", .. command];
+        Assert.That(_process.HasExited, Is.False, $"The world has ended: {_process.ErrorText}");
+        return [.. CleanEnvironment, "nsenter", "--target", _process.Text.Trim(), "--pid", "--mount", "--net", .. command];
     }
 }

@@ -54,7 +54,7 @@ public sealed class XrayFleetTests
     {
         foreach (Uri link in links)
         {
-            await using VpnClient client = await VpnClient.ConnectAsync(_world, link, address);
+            using VpnClient client = await VpnClient.ConnectAsync(_world, link, address);
             Assert.That(await client.LoadPageAsync(), Is.EqualTo(address));
         }
     }
@@ -65,7 +65,7 @@ public sealed class XrayFleetTests
         await _world.FollowAsync("guides/provisioning-and-autoscaling.md", "cloud-config", ("TOKEN", token));
         await _world.FollowAsync("guides/provisioning-and-autoscaling.md", "clouds");
         await _n1.RunAsync($"nexaloak ban confirm {name}");
-        return await Poll.UntilAsync(
+        return await Eventually.UntilAsync(
             async () =>
                 (await _world.ResolveAsync()).FirstOrDefault(address => address.StartsWith("198.18.", StringComparison.Ordinal), ""),
             address => address.Length > 0,
@@ -76,24 +76,28 @@ public sealed class XrayFleetTests
     private async Task AssertProbesAreLimitedAsync()
     {
         // It logs each connection, and passes it on to the emulators' TLS server.
-        await using HostProcess target = _world.Start("socat", "-d", "-d", "TCP4-LISTEN:8443,fork,reuseaddr", "TCP4:203.0.113.254:443");
+        using ProgramRun target = _world.Start("socat", "-d", "-d", "TCP4-LISTEN:8443,fork,reuseaddr", "TCP4:203.0.113.254:443");
         await RollOutAsync($"nexaloak vpn preset reality --target {ThirdParty}");
         string printed = await _n1.RunAsync("nexaloak users add carol");
-        await using (VpnClient client = await VpnClient.SubscribeAsync(_world, FirstFleet.SubscriptionIn(printed), _n1.Address))
+        using (VpnClient client = await VpnClient.SubscribeAsync(_world, FirstFleet.SubscriptionIn(printed), _n1.Address))
         {
             Assert.That(await client.LoadPageAsync(), Is.EqualTo(_n1.Address));
         }
 
         // A window may include a full round, which a timeout on a loaded machine causes. Without the limit none stays below 30 per 10 s.
-        string rate = await Poll.UntilAsync(MeasureAsync, rate => rate.Length > 0, "seven probes take about a minute");
+        string rate = await Eventually.UntilAsync(MeasureAsync, rate => rate.Length > 0, "seven probes take about a minute");
         _world.Report(rate);
 
-        int Connections() => Regex.Count(target.Error, $"accepting connection from AF=2 {Regex.Escape(_n1.Address)}:");
+        int Connections() => Regex.Count(target.ErrorText, $"accepting connection from AF=2 {Regex.Escape(_n1.Address)}:");
 
         async Task<string> MeasureAsync()
         {
             (int before, long began) = (Connections(), Stopwatch.GetTimestamp());
-            await Poll.UntilAsync(() => Task.FromResult(Connections() - before), count => count >= 7, "seven probes reach the target");
+            await Eventually.UntilAsync(
+                () => Task.FromResult(Connections() - before),
+                count => count >= 7,
+                "seven probes reach the target"
+            );
             TimeSpan elapsed = Stopwatch.GetElapsedTime(began);
             return elapsed >= 5.5 * ProbeInterval ? $"seven connections from n1 reached the target in {elapsed.TotalSeconds:0} s" : "";
         }

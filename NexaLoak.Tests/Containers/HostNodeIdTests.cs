@@ -1,6 +1,4 @@
 using System.Net;
-using Microsoft.Extensions.Configuration;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using NUnit.Framework;
 using Raft.Transport.Grpc.Hosting;
@@ -63,9 +61,6 @@ internal sealed class HostNodeIdTests
             ["Raft:Tls:Key"] = "node.key",
             ["Raft:Tls:Authority"] = "ca.crt",
         };
-        var services = new ServiceCollection();
-        services.AddRaft(new ConfigurationBuilder().AddInMemoryCollection(settings).Build().GetSection("Raft"));
-        using ServiceProvider provider = services.BuildServiceProvider();
-        return provider.GetRequiredService<IOptions<RaftHostOptions>>().Value;
+        return RaftSettings.Bind(settings);
     }
 }

@@ -1,7 +1,4 @@
 using System.Globalization;
-using Microsoft.Extensions.Configuration;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Options;
 using NUnit.Framework;
 using Raft.Transport.Grpc.Hosting;
 using YamlDotNet.RepresentationModel;
@@ -19,10 +16,7 @@ internal sealed class ManifestTests
         Dictionary<string, string> environment = Manifest.Environment(ordinal);
         var settings = environment.ToDictionary(variable => variable.Key.Replace("__", ":"), string? (variable) => variable.Value);
         settings["Raft:HostName"] = Manifest.PodName(ordinal);
-        var services = new ServiceCollection();
-        services.AddRaft(new ConfigurationBuilder().AddInMemoryCollection(settings).Build().GetSection("Raft"));
-        using ServiceProvider provider = services.BuildServiceProvider();
-        RaftHostOptions options = provider.GetRequiredService<IOptions<RaftHostOptions>>().Value;
+        RaftHostOptions options = RaftSettings.Bind(settings);
 
         Assert.That(options.NodeId, Is.EqualTo(ordinal + 1));
         Assert.That(options.WaitForAllFounders, Is.True);

@@ -1,5 +1,3 @@
-using System.Diagnostics;
-using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using NexaLoak.Tests.Samples;
@@ -11,7 +9,7 @@ namespace NexaLoak.Tests.Containers;
 internal sealed class Pod : IDisposable
 {
     private readonly Sandbox _sandbox;
-    private readonly Process _process;
+    private readonly ProgramRun _process;
     private readonly string _socket;
     private readonly HttpClient _client;
 
@@ -20,21 +18,11 @@ internal sealed class Pod : IDisposable
     /// <param name="environment">Its environment variables.</param>
     /// <param name="socket">A Unix socket for its API, because the test is outside of its network.</param>
     /// <param name="log">Gets its output.</param>
-    public Pod(Sandbox sandbox, IPAddress address, Dictionary<string, string> environment, string socket, Action<string?> log)
+    public Pod(Sandbox sandbox, IPAddress address, Dictionary<string, string> environment, string socket, Action<string> log)
     {
         (_sandbox, Address, _socket) = (sandbox, address, socket);
-        ProcessStartInfo start = sandbox.Inside("dotnet", KeyValueSampleTests.Program, $"--urls=http://unix:{socket}");
-        (start.RedirectStandardOutput, start.RedirectStandardError) = (true, true);
-        foreach ((string name, string value) in environment)
-        {
-            start.Environment[name] = value;
-        }
-
-        _process = Process.Start(start)!;
-        _process.OutputDataReceived += (_, line) => log(line.Data);
-        _process.ErrorDataReceived += (_, line) => log(line.Data);
-        _process.BeginOutputReadLine();
-        _process.BeginErrorReadLine();
+        string[] command = sandbox.Inside("dotnet", KeyValueSampleTests.Program, $"--urls=http://unix:{socket}");
+        _process = ProgramRun.StartTree([.. environment.Select(variable => $"{variable.Key}={variable.Value}"), .. command], log);
         _client = new HttpClient(
             new SocketsHttpHandler
             {
@@ -70,20 +58,13 @@ internal sealed class Pod : IDisposable
         SendAsync(HttpMethod.Get, Manifest.Container.Text($"{probe}.httpGet.path"));
 
     /// <summary>Drops all its packets, as when its machine loses power: peers get neither a FIN nor a RST.</summary>
-    public Task UnplugAsync() => Command.RunAsync(_sandbox.Inside("ip", "link", "set", "eth0", "down"));
+    public Task UnplugAsync() => ProgramRun.CheckAsync(_sandbox.Inside("ip", "link", "set", "eth0", "down"));
 
     /// <summary>Sends SIGTERM, and waits for a clean exit.</summary>
-    public async Task TerminateAsync()
-    {
-        await Command.RunAsync(new ProcessStartInfo("sh", ["-c", "kill -TERM $0", _process.Id.ToString(CultureInfo.InvariantCulture)]));
-        await _process.WaitForExitAsync().WaitAsync(Eventually.Limit);
-        Assert.That(_process.ExitCode, Is.Zero);
-    }
+    public async Task TerminateAsync() => Assert.That(await _process.TerminateAsync(), Is.Zero);
 
     public void Dispose()
     {
-        _process.Kill();
-        _process.WaitForExit();
         _process.Dispose();
         _client.Dispose();
         _sandbox.Dispose();

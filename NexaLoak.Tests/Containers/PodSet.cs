@@ -1,6 +1,4 @@
 using System.Collections.Concurrent;
-using System.ComponentModel;
-using System.Diagnostics;
 using System.Net;
 using System.Text;
 using NexaLoak.Tests.Transport;
@@ -45,7 +43,7 @@ internal sealed class PodSet : IDisposable
             $"{Manifest.Replicas}",
             _folder.File("pki"),
         ];
-        return Command.RunAsync(new ProcessStartInfo(Path.Combine(Manifest.Directory, "certificates.sh"), arguments));
+        return ProgramRun.CheckAsync([Path.Combine(Manifest.Directory, "certificates.sh"), .. arguments]);
     }
 
     /// <summary>Starts a pod at an IP address that none had before. Its name does not change until <see cref="Publish"/>.</summary>
@@ -113,7 +111,7 @@ internal sealed class PodSet : IDisposable
         {
             return new Sandbox("ip link add pods type bridge\nip link set pods up");
         }
-        catch (Exception error) when (error is Win32Exception or InvalidOperationException)
+        catch (InvalidOperationException error)
         {
             throw Prerequisites.Missing("namespaces", error.Message);
         }

@@ -1,8 +1,6 @@
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using NexaLoak.Benchmarks.Consensus;
-using NexaLoak.Tests.Acceptance;
-using NUnit.Framework;
 using Raft.Core.Consensus;
 
 namespace NexaLoak.Tests.Core;
@@ -18,7 +16,7 @@ internal static class OptimizedAllocations
     /// <summary>The bytes that a thousand batches allocate, in the best of ten rounds. The first rounds fill the caches.</summary>
     public static async Task<long> MeasureAsync(int commands)
     {
-        CommandResult run = await HostProcess.RunAsync([
+        ProgramResult run = await ProgramRun.RunCommandAsync([
             "env",
             $"{Variable}={commands}",
             "DOTNET_TieredCompilation=0",
@@ -27,8 +25,7 @@ internal static class OptimizedAllocations
             "exec",
             typeof(OptimizedAllocations).Assembly.Location,
         ]);
-        Assert.That(run.ExitCode, Is.Zero, run.Error);
-        return long.Parse(run.Output, CultureInfo.InvariantCulture);
+        return long.Parse(run.Require(), CultureInfo.InvariantCulture);
     }
 
     [ModuleInitializer]

@@ -1,7 +1,5 @@
 using System.ComponentModel;
 using System.Globalization;
-using Microsoft.Extensions.Configuration;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using NUnit.Framework;
 using Raft.Transport.Grpc.Hosting;
@@ -86,10 +84,7 @@ public sealed class ConfigurationPageTests
         {
             ["Raft:ClusterId"] = "page", ["Raft:NodeId"] = "1", ["Raft:Peers:1"] = "http://127.0.0.1:7001", ["Raft:Transport:AllowPlaintextOnLoopback"] = "true", [$"Raft:{key}"] = value,
         };
-        var services = new ServiceCollection();
-        services.AddRaft(new ConfigurationBuilder().AddInMemoryCollection(settings).Build().GetSection("Raft"));
-        using ServiceProvider provider = services.BuildServiceProvider();
-        return provider.GetRequiredService<IOptions<RaftHostOptions>>().Value;
+        return RaftSettings.Bind(settings);
     }
 
     private sealed record Row(string Key, string Default, string Bounds);

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using NexaLoak.Tests.Orchestrator;
 using NexaLoak.Tests.Orchestrator.Commands;
 using NUnit.Framework;
 
@@ -91,7 +90,7 @@ public sealed partial class DocumentationTests
             }
 
             using ProgramRun run = ProgramRun.StartFile($"{words[0]}.dll", [.. words[1..], "--help"]);
-            return [.. (await run.WaitAsync(Eventually.Limit)).Output];
+            return [.. (await run.WaitAsync()).Output];
         }
     }
 

@@ -2,8 +2,6 @@ using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
 using NexaLoak.Orchestrator.Api.OpenApi;
 using NexaLoak.Orchestrator.Api.Pipeline;
-using NexaLoak.Orchestrator.Features;
-using NexaLoak.Orchestrator.Hosting;
 using NexaLoak.Tests.Orchestrator;
 using NUnit.Framework;
 
@@ -38,11 +36,7 @@ public sealed class HttpApiReferenceTests
     private static async Task<JsonObject> ReadDocumentAsync()
     {
         using var files = new FleetFiles(Alone.Of);
-        NodeConfiguration configuration = NodeConfigurationReader.Read(files.Config);
-        Directory.CreateDirectory(files.Data);
-        var standing = new Standing(files.Data, isFounder: true, configuration.Tls.Certificate);
-        await using WebApplication app = NodeServices.Build(configuration, standing, LogFormat.Json);
-        NodeServices.Map(app);
+        await using WebApplication app = files.BuildNode();
         return OpenApiDocument.Of(ApiV2.Prefix, "", app.Mapped<IRouteDescription>());
     }
 

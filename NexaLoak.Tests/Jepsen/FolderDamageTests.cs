@@ -24,7 +24,7 @@ internal sealed class FolderDamageTests
         var verdicts = new Dictionary<DamageVerdict, int>();
         for (ulong order = 0; order < Orders; order++)
         {
-            string copy = Copy(sound, Path.Combine(directory.Path, $"{order}"));
+            string copy = TempDirectory.Copy(sound, Path.Combine(directory.Path, $"{order}"));
             var damage = FolderDamage.Inflict(copy, order);
             verdicts[damage.Verdict] = verdicts.GetValueOrDefault(damage.Verdict) + 1;
             Assert.That(SameFiles(sound, copy), Is.False, "something was damaged");
@@ -78,17 +78,6 @@ internal sealed class FolderDamageTests
         {
             return (0, error.Message);
         }
-    }
-
-    private static string Copy(string from, string to)
-    {
-        Directory.CreateDirectory(to);
-        foreach (string file in Directory.EnumerateFiles(from))
-        {
-            File.Copy(file, Path.Combine(to, Path.GetFileName(file)));
-        }
-
-        return to;
     }
 
     private static bool SameFiles(string one, string other)

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using NexaLoak.Tests.Orchestrator;
 using NUnit.Framework;
 using Raft.Jepsen.Serving;
 
@@ -30,8 +29,16 @@ internal sealed class JepsenRun : IDisposable
     public async Task<(int Code, JsonElement Result)> EndAsync()
     {
         ProgramResult ended = await _run.WaitAsync(Limit);
-        Assert.That(ended.Output, Has.Count.EqualTo(1), string.Join('\n', [.. ended.Output, .. ended.Errors]));
+        Assert.That(ended.Output, Has.Count.EqualTo(1), ended.AllText);
         return (ended.ExitCode, JsonDocument.Parse(ended.Output[0]).RootElement);
+    }
+
+    /// <summary>Waits for the end, which must be a valid verdict, and returns the result.</summary>
+    public async Task<JsonElement> EndValidAsync()
+    {
+        (int code, JsonElement result) = await EndAsync();
+        Assert.That((code, result.GetProperty("verdict").GetString()), Is.EqualTo((0, "valid")), result.ToString());
+        return result;
     }
 
     /// <summary>Waits until this many nodes run, and are bound to the harness.</summary>

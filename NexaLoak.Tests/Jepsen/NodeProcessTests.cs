@@ -2,7 +2,6 @@ using System.Net;
 using System.Reflection;
 using System.Reflection.Metadata;
 using System.Reflection.PortableExecutable;
-using NexaLoak.Tests.Orchestrator;
 using NUnit.Framework;
 using Raft.Core.Membership;
 using Raft.Jepsen.Running.Processes;

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using NexaLoak.Tests.Orchestrator;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Jepsen;
@@ -22,8 +21,7 @@ internal sealed class RunNetworkTests
         await run.NodesRunAsync(3);
         string[] namespaces = run.NodeNamespaces();
         Assert.That(namespaces, Has.Length.EqualTo(network == "loopback" ? 1 : 3));
-        (int code, JsonElement result) = await run.EndAsync();
-        Assert.That((code, result.GetProperty("verdict").GetString()), Is.EqualTo((0, "valid")), result.ToString());
+        JsonElement result = await run.EndValidAsync();
         Assert.That(result.GetProperty("network").GetProperty("kind").GetString(), Is.EqualTo(network));
         Assert.That(result.GetProperty("network").GetProperty("why").GetString(), Is.EqualTo("asked for"));
         foreach (string fault in (string[])["partition", "link"])

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using NexaLoak.Tests.Orchestrator;
 using NUnit.Framework;
 using Raft.Jepsen.Histories;
 
@@ -14,8 +13,7 @@ internal sealed class RunTests
     public async Task A_cluster_that_is_killed_cut_and_suspended_stays_linearizable()
     {
         using var run = new JepsenRun("--time", "20s", "--nemesis", "kill,partition,pause", "--storm", "--seed", "1");
-        (int code, JsonElement result) = await run.EndAsync();
-        Assert.That((code, result.GetProperty("verdict").GetString()), Is.EqualTo((0, "valid")), result.ToString());
+        JsonElement result = await run.EndValidAsync();
         Assert.That(run.NodePids(), Is.Empty);
 
         History history = Read(run);
@@ -41,8 +39,7 @@ internal sealed class RunTests
     public async Task Faults_meet_a_cluster_at_work()
     {
         using var run = new JepsenRun("--time", "12s", "--nemesis", "kill,partition", "--seed", "1");
-        (int code, JsonElement result) = await run.EndAsync();
-        Assert.That((code, result.GetProperty("verdict").GetString()), Is.EqualTo((0, "valid")), result.ToString());
+        JsonElement result = await run.EndValidAsync();
         int strikes = result.GetProperty("strikes").EnumerateObject().Sum(nemesis => nemesis.Value.GetInt32());
         Assert.That((strikes > 0, result.GetProperty("strikes_at_work").GetInt32()), Is.EqualTo((true, strikes)), result.ToString());
         Assert.That(result.GetProperty("storm").GetBoolean(), Is.False);
@@ -53,8 +50,7 @@ internal sealed class RunTests
     public async Task No_acknowledged_change_is_lost_when_processes_are_killed_again_and_again()
     {
         using var run = new JepsenRun("--rounds", "3", "--workload", "append", "--seed", "5");
-        (int code, JsonElement result) = await run.EndAsync();
-        Assert.That((code, result.GetProperty("verdict").GetString()), Is.EqualTo((0, "valid")), result.ToString());
+        JsonElement result = await run.EndValidAsync();
         JsonElement rounds = result.GetProperty("rounds");
         Assert.That(rounds.GetProperty("completed").GetInt32(), Is.EqualTo(3));
         Assert.That(rounds.GetProperty("processes").GetInt32(), Is.GreaterThanOrEqualTo(3));
@@ -70,8 +66,7 @@ internal sealed class RunTests
         Shims.Require();
         string[] faults = ["fsync", "slowdisk", "diskfull", "clock", "corrupt"];
         using var run = new JepsenRun("--time", "15s", "--nemesis", string.Join(',', faults), "--storm", "--seed", "1");
-        (int code, JsonElement result) = await run.EndAsync();
-        Assert.That((code, result.GetProperty("verdict").GetString()), Is.EqualTo((0, "valid")), result.ToString());
+        JsonElement result = await run.EndValidAsync();
         Assert.That(run.NodePids(), Is.Empty);
         Assert.That(result.GetProperty("tools").GetProperty("cc").GetString(), Is.Not.Empty);
 
@@ -89,8 +84,7 @@ internal sealed class RunTests
     {
         PowerCuttableDisks.Require();
         using var run = new JepsenRun("--time", "12s", "--nemesis", "powercut", "--workload", "append", "--seed", "7", "--keep-data");
-        (int code, JsonElement result) = await run.EndAsync();
-        Assert.That((code, result.GetProperty("verdict").GetString()), Is.EqualTo((0, "valid")), result.ToString());
+        JsonElement result = await run.EndValidAsync();
         Assert.That(result.GetProperty("tools").GetProperty("disks").GetString(), Does.Contain("ext4"));
         History history = Read(run);
         Assert.That(Faults(history, "start-powercut"), Is.Positive);

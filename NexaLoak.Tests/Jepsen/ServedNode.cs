@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Net;
 using System.Text;
 using System.Text.Json;
-using NexaLoak.Tests.Orchestrator;
 
 namespace NexaLoak.Tests.Jepsen;
 
@@ -53,7 +52,7 @@ internal sealed class ServedNode : IDisposable
                 return false;
             }
         },
-        $"the node answers; it wrote: {string.Join('\n', _run.Output)} {string.Join('\n', _run.Errors)}");
+        $"the node answers; it wrote: {_run.Text} {_run.ErrorText}");
 
     public async Task<(int Code, JsonElement Answer)> GetAsync(string path)
     {

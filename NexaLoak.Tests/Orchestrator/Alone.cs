@@ -16,7 +16,9 @@ internal static class Alone
 
     public static FleetPlan Of(FleetPlan plan) => plan with { Nodes = [plan.Nodes[0]], RaftPort = FreePort(), FleetPort = FreePort(), ApiPort = FreePort() };
 
-    /// <summary>The same, with an emulated Cloudflare to talk to.</summary>
+    public static Task<CloudflareEmulator> StartCloudAsync() => CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, default);
+
+    /// <summary>The plan of one node, with an emulated Cloudflare to talk to.</summary>
     public static FleetPlan Reaching(CloudflareEmulator cloud, FleetPlan plan)
         => Of(plan) with { Token = cloud.Token, DnsApi = cloud.ApiBaseAddress };
 

@@ -107,8 +107,7 @@ public sealed class AtomicFileTests
     private static async Task<string> FailAsync(TempDirectory folder, string[] filter, params string[] arguments)
     {
         IReadOnlyList<string> strace = Strace.Running(folder.Path, ["-e", "trace=fsync", "-e", "inject=fsync:error=EIO", .. filter]);
-        using ProgramRun run = ProgramRun.StartCommand([.. strace, .. ProgramRun.Nexaloak, .. arguments]);
-        ProgramResult result = await run.WaitAsync(Eventually.Limit);
+        ProgramResult result = await ProgramRun.RunCommandAsync([.. strace, .. ProgramRun.Nexaloak, .. arguments]);
         Assert.That(result.ExitCode, Is.EqualTo(1));
         return string.Join('\n', result.Errors);
     }

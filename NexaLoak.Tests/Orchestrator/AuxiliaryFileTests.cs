@@ -16,18 +16,18 @@ internal sealed class AuxiliaryFileTests
     [Slow]
     public async Task A_node_starts_without_its_corrupt_traffic_counters_and_names_the_file()
     {
-        await using CloudflareEmulator cloud = await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, default);
-        using var files = new FleetFiles(plan => Alone.Reaching(cloud, plan));
+        await using CloudflareEmulator cloud = await Alone.StartCloudAsync();
+        using var files = new FleetFiles(cloud);
         files.Edit(root => root["vpn"]!["run"] = "child");
         string file = Path.Combine(Directory.CreateDirectory(files.Data).FullName, "traffic");
         byte[] garbage = [0xff, 0xff, 0xff];
         await File.WriteAllBytesAsync(file, garbage);
 
-        using ProgramRun node = ProgramRun.Start("serve", "--config", files.Config);
+        using ProgramRun node = files.Serve();
         await Eventually.HoldsAsync(async () => node.HasExited || await Alone.IsServingAsync(files.Api), "the node starts");
 
         ProgramResult status = await ProgramRun.RunAsync("status", "--config", files.Config);
-        Assert.That(status.Output, Has.Some.EqualTo($"corrupt file set aside: {file}.corrupt"), string.Join('\n', node.Errors));
+        Assert.That(status.Output, Has.Some.EqualTo($"corrupt file set aside: {file}.corrupt"), node.ErrorText);
         Assert.That(node.Output, Has.Some.Contains($"{file} is corrupt"));
         Assert.That(await File.ReadAllBytesAsync($"{file}.corrupt"), Is.EqualTo(garbage));
     }

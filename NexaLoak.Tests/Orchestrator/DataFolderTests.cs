@@ -19,8 +19,8 @@ public sealed class DataFolderTests
     [Test]
     public async Task A_node_keeps_its_data_to_itself_and_closes_a_log_that_was_left_open()
     {
-        await using CloudflareEmulator cloud = await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, CancellationToken.None);
-        using var files = new FleetFiles(plan => Alone.Reaching(cloud, plan));
+        await using CloudflareEmulator cloud = await Alone.StartCloudAsync();
+        using var files = new FleetFiles(cloud);
         await RunAsync(files);
         Assert.That(File.GetUnixFileMode(files.Data), Is.EqualTo(OwnerOnly));
 
@@ -52,8 +52,8 @@ public sealed class DataFolderTests
 
     private static async Task RunAsync(FleetFiles files)
     {
-        using ProgramRun run = ProgramRun.Start("serve", "--config", files.Config);
-        await Eventually.HoldsAsync(() => Alone.IsServingAsync(files.Api), "the node leads its cluster of one");
-        Assert.That(await run.TerminateAsync(), Is.Zero, string.Join('\n', run.Errors));
+        using ProgramRun run = files.Serve();
+        await files.WaitForLeaderAsync();
+        Assert.That(await run.TerminateAsync(), Is.Zero, run.ErrorText);
     }
 }

@@ -53,7 +53,7 @@ internal sealed class DemoProcess : IDisposable
             {
                 found = Events.FirstOrDefault(happened => IsA(happened, kind) && matches(happened));
                 bool ended = found.ValueKind is JsonValueKind.Undefined && _run.HasExited;
-                Assert.That(ended, Is.False, $"the demo ended without '{kind}': {string.Join('\n', _run.Errors)}");
+                Assert.That(ended, Is.False, $"the demo ended without '{kind}': {_run.ErrorText}");
                 return found.ValueKind is JsonValueKind.Object;
             },
             $"the demo reports '{kind}'",

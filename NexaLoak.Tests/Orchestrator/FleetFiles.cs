@@ -1,6 +1,10 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Builder;
 using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
+using NexaLoak.Orchestrator.Features;
+using NexaLoak.Orchestrator.Hosting;
 
 namespace NexaLoak.Tests.Orchestrator;
 
@@ -22,6 +26,10 @@ internal sealed class FleetFiles : IDisposable
         Api = new Uri($"http://{plan.ApiAddress}:{plan.ApiPort}/");
     }
 
+    /// <summary>A fleet of one node that talks to an emulated Cloudflare.</summary>
+    public FleetFiles(CloudflareEmulator cloud)
+        : this(plan => Alone.Reaching(cloud, plan)) { }
+
     public string Root { get; } = Directory.CreateTempSubdirectory("nexaloak-cli-").FullName;
 
     public string Fleet => Path.Combine(Root, "fleet");
@@ -40,6 +48,22 @@ internal sealed class FleetFiles : IDisposable
         change(root);
         File.WriteAllText(Config, root.ToJsonString());
     }
+
+    /// <summary>Builds n1 with its routes in this process, without starting it.</summary>
+    public WebApplication BuildNode()
+    {
+        NodeConfiguration configuration = NodeConfigurationReader.Read(Config);
+        Directory.CreateDirectory(Data);
+        var standing = new Standing(Data, isFounder: true, configuration.Tls.Certificate);
+        WebApplication app = NodeServices.Build(configuration, standing, LogFormat.Json);
+        NodeServices.Map(app);
+        return app;
+    }
+
+    /// <summary>Starts n1.</summary>
+    public ProgramRun Serve() => ProgramRun.Start("serve", "--config", Config);
+
+    public Task WaitForLeaderAsync() => Eventually.HoldsAsync(() => Alone.IsServingAsync(Api), "n1 serves and knows a leader");
 
     public void Dispose() => Storage.TempDirectory.Delete(Root);
 }

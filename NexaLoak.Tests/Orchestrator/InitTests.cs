@@ -30,7 +30,7 @@ public sealed class InitTests
     {
         ProgramResult result = await InitAsync();
 
-        Assert.That(result.ExitCode, Is.Zero, string.Join('\n', result.Errors));
+        result.Require();
         Assert.That(result.Output, Has.Some.Contains("nexaloak serve --config nexaloak.json"));
         Assert.That(Files(), Is.EquivalentTo(new[]
         {
@@ -72,7 +72,7 @@ public sealed class InitTests
 
         ProgramResult result = await InitAsync("--token-file", tokenFile);
 
-        Assert.That(result.ExitCode, Is.Zero, string.Join('\n', result.Errors));
+        result.Require();
         foreach (string secret in (string[])["ca.key", "n1/node.key", "n1/cloudflare.token", "n2/node.key", "n2/cloudflare.token"])
         {
             Assert.That(File.GetUnixFileMode(Path.Combine(Out, secret)), Is.EqualTo(OwnerOnly), secret);
@@ -80,7 +80,7 @@ public sealed class InitTests
 
         Assert.That((await File.ReadAllTextAsync(Path.Combine(Out, "n1/cloudflare.token"))).Trim(), Is.EqualTo(token));
         Assert.That(await File.ReadAllTextAsync(Path.Combine(Out, "n1/nexaloak.json")), Does.Not.Contain(token));
-        Assert.That(string.Join('\n', result.Output), Does.Not.Contain(token));
+        Assert.That(result.Text, Does.Not.Contain(token));
     }
 
     [Test]
@@ -115,7 +115,7 @@ public sealed class InitTests
     {
         ProgramResult result = await InitAsync("--nodes", " n1 = 10.0.0.1, n2=10.0.0.2,", "--zone", "Example.COM.", "--domain", "VPN.example.com.");
 
-        Assert.That(result.ExitCode, Is.Zero, string.Join('\n', result.Errors));
+        result.Require();
         string configuration = await File.ReadAllTextAsync(Path.Combine(Out, "n2/nexaloak.json"));
         Assert.That(configuration, Does.Contain("\"zone\": \"example.com\"").And.Contain("\"domain\": \"vpn.example.com\"").And.Contain("\"10.0.0.2\""));
     }

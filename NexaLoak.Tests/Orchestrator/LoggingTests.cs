@@ -36,9 +36,7 @@ internal sealed class LoggingTests
     {
         using var files = new FleetFiles(Alone.Of);
         files.Edit(root => root["logLevel"] = "loud");
-        using ProgramRun run = ProgramRun.StartCommand([.. AsJournal(2), "serve", "--config", files.Config]);
-
-        ProgramResult result = await run.WaitAsync(Eventually.Limit);
+        ProgramResult result = await ProgramRun.RunCommandAsync([.. AsJournal(2), "serve", "--config", files.Config]);
         Assert.That(result.ExitCode, Is.EqualTo(1));
         Assert.That(result.Errors.Single(), Does.StartWith("<3>nexaloak: ").And.Contain("'loud' is not a log level"));
     }
@@ -59,11 +57,11 @@ internal sealed class LoggingTests
     // A fleet of one always has something to warn about.
     private static async Task<IReadOnlyCollection<string>> ServeAsync(string[] program, params string[] options)
     {
-        await using CloudflareEmulator cloud = await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, default);
-        using var files = new FleetFiles(plan => Alone.Reaching(cloud, plan));
+        await using CloudflareEmulator cloud = await Alone.StartCloudAsync();
+        using var files = new FleetFiles(cloud);
         files.Edit(root => root["logLevel"] = "warning");
         using ProgramRun run = ProgramRun.StartCommand([.. program, "serve", "--config", files.Config, .. options]);
-        await Eventually.HoldsAsync(() => Alone.IsServingAsync(files.Api), "the node leads its cluster of one");
+        await files.WaitForLeaderAsync();
         await Eventually.Holds(() => run.Output.Any(line => line.Contains("FleetReporter", StringComparison.Ordinal)), "the node logs");
         Assert.That(await run.TerminateAsync(), Is.Zero);
         return run.Output;

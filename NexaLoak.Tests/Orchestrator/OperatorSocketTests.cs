@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net;
 using System.Runtime.Versioning;
 using NexaLoak.Orchestrator.Api.Operator;
@@ -29,10 +28,10 @@ public sealed class OperatorSocketTests
     [Test]
     public async Task Only_root_and_the_nodes_own_user_get_in()
     {
-        await using CloudflareEmulator cloud = await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, CancellationToken.None);
-        using var files = new FleetFiles(plan => Alone.Reaching(cloud, plan));
-        using ProgramRun run = ProgramRun.Start("serve", "--config", files.Config);
-        await Eventually.HoldsAsync(() => Alone.IsServingAsync(files.Api), "the node leads its cluster of one");
+        await using CloudflareEmulator cloud = await Alone.StartCloudAsync();
+        using var files = new FleetFiles(cloud);
+        using ProgramRun run = files.Serve();
+        await files.WaitForLeaderAsync();
         string socket = OperatorSocket.PathIn(files.Data);
         using var client = new OperatorClient(files.Data);
         Assert.That(await client.GetAsync("dns/found", CancellationToken.None), Is.Not.Empty);
@@ -52,16 +51,8 @@ public sealed class OperatorSocketTests
             File.SetUnixFileMode(path, File.GetUnixFileMode(path) | UnixFileMode.OtherExecute | UnixFileMode.OtherWrite | UnixFileMode.OtherRead);
         }
 
-        Assert.That(int.Parse(await RunAsync("/usr/bin/python3", "-c", Ask, socket)), Is.Positive);
+        Assert.That(int.Parse(await ProgramRun.CheckAsync("/usr/bin/python3", "-c", Ask, socket)), Is.Positive);
         Assert.That(
-            await RunAsync("/usr/bin/setpriv", "--reuid=65534", "--regid=65534", "--clear-groups", "/usr/bin/python3", "-c", Ask, socket), Is.EqualTo("0"));
-    }
-
-    private static async Task<string> RunAsync(string program, params string[] arguments)
-    {
-        using Process process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true })!;
-        string output = await process.StandardOutput.ReadToEndAsync();
-        await process.WaitForExitAsync();
-        return output.Trim();
+            await ProgramRun.CheckAsync("/usr/bin/setpriv", "--reuid=65534", "--regid=65534", "--clear-groups", "/usr/bin/python3", "-c", Ask, socket), Is.EqualTo("0\n"));
     }
 }

@@ -44,7 +44,7 @@ public sealed class ServeRefusalTests
     [Test]
     public async Task A_busy_port()
     {
-        await using CloudflareEmulator cloud = await StartCloudAsync();
+        await using CloudflareEmulator cloud = await Alone.StartCloudAsync();
         using var busy = new TcpListener(IPAddress.Loopback, 0);
         busy.Start();
         int port = ((IPEndPoint)busy.LocalEndpoint).Port;
@@ -56,7 +56,7 @@ public sealed class ServeRefusalTests
     [Test]
     public async Task A_missing_token()
     {
-        await using CloudflareEmulator cloud = await StartCloudAsync();
+        await using CloudflareEmulator cloud = await Alone.StartCloudAsync();
         using var files = new FleetFiles(plan => Alone.Reaching(cloud, plan) with { Token = null });
 
         AssertRefused(await ServeAsync(files), 1, "cloudflare.token must contain one API token", "Zone:Read and DNS:Edit");
@@ -65,8 +65,8 @@ public sealed class ServeRefusalTests
     [Test]
     public async Task A_missing_token_file_at_the_first_start()
     {
-        await using CloudflareEmulator cloud = await StartCloudAsync();
-        using var files = new FleetFiles(plan => Alone.Reaching(cloud, plan));
+        await using CloudflareEmulator cloud = await Alone.StartCloudAsync();
+        using var files = new FleetFiles(cloud);
         files.Edit(root => root["dns"]!["tokenFile"] = "nowhere");
 
         AssertRefused(await ServeAsync(files), 1, "nowhere can't be read: there is no such file", "or correct the path");
@@ -76,19 +76,19 @@ public sealed class ServeRefusalTests
     public async Task A_token_that_Cloudflare_refuses()
     {
         string wrong = new('w', 40);
-        await using CloudflareEmulator cloud = await StartCloudAsync();
+        await using CloudflareEmulator cloud = await Alone.StartCloudAsync();
         using var files = new FleetFiles(plan => Alone.Reaching(cloud, plan) with { Token = wrong });
 
         ProgramResult result = await ServeAsync(files);
 
         AssertRefused(result, 1, "Cloudflare did not", "Zone:Read and DNS:Edit");
-        Assert.That(string.Join('\n', [.. result.Output, .. result.Errors]), Does.Not.Contain(wrong));
+        Assert.That(result.AllText, Does.Not.Contain(wrong));
     }
 
     [Test]
     public async Task A_zone_that_Cloudflare_does_not_know()
     {
-        await using CloudflareEmulator cloud = await StartCloudAsync();
+        await using CloudflareEmulator cloud = await Alone.StartCloudAsync();
         using var files = new FleetFiles(plan => Alone.Reaching(cloud, plan) with { Zone = "example.org", Domain = "vpn.example.org" });
 
         AssertRefused(await ServeAsync(files), 1, "no zone example.org", "check the zone's name");
@@ -109,8 +109,8 @@ public sealed class ServeRefusalTests
         using var files = await FormedAsync();
         files.Edit(root => root["dns"]!["api"] = $"http://127.0.0.1:{Alone.FreePort()}/client/v4/");
 
-        using ProgramRun run = ProgramRun.Start("serve", "--config", files.Config);
-        await Eventually.HoldsAsync(() => Alone.IsServingAsync(files.Api), "the node leads its cluster of one");
+        using ProgramRun run = files.Serve();
+        await files.WaitForLeaderAsync();
 
         await Eventually.Holds(
             () => run.Output.Any(line => line.Contains("the node starts anyway", StringComparison.Ordinal)), "the node warns");
@@ -153,7 +153,7 @@ public sealed class ServeRefusalTests
     [Test]
     public async Task A_certificate_of_another_node()
     {
-        await using CloudflareEmulator cloud = await StartCloudAsync();
+        await using CloudflareEmulator cloud = await Alone.StartCloudAsync();
         using var files = new FleetFiles(plan => Alone.Reaching(cloud, plan) with { Nodes = plan.Nodes });
         files.Edit(root =>
         {
@@ -174,17 +174,14 @@ public sealed class ServeRefusalTests
 
     private static Task<ProgramResult> ServeAsync(FleetFiles files) => ProgramRun.RunAsync("serve", "--config", files.Config);
 
-    private static Task<CloudflareEmulator> StartCloudAsync()
-        => CloudflareEmulator.StartAsync(new CloudflareEmulatorOptions { ZoneName = "example.com" }, CancellationToken.None);
-
     /// <summary>A cluster of one that has run before.</summary>
     private static async Task<FleetFiles> FormedAsync()
     {
-        await using CloudflareEmulator cloud = await StartCloudAsync();
-        var files = new FleetFiles(plan => Alone.Reaching(cloud, plan));
-        using ProgramRun run = ProgramRun.Start("serve", "--config", files.Config);
-        await Eventually.HoldsAsync(() => Alone.IsServingAsync(files.Api), "the node leads its cluster of one");
-        Assert.That(await run.TerminateAsync(), Is.Zero, string.Join('\n', run.Errors));
+        await using CloudflareEmulator cloud = await Alone.StartCloudAsync();
+        var files = new FleetFiles(cloud);
+        using ProgramRun run = files.Serve();
+        await files.WaitForLeaderAsync();
+        Assert.That(await run.TerminateAsync(), Is.Zero, run.ErrorText);
         return files;
     }
 
@@ -195,9 +192,9 @@ public sealed class ServeRefusalTests
 
     private static void AssertRefused(ProgramResult result, int exitCode, string cause, string remedy)
     {
-        Assert.That(result.Errors, Has.Count.EqualTo(1), string.Join('\n', result.Errors));
+        Assert.That(result.Errors, Has.Count.EqualTo(1), result.ErrorText);
         Assert.That(result.Errors[0], Does.StartWith("nexaloak: ").And.Contain(cause).And.Contain(remedy));
-        Assert.That(string.Join('\n', [.. result.Output, .. result.Errors]), Does.Not.Contain("   at "), "no stack trace");
+        Assert.That(result.AllText, Does.Not.Contain("   at "), "no stack trace");
         Assert.That(result.ExitCode, Is.EqualTo(exitCode));
     }
 }

@@ -22,7 +22,7 @@ public sealed class ServeTests
         using var files = new FleetFiles(plan => Alone.Reaching(cloud, plan) with { VpnPort = ((IPEndPoint)vpn.LocalEndpoint).Port });
         using ProgramRun run = ProgramRun.Start("serve", "--config", files.Config, "--log-format", "json");
         using var http = new HttpClient { BaseAddress = files.Api };
-        await Eventually.HoldsAsync(() => Alone.IsServingAsync(files.Api), "the node leads its cluster of one");
+        await files.WaitForLeaderAsync();
         await Eventually.Holds(() => cloud.Records.Any(record => record.Content == "127.0.0.1"), "the node's address is in the domain");
         await Eventually.HoldsAsync(
             async () => (await http.GetStringAsync("api/v1/incidents")).Contains("\"assigned\"", StringComparison.Ordinal),
@@ -34,7 +34,7 @@ public sealed class ServeTests
             async () =>
             {
                 ProgramResult json = await ProgramRun.RunAsync("status", "--api", files.Api.ToString(), "--json");
-                status = JsonElement.Parse(string.Join('\n', json.Output));
+                status = JsonElement.Parse(json.Text);
                 return status.GetProperty("commitIndex").GetUInt64() == status.GetProperty("appliedIndex").GetUInt64();
             },
             "every committed entry is applied");
@@ -51,7 +51,7 @@ public sealed class ServeTests
             Assert.That(status.GetProperty("domain").GetProperty("addresses")[0].GetString(), Is.EqualTo("127.0.0.1"));
             Assert.That(status.GetProperty("operations")[0].GetProperty("state").GetString(), Is.EqualTo("done"));
             Assert.That(table.ExitCode, Is.Zero);
-            Assert.That(string.Join('\n', table.Output), Does.Contain("n1 of cluster c1: leader").And.Contain("healthy"));
+            Assert.That(table.Text, Does.Contain("n1 of cluster c1: leader").And.Contain("healthy"));
             Assert.That(await http.GetStringAsync("healthz"), Is.EqualTo("ok"));
             Assert.That(await http.GetStringAsync("readyz"), Is.EqualTo("ready"));
             using HttpResponseMessage write = await http.PostAsync(new Uri("api/v1/status", UriKind.Relative), null);
@@ -60,28 +60,28 @@ public sealed class ServeTests
         Assert.That(await run.TerminateAsync(), Is.Zero);
         Assert.That(run.Output, Is.Not.Empty);
         Assert.That(run.Output.Select(line => JsonElement.Parse(line).ValueKind), Is.All.EqualTo(JsonValueKind.Object));
-        Assert.That(string.Join('\n', run.Output), Does.Not.Contain(cloud.Token));
+        Assert.That(run.Text, Does.Not.Contain(cloud.Token));
         Assert.That(run.Errors, Is.Empty);
     }
 
     [Test]
     public async Task A_node_that_has_given_up_its_log_remembers_the_fleet_after_a_restart()
     {
-        await using CloudflareEmulator cloud = await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, CancellationToken.None);
-        using var files = new FleetFiles(plan => Alone.Reaching(cloud, plan));
+        await using CloudflareEmulator cloud = await Alone.StartCloudAsync();
+        using var files = new FleetFiles(cloud);
         files.Edit(root => root["raft"] = new JsonObject { ["snapshotEntries"] = 1 });
         using var http = new HttpClient { BaseAddress = files.Api };
         string incidents;
-        using (ProgramRun run = ProgramRun.Start("serve", "--config", files.Config))
+        using (ProgramRun run = files.Serve())
         {
-            await Eventually.HoldsAsync(() => Alone.IsServingAsync(files.Api), "the node leads its cluster of one");
+            await files.WaitForLeaderAsync();
             await Eventually.HoldsAsync(() => HasGivenUpAsync(http), "its log begins behind what it registered with");
             incidents = await http.GetStringAsync("api/v1/incidents");
             Assert.That(await run.TerminateAsync(), Is.Zero);
         }
 
-        using ProgramRun again = ProgramRun.Start("serve", "--config", files.Config);
-        await Eventually.HoldsAsync(() => Alone.IsServingAsync(files.Api), "the node leads again");
+        using ProgramRun again = files.Serve();
+        await files.WaitForLeaderAsync();
 
         Assert.That(incidents, Does.Contain("registered"));
         Assert.That(await http.GetStringAsync("api/v1/incidents"), Does.StartWith(incidents.TrimEnd(']')));
@@ -128,7 +128,7 @@ public sealed class ServeTests
         ProgramResult result = await ProgramRun.RunAsync(arguments);
 
         Assert.That(result.ExitCode, Is.EqualTo(2));
-        Assert.That(result.Errors, Has.Count.EqualTo(1), string.Join('\n', result.Errors));
+        Assert.That(result.Errors, Has.Count.EqualTo(1), result.ErrorText);
         Assert.That(result.Errors[0], Does.StartWith("nexaloak: ").And.EndWith("--help'."));
     }
 
@@ -138,7 +138,7 @@ public sealed class ServeTests
         ProgramResult result = await ProgramRun.RunAsync("help", "status");
 
         Assert.That(result.ExitCode, Is.Zero);
-        Assert.That(string.Join('\n', result.Output), Does.Contain("NEXALOAK_API").And.Contain("NEXALOAK_TOKEN"));
+        Assert.That(result.Text, Does.Contain("NEXALOAK_API").And.Contain("NEXALOAK_TOKEN"));
     }
 
     [TestCase("init")]
@@ -151,6 +151,6 @@ public sealed class ServeTests
         ProgramResult result = await ProgramRun.RunAsync(command, "--help");
 
         Assert.That(result.ExitCode, Is.Zero);
-        Assert.That(string.Join('\n', result.Output), Does.Contain($"nexaloak {command} [options]"));
+        Assert.That(result.Text, Does.Contain($"nexaloak {command} [options]"));
     }
 }

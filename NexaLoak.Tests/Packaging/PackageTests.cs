@@ -1,10 +1,8 @@
 using System.IO.Compression;
 using System.Xml.Linq;
-using NexaLoak.Tests.Orchestrator;
 using NexaLoak.Tests.Released;
 using NexaLoak.Tests.Samples;
 using NUnit.Framework;
-using Raft.Core.Node;
 
 namespace NexaLoak.Tests.Packaging;
 
@@ -12,7 +10,6 @@ namespace NexaLoak.Tests.Packaging;
 [Slow]
 public sealed class PackageTests
 {
-    private const int MaxAttempts = 8;
     private const string Testing = "Raft.Testing";
 
     private static readonly string[] Assemblies = ["Raft.Core", "Raft.Storage.Faster", "Raft.Transport.Grpc"];
@@ -110,28 +107,23 @@ public sealed class PackageTests
     public async Task The_sample_of_a_released_version_runs_with_the_packages(string version)
         => await KeyValueScenario.RunAsync(await BuildAsync($"sample-{version}", ReleasedVersions.PathOf(version, "KeyValue")));
 
-    // The stored programs have an election timeout of 200 ms, which JIT compilation exceeds on a loaded machine, and they do not
-    // retry after a change of leader. Only a run that ends for that reason is repeated; one whole run must succeed.
+    // A stored program expects its first leader to stay, but its election timeout of 200 ms is shorter than JIT compilation on a loaded
+    // machine. In the copy that is built, only the first node stands for election, and it never steps down.
     [NonParallelizable]
     [TestCaseSource(typeof(ReleasedVersions), nameof(ReleasedVersions.With), new object[] { "Programs" })]
     public async Task Programs_for_a_released_version_run_with_the_packages(string version)
     {
-        string program = await BuildAsync($"programs-{version}", ReleasedVersions.PathOf(version, "Programs"));
-        (int ExitCode, string Output) run;
-        int attempts = 0;
-        do
+        DirectoryInfo sources = _folder.CreateSubdirectory($"sources-{version}");
+        foreach (FileInfo source in new DirectoryInfo(ReleasedVersions.PathOf(version, "Programs")).GetFiles("*.cs"))
         {
-            string data = _folder.CreateSubdirectory($"data-{version}-{++attempts}").FullName;
-            run = await DotnetCommand.CaptureAsync(_folder.FullName, "exec", program, data);
+            string text = (await File.ReadAllTextAsync(source.FullName))
+                .Replace("ElectionTicks = 10,", "ElectionTicks = i == 0 ? 10 : 10_000, CheckQuorum = false,", StringComparison.Ordinal);
+            await File.WriteAllTextAsync(Path.Combine(sources.FullName, source.Name), text);
         }
-        while (attempts < MaxAttempts && EndedByElection(run.Output));
 
-        Assert.That(run.ExitCode, Is.Zero, $"attempt {attempts}: {run.Output}");
+        string program = await BuildAsync($"programs-{version}", sources.FullName);
+        await DotnetCommand.RunAsync(_folder.FullName, "exec", program, _folder.CreateSubdirectory($"data-{version}").FullName);
     }
-
-    private static bool EndedByElection(string output)
-        => output.Contains($"Unhandled exception. {typeof(OutcomeUnknownException)}:", StringComparison.Ordinal)
-            || output.Contains($"Unhandled exception. {typeof(NotLeaderException)}:", StringComparison.Ordinal);
 
     /// <summary>What the job queue needs to tell its figures.</summary>
     private static string Measuring => string.Concat(XElement.Load(Path.Combine(Repository.Root, "Directory.Packages.props")).Descendants("PackageVersion")
@@ -139,12 +131,7 @@ public sealed class PackageTests
         .Where(each => each.Id.StartsWith("OpenTelemetry.", StringComparison.Ordinal))
         .Select(each => $"""<PackageReference Include="{each.Id}" Version="{each.Version}" />"""));
 
-    private static async Task GitAsync(string folder, params string[] arguments)
-    {
-        using ProgramRun git = ProgramRun.StartCommand(["git", "-C", folder, .. arguments]);
-        ProgramResult result = await git.WaitAsync(TimeSpan.FromMinutes(1));
-        Assert.That(result.ExitCode, Is.Zero, string.Join('\n', result.Errors));
-    }
+    private static Task<string> GitAsync(string folder, params string[] arguments) => ProgramRun.CheckAsync(["git", "-C", folder, .. arguments]);
 
     /// <summary>Builds sources as their author would, who has nothing but the packages.</summary>
     /// <returns>Path of the program.</returns>

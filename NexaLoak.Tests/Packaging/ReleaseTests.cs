@@ -1,6 +1,5 @@
 using System.Runtime.Versioning;
 using NexaLoak.Orchestrator.Demo.Scenarios;
-using NexaLoak.Tests.Orchestrator;
 using NexaLoak.Tests.Packaging.Debian;
 using NexaLoak.Tests.Storage;
 using NUnit.Framework;
@@ -25,7 +24,7 @@ public sealed class ReleaseTests : IDisposable
     public async Task Every_scenario_runs_and_one_failure_fails_the_release()
     {
         using ProgramRun help = ProgramRun.Start("demo", "--help");
-        Write("help", string.Join('\n', (await help.WaitAsync(Eventually.Limit)).Output));
+        Write("help", string.Join('\n', (await help.WaitAsync()).Output));
         string program = Write(
             "program",
             $"""
@@ -58,7 +57,7 @@ public sealed class ReleaseTests : IDisposable
 
         ProgramResult result = await GenerateNoticesAsync();
 
-        Assert.That(result.ExitCode, Is.Zero, string.Join('\n', result.Errors));
+        result.Require();
         string[] expected =
         [
             "Microsoft.NETCore.App.Runtime.NativeAOT.linux-x64 1.0.0",
@@ -83,11 +82,7 @@ public sealed class ReleaseTests : IDisposable
         Assert.That(result.Errors, Has.One.Contains("Unknown 1.0.0 has no text for its license"));
     }
 
-    private static async Task<ProgramResult> RunAsync(params string[] command)
-    {
-        using ProgramRun run = ProgramRun.StartCommand(command);
-        return await run.WaitAsync(Eventually.Limit);
-    }
+    private static Task<ProgramResult> RunAsync(params string[] command) => ProgramRun.RunCommandAsync(command);
 
     private Task<ProgramResult> GenerateNoticesAsync()
     {

@@ -53,11 +53,10 @@ internal static partial class SimulationScenario
 
     public static async Task RunAsync(string program)
     {
-        (int exitCode, string output) = await DotnetCommand.CaptureAsync(Path.GetDirectoryName(program)!, "exec", program);
+        string output = await DotnetCommand.RunAsync(Path.GetDirectoryName(program)!, "exec", program);
         TestContext.Out.WriteLine(output);
         Assert.Multiple(() =>
         {
-            Assert.That(exitCode, Is.Zero);
             Assert.That(output, Does.StartWith("20 seeds passed").And.Contain("None: 2 seeds passed").And.Not.Contain("not checked"));
             Assert.That(output, Does.Match(@"CounterNotSaved: IncompleteSnapshot: .*\n(  .*\n)+  JobBoard\._lastNumber after Restore: 0"));
             Assert.That(output, Does.Match("StringHashOrder: NondeterministicApply: .* iteration order of a hash table"));

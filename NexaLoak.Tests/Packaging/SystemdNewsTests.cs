@@ -12,7 +12,7 @@ public sealed class SystemdNewsTests
     [Test]
     public async Task A_node_is_ready_once_it_listens_and_before_there_is_a_leader()
     {
-        await using CloudflareEmulator cloud = await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, CancellationToken.None);
+        await using CloudflareEmulator cloud = await Alone.StartCloudAsync();
 
         // The other two never start, so there never is a leader.
         using var files = new FleetFiles(plan => Alone.Reaching(cloud, plan) with { Nodes = plan.Nodes });
@@ -21,7 +21,7 @@ public sealed class SystemdNewsTests
         systemd.Bind(new UnixDomainSocketEndPoint(path));
 
         using ProgramRun node = ProgramRun.StartCommand(["env", $"NOTIFY_SOCKET={path}", .. ProgramRun.Nexaloak, "serve", "--config", files.Config]);
-        Assert.That(await HearAsync(systemd), Is.EqualTo("READY=1"), string.Join('\n', node.Errors));
+        Assert.That(await HearAsync(systemd), Is.EqualTo("READY=1"), node.ErrorText);
         using var http = new HttpClient { BaseAddress = files.Api };
         Assert.That(await http.GetStringAsync("healthz"), Is.EqualTo("ok"));
 

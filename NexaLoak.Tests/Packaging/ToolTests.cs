@@ -1,4 +1,3 @@
-using NexaLoak.Tests.Orchestrator;
 using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 
@@ -18,10 +17,9 @@ public sealed class ToolTests
         await DotnetCommand.RunAsync(project, "pack", "--no-build", "-c", Repository.Configuration, "-o", feed);
         await DotnetCommand.RunAsync(folder.Path, "tool", "install", "NexaLoak", "--tool-path", tools, "--source", feed);
 
-        using ProgramRun run = ProgramRun.StartCommand(Path.Combine(tools, "nexaloak"), "doctor", "--help");
-        ProgramResult result = await run.WaitAsync(Eventually.Limit);
+        ProgramResult result = await ProgramRun.RunCommandAsync([Path.Combine(tools, "nexaloak"), "doctor", "--help"]);
 
-        Assert.That(result.ExitCode, Is.Zero, string.Join('\n', result.Errors));
-        Assert.That(string.Join('\n', result.Output), Does.Contain("nexaloak doctor [options]"));
+        result.Require();
+        Assert.That(result.Text, Does.Contain("nexaloak doctor [options]"));
     }
 }

@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-using System.Diagnostics;
 using System.Net;
 using NUnit.Framework;
 
@@ -8,8 +6,7 @@ namespace NexaLoak.Tests.Samples;
 /// <summary>One process of a sample on loopback.</summary>
 internal sealed class SampleProcess : IDisposable
 {
-    private readonly Process _process;
-    private readonly ConcurrentQueue<string> _output = [];
+    private readonly ProgramRun _process;
 
     /// <summary>Starts a node that founds its cluster.</summary>
     /// <param name="program">Path of the sample.</param>
@@ -46,55 +43,21 @@ internal sealed class SampleProcess : IDisposable
             "--Logging:LogLevel:Microsoft.AspNetCore=Warning", "--Raft:ClusterId=sample", $"--Raft:NodeId={node}", "--Raft:Snapshots:Entries=1",
             "--Raft:Transport:AllowPlaintextOnLoopback=true", $"--Raft:Transport:Advertise={ApiAddress}", .. members,
         ];
-        var start = new ProcessStartInfo(words[0], words[1..])
-        {
-            RedirectStandardOutput = true, RedirectStandardError = true, WorkingDirectory = data,
-        };
-        _process = Process.Start(start)!;
-        _process.OutputDataReceived += (_, line) => Note(node, line.Data);
-        _process.ErrorDataReceived += (_, line) => Note(node, line.Data);
-        _process.BeginOutputReadLine();
-        _process.BeginErrorReadLine();
+        _process = ProgramRun.StartTree(["-C", data, .. words], line => TestContext.Progress.WriteLine($"{node}: {line}"));
     }
 
     public Uri ApiAddress { get; }
 
-    public int Id => _process.Id;
+    public int Id => _process.Pid;
 
     /// <summary>What it printed so far; all of it after <see cref="WaitForFailure"/>.</summary>
-    public string Output => string.Join('\n', _output);
+    public string Output => _process.Text + _process.ErrorText;
 
     /// <summary>Waits until it gives up by itself, with a code that tells a supervisor so.</summary>
-    public void WaitForFailure()
-    {
-        Assert.That(_process.WaitForExit(Eventually.Limit), Is.True, "waited in vain for the process to end");
-        _process.WaitForExit();
-        Assert.That(_process.ExitCode, Is.Not.Zero);
-    }
+    public void WaitForFailure() => Assert.That(_process.WaitAsync().GetAwaiter().GetResult().ExitCode, Is.Not.Zero);
 
     /// <summary>Kills it, and the sample with what runs it.</summary>
-    public void Kill()
-    {
-        _process.Kill(entireProcessTree: true);
-        _process.WaitForExit();
-    }
+    public void Kill() => _process.Kill();
 
-    public void Dispose()
-    {
-        if (!_process.HasExited)
-        {
-            Kill();
-        }
-
-        _process.Dispose();
-    }
-
-    private void Note(int node, string? line)
-    {
-        TestContext.Progress.WriteLine($"{node}: {line}");
-        if (line is not null)
-        {
-            _output.Enqueue(line);
-        }
-    }
+    public void Dispose() => _process.Dispose();
 }

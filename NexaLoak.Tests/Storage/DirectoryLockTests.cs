@@ -1,6 +1,4 @@
-using System.Diagnostics;
 using Microsoft.Win32.SafeHandles;
-using NexaLoak.Tests.Orchestrator;
 using NexaLoak.Tests.Samples;
 using NUnit.Framework;
 using Raft.Storage.Faster;
@@ -30,19 +28,12 @@ public sealed class DirectoryLockTests
     [Test]
     public async Task Two_processes_never_write_to_one_folder()
     {
-        using Process first = await WritingAsync();
-        try
-        {
-            Assert.That(await RefusalAsync(WithoutLocks), Does.Contain($"Cannot lock the storage directory {Folder}: process {first.Id} "));
-            Assert.That(
-                () => FasterRaftStorage.Open(StorageWriterProcess.OptionsFor(Folder)),
-                Throws.TypeOf<StorageOpenException>().With.Message.Contains($"process {first.Id} "));
-        }
-        finally
-        {
-            first.Kill();
-            await first.WaitForExitAsync();
-        }
+        using ProgramRun first = await WritingAsync();
+        Assert.That(await RefusalAsync(WithoutLocks), Does.Contain($"Cannot lock the storage directory {Folder}: process {first.Pid} "));
+        Assert.That(
+            () => FasterRaftStorage.Open(StorageWriterProcess.OptionsFor(Folder)),
+            Throws.TypeOf<StorageOpenException>().With.Message.Contains($"process {first.Pid} "));
+        first.Kill();
 
         await FasterRaftStorage.Open(StorageWriterProcess.OptionsFor(Folder)).DisposeAsync();
     }
@@ -80,19 +71,12 @@ public sealed class DirectoryLockTests
     [Test]
     public async Task Nobody_looks_into_a_folder_on_which_a_node_runs()
     {
-        using Process node = await WritingAsync();
-        try
-        {
-            using ProgramRun look = ProgramRun.StartCommand(
-                [.. WithoutLocks, "dotnet", "exec", Path.Combine(AppContext.BaseDirectory, "raft-jepsen.dll"), "storage", "verify", Folder]);
-            ProgramResult result = await look.WaitAsync(Eventually.Limit);
-            Assert.That((result.ExitCode, string.Join('\n', result.Output.Concat(result.Errors))), Is.EqualTo((2, $"raft-jepsen: {InspectionRefusal()}")));
-            Assert.That(InspectionRefusal(), Does.StartWith($"{Folder} is in use by process {node.Id} "));
-        }
-        finally
-        {
-            node.Kill();
-        }
+        using ProgramRun node = await WritingAsync();
+        using ProgramRun look = ProgramRun.StartCommand(
+            [.. WithoutLocks, "dotnet", "exec", Path.Combine(AppContext.BaseDirectory, "raft-jepsen.dll"), "storage", "verify", Folder]);
+        ProgramResult result = await look.WaitAsync();
+        Assert.That((result.ExitCode, string.Join('\n', result.Output.Concat(result.Errors))), Is.EqualTo((2, $"raft-jepsen: {InspectionRefusal()}")));
+        Assert.That(InspectionRefusal(), Does.StartWith($"{Folder} is in use by process {node.Pid} "));
     }
 
     [Test]
@@ -120,38 +104,21 @@ public sealed class DirectoryLockTests
         Assert.That(await RefusalAsync(strace), Does.Contain($"Cannot lock {Path.Combine(Folder, "lock")}: No locks available.").And.Contain("local disk"));
     }
 
-    private static async Task<string> ErrorsOfAsync(Process process)
-    {
-        using var patience = new CancellationTokenSource(Eventually.Limit);
-        Task<string> errors = process.StandardError.ReadToEndAsync(patience.Token);
-        string? written = await process.StandardOutput.ReadLineAsync(patience.Token);
-        Assert.That(written, Is.Null, "it writes to the folder");
-        return await errors;
-    }
-
     private string InspectionRefusal() => Assert.Throws<StorageOpenException>(() => FasterStorageInspection.Open(Folder).Dispose())!.Message;
 
     /// <summary>A process that has the folder, and has written to it.</summary>
-    private async Task<Process> WritingAsync()
+    private async Task<ProgramRun> WritingAsync()
     {
-        Process writer = StorageWriterProcess.Start(Folder, WithoutLocks);
-        using var patience = new CancellationTokenSource(Eventually.Limit);
-        Assert.That(await writer.StandardOutput.ReadLineAsync(patience.Token), Is.Not.Null);
-        _ = writer.StandardOutput.ReadToEndAsync();
+        ProgramRun writer = StorageWriterProcess.Start(Folder, WithoutLocks);
+        Assert.That(await writer.ReadLineAsync(), Is.Not.Null);
         return writer;
     }
 
     /// <summary>What a process says that must not get the folder.</summary>
     private async Task<string> RefusalAsync(IReadOnlyList<string> wrapper)
     {
-        using Process process = StorageWriterProcess.Start(Folder, wrapper);
-        try
-        {
-            return await ErrorsOfAsync(process);
-        }
-        finally
-        {
-            process.Kill(entireProcessTree: true);
-        }
+        using ProgramRun process = StorageWriterProcess.Start(Folder, wrapper);
+        Assert.That(await process.ReadLineAsync(), Is.Null, "it writes to the folder");
+        return (await process.WaitAsync()).ErrorText;
     }
 }

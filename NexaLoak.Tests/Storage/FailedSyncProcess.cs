@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using Raft.Core.Log;
 using Raft.Core.Storage.Conformance;
@@ -22,14 +21,8 @@ internal static class FailedSyncProcess
     /// <summary>Starts it.</summary>
     /// <param name="fileSystem">Name of a <see cref="FileSystemKind"/>.</param>
     /// <param name="folder">An empty folder.</param>
-    public static Process Start(string fileSystem, string folder)
-    {
-        string[] words = ["--mount", "--", "dotnet", "exec", typeof(FailedSyncProcess).Assembly.Location];
-        var start = new ProcessStartInfo("unshare", words) { RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true };
-        start.Environment[Variable] = $"{fileSystem}:{folder}";
-        start.Environment["DOTNET_EnableDiagnostics"] = "0";
-        return Process.Start(start)!;
-    }
+    public static ProgramRun Start(string fileSystem, string folder) => ProgramRun.StartCommand(
+        $"{Variable}={fileSystem}:{folder}", "unshare", "--mount", "--", "dotnet", "exec", typeof(FailedSyncProcess).Assembly.Location);
 
     [ModuleInitializer]
     internal static void RunWhenAsked()

@@ -1,6 +1,4 @@
-using System.Diagnostics;
 using NUnit.Framework;
-using Raft.Jepsen.PowerCuts;
 
 namespace NexaLoak.Tests.Storage;
 
@@ -14,31 +12,19 @@ public sealed class FailedSyncTests
 {
     [TestCase("Ext4")]
     [TestCase("Xfs")]
-    public void What_is_acknowledged_after_a_failed_sync_survives_the_next_mount(string fileSystem)
+    public async Task What_is_acknowledged_after_a_failed_sync_survives_the_next_mount(string fileSystem)
     {
         Prerequisites.Root();
+        ProgramResult probe = await ProgramRun.RunCommandAsync(["unshare", "--mount", "true"]);
+        Prerequisites.Require(probe.ExitCode == 0, "namespaces", probe.ErrorText);
 
         using var directory = new TempDirectory();
-        using Process process = StartInNamespace(fileSystem, directory.Path);
-        Task<string> errors = process.StandardError.ReadToEndAsync();
-        string output = process.StandardOutput.ReadToEnd() + errors.GetAwaiter().GetResult();
-        process.WaitForExit();
-        Prerequisites.Require(process.ExitCode != FailedSyncProcess.Unavailable, "loop-devices", output);
+        using ProgramRun run = FailedSyncProcess.Start(fileSystem, directory.Path);
+        ProgramResult result = await run.WaitAsync(ProgramRun.LongLimit);
+        string output = result.AllText;
+        Prerequisites.Require(result.ExitCode != FailedSyncProcess.Unavailable, "loop-devices", output);
 
-        Assert.That(process.ExitCode, Is.Zero, output);
+        Assert.That(result.ExitCode, Is.Zero, output);
         Assert.That(output, Does.Contain("Sync of ").And.Contain("No space left on device. Make room on the disk, then restart the node."));
-    }
-
-    private static Process StartInNamespace(string fileSystem, string folder)
-    {
-        try
-        {
-            SystemCommand.Run("unshare", "--mount", "true");
-            return FailedSyncProcess.Start(fileSystem, folder);
-        }
-        catch (UnavailableException e)
-        {
-            throw Prerequisites.Missing("namespaces", e.Message);
-        }
     }
 }

@@ -7,6 +7,7 @@ using Raft.Core.Storage.Conformance;
 using Raft.Storage.Faster;
 using Raft.Storage.Faster.Disk;
 using static Raft.Core.Storage.Conformance.SampleData;
+using static NexaLoak.Tests.Storage.SmallStorage;
 
 namespace NexaLoak.Tests.Storage;
 
@@ -16,11 +17,6 @@ namespace NexaLoak.Tests.Storage;
 [Slow]
 public sealed class FasterDamageTests
 {
-    private static readonly FasterStorageOptions Options = new()
-    {
-        Directory = "/simulated", PageBytes = 4 << 10, MemoryBytes = 8 << 10, SegmentBytes = 8 << 10,
-    };
-
     [TestCase(true)]
     [TestCase(false)]
     [Long]
@@ -136,7 +132,7 @@ public sealed class FasterDamageTests
     {
         SimulatedDisk disk = await Written(closed: false, lastCommit: false);
         int end = EndOf(disk.Files["log.0"].Content);
-        await using var session = new StorageSession(FasterRaftStorage.OpenOn(disk, Options, NullLogger.Instance));
+        await using StorageSession session = OpenSession(disk);
         session.Append(Entry(3, 5, 50));
         session.Append(new Entry(3, 6, EntryType.Command, new byte[1500]));
         SimulatedDisk damaged = disk.Copy();
@@ -169,7 +165,7 @@ public sealed class FasterDamageTests
     {
         SimulatedDisk disk = await Written(closed: true);
         SimulatedDisk earlier = disk.Copy();
-        await using (var session = new StorageSession(FasterRaftStorage.OpenOn(disk, Options, NullLogger.Instance)))
+        await using (StorageSession session = OpenSession(disk))
         {
             session.Append(Entry(9, 2));
         }
@@ -188,7 +184,7 @@ public sealed class FasterDamageTests
         int from = EndOf(before.Files["log.0"].Content);
         SimulatedDisk torn = before.Copy();
         after.Files["log.0"].Content.AsSpan((from / 512 * 512) + 512).CopyTo(torn.Files["log.0"].Content.AsSpan((from / 512 * 512) + 512));
-        await using (var session = new StorageSession(FasterRaftStorage.OpenOn(torn, Options, NullLogger.Instance)))
+        await using (StorageSession session = OpenSession(torn))
         {
             session.Append(Entry(3, 5, 3));
         }
@@ -244,7 +240,7 @@ public sealed class FasterDamageTests
     private static async Task<SimulatedDisk> Written(bool closed, bool lastCommit = true)
     {
         var disk = new SimulatedDisk();
-        var session = new StorageSession(FasterRaftStorage.OpenOn(disk, Options, NullLogger.Instance));
+        StorageSession session = OpenSession(disk);
         session.Append(Entry(1, 1, 60), Entry(1, 2, 60));
         session.Listener.WaitFor(session.Enqueue(new HardState(2, new NodeId(2), 1)));
         session.Append(Entry(2, 2, 90), Entry(2, 3, 60), Entry(2, 4, 60));
@@ -267,7 +263,7 @@ public sealed class FasterDamageTests
     private static async Task<SimulatedDisk> WrittenLong(bool closed)
     {
         var disk = new SimulatedDisk();
-        var session = new StorageSession(FasterRaftStorage.OpenOn(disk, Options, NullLogger.Instance));
+        StorageSession session = OpenSession(disk);
         session.Append(Entries(1, 1, 12, 900));
         session.Compact(new LogId(1, 11), 700);
         session.Append(Entries(2, 13, 17, 900));
@@ -283,7 +279,7 @@ public sealed class FasterDamageTests
 
     private static async Task<string> Content(SimulatedDisk disk)
     {
-        await using var session = new StorageSession(FasterRaftStorage.OpenOn(disk, Options, NullLogger.Instance));
+        await using StorageSession session = OpenSession(disk);
         RecoveredState state = session.Storage.Recovered;
         string snapshot = Convert.ToHexString(session.ReadSnapshot(state.Snapshot!));
         return $"{state.HardState} {state.Base} {Describe(session.ReadAll(state.Base.Index + 1, state.LastIndex))} {state.Snapshot} {snapshot}";

@@ -7,6 +7,7 @@ using Raft.Storage.Faster;
 using Raft.Storage.Faster.Disk;
 using Raft.Storage.Faster.Format;
 using static Raft.Core.Storage.Conformance.SampleData;
+using static NexaLoak.Tests.Storage.SmallStorage;
 
 namespace NexaLoak.Tests.Storage;
 
@@ -15,17 +16,12 @@ namespace NexaLoak.Tests.Storage;
 [Parallelizable(ParallelScope.All)]
 public sealed class FasterFaultTests
 {
-    private static readonly FasterStorageOptions Options = new()
-    {
-        Directory = "/simulated", PageBytes = 4 << 10, MemoryBytes = 8 << 10, SegmentBytes = 8 << 10,
-    };
-
     [TestCase((int)DiskOperation.Sync)]
     [TestCase((int)DiskOperation.Write)]
     public async Task A_failure_is_reported_once_names_the_file_and_ends_everything(int operation)
     {
         var disk = new SimulatedDisk();
-        var session = new StorageSession(FasterRaftStorage.OpenOn(disk, Options, NullLogger.Instance));
+        StorageSession session = OpenSession(disk);
         session.Append(Entry(1, 1), Entry(1, 2));
         int failures = 0;
         disk.Fault = (asked, path) => (int)asked == operation && Interlocked.Increment(ref failures) == 1 ? new IOException($"{asked} of {path} failed") : null;
@@ -50,7 +46,7 @@ public sealed class FasterFaultTests
     public async Task A_read_that_fails_while_opening_names_the_file_whoever_reads()
     {
         var disk = new SimulatedDisk();
-        await using (var session = new StorageSession(FasterRaftStorage.OpenOn(disk, Options, NullLogger.Instance)))
+        await using (StorageSession session = OpenSession(disk))
         {
             session.Append(Entries(1, 1, 12, 900));
         }
@@ -88,7 +84,7 @@ public sealed class FasterFaultTests
     public async Task What_a_process_that_ended_had_not_synced_is_synced_before_it_counts(bool died)
     {
         var disk = new SimulatedDisk();
-        var session = new StorageSession(FasterRaftStorage.OpenOn(disk, Options, NullLogger.Instance));
+        StorageSession session = OpenSession(disk);
         session.Append(Entry(1, 1), Entry(1, 2));
         disk.Fault = (asked, path) => asked != DiskOperation.Sync ? null : died ? new IOException("death") : new SyncFailedException($"{asked} of {path} failed", 5);
         session.Enqueue(Entry(1, 3));
@@ -116,7 +112,7 @@ public sealed class FasterFaultTests
         for (int vanishing = 1; vanishing <= reads; vanishing++)
         {
             var disk = new SimulatedDisk();
-            var session = new StorageSession(FasterRaftStorage.OpenOn(disk, Options, NullLogger.Instance));
+            StorageSession session = OpenSession(disk);
             session.Append(Entry(1, 1), Entry(1, 2));
             disk.Fault = (asked, path) => asked == DiskOperation.Sync ? new SyncFailedException($"{asked} of {path} failed", 5) : null;
             session.Enqueue(Entry(1, 3));
@@ -190,7 +186,7 @@ public sealed class FasterFaultTests
             }
 
             disk.Fault = (_, _) => null;
-            await using (var session = new StorageSession(FasterRaftStorage.OpenOn(disk, Options, NullLogger.Instance)))
+            await using (StorageSession session = OpenSession(disk))
             {
                 session.Append(Entry(1, 1));
             }
@@ -209,7 +205,7 @@ public sealed class FasterFaultTests
     public async Task Remains_that_a_failed_sync_left_on_the_disk_are_cut_off_again()
     {
         var disk = new SimulatedDisk();
-        var session = new StorageSession(FasterRaftStorage.OpenOn(disk, Options, NullLogger.Instance));
+        StorageSession session = OpenSession(disk);
         session.Append(Entry(1, 1), Entry(1, 2));
         disk.Fault = (asked, _) => asked == DiskOperation.Sync ? new IOException("death") : null;
         session.Enqueue(Entry(1, 3, 1500));
@@ -224,7 +220,7 @@ public sealed class FasterFaultTests
                 Assert.That(() => FasterRaftStorage.OpenOn(crashed, Options, NullLogger.Instance), Throws.TypeOf<SyncFailedException>());
 
                 crashed.Fault = (_, _) => null;
-                var again = new StorageSession(FasterRaftStorage.OpenOn(crashed, Options, NullLogger.Instance));
+                var again = OpenSession(crashed);
                 ulong last = again.Recovered.LastIndex + 1;
                 again.Append(Entry(2, last, 10));
                 SimulatedDisk afterCut = crashed.AfterPowerCut(new Random(1));
@@ -262,7 +258,7 @@ public sealed class FasterFaultTests
     public async Task A_failed_sync_of_what_only_the_snapshot_needs_stops_the_storage_too(int operation)
     {
         var disk = new SimulatedDisk();
-        await using var session = new StorageSession(FasterRaftStorage.OpenOn(disk, Options, NullLogger.Instance));
+        await using StorageSession session = OpenSession(disk);
         session.Append(Entry(1, 1), Entry(1, 2));
         disk.Fault = (asked, path) => (int)asked == operation ? new SyncFailedException($"{asked} of {path} failed", 5) : null;
         Assert.That(() => session.Seal(new LogId(1, 2)), Throws.TypeOf<SyncFailedException>());
@@ -274,7 +270,7 @@ public sealed class FasterFaultTests
     public async Task A_failed_sync_of_the_folder_after_a_deletion_stops_the_storage_too()
     {
         var disk = new SimulatedDisk();
-        await using var session = new StorageSession(FasterRaftStorage.OpenOn(disk, Options, NullLogger.Instance));
+        await using StorageSession session = OpenSession(disk);
         session.Append(Entry(1, 1), Entry(1, 2));
         session.Compact(new LogId(1, 1));
         disk.Fault = (asked, path) => asked == DiskOperation.Delete ? new SyncFailedException($"{asked} of {path} failed", 5) : null;
@@ -287,7 +283,7 @@ public sealed class FasterFaultTests
     public async Task A_failed_sync_of_the_next_file_of_the_log_stops_the_storage_before_that_is_needed()
     {
         var disk = new SimulatedDisk();
-        await using var session = new StorageSession(FasterRaftStorage.OpenOn(disk, Options, NullLogger.Instance));
+        await using StorageSession session = OpenSession(disk);
         int failures = 0;
         disk.Fault = (asked, path) => asked == DiskOperation.Create && Interlocked.Increment(ref failures) == 1
             ? new SyncFailedException($"Sync of {path} failed", 5)
@@ -306,7 +302,7 @@ public sealed class FasterFaultTests
     public async Task A_full_disk_is_not_filled_again_with_every_write()
     {
         var disk = new SimulatedDisk();
-        await using var session = new StorageSession(FasterRaftStorage.OpenOn(disk, Options, NullLogger.Instance));
+        await using StorageSession session = OpenSession(disk);
         int tries = 0;
         disk.Fault = (asked, path) =>
         {
@@ -332,7 +328,7 @@ public sealed class FasterFaultTests
     public async Task A_file_that_can_t_be_deleted_does_no_harm()
     {
         var disk = new SimulatedDisk();
-        await using (var session = new StorageSession(FasterRaftStorage.OpenOn(disk, Options, NullLogger.Instance)))
+        await using (StorageSession session = OpenSession(disk))
         {
             session.Append(Entry(1, 1), Entry(1, 2));
             session.Compact(new LogId(1, 1));
@@ -351,7 +347,7 @@ public sealed class FasterFaultTests
     public async Task A_full_disk_stops_the_storage_and_loses_nothing()
     {
         var disk = new SimulatedDisk();
-        var session = new StorageSession(FasterRaftStorage.OpenOn(disk, Options, NullLogger.Instance));
+        StorageSession session = OpenSession(disk);
         disk.Fault = (asked, path) => asked == DiskOperation.Create ? new IOException($"No space left on device : '{path}'") : null;
         ulong index = 0;
         ulong durable = 0;
@@ -373,7 +369,7 @@ public sealed class FasterFaultTests
     public async Task Damage_that_appears_while_the_storage_is_open_is_found_by_reading()
     {
         var disk = new SimulatedDisk();
-        await using var session = new StorageSession(FasterRaftStorage.OpenOn(disk, Options, NullLogger.Instance));
+        await using StorageSession session = OpenSession(disk);
         session.Append(Entry(1, 1, 100), Entry(1, 2, 100));
         disk.Files["log.0"].Content[200] ^= 1;
         Assert.That(

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using NUnit.Framework;
 using Raft.Core.Log;
@@ -15,45 +14,29 @@ namespace NexaLoak.Tests.Storage;
 public sealed class FasterKillTests
 {
     [Test]
-    [CancelAfter(120_000)]
-    public async Task Nothing_reported_durable_is_lost_when_the_process_is_killed(CancellationToken cancellation)
+    public async Task Nothing_reported_durable_is_lost_when_the_process_is_killed()
     {
         using var directory = new TempDirectory();
         string data = Path.Combine(directory.Path, "data");
         for (int round = 1; round <= 4; round++)
         {
-            ulong durable = await WriteAndKill(data, writes: 100 * round, cancellation);
+            ulong durable = await WriteAndKill(data, writes: 100 * round);
             string copy = Path.Combine(directory.Path, $"copy{round}");
-            CopyFiles(data, copy);
+            TempDirectory.Copy(data, copy);
             await Check(copy, durable, (ulong)round);
         }
     }
 
-    private static async Task<ulong> WriteAndKill(string data, int writes, CancellationToken cancellation)
+    private static async Task<ulong> WriteAndKill(string data, int writes)
     {
-        ulong durable = 0;
-        using Process writer = StorageWriterProcess.Start(data);
-        try
-        {
-            for (int i = 0; i < writes; i++)
-            {
-                string? line = await writer.StandardOutput.ReadLineAsync(cancellation);
-                Assert.That(line, Is.Not.Null, "the writer ended by itself");
-                durable = ulong.Parse(line!, CultureInfo.InvariantCulture);
-            }
-        }
-        finally
-        {
-            writer.Kill();
-        }
-
-        string rest = await writer.StandardOutput.ReadToEndAsync(cancellation);
-        await writer.WaitForExitAsync(cancellation);
-        Assert.That(writer.ExitCode, Is.EqualTo(128 + 9));
+        using ProgramRun writer = StorageWriterProcess.Start(data);
+        await Eventually.Holds(() => writer.HasExited || writer.Output.Count >= writes, "the writer has written");
+        writer.Kill();
+        ProgramResult result = await writer.WaitAsync();
+        Assert.That(result.ExitCode, Is.EqualTo(128 + 9), result.ErrorText);
 
         // The last line may have been cut by the kill.
-        string[] lines = rest.Split('\n')[..^1];
-        return lines.Length > 0 ? ulong.Parse(lines[^1], CultureInfo.InvariantCulture) : durable;
+        return result.Output.Max(line => ulong.Parse(line, CultureInfo.InvariantCulture));
     }
 
     private static async Task Check(string data, ulong durable, ulong term)
@@ -65,15 +48,6 @@ public sealed class FasterKillTests
         foreach (Entry entry in session.ReadAll(1, state.LastIndex))
         {
             Assert.That(SampleData.Describe([entry]), Is.EqualTo(SampleData.Describe([StorageWriterProcess.EntryAt(entry.Term, entry.Index)])));
-        }
-    }
-
-    private static void CopyFiles(string from, string to)
-    {
-        Directory.CreateDirectory(to);
-        foreach (string file in Directory.EnumerateFiles(from))
-        {
-            File.Copy(file, Path.Combine(to, Path.GetFileName(file)));
         }
     }
 }

@@ -7,6 +7,7 @@ using Raft.Core.Storage;
 using Raft.Core.Storage.Conformance;
 using Raft.Storage.Faster;
 using Raft.Storage.Faster.Disk;
+using static NexaLoak.Tests.Storage.SmallStorage;
 
 namespace NexaLoak.Tests.Storage;
 
@@ -20,11 +21,6 @@ namespace NexaLoak.Tests.Storage;
 [Slow]
 public sealed class FasterModelTests
 {
-    private static readonly FasterStorageOptions Options = new()
-    {
-        Directory = "/simulated", PageBytes = 4 << 10, MemoryBytes = 8 << 10, SegmentBytes = 8 << 10,
-    };
-
     private const string RunsVariable = "RAFT_STORAGE_RUNS";
     private const int Parts = 4;
 

@@ -6,6 +6,7 @@ using Raft.Core.Storage;
 using Raft.Core.Storage.Conformance;
 using Raft.Storage.Faster;
 using static Raft.Core.Storage.Conformance.SampleData;
+using static NexaLoak.Tests.Storage.SmallStorage;
 
 namespace NexaLoak.Tests.Storage;
 
@@ -15,11 +16,6 @@ namespace NexaLoak.Tests.Storage;
 [Slow]
 public sealed class FasterSnapshotTests
 {
-    private static readonly FasterStorageOptions Options = new()
-    {
-        Directory = "/simulated", PageBytes = 4 << 10, MemoryBytes = 8 << 10, SegmentBytes = 8 << 10,
-    };
-
     [Test]
     public async Task F2_a_crash_at_each_step_of_saving_a_snapshot_keeps_the_old_one()
     {

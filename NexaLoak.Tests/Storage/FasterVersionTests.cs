@@ -9,6 +9,7 @@ using Raft.Jepsen.Commands;
 using Raft.Storage.Faster;
 using Raft.Storage.Faster.Disk;
 using static Raft.Core.Storage.Conformance.SampleData;
+using static NexaLoak.Tests.Storage.SmallStorage;
 
 namespace NexaLoak.Tests.Storage;
 
@@ -20,11 +21,6 @@ public sealed class FasterVersionTests
     private const int TrailerBytes = 56;
     private const int Magic = 4;
     private const int Version = 8;
-
-    private static readonly FasterStorageOptions Options = new()
-    {
-        Directory = "/simulated", PageBytes = 4 << 10, MemoryBytes = 8 << 10, SegmentBytes = 8 << 10,
-    };
 
     [TestCase(true, "is of format version 7")]
     [TestCase(false, "Configurations of version 7 are not known")]
@@ -85,7 +81,7 @@ public sealed class FasterVersionTests
     private static async Task<SimulatedDisk> WithSnapshot()
     {
         var disk = new SimulatedDisk();
-        await using var session = new StorageSession(FasterRaftStorage.OpenOn(disk, Options, NullLogger.Instance));
+        await using StorageSession session = OpenSession(disk);
         session.Append(Entry(1, 1), Entry(1, 2), Entry(1, 3));
         session.Compact(new LogId(1, 2), SnapshotBytes);
         return disk;

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using NexaLoak.Tests.Samples;
 using NUnit.Framework;
 using Raft.Storage.Faster.Disk;
@@ -97,11 +96,9 @@ public sealed class LocalDiskTests
         string parent = Path.Combine(directory.Path, "parent");
         string data = Directory.CreateDirectory(Path.Combine(parent, "data")).FullName;
         IReadOnlyList<string> strace = Strace.Running(directory.Path, ["-y", "-e", "trace=fsync"]);
-        using (Process writer = StorageWriterProcess.Start(data, strace))
+        using (ProgramRun writer = StorageWriterProcess.Start(data, strace))
         {
-            Assert.That(await writer.StandardOutput.ReadLineAsync(), Is.Not.Null);
-            writer.Kill(entireProcessTree: true);
-            await writer.WaitForExitAsync();
+            Assert.That(await writer.ReadLineAsync(), Is.Not.Null);
         }
 
         string calls = await File.ReadAllTextAsync(Path.Combine(directory.Path, "calls"));

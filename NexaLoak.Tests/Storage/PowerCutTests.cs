@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Text.Json;
 using NUnit.Framework;
 using Raft.Jepsen.Commands;
@@ -25,9 +24,9 @@ public sealed class PowerCutTests
 
     [TestCase("ext4")]
     [TestCase("xfs")]
-    public void Power_cuts_lose_nothing_durable_and_leave_nothing_behind(string fileSystem)
+    public async Task Power_cuts_lose_nothing_durable_and_leave_nothing_behind(string fileSystem)
     {
-        (int code, string[] lines) = Run("--cuts", "6", "--file-system", fileSystem, "--json");
+        (int code, string[] lines) = await RunAsync("--cuts", "6", "--file-system", fileSystem, "--json");
         Assert.That(code, Is.Zero, string.Join('\n', lines));
         JsonElement sum = JsonDocument.Parse(lines[^1]).RootElement;
         Assert.That((sum.GetProperty("cuts").GetInt32(), sum.GetProperty("while_running").GetInt32()), Is.EqualTo((6, 3)));
@@ -38,9 +37,9 @@ public sealed class PowerCutTests
 
     [TestCase("files")]
     [TestCase("names")]
-    public void A_storage_that_lies_about_its_syncs_is_found(string lie)
+    public async Task A_storage_that_lies_about_its_syncs_is_found(string lie)
     {
-        (int code, string[] lines) = Run("--cuts", "100", "--lie", lie);
+        (int code, string[] lines) = await RunAsync("--cuts", "100", "--lie", lie);
         Assert.That(code, Is.EqualTo(1), string.Join('\n', lines));
         Assert.That(lines[0], Does.Match("^cut [0-9]+: (lost|damaged|refused|not what was written): "));
         Assert.That(Directory.EnumerateFileSystemEntries(_directory.Path), Is.Empty);
@@ -49,23 +48,23 @@ public sealed class PowerCutTests
     [Test]
     public async Task Nothing_is_left_behind_when_the_command_is_killed()
     {
-        using Process command = Start("--cuts", "1000000");
+        using ProgramRun command = Start("--cuts", "1000000");
         await Eventually.Holds(() => command.HasExited || IsNamed("storage-writer"), "the writer runs");
         if (command.HasExited)
         {
-            SkipIfUnavailable(command.ExitCode, await command.StandardError.ReadToEndAsync());
+            SkipIfUnavailable(await command.WaitAsync());
         }
 
-        command.Kill();
+        await ProgramRun.SignalAsync(command.Pid, "KILL");
         await Eventually.Holds(() => !IsNamed(_directory.Path), "all its processes have ended");
     }
 
     [TestCase("--cuts", "0")]
     [TestCase("--file-system", "fat")]
     [TestCase("--lie", "always")]
-    public void Bad_input_is_refused(string option, string value)
+    public async Task Bad_input_is_refused(string option, string value)
     {
-        (int code, string[] lines) = Run(option, value);
+        (int code, string[] lines) = await RunAsync(option, value);
         Assert.That(code, Is.EqualTo(2));
         Assert.That(lines[0], Does.StartWith("raft-jepsen: ").And.Contain(option));
     }
@@ -85,29 +84,18 @@ public sealed class PowerCutTests
         }
     });
 
-    private Process Start(params string[] options)
-    {
-        var start = new ProcessStartInfo("dotnet", ["exec", Program, "power-cuts", .. options])
-        {
-            RedirectStandardOutput = true, RedirectStandardError = true,
-        };
-        start.Environment["TMPDIR"] = _directory.Path;
-        return Process.Start(start)!;
-    }
+    private ProgramRun Start(params string[] options) =>
+        ProgramRun.StartCommand([$"TMPDIR={_directory.Path}", "dotnet", "exec", Program, "power-cuts", .. options]);
 
     /// <summary>Runs the command; ignores the test where power can't be cut.</summary>
-    private (int Code, string[] Lines) Run(params string[] options)
+    private async Task<(int Code, string[] Lines)> RunAsync(params string[] options)
     {
-        using Process command = Start(options);
-        Task<string> errors = command.StandardError.ReadToEndAsync();
-        string output = command.StandardOutput.ReadToEnd() + errors.GetAwaiter().GetResult();
-        command.WaitForExit();
-        SkipIfUnavailable(command.ExitCode, output);
-        return (command.ExitCode, output.Split('\n', StringSplitOptions.RemoveEmptyEntries));
+        using ProgramRun command = Start(options);
+        ProgramResult result = await command.WaitAsync(ProgramRun.LongLimit);
+        SkipIfUnavailable(result);
+        return (result.ExitCode, result.AllText.Split('\n', StringSplitOptions.RemoveEmptyEntries));
     }
 
-    private static void SkipIfUnavailable(int code, string why)
-    {
-        Prerequisites.Require(code != PowerCutsCommand.Unavailable, "loop-devices", why);
-    }
+    private static void SkipIfUnavailable(ProgramResult result) =>
+        Prerequisites.Require(result.ExitCode != PowerCutsCommand.Unavailable, "loop-devices", result.AllText);
 }

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Diagnostics;
 using System.Text.Json;
 using NUnit.Framework;
 using Raft.Core.Log;
@@ -307,26 +306,19 @@ public sealed class StorageCommandTests
     [CancelAfter(120_000)]
     public async Task A_running_node_is_named_and_left_alone(CancellationToken cancellation)
     {
-        using Process writer = StorageWriterProcess.Start(Folder);
-        try
+        using ProgramRun writer = StorageWriterProcess.Start(Folder);
+        await writer.ReadLineAsync().WaitAsync(cancellation);
+        foreach (string command in new[] { "inspect", "verify", "dump" })
         {
-            await writer.StandardOutput.ReadLineAsync(cancellation);
-            foreach (string command in new[] { "inspect", "verify", "dump" })
-            {
-                using var errors = new StringWriter();
-                int code = Root().Parse(["storage", command, Folder]).Invoke(new InvocationConfiguration { Output = errors, Error = errors });
-                Assert.That(code, Is.EqualTo(2));
-                Assert.That(errors.ToString(), Does.StartWith($"raft-jepsen: {Folder} is in use by process {writer.Id} ("));
-            }
-
-            Assert.That(await writer.StandardOutput.ReadLineAsync(cancellation), Is.Not.Null);
-        }
-        finally
-        {
-            writer.Kill();
+            using var errors = new StringWriter();
+            int code = Root().Parse(["storage", command, Folder]).Invoke(new InvocationConfiguration { Output = errors, Error = errors });
+            Assert.That(code, Is.EqualTo(2));
+            Assert.That(errors.ToString(), Does.StartWith($"raft-jepsen: {Folder} is in use by process {writer.Pid} ("));
         }
 
-        await writer.WaitForExitAsync(cancellation);
+        Assert.That(await writer.ReadLineAsync().WaitAsync(cancellation), Is.Not.Null);
+
+        writer.Kill();
         Assert.That(Run("verify", Folder).Code, Is.Zero);
     }
 
@@ -365,14 +357,7 @@ public sealed class StorageCommandTests
         File.WriteAllBytes(file, content);
     }
 
-    private static void Copy(string from, string to)
-    {
-        Directory.CreateDirectory(to);
-        foreach (string file in Directory.EnumerateFiles(from).Where(file => Path.GetFileName(file) != "lock"))
-        {
-            File.Copy(file, Path.Combine(to, Path.GetFileName(file)));
-        }
-    }
+    private static void Copy(string from, string to) => TempDirectory.Copy(from, to, except: "lock");
 
     private static RootCommand Root() => new() { StorageCommand.Create() };
 

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using Raft.Core.Log;
@@ -24,17 +23,8 @@ internal static class StorageWriterProcess
     /// <summary>Starts it.</summary>
     /// <param name="directory">What it writes to.</param>
     /// <param name="wrapper">A command line that runs it, if it is not to be run directly.</param>
-    public static Process Start(string directory, params IReadOnlyList<string> wrapper)
-    {
-        string host = Path.GetFileName(Environment.ProcessPath) == "dotnet" ? Environment.ProcessPath! : "dotnet";
-        string[] words = [.. wrapper, host, "exec", typeof(StorageWriterProcess).Assembly.Location];
-        var start = new ProcessStartInfo(words[0], words[1..]) { RedirectStandardOutput = true, RedirectStandardError = wrapper.Count > 0 };
-        start.Environment[DirectoryVariable] = directory;
-
-        // One that is killed would leave what a debugger needs of it.
-        start.Environment["DOTNET_EnableDiagnostics"] = "0";
-        return Process.Start(start)!;
-    }
+    public static ProgramRun Start(string directory, params IReadOnlyList<string> wrapper) => ProgramRun.StartTree(
+        [$"{DirectoryVariable}={directory}", .. wrapper, "dotnet", "exec", typeof(StorageWriterProcess).Assembly.Location]);
 
     /// <summary>The entry that the process writes at an index in its opening of a term.</summary>
     public static Entry EntryAt(ulong term, ulong index) => SampleData.Entry(term, index, (int)(index % 700));

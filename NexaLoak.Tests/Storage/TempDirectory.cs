@@ -25,5 +25,17 @@ internal sealed class TempDirectory : IDisposable
         }
     }
 
+    /// <summary>Copies the files of one directory into a new one, and returns that.</summary>
+    public static string Copy(string from, string to, string except = "")
+    {
+        Directory.CreateDirectory(to);
+        foreach (FileInfo file in new DirectoryInfo(from).EnumerateFiles().Where(file => file.Name != except))
+        {
+            file.CopyTo(System.IO.Path.Combine(to, file.Name));
+        }
+
+        return to;
+    }
+
     public void Dispose() => Delete(Path);
 }

@@ -1,47 +1,24 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using System.Globalization;
 using NUnit.Framework;
 
-namespace NexaLoak.Tests.Orchestrator;
+namespace NexaLoak.Tests.Support;
 
-/// <summary>The real <c>nexaloak</c> executable, or another of this repository, run in a process of its own.</summary>
+/// <summary>Runs <c>nexaloak</c> or any other program. A command may begin with what <c>env</c> takes: options, then variables.</summary>
 internal sealed class ProgramRun : IDisposable
 {
-    private static readonly TimeSpan Limit = Eventually.Limit;
+    /// <summary>The limit for a command that does real work, such as an installation.</summary>
+    public static readonly TimeSpan LongLimit = TimeSpan.FromMinutes(7);
 
     private readonly Process _process;
     private readonly ConcurrentQueue<string> _output = new();
     private readonly ConcurrentQueue<string> _errors = new();
+    private readonly bool _killsTree;
+    private readonly Action<string>? _log;
+    private volatile bool _isOutputClosed;
+    private int _linesRead;
 
-    private ProgramRun(Process process)
-    {
-        _process = process;
-        process.OutputDataReceived += (_, line) => Keep(_output, line.Data);
-        process.ErrorDataReceived += (_, line) => Keep(_errors, line.Data);
-        process.BeginOutputReadLine();
-        process.BeginErrorReadLine();
-    }
-
-    public int Pid => _process.Id;
-
-    public bool HasExited => _process.HasExited;
-
-    public IReadOnlyCollection<string> Output => _output;
-
-    public IReadOnlyCollection<string> Errors => _errors;
-
-    /// <summary>How <c>nexaloak</c> is started. <c>NEXALOAK_PROGRAM</c> may name the single file that servers get, which has to pass the same tests.</summary>
-    public static IReadOnlyList<string> Nexaloak { get; } =
-        Environment.GetEnvironmentVariable("NEXALOAK_PROGRAM") is { Length: > 0 } file ? [file] : CommandOf("nexaloak.dll");
-
-    public static ProgramRun Start(params string[] arguments) => StartCommand([.. Nexaloak, .. arguments]);
-
-    /// <summary>Starts another program of this repository.</summary>
-    public static ProgramRun StartFile(string file, params string[] arguments) => StartCommand([.. CommandOf(file), .. arguments]);
-
-    /// <summary>Starts any program.</summary>
-    public static ProgramRun StartCommand(params IEnumerable<string> command)
+    private ProgramRun(IEnumerable<string> command, bool killsTree, Action<string>? log = null)
     {
         // A shell lets its background jobs ignore Ctrl-C, and whatever they start inherits that: here it shall be heard in any case.
         var start = new ProcessStartInfo("env", ["--default-signal=HUP,INT,QUIT", .. command])
@@ -53,31 +30,107 @@ internal sealed class ProgramRun : IDisposable
 
         // One that is killed would leave what a debugger needs of it.
         start.Environment["DOTNET_EnableDiagnostics"] = "0";
-        return new ProgramRun(Process.Start(start)!);
+        (_process, _killsTree, _log) = (Process.Start(start)!, killsTree, log);
+        _process.OutputDataReceived += (_, line) => _isOutputClosed = !Keep(_output, line.Data);
+        _process.ErrorDataReceived += (_, line) => Keep(_errors, line.Data);
+        _process.BeginOutputReadLine();
+        _process.BeginErrorReadLine();
     }
 
-    /// <summary>Runs to the end.</summary>
+    public int Pid => _process.Id;
+
+    public bool HasExited => _process.HasExited;
+
+    public IReadOnlyCollection<string> Output => _output;
+
+    public IReadOnlyCollection<string> Errors => _errors;
+
+    /// <summary>The complete lines of standard output so far.</summary>
+    public string Text => ProgramResult.Join(_output);
+
+    public string ErrorText => ProgramResult.Join(_errors);
+
+    public StreamWriter Input => _process.StandardInput;
+
+    public long ResidentBytes
+    {
+        get
+        {
+            _process.Refresh();
+            return _process.WorkingSet64;
+        }
+    }
+
+    /// <summary>How <c>nexaloak</c> is started. <c>NEXALOAK_PROGRAM</c> may name the single file that servers get, which has to pass the same tests.</summary>
+    public static IReadOnlyList<string> Nexaloak { get; } =
+        Environment.GetEnvironmentVariable("NEXALOAK_PROGRAM") is { Length: > 0 } file ? [file] : CommandOf("nexaloak.dll");
+
+    public static ProgramRun Start(params string[] arguments) => StartCommand([.. Nexaloak, .. arguments]);
+
+    /// <summary>Starts another program of this repository.</summary>
+    public static ProgramRun StartFile(string file, params string[] arguments) => StartCommand([.. CommandOf(file), .. arguments]);
+
+    /// <summary>Starts any program. Its children outlive a kill, as they do after a crash.</summary>
+    public static ProgramRun StartCommand(params IEnumerable<string> command) => new(command, killsTree: false);
+
+    /// <summary>Starts a program whose descendants are killed with it. The log gets each line of both streams.</summary>
+    public static ProgramRun StartTree(IEnumerable<string> command, Action<string>? log = null) => new(command, killsTree: true, log);
+
+    /// <summary>Runs any program to the end.</summary>
+    public static async Task<ProgramResult> RunCommandAsync(IEnumerable<string> command, byte[]? input = null, TimeSpan? limit = null)
+    {
+        using ProgramRun run = StartTree(command);
+        return await run.FinishAsync(input, limit);
+    }
+
+    /// <summary>Runs any program to the end, and returns its standard output. A failure fails the test.</summary>
+    public static async Task<string> CheckAsync(params string[] command) =>
+        (await RunCommandAsync(command)).Require(string.Join(' ', command));
+
+    /// <summary>Runs <c>nexaloak</c> to the end.</summary>
     public static async Task<ProgramResult> RunAsync(params string[] arguments)
     {
         using ProgramRun run = Start(arguments);
-        return await run.WaitAsync(Limit);
+        return await run.WaitAsync();
     }
 
-    public async Task<ProgramResult> WaitAsync(TimeSpan limit)
+    /// <summary>Sends the input, closes standard input, and waits for the exit.</summary>
+    public async Task<ProgramResult> FinishAsync(byte[]? input = null, TimeSpan? limit = null)
     {
-        using var patience = new CancellationTokenSource(limit);
         try
         {
-            await _process.WaitForExitAsync(patience.Token);
+            await Input.BaseStream.WriteAsync(input).AsTask().WaitAsync(limit ?? LongLimit);
+            Input.Close();
+        }
+        catch (Exception error) when (error is IOException or TimeoutException)
+        {
+            Fail("did not read its input");
+        }
+
+        return await WaitAsync(limit ?? LongLimit);
+    }
+
+    /// <summary>Waits for the exit, with standard input left open. A timeout fails the test.</summary>
+    public async Task<ProgramResult> WaitAsync(TimeSpan? limit = null)
+    {
+        using var deadline = new CancellationTokenSource(limit ??= Eventually.Limit);
+        try
+        {
+            await _process.WaitForExitAsync(deadline.Token);
         }
         catch (OperationCanceledException)
         {
-            Assert.Fail(
-                $"The program did not end within {limit.TotalSeconds} s. "
-                    + $"It wrote:\n{string.Join('\n', _output)}\n{string.Join('\n', _errors)}");
+            Fail($"did not end within {limit}");
         }
 
         return new ProgramResult(_process.ExitCode, [.. _output], [.. _errors]);
+    }
+
+    /// <summary>Waits for the next line of standard output; <c>null</c> after the last one.</summary>
+    public async Task<string?> ReadLineAsync()
+    {
+        await Eventually.Holds(() => _isOutputClosed || _output.Count > _linesRead, "the program prints a line");
+        return _output.ElementAtOrDefault(_linesRead++);
     }
 
     /// <summary>Asks the process to end, and waits until it has.</summary>
@@ -85,13 +138,12 @@ internal sealed class ProgramRun : IDisposable
     public async Task<int> TerminateAsync(string signal = "TERM")
     {
         await SignalAsync(_process.Id, signal);
-        return (await WaitAsync(Limit)).ExitCode;
+        return (await WaitAsync()).ExitCode;
     }
 
     public static async Task SignalAsync(int pid, string signal)
     {
-        using Process kill = Process.Start("kill", ["-s", signal, pid.ToString(CultureInfo.InvariantCulture)]);
-        await kill.WaitForExitAsync();
+        await RunCommandAsync(["kill", "-s", signal, $"{pid}"]);
         if (signal == "STOP")
         {
             // Each thread goes on until the kernel comes by.
@@ -99,26 +151,36 @@ internal sealed class ProgramRun : IDisposable
         }
     }
 
-    /// <summary>Ends the process if a test left it running.</summary>
-    public void Dispose()
+    /// <summary>Kills the process if it still runs, and waits until its output has ended.</summary>
+    public void Kill()
     {
         if (!_process.HasExited)
         {
-            _process.Kill();
+            _process.Kill(_killsTree);
             _process.WaitForExit();
         }
+    }
 
+    public void Dispose()
+    {
+        Kill();
         _process.Dispose();
     }
 
     private static string[] CommandOf(string file) => ["dotnet", "exec", Path.Combine(AppContext.BaseDirectory, file)];
 
-    private static void Keep(ConcurrentQueue<string> lines, string? line)
+    private void Fail(string reason) =>
+        Assert.Fail($"{string.Join(' ', _process.StartInfo.ArgumentList.Skip(1))} {reason}. It wrote:\n{Text}{ErrorText}");
+
+    private bool Keep(ConcurrentQueue<string> lines, string? line)
     {
         if (line is not null)
         {
             lines.Enqueue(line);
+            _log?.Invoke(line);
         }
+
+        return line is not null;
     }
 
     // One letter behind the name in brackets; a blank for a thread that has ended.

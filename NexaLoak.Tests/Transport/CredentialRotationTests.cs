@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net.Security;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -136,7 +135,7 @@ public sealed class CredentialRotationTests
     }
 
     [Test]
-    public void A_certificate_that_openssl_has_issued_as_the_documentation_says_is_taken()
+    public async Task A_certificate_that_openssl_has_issued_as_the_documentation_says_is_taken()
     {
         using var folder = new TemporaryFolder();
         string[] commands =
@@ -146,11 +145,9 @@ public sealed class CredentialRotationTests
         ];
         Assert.That(commands, Has.Length.EqualTo(4));
 
-        using var shell = Process.Start(new ProcessStartInfo("sh", ["-ec", string.Join('\n', commands)]) { WorkingDirectory = folder.FullName })!;
-        shell.WaitForExit();
+        await ProgramRun.CheckAsync("-C", folder.FullName, "sh", "-ec", string.Join('\n', commands));
         using PeerAuthentication files = Load(folder);
 
-        Assert.That(shell.ExitCode, Is.Zero);
         Assert.That(files.Identity, Is.EqualTo(new NodeIdentity("shop", _two)));
     }
 

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Numerics;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
@@ -159,7 +158,7 @@ public sealed class RevokedCertificatesTests
     }
 
     [Test]
-    public void Others_who_look_at_dates_take_a_list_on_any_day()
+    public async Task Others_who_look_at_dates_take_a_list_on_any_day()
     {
         using var authority = ClusterCertificateAuthority.Create("test", TimeSpan.FromDays(36500));
         using var folder = new TemporaryFolder();
@@ -170,9 +169,7 @@ public sealed class RevokedCertificatesTests
         foreach (DateTimeOffset day in new[] { DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddYears(60) })
         {
             string[] arguments = ["verify", "-attime", $"{day.ToUnixTimeSeconds()}", "-crl_check", "-CAfile", "ca.crt", "-CRLfile", "revoked.pem", "node.crt"];
-            using var openssl = Process.Start(new ProcessStartInfo("openssl", arguments) { WorkingDirectory = folder.FullName, RedirectStandardError = true })!;
-            string errors = openssl.StandardError.ReadToEnd();
-            openssl.WaitForExit();
+            string errors = (await ProgramRun.RunCommandAsync(["-C", folder.FullName, "openssl", .. arguments])).ErrorText;
 
             Assert.That(errors, Does.Contain("certificate revoked").And.Not.Contain("CRL"));
         }

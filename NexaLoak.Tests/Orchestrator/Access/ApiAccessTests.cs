@@ -15,10 +15,10 @@ public sealed class ApiAccessTests
     [Test]
     public async Task Each_token_opens_what_it_is_for_and_nothing_tells_strangers_more()
     {
-        await using CloudflareEmulator cloud = await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, CancellationToken.None);
-        using var files = new FleetFiles(plan => Alone.Reaching(cloud, plan));
-        using ProgramRun run = ProgramRun.Start("serve", "--config", files.Config);
-        await Eventually.HoldsAsync(() => Alone.IsServingAsync(files.Api), "the node leads its cluster of one");
+        await using CloudflareEmulator cloud = await Alone.StartCloudAsync();
+        using var files = new FleetFiles(cloud);
+        using ProgramRun run = files.Serve();
+        await files.WaitForLeaderAsync();
         string reader = await MakeAsync(files, "reader", "--scope", "read"), slow = await MakeAsync(files, "slow", "--scope", "read", "--per-second", "1", "--days", "1");
         string operating = await MakeAsync(files, "operating", "--scope", "operate"), all = await MakeAsync(files, "all", "--scope", "admin");
 
@@ -69,7 +69,7 @@ public sealed class ApiAccessTests
     private static async Task<string> MakeAsync(FleetFiles files, string name, params string[] options)
     {
         ProgramResult made = await ProgramRun.RunAsync(["tokens", "add", name, .. options, "--config", files.Config]);
-        Assert.That(made.ExitCode, Is.Zero, string.Join('\n', made.Errors));
+        made.Require();
         return made.Output[0];
     }
 

@@ -16,8 +16,8 @@ internal sealed class ApiNode : IAsyncDisposable
     private ApiNode(CloudflareEmulator cloud)
     {
         _cloud = cloud;
-        Files = new FleetFiles(plan => Alone.Reaching(cloud, plan));
-        _run = ProgramRun.Start("serve", "--config", Files.Config);
+        Files = new FleetFiles(cloud);
+        _run = Files.Serve();
         _http = new HttpClient { BaseAddress = new Uri(Files.Api, "api/v1/") };
     }
 
@@ -25,10 +25,10 @@ internal sealed class ApiNode : IAsyncDisposable
 
     public static async Task<ApiNode> StartAsync()
     {
-        var node = new ApiNode(await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, CancellationToken.None));
+        var node = new ApiNode(await Alone.StartCloudAsync());
         try
         {
-            await Eventually.HoldsAsync(() => Alone.IsServingAsync(node.Files.Api), "the node leads its cluster of one");
+            await node.Files.WaitForLeaderAsync();
             ProgramResult token = await node.RunAsync("tokens", "add", "test", "--scope", "admin", "--per-second", "1000");
             Assert.That(token.Errors, Is.Empty);
             node._http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token.Output[0]);

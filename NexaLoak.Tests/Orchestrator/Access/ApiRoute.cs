@@ -2,8 +2,6 @@ using Grpc.AspNetCore.Server;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Routing;
 using NexaLoak.Orchestrator.Api.Access;
-using NexaLoak.Orchestrator.Features;
-using NexaLoak.Orchestrator.Hosting;
 
 namespace NexaLoak.Tests.Orchestrator.Access;
 
@@ -16,11 +14,7 @@ internal sealed record ApiRoute(string Method, string Pattern, Admission? Admiss
     public static async Task<ApiRoute[]> ListAsync()
     {
         using var files = new FleetFiles(Alone.Of);
-        NodeConfiguration configuration = NodeConfigurationReader.Read(files.Config);
-        Directory.CreateDirectory(files.Data);
-        var standing = new Standing(files.Data, isFounder: true, configuration.Tls.Certificate);
-        await using WebApplication app = NodeServices.Build(configuration, standing, LogFormat.Json);
-        NodeServices.Map(app);
+        await using WebApplication app = files.BuildNode();
         return
         [
             .. from endpoint in ((IEndpointRouteBuilder)app).DataSources.SelectMany(source => source.Endpoints).OfType<RouteEndpoint>()

@@ -1,6 +1,4 @@
 using System.Net;
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
 using NUnit.Framework;
 
@@ -15,16 +13,16 @@ public sealed class ClosedApiTests
     [Test]
     public async Task It_speaks_TLS_tells_strangers_nothing_and_takes_commands_from_elsewhere()
     {
-        await using CloudflareEmulator cloud = await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, CancellationToken.None);
-        using var files = new FleetFiles(plan => Alone.Reaching(cloud, plan));
-        string certificate = WriteCertificate(files.Root);
+        await using CloudflareEmulator cloud = await Alone.StartCloudAsync();
+        using var files = new FleetFiles(cloud);
+        string certificate = SelfSigned.Write(files.Root, "api", "n1", "127.0.0.1");
         files.Edit(root =>
         {
             root["api"]!["open"] = false;
             root["api"]!["certificate"] = certificate;
             root["api"]!["key"] = Path.ChangeExtension(certificate, "key");
         });
-        using ProgramRun run = ProgramRun.Start("serve", "--config", files.Config);
+        using ProgramRun run = files.Serve();
         await Eventually.HoldsAsync(async () => (await ProgramRun.RunAsync("status", "--config", files.Config)).ExitCode == 0, "on the server itself root needs no token");
 
         var api = new UriBuilder(files.Api) { Scheme = "https" }.Uri;
@@ -40,30 +38,15 @@ public sealed class ClosedApiTests
         ProgramResult stranger = await FromElsewhereAsync("SSL_CERT_FILE=/dev/null", "drain", "n1");
         Assert.That(stranger.ExitCode, Is.Not.Zero, "a server that can't show who it is gets no token");
         ProgramResult drained = await FromElsewhereAsync($"SSL_CERT_FILE={certificate}", "drain", "n1");
-        Assert.That(drained.ExitCode, Is.Zero, string.Join('\n', drained.Errors));
+        drained.Require();
         ProgramResult status = await FromElsewhereAsync($"SSL_CERT_FILE={certificate}", "status", "--api", api.ToString());
-        Assert.That(string.Join('\n', status.Output), Does.Contain("drained"), string.Join('\n', status.Errors));
+        Assert.That(status.Text, Does.Contain("drained"), status.ErrorText);
         status = await FromElsewhereAsync($"SSL_CERT_FILE={certificate}", "status");
-        Assert.That(string.Join('\n', status.Output), Does.Contain("drained"), string.Join('\n', status.Errors));
+        Assert.That(status.Text, Does.Contain("drained"), status.ErrorText);
 
         async Task<ProgramResult> FromElsewhereAsync(string trust, params string[] arguments)
         {
-            using ProgramRun command = ProgramRun.StartCommand([trust, $"NEXALOAK_API={api}", $"NEXALOAK_TOKEN={token}", .. ProgramRun.Nexaloak, .. arguments]);
-            return await command.WaitAsync(Eventually.Limit);
+            return await ProgramRun.RunCommandAsync([trust, $"NEXALOAK_API={api}", $"NEXALOAK_TOKEN={token}", .. ProgramRun.Nexaloak, .. arguments]);
         }
-    }
-
-    private static string WriteCertificate(string folder)
-    {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest("CN=n1", key, HashAlgorithmName.SHA256);
-        var names = new SubjectAlternativeNameBuilder();
-        names.AddIpAddress(IPAddress.Loopback);
-        request.CertificateExtensions.Add(names.Build());
-        using X509Certificate2 certificate = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
-        string file = Path.Combine(folder, "api.crt");
-        File.WriteAllText(file, certificate.ExportCertificatePem());
-        File.WriteAllText(Path.ChangeExtension(file, "key"), key.ExportPkcs8PrivateKeyPem());
-        return file;
     }
 }

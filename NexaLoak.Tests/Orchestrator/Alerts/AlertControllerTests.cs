@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Net;
 using System.Text.Json;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -85,9 +84,7 @@ public sealed class AlertControllerTests
 
     private static async Task<WebApplication> ListenAsync(ConcurrentQueue<string> heard)
     {
-        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
-        WebApplication webhook = builder.Build();
+        WebApplication webhook = StubServer.Build();
         webhook.Run(async context => heard.Enqueue((await JsonDocument.ParseAsync(context.Request.Body)).RootElement.GetProperty("text").GetString()!));
         await webhook.StartAsync();
         return webhook;

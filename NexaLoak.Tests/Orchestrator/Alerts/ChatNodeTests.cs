@@ -13,15 +13,15 @@ public sealed class ChatNodeTests
     [Test]
     public async Task What_the_operator_says_is_done_after_a_question_and_strangers_hear_nothing()
     {
-        await using CloudflareEmulator cloud = await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, CancellationToken.None);
+        await using CloudflareEmulator cloud = await Alone.StartCloudAsync();
         await using ChatEmulator chats = await ChatEmulator.StartAsync(CancellationToken.None);
-        using var files = new FleetFiles(plan => Alone.Reaching(cloud, plan));
-        using ProgramRun node = ProgramRun.Start("serve", "--config", files.Config);
-        await Eventually.HoldsAsync(() => Alone.IsServingAsync(files.Api), "the node leads its cluster of one");
+        using var files = new FleetFiles(cloud);
+        using ProgramRun node = files.Serve();
+        await files.WaitForLeaderAsync();
         string document = Path.Combine(files.Root, "alerts.json");
         File.WriteAllText(document, chats.Document);
         ProgramResult set = await ProgramRun.RunAsync("alerts", "set", document, "--config", files.Config);
-        Assert.That(set.ExitCode, Is.Zero, string.Join('\n', set.Errors));
+        set.Require();
         Assert.That(set.Output[0], Does.StartWith("telegram and discord are now notified"));
 
         chats.Write("/drain n1", author: 5);
@@ -43,7 +43,7 @@ public sealed class ChatNodeTests
         Assert.That(audit.Output.Where(line => line.Contains("operator (telegram)", StringComparison.Ordinal)).ToArray(), Has.Length.EqualTo(1).And.All.EndsWith("servers/n1/drain"));
 
         ProgramResult test = await ProgramRun.RunAsync("alerts", "test", "--config", files.Config);
-        Assert.That(test.ExitCode, Is.Zero, string.Join('\n', test.Errors));
+        test.Require();
         Assert.That(chats.Replies.Where(reply => reply.Text.Contains("This is a test", StringComparison.Ordinal)).Select(reply => reply.Chat), Is.EquivalentTo(new[] { "telegram", "discord" }));
 
         Task<string> AskAsync(string text) => HearAsync(() => chats.Write(text));

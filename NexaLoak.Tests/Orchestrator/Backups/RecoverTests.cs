@@ -14,9 +14,9 @@ public sealed class RecoverTests
     [Test]
     public async Task A_survivor_of_three_is_recovered_only_when_asked_for_loudly_and_then_leads_alone()
     {
-        await using CloudflareEmulator cloud = await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, CancellationToken.None);
+        await using CloudflareEmulator cloud = await Alone.StartCloudAsync();
         using var files = new FleetFiles(plan => Alone.Reaching(cloud, plan) with { Nodes = plan.Nodes });
-        using (ProgramRun stranded = ProgramRun.Start("serve", "--config", files.Config))
+        using (ProgramRun stranded = files.Serve())
         {
             await Eventually.HoldsAsync(() => AnswersAsync(files.Api), "the node runs, without a majority");
             ProgramResult early = await ProgramRun.RunAsync("recover", "--config", files.Config, Consent);
@@ -33,10 +33,10 @@ public sealed class RecoverTests
         Assert.That(text, Does.Contain("(1 2 3)").And.Contain("WHAT MAY BE LOST").And.Contain("THE OTHER NODES").And.Contain("Nothing was changed."));
         Assert.That(text, Does.Contain("nexaloak join-token"));
         Assert.That(samePlan.Output, Is.EqualTo(plan.Output));
-        Assert.That(recovery.ExitCode, Is.Zero, string.Join('\n', recovery.Errors));
-        Assert.That(string.Join('\n', recovery.Output), Does.Contain("WHAT MAY BE LOST").And.Contain("Done: n1 is now the only member."));
-        using ProgramRun alone = ProgramRun.Start("serve", "--config", files.Config);
-        await Eventually.HoldsAsync(() => Alone.IsServingAsync(files.Api), "the node leads alone");
+        recovery.Require();
+        Assert.That(recovery.Text, Does.Contain("WHAT MAY BE LOST").And.Contain("Done: n1 is now the only member."));
+        using ProgramRun alone = files.Serve();
+        await files.WaitForLeaderAsync();
         Assert.That(await alone.TerminateAsync(), Is.Zero);
     }
 

@@ -110,10 +110,10 @@ public sealed class ProbeTests
     public async Task A_probe_tries_a_server_through_its_VPN_port_and_tells_the_fleet()
     {
         V2Ray.Require();
-        await using CloudflareEmulator cloud = await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, CancellationToken.None);
+        await using CloudflareEmulator cloud = await Alone.StartCloudAsync();
         using var files = new FleetFiles(plan => Alone.Reaching(cloud, plan) with { VpnPort = Alone.FreePort() });
         files.Edit(root => root["vpn"]!["run"] = "child");
-        using ProgramRun node = ProgramRun.Start("serve", "--config", files.Config);
+        using ProgramRun node = files.Serve();
         string document = Path.Combine(files.Root, "document.json");
         await File.WriteAllTextAsync(document, V2Ray.Document().ToString());
         await Eventually.HoldsAsync(async () => (await AskAsync("ban", "probe", "home", "--network", "AS64501")).ExitCode == 0, "the servers have a page");
@@ -124,7 +124,7 @@ public sealed class ProbeTests
         ProgramResult tried = new(1, [], []);
         await Eventually.HoldsAsync(async () => (tried = await ProgramRun.RunAsync("probe", token, "--once")).ExitCode == 0, "the probe reaches the server");
 
-        Assert.That(tried.Output, Has.Some.Match("^n1  .*  reached$"), string.Join('\n', tried.Output));
+        Assert.That(tried.Output, Has.Some.Match("^n1  .*  reached$"), tried.Text);
         Assert.That(tried.Output, Has.None.Contains("signature"));
         await Eventually.HoldsAsync(async () => (await AskAsync("ban", "list")).Output.Contains("  probe/home in AS64501: reached"), "the fleet knows");
 

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -47,7 +46,7 @@ public sealed class CertificateTests
         _time = new SkippingTimeProvider();
         _time.Advance(DateTimeOffset.UtcNow - DateTimeOffset.UnixEpoch);
         _folder = new TempDirectory();
-        _cloud = await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, CancellationToken.None);
+        _cloud = await Alone.StartCloudAsync();
         string token = Path.Combine(_folder.Path, "token");
         await File.WriteAllTextAsync(token, _cloud.Token);
         _client = new CloudflareClient(new CloudflareOptions { BaseAddress = _cloud.ApiBaseAddress, Token = new CloudflareTokenFile(token) });
@@ -162,11 +161,8 @@ public sealed class CertificateTests
 
     private (Uri Directory, ProgramRun Run) StartPebble()
     {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest("CN=localhost", key, HashAlgorithmName.SHA256);
-        using X509Certificate2 certificate = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
         string pem = Path.Combine(_folder.Path, "pebble.pem");
-        File.WriteAllText(pem, $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n");
+        File.WriteAllText(pem, SelfSigned.Pem("localhost"));
         int port = Alone.FreePort();
         var settings = new JsonObject
         {

@@ -151,7 +151,7 @@ internal sealed class ClockFleetTests
             directory,
             "--no-start"
         );
-        Assert.That(joined.ExitCode, Is.Zero, string.Join('\n', joined.Errors));
+        joined.Require();
 
         string config = Path.Combine(directory, "nexaloak.json");
         JsonNode root = JsonNode.Parse(await File.ReadAllTextAsync(config))!;

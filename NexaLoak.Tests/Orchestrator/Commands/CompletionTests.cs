@@ -43,8 +43,7 @@ public sealed class CompletionTests
             echo "${COMPREPLY[*]}"
             complete -p nexaloak
             """;
-        using ProgramRun run = ProgramRun.StartCommand(["bash", "-c", Script, "bash", .. ProgramRun.Nexaloak]);
-        ProgramResult result = await run.WaitAsync(Eventually.Limit);
+        ProgramResult result = await ProgramRun.RunCommandAsync(["bash", "-c", Script, "bash", .. ProgramRun.Nexaloak]);
 
         Assert.That(result.Errors, Is.Empty);
         Assert.That(result.Output, Is.EqualTo((string[])["renew reset remove", "complete -o default -F _nexaloak nexaloak"]));

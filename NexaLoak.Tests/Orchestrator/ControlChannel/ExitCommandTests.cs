@@ -33,7 +33,7 @@ public sealed class ExitCommandTests
     public async Task A_server_rejoins_while_its_removal_is_pending_but_not_with_its_old_data()
     {
         await using GrowingFleet fleet = await GrowingFleet.StartAsync();
-        Assert.That((await fleet.JoinAsync(await fleet.CommandAsync(1, "join-token", "--name", "n2"), 2)).ExitCode, Is.Zero);
+        (await fleet.JoinAsync(await fleet.CommandAsync(1, "join-token", "--name", "n2"), 2)).Require();
         await fleet.CommandAsync(1, "remove", "n2", "--wait", "3");
         string token = await fleet.CommandAsync(1, "join-token", "--name", "n2");
 

@@ -4,7 +4,6 @@ using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
-using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.ControlChannel;
 
@@ -51,7 +50,7 @@ internal sealed class GrowingFleet : IAsyncDisposable
     /// <summary>Starts the founder, and waits until it takes others in.</summary>
     public static async Task<GrowingFleet> StartAsync()
     {
-        var fleet = new GrowingFleet(await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, CancellationToken.None));
+        var fleet = new GrowingFleet(await Alone.StartCloudAsync());
         fleet._files.Edit(root =>
         {
             root["voting"] = new JsonObject { ["provenAfterMs"] = 0, ["replaceAfterMs"] = 5_000 };
@@ -94,7 +93,7 @@ internal sealed class GrowingFleet : IAsyncDisposable
     public async Task<string> CommandAsync(int on, params string[] arguments)
     {
         ProgramResult result = await ProgramRun.RunAsync([.. arguments, "--config", FolderOf(on)]);
-        Assert.That(result.ExitCode, Is.Zero, string.Join('\n', result.Errors));
+        result.Require();
         return string.Join('\n', result.Output);
     }
 
@@ -106,7 +105,7 @@ internal sealed class GrowingFleet : IAsyncDisposable
     public async Task AddAsync(int number)
     {
         ProgramResult joined = await JoinAsync(await CommandAsync(1, "join-token"), number);
-        Assert.That(joined.ExitCode, Is.Zero, string.Join('\n', joined.Errors));
+        joined.Require();
         await GiveRuntimeFolderAsync(number);
         Start(number);
         await Eventually.HoldsAsync(async () => await StatusAsync(number) is { Role: "exit", Ready: true }, $"n{number} hears the fleet");

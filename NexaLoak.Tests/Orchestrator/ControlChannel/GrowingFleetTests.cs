@@ -21,7 +21,7 @@ public sealed class GrowingFleetTests
         Assert.That(alone.Verdict!.You, Does.Contain("nexaloak admit n2 n3"));
 
         ProgramResult admitted = await ProgramRun.RunAsync("admit", "n2", "n3", "--authority", fleet.Authority);
-        Assert.That(admitted.ExitCode, Is.Zero, string.Join('\n', admitted.Errors));
+        admitted.Require();
         await Eventually.HoldsAsync(async () => Voters(await fleet.StatusAsync(1)) == 3 && await AreFollowersAsync(fleet), "all three vote");
 
         await fleet.CrashAsync(1);
@@ -47,8 +47,8 @@ public sealed class GrowingFleetTests
         await fleet.RunOf(1).TerminateAsync();
         fleet.Start(1);
         using ProgramRun thief = ProgramRun.Start("serve", "--config", copy);
-        ProgramResult refused = await thief.WaitAsync(Eventually.Limit);
-        Assert.That(string.Join('\n', refused.Output), Does.Contain("was removed from the fleet and is shutting down"));
+        ProgramResult refused = await thief.WaitAsync();
+        Assert.That(refused.Text, Does.Contain("was removed from the fleet and is shutting down"));
     }
 
     [Test]
@@ -62,7 +62,7 @@ public sealed class GrowingFleetTests
         ProgramResult again = await fleet.JoinAsync(token, 2);
 
         Assert.That(string.Concat(damaged.Errors), Does.Contain("The token is damaged"));
-        Assert.That(first.ExitCode, Is.Zero, string.Join('\n', first.Errors));
+        first.Require();
         Assert.That(string.Concat(second.Errors),
             Does.Contain($"The token was used at ").And.Contain($"from {fleet.AddressOf(2)}, by the server that is now exit"));
         Assert.That(string.Concat(again.Errors), Does.Contain("this server is or was a member of a fleet"));

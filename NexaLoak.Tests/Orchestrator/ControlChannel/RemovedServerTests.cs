@@ -14,7 +14,7 @@ public sealed class RemovedServerTests
     public async Task Its_network_is_as_it_was_before_the_fleet()
     {
         await using GrowingFleet fleet = await GrowingFleet.StartAsync();
-        Assert.That((await fleet.JoinAsync(await fleet.CommandAsync(1, "join-token"), 2)).ExitCode, Is.Zero);
+        (await fleet.JoinAsync(await fleet.CommandAsync(1, "join-token"), 2)).Require();
         await fleet.GiveRuntimeFolderAsync(2);
 
         // In the place of the programs that would change the network of this machine.
@@ -31,9 +31,9 @@ public sealed class RemovedServerTests
         await File.WriteAllTextAsync(forwards, "20001 203.0.113.7 443\n");
         await File.WriteAllTextAsync(mesh, "self 2 AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=\n");
         await fleet.CommandAsync(1, "remove", "n2", "--seized");
-        ProgramResult ended = await server.WaitAsync(Eventually.Limit);
+        ProgramResult ended = await server.WaitAsync();
 
-        Assert.That(ended.ExitCode, Is.Zero, string.Join('\n', ended.Errors));
+        ended.Require();
         Assert.That(await File.ReadAllTextAsync(forwards), Is.Empty);
         Prerequisites.Root();
         Assert.That(await File.ReadAllTextAsync(mesh), Is.Empty);

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
@@ -75,9 +74,7 @@ public sealed class RestoredFleetTests
     // Refuses the first file, as a server does that is being restarted.
     private static async Task<WebApplication> StartStoreAsync(ConcurrentQueue<string> uploads)
     {
-        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
-        WebApplication store = builder.Build();
+        WebApplication store = StubServer.Build();
         store.Run(context =>
         {
             context.Response.StatusCode = uploads.IsEmpty ? StatusCodes.Status503ServiceUnavailable : StatusCodes.Status201Created;
@@ -91,7 +88,7 @@ public sealed class RestoredFleetTests
     private static async Task<string> RunAsync(params string[] arguments)
     {
         ProgramResult result = await ProgramRun.RunAsync(arguments);
-        Assert.That(result.ExitCode, Is.Zero, string.Join('\n', result.Errors));
+        result.Require();
         return string.Join('\n', result.Output);
     }
 }

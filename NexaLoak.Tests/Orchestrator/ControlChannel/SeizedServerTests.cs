@@ -55,7 +55,7 @@ public sealed class SeizedServerTests
         await using GrowingFleet fleet = await GrowingFleet.StartAsync();
         await fleet.AddAsync(2);
         ProgramResult admitted = await ProgramRun.RunAsync("admit", "n2", "--authority", fleet.Authority, "--wait");
-        Assert.That(admitted.ExitCode, Is.Zero, string.Join('\n', admitted.Errors));
+        admitted.Require();
 
         string file = Path.Combine(fleet.Authority, "ca.key");
         byte[] key = KeysOf(file).Single().Bytes;

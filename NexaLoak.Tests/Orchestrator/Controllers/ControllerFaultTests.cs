@@ -18,7 +18,7 @@ internal sealed class ControllerFaultTests
     {
         V2Ray.Require();
         Prerequisites.Program("/usr/sbin/haproxy");
-        await using CloudflareEmulator cloud = await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, default);
+        await using CloudflareEmulator cloud = await Alone.StartCloudAsync();
         using var files = new FleetFiles(plan => Alone.Reaching(cloud, plan) with { VpnPort = Alone.FreePort() });
         files.Edit(root => HostedNode.EnableEverything(root, files.Root));
         using var source = new ByteSource();
@@ -92,7 +92,7 @@ internal sealed class ControllerFaultTests
         string token = await RunUntilSuccessAsync("join-token", "--config", files.Config),
             directory = Path.Combine(files.Fleet, "n2");
         ProgramResult joined = await ProgramRun.RunAsync("join", token, "--address", "127.0.0.2", "--out", directory, "--no-start");
-        Assert.That(joined.ExitCode, Is.Zero, string.Join('\n', joined.Errors));
+        joined.Require();
 
         string config = Path.Combine(directory, "nexaloak.json");
         JsonNode root = JsonNode.Parse(await File.ReadAllTextAsync(config))!;

@@ -11,10 +11,10 @@ internal sealed class DegradedNodeTests
     [Test]
     public async Task A_missing_certificate_file_degrades_the_node_and_does_not_stop_it()
     {
-        await using CloudflareEmulator cloud = await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, default);
-        using var files = new FleetFiles(plan => Alone.Reaching(cloud, plan));
-        using ProgramRun node = ProgramRun.Start("serve", "--config", files.Config);
-        await Eventually.HoldsAsync(() => Alone.IsServingAsync(files.Api), "the node leads its cluster of one");
+        await using CloudflareEmulator cloud = await Alone.StartCloudAsync();
+        using var files = new FleetFiles(cloud);
+        using ProgramRun node = files.Serve();
+        await files.WaitForLeaderAsync();
 
         File.Move(Path.Combine(files.Fleet, "n1", "node.crt"), Path.Combine(files.Root, "node.crt"));
 

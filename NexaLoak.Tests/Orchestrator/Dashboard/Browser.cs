@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Net.WebSockets;
 using System.Text;
 using System.Text.Json;
@@ -12,14 +11,14 @@ internal sealed class Browser : IAsyncDisposable
 {
     private static readonly string[] Names = ["chromium", "chromium-browser", "google-chrome"];
 
-    private readonly Process _process;
+    private readonly ProgramRun _process;
     private readonly string _profile;
     private readonly ClientWebSocket _socket = new();
     private readonly List<string> _requests = [];
     private string? _session;
     private int _calls;
 
-    private Browser(Process process, string profile) => (_process, _profile) = (process, profile);
+    private Browser(ProgramRun process, string profile) => (_process, _profile) = (process, profile);
 
     /// <summary>Every address that the page has asked for.</summary>
     public IReadOnlyList<string> Requests => _requests;
@@ -32,11 +31,11 @@ internal sealed class Browser : IAsyncDisposable
 
         string profile = Directory.CreateTempSubdirectory("nexaloak-browser-").FullName;
         string[] root = Environment.IsPrivilegedProcess ? ["--no-sandbox"] : [];
-        var start = new ProcessStartInfo(program, [
+        ProgramRun run = ProgramRun.StartTree([
+            program,
             "--headless", "--hide-scrollbars", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
-            "--disable-component-update", "--disable-sync", "--remote-debugging-port=0", $"--user-data-dir={profile}", .. root, "about:blank"])
-        { RedirectStandardError = true, RedirectStandardOutput = true };
-        var browser = new Browser(Process.Start(start)!, profile);
+            "--disable-component-update", "--disable-sync", "--remote-debugging-port=0", $"--user-data-dir={profile}", .. root, "about:blank"]);
+        var browser = new Browser(run, profile);
         try
         {
             await browser.ConnectAsync();
@@ -102,8 +101,6 @@ internal sealed class Browser : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _socket.Dispose();
-        _process.Kill(entireProcessTree: true);
-        await _process.WaitForExitAsync();
         _process.Dispose();
 
         // Helpers of the browser may still write there for a moment.
@@ -125,9 +122,6 @@ internal sealed class Browser : IAsyncDisposable
 
     private async Task ConnectAsync()
     {
-        _process.BeginErrorReadLine();
-        _process.BeginOutputReadLine();
-
         // The browser writes its port and the path of its socket there, one a line.
         string announcement = Path.Combine(_profile, "DevToolsActivePort");
         string[] lines = [];

@@ -221,9 +221,7 @@ public sealed class DashboardPageTests
     [Test]
     public async Task A_command_that_asks_by_an_unknown_name_is_told_what_to_do()
     {
-        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
-        await using WebApplication node = builder.Build();
+        await using WebApplication node = StubServer.Build();
         node.Run(context =>
         {
             context.Response.StatusCode = StatusCodes.Status421MisdirectedRequest;

@@ -74,7 +74,7 @@ public sealed class DashboardTests
         async () =>
         {
             ProgramResult said = await ProgramRun.RunAsync("status", "--api", api, "--json");
-            JsonElement verdict = JsonElement.Parse(string.Join('\n', said.Output)).GetProperty("verdict");
+            JsonElement verdict = JsonElement.Parse(said.Text).GetProperty("verdict");
             string shown = await browser.TextAsync();
             string text = string.Join('\n', (await ProgramRun.RunAsync("status", "--api", api)).Output);
             return ((string[])["headline", "doing", "you"]).Select(part => verdict.GetProperty(part).GetString()!).FirstOrDefault(

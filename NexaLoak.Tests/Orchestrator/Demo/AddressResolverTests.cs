@@ -18,7 +18,7 @@ public sealed class AddressResolverTests
     public async Task Answers_are_current_and_sorted_and_an_error_is_not_an_empty_answer()
     {
         using var folder = new TempDirectory();
-        await using CloudflareEmulator cloud = await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, default);
+        await using CloudflareEmulator cloud = await Alone.StartCloudAsync();
         string token = Path.Combine(folder.Path, "token");
         await File.WriteAllTextAsync(token, cloud.Token);
         using var client = new CloudflareClient(

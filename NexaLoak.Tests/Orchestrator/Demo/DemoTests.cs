@@ -19,7 +19,7 @@ public sealed class DemoTests
         ProgramResult result = await run.WaitAsync(TimeSpan.FromMinutes(5));
 
         List<JsonElement> events = [.. result.Output.Select(line => JsonElement.Parse(line))];
-        string story = string.Join('\n', [.. result.Output, .. result.Errors]);
+        string story = result.AllText;
         Assert.That(result.ExitCode, Is.Zero, Explain(result));
         Assert.That(Kind(events[0]), Is.EqualTo("ready"), story);
         Assert.That(Kind(events[^1]), Is.EqualTo("result"), story);
@@ -105,9 +105,9 @@ public sealed class DemoTests
         Prerequisites.Require(demo.VpnPidOf("n2") is not null, "v2ray");
 
         string asked = Directory.EnumerateFiles(demo.Folder, "nexaloak.json", SearchOption.AllDirectories).First(file => file.Contains("/n1/", StringComparison.Ordinal));
-        Assert.That((await ProgramRun.RunAsync("vpn", "stop", "n2", "--config", asked)).ExitCode, Is.Zero);
+        (await ProgramRun.RunAsync("vpn", "stop", "n2", "--config", asked)).Require();
         await demo.WaitForAsync("unassigned", happened => happened.GetProperty("node").GetString() == "n2");
-        Assert.That((await ProgramRun.RunAsync("vpn", "start", "n2", "--config", asked)).ExitCode, Is.Zero);
+        (await ProgramRun.RunAsync("vpn", "start", "n2", "--config", asked)).Require();
         await demo.WaitForAsync("assigned", happened => happened.GetProperty("node").GetString() == "n2");
 
         Assert.That(demo.Of("unassigned").Count(), Is.EqualTo(1), "no other address left");

@@ -20,7 +20,7 @@ public sealed class EmulateTests
         Assert.That(JsonElement.Parse(zones).GetProperty("result")[0].GetProperty("name").GetString(), Is.EqualTo("example.org"));
         Assert.That(journal, Does.Contain("/client/v4/zones"));
         Assert.That(IPEndPoint.Parse(ready.GetProperty("dns").GetString()!).Port, Is.Positive);
-        Assert.That(await run.TerminateAsync(), Is.Zero, string.Join('\n', run.Errors));
+        Assert.That(await run.TerminateAsync(), Is.Zero, run.ErrorText);
     }
 
     [TestCase("'x' for --zone is not a fully qualified domain name", 2, "--zone", "x")]

@@ -13,7 +13,7 @@ public sealed class NetworkDemoTests
     {
         using ProgramRun run = ProgramRun.Start("demo", "--scenario", "guests", "--once", "--json");
         ProgramResult result = await run.WaitAsync(TimeSpan.FromMinutes(5));
-        string said = string.Join('\n', [.. result.Output, .. result.Errors]);
+        string said = result.AllText;
         if (Environment.IsPrivilegedProcess)
         {
             Assert.That(JsonElement.Parse(result.Output[^1]).GetProperty("ok").GetBoolean(), Is.True, said);

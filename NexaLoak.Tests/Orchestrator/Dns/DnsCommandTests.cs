@@ -17,14 +17,14 @@ public sealed class DnsCommandTests
     [Test]
     public async Task A_domain_with_records_made_by_hand_comes_to_the_fleet_and_is_left_again()
     {
-        await using CloudflareEmulator cloud = await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, CancellationToken.None);
+        await using CloudflareEmulator cloud = await Alone.StartCloudAsync();
         await AddAsync(cloud, "A", Own, "first \\u001b[31m[bold]server");
         await AddAsync(cloud, "A", "198.51.100.7", "website");
         EmulatedRecord stranger = cloud.Records[1];
         using var vpn = new TcpListener(IPAddress.Loopback, 0);
         vpn.Start();
         using var files = new FleetFiles(plan => Alone.Reaching(cloud, plan) with { VpnPort = ((IPEndPoint)vpn.LocalEndpoint).Port });
-        using (ProgramRun node = ProgramRun.Start("serve", "--config", files.Config))
+        using (ProgramRun node = files.Serve())
         {
             ProgramResult found = await UntilAsync(
                 files, result => result.Output.Any(line => line.Contains(Own, StringComparison.Ordinal)), "adopt", "--dry-run");
@@ -42,7 +42,7 @@ public sealed class DnsCommandTests
         }
 
         files.Edit(root => root["dns"]!["domain"] = "go.example.com");
-        using ProgramRun renamed = ProgramRun.Start("serve", "--config", files.Config);
+        using ProgramRun renamed = files.Serve();
         await Eventually.Holds(() => cloud.Records.Any(record => record.Name == "go.example.com"), "the new name shows the server");
         Assert.That(cloud.Records, Has.Length.EqualTo(3), "the old name still does");
 
@@ -56,12 +56,12 @@ public sealed class DnsCommandTests
     [Test]
     public async Task A_CNAME_in_the_way_is_named_where_the_operator_looks()
     {
-        await using CloudflareEmulator cloud = await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, CancellationToken.None);
+        await using CloudflareEmulator cloud = await Alone.StartCloudAsync();
         await AddAsync(cloud, "CNAME", "lb.example.net", "");
         using var vpn = new TcpListener(IPAddress.Loopback, 0);
         vpn.Start();
         using var files = new FleetFiles(plan => Alone.Reaching(cloud, plan) with { VpnPort = ((IPEndPoint)vpn.LocalEndpoint).Port });
-        using ProgramRun node = ProgramRun.Start("serve", "--config", files.Config);
+        using ProgramRun node = files.Serve();
 
         const string Remedy = "the CNAME record of vpn.example.com to lb.example.net conflicts with it. Delete that record in the zone "
             + "example.com";

@@ -42,13 +42,13 @@ public sealed class Ipv6Tests
     {
         Prerequisites.Require(Socket.OSSupportsIPv6, "ipv6");
 
-        await using CloudflareEmulator cloud = await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, CancellationToken.None);
+        await using CloudflareEmulator cloud = await Alone.StartCloudAsync();
         using var files = new FleetFiles(plan => Alone.Reaching(cloud, plan) with { VpnPort = Alone.FreePort() });
         files.Edit(root => root["ipv6"] = "::1");
         int port = (int)JsonNode.Parse(File.ReadAllText(files.Config))!["vpn"]!["port"]!;
         using var first = new TcpListener(IPAddress.Loopback, port);
         first.Start();
-        using ProgramRun node = ProgramRun.Start("serve", "--config", files.Config);
+        using ProgramRun node = files.Serve();
         using (var second = new TcpListener(IPAddress.IPv6Loopback, port))
         {
             second.Start();

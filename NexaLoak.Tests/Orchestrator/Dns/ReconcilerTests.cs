@@ -55,10 +55,7 @@ internal sealed class ReconcilerTests
     public async Task A_crashed_follower_is_unassigned_by_exactly_one_delete()
     {
         await using var harness = new ReconcilerHarness();
-        FakeRaft raft = harness.StartNode();
-        harness.Publish(5);
-        raft.Lead(1);
-        harness.Log.AddHealthyNodes(5);
+        LeadPublished(harness, 5);
 
         harness.Log.Send(Crashed(4));
         await harness.UntilPublishedAsync(1, 2, 3, 5);
@@ -76,10 +73,7 @@ internal sealed class ReconcilerTests
     public async Task Five_become_four_and_then_three()
     {
         await using var harness = new ReconcilerHarness();
-        FakeRaft raft = harness.StartNode();
-        harness.Publish(5);
-        raft.Lead(1);
-        harness.Log.AddHealthyNodes(5);
+        LeadPublished(harness, 5);
 
         harness.Log.Send(Crashed(4));
         await harness.UntilPublishedAsync(1, 2, 3, 5);
@@ -112,10 +106,7 @@ internal sealed class ReconcilerTests
     public async Task A_lost_response_and_a_failed_listing_lead_to_no_second_delete()
     {
         await using var harness = new ReconcilerHarness();
-        FakeRaft raft = harness.StartNode();
-        harness.Publish(3);
-        raft.Lead(1);
-        harness.Log.AddHealthyNodes(3);
+        LeadPublished(harness, 3);
         await harness.UntilAsync(() => harness.Domain.Lists > 0, "the domain is listed");
         harness.Domain.WriteFaults.Enqueue(new DomainFault(Lost, IsApplied: true));
         harness.Domain.OnWrite = () => harness.Domain.ListFaults.Enqueue(new DomainFault(Lost, IsApplied: false));
@@ -220,10 +211,7 @@ internal sealed class ReconcilerTests
     public async Task Without_a_confirmed_leadership_nothing_is_written()
     {
         await using var harness = new ReconcilerHarness();
-        FakeRaft raft = harness.StartNode();
-        harness.Publish(3);
-        raft.Lead(1);
-        harness.Log.AddHealthyNodes(3);
+        FakeRaft raft = LeadPublished(harness, 3);
         await harness.UntilAsync(() => harness.Domain.Lists > 0, "the domain is listed");
         raft.OnCommitted = command =>
         {
@@ -247,10 +235,7 @@ internal sealed class ReconcilerTests
     public async Task A_confirmation_that_took_too_long_is_asked_for_again()
     {
         await using var harness = new ReconcilerHarness();
-        FakeRaft raft = harness.StartNode();
-        harness.Publish(3);
-        raft.Lead(1);
-        harness.Log.AddHealthyNodes(3);
+        FakeRaft raft = LeadPublished(harness, 3);
         await harness.UntilAsync(() => harness.Domain.Lists > 0, "the domain is listed");
         int slow = 2;
         int atWrite = 0;
@@ -421,10 +406,7 @@ internal sealed class ReconcilerTests
     public async Task A_record_that_somebody_deleted_is_added_again_after_the_next_listing()
     {
         await using var harness = new ReconcilerHarness();
-        FakeRaft raft = harness.StartNode();
-        harness.Publish(3);
-        raft.Lead(1);
-        harness.Log.AddHealthyNodes(3);
+        LeadPublished(harness, 3);
         await harness.UntilAsync(() => harness.Fleet.Published.Count == 3, "the domain is listed");
 
         harness.Domain.Remove("r2");
@@ -435,10 +417,7 @@ internal sealed class ReconcilerTests
     public async Task A_lost_answer_of_Raft_leads_to_one_delete_and_one_incident()
     {
         await using var harness = new ReconcilerHarness();
-        FakeRaft raft = harness.StartNode();
-        harness.Publish(3);
-        raft.Lead(1);
-        harness.Log.AddHealthyNodes(3);
+        FakeRaft raft = LeadPublished(harness, 3);
         await harness.UntilAsync(() => harness.Domain.Lists > 0, "the domain is listed");
         int lose = 2;
         raft.OnCommitted = command =>
@@ -455,5 +434,14 @@ internal sealed class ReconcilerTests
         await harness.Time.AdvanceSlowlyAsync(TimeSpan.FromSeconds(10));
         Assert.That(harness.Domain.Writes, Has.Count.EqualTo(1));
         Assert.That(harness.Fleet.Incidents.Count(incident => incident.Kind == IncidentKind.Unassigned), Is.EqualTo(1));
+    }
+
+    private static FakeRaft LeadPublished(ReconcilerHarness harness, int nodes)
+    {
+        FakeRaft raft = harness.StartNode();
+        harness.Publish(nodes);
+        raft.Lead(1);
+        harness.Log.AddHealthyNodes(nodes);
+        return raft;
     }
 }

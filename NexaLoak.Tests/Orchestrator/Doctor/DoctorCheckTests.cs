@@ -12,8 +12,8 @@ public sealed class DoctorCheckTests
     [TestCase(60, " s ahead of ")]
     public async Task A_clock_that_is_wrong(int seconds, string words)
     {
-        await using CloudflareEmulator cloud = await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, CancellationToken.None);
-        using var files = new FleetFiles(plan => Alone.Reaching(cloud, plan));
+        await using CloudflareEmulator cloud = await Alone.StartCloudAsync();
+        using var files = new FleetFiles(cloud);
 
         Finding finding = await new ClockCheck(new ShiftedTime(TimeSpan.FromSeconds(seconds))).LookAsync(PatientOf(files), CancellationToken.None);
 

@@ -19,8 +19,8 @@ public sealed class DoctorTests
     [SetUp]
     public async Task Start()
     {
-        _cloud = await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, CancellationToken.None);
-        _files = new FleetFiles(plan => Alone.Reaching(_cloud, plan));
+        _cloud = await Alone.StartCloudAsync();
+        _files = new FleetFiles(_cloud);
 
         // Closes each connection, as a VPN service does with a client that says nothing.
         _vpn = new TcpListener(IPAddress.Loopback, 0);
@@ -43,7 +43,7 @@ public sealed class DoctorTests
         string[] before = Directory.GetFileSystemEntries(_files.Root, "*", SearchOption.AllDirectories);
         ProgramResult result = await ProgramRun.RunAsync("doctor", "--config", _files.Config);
 
-        Assert.That(result.ExitCode, Is.Zero, string.Join('\n', [.. result.Output, .. result.Errors]));
+        result.Require();
         Assert.That(result.Output.Select(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1]), Is.EqualTo(
             ["clock", "ports", "members", "domain", "disk", "certificate", "vpn", "memory"]));
         Assert.That(Directory.GetFileSystemEntries(_files.Root, "*", SearchOption.AllDirectories), Is.EquivalentTo(before));
@@ -52,8 +52,8 @@ public sealed class DoctorTests
     [Test]
     public async Task A_running_node_holds_its_own_ports()
     {
-        using ProgramRun node = ProgramRun.Start("serve", "--config", _files.Config);
-        await Eventually.HoldsAsync(() => Alone.IsServingAsync(_files.Api), "the node leads its cluster of one");
+        using ProgramRun node = _files.Serve();
+        await _files.WaitForLeaderAsync();
 
         Assert.That(await TextOfAsync("ports", "ok"), Does.StartWith("n1 is running"));
         Assert.That(await node.TerminateAsync(), Is.Zero);
@@ -118,8 +118,8 @@ public sealed class DoctorTests
     private async Task<string?> TextOfAsync(string check, string state)
     {
         ProgramResult result = await ProgramRun.RunAsync("doctor", "--json", "--config", _files.Config);
-        Assert.That(result.Output, Is.Not.Empty, string.Join('\n', result.Errors));
-        JsonElement answer = JsonElement.Parse(string.Join('\n', result.Output));
+        Assert.That(result.Output, Is.Not.Empty, result.ErrorText);
+        JsonElement answer = JsonElement.Parse(result.Text);
         JsonElement found = answer.GetProperty("checks").EnumerateArray().Single(each => each.GetProperty("check").GetString() == check);
 
         Assert.That(found.GetProperty("state").GetString(), Is.EqualTo(state), found.ToString());

@@ -61,10 +61,8 @@ internal sealed class FirewallTests
     public async Task Nftables_blocks(string input, string other, string blocked)
     {
         string nft = Prerequisites.Program("nft");
-        using (ProgramRun probe = ProgramRun.StartCommand("unshare", "--map-root-user", "--net", nft, "list", "ruleset"))
-        {
-            Prerequisites.Require((await probe.WaitAsync(Eventually.Limit)).ExitCode == 0, "namespaces", "nft does not work in one.");
-        }
+        ProgramResult probe = await ProgramRun.RunCommandAsync(["unshare", "--map-root-user", "--net", nft, "list", "ruleset"]);
+        Prerequisites.Require(probe.ExitCode == 0, "namespaces", probe.ErrorText);
 
         string rules = $$"""
             table inet t {

@@ -18,7 +18,7 @@ internal sealed class MembersTests
         }
 
         ProgramResult admitted = await ProgramRun.RunAsync("admit", "n2", "n3", "--authority", fleet.Authority, "--wait");
-        Assert.That(admitted.ExitCode, Is.Zero, string.Join('\n', admitted.Errors));
+        admitted.Require();
         await SaysAsync(1, "ok", "n2, n3 can be reached.");
         await SaysAsync(4, "ok", "n1, n2, n3 can be reached.");
 

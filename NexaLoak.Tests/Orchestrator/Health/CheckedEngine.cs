@@ -1,7 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -81,21 +79,11 @@ internal sealed class CheckedEngine : IVpnEngine, IAsyncDisposable
     /// <summary>The target's URL. It answers with the status in the path.</summary>
     public Uri Target(string host = "127.0.0.1", int status = 204) => new($"http://{host}:{_targetPort}/{status}");
 
-    /// <summary>A self-signed certificate that is valid for two days.</summary>
-    public static X509Certificate2 Certificate(string name, int endsInDays = 1)
-    {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        DateTimeOffset end = DateTimeOffset.UtcNow.AddDays(endsInDays);
-        return new CertificateRequest($"CN={name}", key, HashAlgorithmName.SHA256).CreateSelfSigned(end.AddDays(-2), end);
-    }
-
-    /// <summary>Stream settings with such a certificate.</summary>
+    /// <summary>Stream settings with a self-signed certificate that is valid for two days.</summary>
     public JsonObject Tls(string name = SiteCertificate.Domain, int endsInDays = 1)
     {
-        using X509Certificate2 certificate = Certificate(name, endsInDays);
-        using ECDsa key = certificate.GetECDsaPrivateKey()!;
         string file = Path.Combine(_folder, Path.GetRandomFileName());
-        File.WriteAllText(file, $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n");
+        File.WriteAllText(file, SelfSigned.Pem(name, firstDay: endsInDays - 2, lastDay: endsInDays));
         var files = new JsonObject { ["certificateFile"] = file, ["keyFile"] = file };
         return new JsonObject
         {
@@ -167,24 +155,18 @@ internal sealed class CheckedEngine : IVpnEngine, IAsyncDisposable
     public async Task<IReadOnlyList<CheckResult>> ExpectAsync(Uri target, params string[] expected)
     {
         EndToEndCheck check = Check(target);
-        long begun = TimeProvider.System.GetTimestamp();
-        while (true)
-        {
-            CheckRound round = await check.RunRoundAsync(CancellationToken.None);
-            if (
+        CheckRound round = null!;
+        await Eventually.ReadsAsync(
+            async () => string.Join('\n', (round = await check.RunRoundAsync(CancellationToken.None)).Results),
+            _ =>
                 !round.IsInconclusive
                 && round
                     .Results.Where(result => result.IsRequest || result.Target.Length == 0)
                     .Select(result => $"{result.Inbound} {result.Stage}")
-                    .SequenceEqual(expected)
-            )
-            {
-                return round.Results;
-            }
-
-            Assert.That(TimeProvider.System.GetElapsedTime(begun), Is.LessThan(Eventually.Limit), string.Join('\n', round.Results));
-            await Task.Delay(100);
-        }
+                    .SequenceEqual(expected),
+            string.Join(", ", expected)
+        );
+        return round.Results;
     }
 
     public Task<(IReadOnlyList<string> Command, bool IsXray)> FindAsync(string file, CancellationToken cancellationToken) =>
@@ -204,9 +186,7 @@ internal sealed class CheckedEngine : IVpnEngine, IAsyncDisposable
 
     private async Task StartTargetAsync()
     {
-        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, _targetPort));
-        _target = builder.Build();
+        _target = StubServer.Build(_targetPort);
         _target.Run(context =>
         {
             Interlocked.Increment(ref _requests);

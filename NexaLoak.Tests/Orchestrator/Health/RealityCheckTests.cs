@@ -19,7 +19,7 @@ public sealed class RealityCheckTests
     {
         await using var engine = new CheckedEngine(Installed.Require(isXray: true));
         int port = Alone.FreePort();
-        using X509Certificate2 certificate = Certificate("www.example.com");
+        using X509Certificate2 certificate = SelfSigned.Create("www.example.com");
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder
             .WebHost.UseKestrelCore()

@@ -1,7 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
 using NexaLoak.Orchestrator.Features.Health;
 using NexaLoak.Tests.Transport;
@@ -37,7 +35,7 @@ internal sealed class ServiceProbeTests
         Prerequisites.Program(Executable);
 
         using var folder = new TemporaryFolder();
-        WriteCertificate(folder.FullName);
+        SelfSigned.Write(folder.FullName, "node", "vpn");
         int port = Alone.FreePort();
         inbound = inbound.DeepClone();
         (inbound["listen"], inbound["port"]) = ("127.0.0.1", port);
@@ -92,13 +90,4 @@ internal sealed class ServiceProbeTests
 
     private static Task<ProbeResult> AskAsync(IPEndPoint endpoint, HealthOptions options)
         => ServiceProbe.AskAsync(endpoint, options, TimeProvider.System, CancellationToken.None);
-
-    private static void WriteCertificate(string folder)
-    {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        using X509Certificate2 certificate = new CertificateRequest("CN=vpn", key, HashAlgorithmName.SHA256)
-            .CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
-        File.WriteAllText(Path.Combine(folder, "node.crt"), certificate.ExportCertificatePem());
-        File.WriteAllText(Path.Combine(folder, "node.key"), key.ExportPkcs8PrivateKeyPem());
-    }
 }

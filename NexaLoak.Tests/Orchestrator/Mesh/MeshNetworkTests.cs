@@ -148,11 +148,5 @@ public sealed class MeshNetworkTests
         return [.. found.Where(line => line.Length > 0)];
     }
 
-    private static async Task<string[]> RunAsync(params string[] command)
-    {
-        using ProgramRun run = ProgramRun.StartCommand(command);
-        ProgramResult result = await run.WaitAsync(Eventually.Limit);
-        Assert.That(result.ExitCode, Is.Zero, string.Join('\n', [.. result.Output, .. result.Errors]));
-        return [.. result.Output];
-    }
+    private static async Task<string[]> RunAsync(params string[] command) => (await ProgramRun.CheckAsync(command)).Split('\n')[..^1];
 }

@@ -1,5 +1,5 @@
-using System.Diagnostics;
 using System.Globalization;
+using System.Text;
 using System.Text.Json;
 using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
 using NUnit.Framework;
@@ -18,10 +18,10 @@ public sealed class PrometheusTests
     public async Task Prometheus_reads_a_node_and_knows_each_figure_that_the_rules_and_the_dashboard_name()
     {
         Prerequisites.Program("prometheus");
-        await using CloudflareEmulator cloud = await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, CancellationToken.None);
-        using var files = new FleetFiles(plan => Alone.Reaching(cloud, plan));
-        using ProgramRun node = ProgramRun.Start("serve", "--config", files.Config);
-        await Eventually.HoldsAsync(() => Alone.IsServingAsync(files.Api), "the node leads its cluster of one");
+        await using CloudflareEmulator cloud = await Alone.StartCloudAsync();
+        using var files = new FleetFiles(cloud);
+        using ProgramRun node = files.Serve();
+        await files.WaitForLeaderAsync();
         using var http = new HttpClient();
         string shown = await http.GetStringAsync(new Uri(files.Api, "metrics"));
         Assert.That(await RunAsync("promtool", shown, "check", "metrics"), Is.Empty, "names follow the conventions");
@@ -87,12 +87,6 @@ public sealed class PrometheusTests
     }
 
     // What it says, on both streams.
-    private static async Task<string> RunAsync(string program, string input, params string[] arguments)
-    {
-        using Process process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true })!;
-        Task<string> output = process.StandardOutput.ReadToEndAsync(), errors = process.StandardError.ReadToEndAsync();
-        await process.StandardInput.WriteAsync(input);
-        process.StandardInput.Close();
-        return (await output + await errors).Trim();
-    }
+    private static async Task<string> RunAsync(string program, string input, params string[] arguments) =>
+        (await ProgramRun.RunCommandAsync([program, .. arguments], Encoding.UTF8.GetBytes(input))).AllText.Trim();
 }

@@ -1,4 +1,3 @@
-using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Builder;
@@ -29,7 +28,7 @@ public sealed class SpeedTests
         await fleet.WaitForAllAsync();
 
         ProgramResult tried = await fleet.RunAsync(1, "speed", "n2", "--json", "--url", "http://website.example.com/file");
-        Assert.That(tried.ExitCode, Is.Zero, string.Join('\n', tried.Errors));
+        tried.Require();
         JsonElement speed = JsonElement.Parse(tried.Output[0])[0];
         Assert.That(speed.GetProperty("download_mbps").GetDouble(), Is.InRange(1, FileBytes * 8 / 1e6 / (Pause.TotalSeconds * (FileBytes >> 20))), "no faster than the file comes");
         Assert.That(speed.GetProperty("upload_mbps").GetDouble(), Is.Positive);
@@ -55,9 +54,7 @@ public sealed class SpeedTests
 
     private static async Task<WebApplication> ServeAsync()
     {
-        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
-        WebApplication app = builder.Build();
+        WebApplication app = StubServer.Build();
         app.Run(async context =>
         {
             await context.Request.Body.CopyToAsync(Stream.Null, context.RequestAborted);

@@ -207,11 +207,7 @@ internal static class ProviderCalls
 
     private static ProviderCall Acme()
     {
-        using var issuer = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        using X509Certificate2 certificate = new CertificateRequest($"CN={Domain}", issuer, HashAlgorithmName.SHA256).CreateSelfSigned(
-            DateTimeOffset.UtcNow,
-            DateTimeOffset.UtcNow.AddDays(1)
-        );
+        using X509Certificate2 certificate = SelfSigned.Create(Domain, firstDay: 0);
         string chain = $"{certificate.ExportCertificatePem()}\n{certificate.ExportCertificatePem()}";
         const string Pending = """{"status":"pending"}""";
         string[] responses =

@@ -1,10 +1,7 @@
-using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using NexaLoak.Orchestrator.Demo.Emulators;
 
 namespace NexaLoak.Tests.Orchestrator.Providers;
 
@@ -15,10 +12,7 @@ internal sealed class ScriptedProvider : IAsyncDisposable
 
     private ScriptedProvider()
     {
-        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.Services.AddSingleton<IHostLifetime, EmbeddedHostLifetime>();
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
-        _app = builder.Build();
+        _app = StubServer.Build();
         _app.Run(RespondAsync);
     }
 

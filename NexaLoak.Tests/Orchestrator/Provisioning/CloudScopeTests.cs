@@ -15,12 +15,12 @@ public sealed class CloudScopeTests
     [Test]
     public async Task Only_a_config_with_scripts_or_SSH_keys_needs_admin_and_tokens_are_checked()
     {
-        await using CloudflareEmulator dns = await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, default);
+        await using CloudflareEmulator dns = await Alone.StartCloudAsync();
         var datacenter = new Datacenter(new EmptyRoom(), TimeSpan.Zero, TimeProvider.System);
         await using CloudEmulator clouds = await CloudEmulator.StartAsync(datacenter, TimeProvider.System, default);
-        using var files = new FleetFiles(plan => Alone.Reaching(dns, plan));
-        using ProgramRun run = ProgramRun.Start("serve", "--config", files.Config);
-        await Eventually.HoldsAsync(() => Alone.IsServingAsync(files.Api), "the node leads");
+        using var files = new FleetFiles(dns);
+        using ProgramRun run = files.Serve();
+        await files.WaitForLeaderAsync();
         string operate = await RunAsync("tokens", "add", "o", "--scope", "operate");
         string admin = await RunAsync("tokens", "add", "a", "--scope", "admin");
         string plain = $""" "hetzner": "{clouds.Token}", "api": "{clouds.ApiOf("hetzner")}" """;

@@ -45,8 +45,7 @@ public sealed class DeletionLimitTests(bool isUpgradeFinished)
     [Test]
     public async Task A_replaced_server_that_recovers_while_its_deletion_waits_stays()
     {
-        await using var fleet = new RentingFleet(isUpgradeFinished) { EndsMemberships = true };
-        fleet.Start(more: """ "replaceAfterMinutes": 0, "orphanMinutes": 0, """);
+        await using var fleet = RentingFleet.StartEager(isUpgradeFinished);
         Machine recovering = await fleet.ProvisionAsync();
         fleet.GoBackTo(fleet.Fleet, isRestore: false);
         fleet.Crash(recovering.Name);
@@ -66,8 +65,7 @@ public sealed class DeletionLimitTests(bool isUpgradeFinished)
     [Test]
     public async Task A_refused_deletion_backs_off_and_raises_an_alert()
     {
-        await using var fleet = new RentingFleet(isUpgradeFinished) { EndsMemberships = true };
-        fleet.Start(more: """ "replaceAfterMinutes": 0, "orphanMinutes": 0, """);
+        await using var fleet = RentingFleet.StartEager(isUpgradeFinished);
         Machine machine = await fleet.ProvisionAsync();
         int attempts = 0;
         fleet.Cloud.OnDone = _ => Interlocked.Increment(ref attempts);
@@ -87,8 +85,7 @@ public sealed class DeletionLimitTests(bool isUpgradeFinished)
     [Test]
     public async Task Two_requests_for_one_size_scale_once()
     {
-        await using var fleet = new RentingFleet(isUpgradeFinished) { EndsMemberships = true };
-        fleet.Start(more: """ "replaceAfterMinutes": 0, "orphanMinutes": 0, """);
+        await using var fleet = RentingFleet.StartEager(isUpgradeFinished);
         await fleet.ProvisionAsync();
         FleetData seenByBoth = fleet.Fleet;
 

@@ -37,7 +37,7 @@ public sealed class FirstStartTests
         string removal = fleet.Servers.Commands.First(one => one.Command.Contains("authorized_keys", StringComparison.Ordinal)).Command;
         using ProgramRun run = ProgramRun.StartCommand("env", $"HOME={home.Path}", "sh", "-c", removal);
 
-        Assert.That((await run.WaitAsync(Eventually.Limit)).ExitCode, Is.Zero);
+        Assert.That((await run.WaitAsync()).ExitCode, Is.Zero);
         Assert.That(await File.ReadAllLinesAsync(file), Is.EqualTo([Own]));
     }
 

@@ -41,8 +41,7 @@ public sealed class MachineIdentityTests(bool isUpgradeFinished)
     [TestCase("two=other", true)]
     public async Task A_server_whose_account_left_the_config_is_not_reported_as_deleted(string entries, bool forgets)
     {
-        await using var fleet = new RentingFleet(isUpgradeFinished) { EndsMemberships = true };
-        fleet.Start(more: """ "replaceAfterMinutes": 0, "orphanMinutes": 0, """);
+        await using var fleet = RentingFleet.StartEager(isUpgradeFinished);
         Machine machine = await fleet.ProvisionAsync();
 
         fleet.Configure(entries);
@@ -78,8 +77,7 @@ public sealed class MachineIdentityTests(bool isUpgradeFinished)
     [Test]
     public async Task A_new_server_with_the_name_of_a_replaced_one_stays()
     {
-        await using var fleet = new RentingFleet(isUpgradeFinished) { EndsMemberships = true };
-        fleet.Start(more: """ "replaceAfterMinutes": 0, "orphanMinutes": 0, """);
+        await using var fleet = RentingFleet.StartEager(isUpgradeFinished);
         Machine first = await fleet.ProvisionAsync();
         fleet.Crash(first.Name);
         await fleet.UntilAsync(() => !fleet.Machines[0].IsStanding, "it is replaced and deleted");
@@ -109,8 +107,7 @@ public sealed class MachineIdentityTests(bool isUpgradeFinished)
     [Test]
     public async Task A_server_that_has_served_is_not_deleted_because_its_new_address_stays_untested()
     {
-        await using var fleet = new RentingFleet(isUpgradeFinished) { EndsMemberships = true };
-        fleet.Start(more: """ "replaceAfterMinutes": 0, "orphanMinutes": 0, """);
+        await using var fleet = RentingFleet.StartEager(isUpgradeFinished);
         Machine machine = await fleet.ProvisionAsync();
         fleet.Ban(machine.Name);
         await fleet.UntilAsync(() => fleet.Standing.Single().NextAddress.Length > 0, "it gets another address");

@@ -112,6 +112,14 @@ internal sealed class RentingFleet : IAsyncDisposable
     /// <summary>Everything that the new servers were made of and that nobody else may know.</summary>
     public string SetUpSecret => _secrets.Read("set-up")!;
 
+    /// <summary>Starts a fleet that ends memberships, and replaces servers and deletes orphans without delay.</summary>
+    public static RentingFleet StartEager(bool isUpgradeFinished)
+    {
+        var fleet = new RentingFleet(isUpgradeFinished) { EndsMemberships = true };
+        fleet.Start(more: """ "replaceAfterMinutes": 0, "orphanMinutes": 0, """);
+        return fleet;
+    }
+
     /// <summary>Names the provider, and lets the first node lead.</summary>
     public void Start(
         string limits = """ "servers": 5, "perHour": 5, "perDay": 10, "monthly": 100 """,

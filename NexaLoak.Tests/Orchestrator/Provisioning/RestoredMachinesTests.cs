@@ -18,8 +18,7 @@ public sealed class RestoredMachinesTests(bool isUpgradeFinished)
     [Test]
     public async Task Younger_servers_stay_until_the_operator_decides([Values] bool isRestore)
     {
-        await using var fleet = new RentingFleet(isUpgradeFinished) { EndsMemberships = true };
-        fleet.Start(more: """ "replaceAfterMinutes": 0, "orphanMinutes": 0, """);
+        await using var fleet = RentingFleet.StartEager(isUpgradeFinished);
         await fleet.JoinAsync("own", "192.0.2.77");
         FleetData backup = fleet.Fleet;
         await fleet.ProvisionAsync();
@@ -63,8 +62,7 @@ public sealed class RestoredMachinesTests(bool isUpgradeFinished)
     [Test]
     public async Task A_provisioned_voter_and_an_order_that_was_unfinished_in_the_backup_stay([Values] bool isRestore)
     {
-        await using var fleet = new RentingFleet(isUpgradeFinished) { EndsMemberships = true };
-        fleet.Start(more: """ "replaceAfterMinutes": 0, "orphanMinutes": 0, """);
+        await using var fleet = RentingFleet.StartEager(isUpgradeFinished);
         Machine voter = await fleet.ProvisionAsync();
         fleet.Send(new Command { SetVoters = new() { RaftIds = { 1, 2, fleet.Fleet.Nodes[voter.Name].RaftId } } });
         FleetData? backup = null;
@@ -106,8 +104,7 @@ public sealed class RestoredMachinesTests(bool isUpgradeFinished)
     [Test]
     public async Task A_restore_discards_a_decision_to_delete()
     {
-        await using var fleet = new RentingFleet(isUpgradeFinished) { EndsMemberships = true };
-        fleet.Start(more: """ "replaceAfterMinutes": 0, "orphanMinutes": 0, """);
+        await using var fleet = RentingFleet.StartEager(isUpgradeFinished);
         FleetData empty = fleet.Fleet;
         await fleet.ProvisionAsync();
         fleet.GoBackTo(empty, isRestore: true);

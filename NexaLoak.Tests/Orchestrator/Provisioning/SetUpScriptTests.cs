@@ -91,7 +91,6 @@ public sealed class SetUpScriptTests
 
     private static async Task<ProgramResult> RunAsync(string stubs, params string[] call)
     {
-        using ProgramRun run = ProgramRun.StartCommand("bash", "-c", $"{Stubs}\n{stubs}\n{ServerScripts.Call(call)}");
-        return await run.WaitAsync(Eventually.Limit);
+        return await ProgramRun.RunCommandAsync(["bash", "-c", $"{Stubs}\n{stubs}\n{ServerScripts.Call(call)}"]);
     }
 }

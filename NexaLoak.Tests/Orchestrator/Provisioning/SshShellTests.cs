@@ -117,9 +117,7 @@ public sealed class SshShellTests
     {
         string file = Path.Combine(_folder.Path, "key");
         PrivateFile.Write(file, OwnKey.ToPrivateText());
-        using ProgramRun run = ProgramRun.StartCommand("ssh-keygen", "-y", "-f", file);
-
-        ProgramResult result = await run.WaitAsync(Eventually.Limit);
+        ProgramResult result = await ProgramRun.RunCommandAsync(["ssh-keygen", "-y", "-f", file]);
 
         Assert.That(result.Output.Single(), Is.EqualTo(OwnKey.PublicLine));
     }

@@ -16,6 +16,6 @@ public sealed class RelayCommandLineTests
         ProgramResult result = await ProgramRun.RunAsync(arguments);
 
         Assert.That(result.ExitCode, Is.EqualTo(exitCode));
-        Assert.That(string.Join('\n', result.Errors), Does.Contain(text));
+        Assert.That(result.ErrorText, Does.Contain(text));
     }
 }

@@ -34,10 +34,10 @@ public sealed class RemoteCommandTests
     [OneTimeSetUp]
     public async Task StartNode()
     {
-        _cloud = await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, CancellationToken.None);
-        _files = new FleetFiles(plan => Alone.Reaching(_cloud, plan));
-        _node = ProgramRun.Start("serve", "--config", _files.Config);
-        await Eventually.HoldsAsync(() => Alone.IsServingAsync(_files.Api), "the node leads its cluster of one");
+        _cloud = await Alone.StartCloudAsync();
+        _files = new FleetFiles(_cloud);
+        _node = _files.Serve();
+        await _files.WaitForLeaderAsync();
     }
 
     [OneTimeTearDown]
@@ -168,7 +168,7 @@ public sealed class RemoteCommandTests
         using ProgramRun run = _machine.Start([], "dashboard");
         await Eventually.Holds(() => run.HasExited || run.Output.Count == 3, "the link is printed");
         Assert.That(run.Errors, Is.Empty);
-        var link = new Uri(Regex.Match(string.Join('\n', run.Output), @"http://127\.0\.0\.1:\d+/#log-in/\S+").Value);
+        var link = new Uri(Regex.Match(run.Text, @"http://127\.0\.0\.1:\d+/#log-in/\S+").Value);
         using var browser = new HttpClient(new SocketsHttpHandler { UseProxy = false });
         Assert.That(await browser.GetStringAsync(link), Does.Contain("<html"));
         Assert.That(SshProcesses(), Is.Not.Empty);

@@ -98,7 +98,7 @@ internal sealed class Workstation : IDisposable
         // A file that this process has open for writing may be inherited by another test's child, and then cannot be executed.
         Write($"{file}.text", $"#!/bin/sh\n{script}\n");
         using ProgramRun install = ProgramRun.StartCommand("install", "-m", "0700", PathOf($"{file}.text"), PathOf(file));
-        install.WaitAsync(Eventually.Limit).GetAwaiter().GetResult();
+        install.WaitAsync().GetAwaiter().GetResult();
     }
 
     public ProgramRun Start(string[] environment, params string[] arguments) =>
@@ -109,7 +109,7 @@ internal sealed class Workstation : IDisposable
     public async Task<ProgramResult> RunAsync(string[] environment, params string[] arguments)
     {
         using ProgramRun run = Start(environment, arguments);
-        return await run.WaitAsync(Eventually.Limit);
+        return await run.WaitAsync();
     }
 
     /// <summary>Runs <c>nexaloak</c> on a terminal, types each answer after its prompt, and returns what the terminal showed.</summary>
@@ -122,15 +122,14 @@ internal sealed class Workstation : IDisposable
                 $"until grep -qsF '{step.Prompt}' {screen} || grep -qs 'Script done' {screen}; do sleep 0.1; done; echo '{step.Answer}'; "
             )
         );
-        using ProgramRun run = ProgramRun.StartCommand(
+        return await ProgramRun.RunCommandAsync([
             "-u",
             "SSH_ASKPASS",
             "SHELL=/bin/sh",
             "sh",
             "-c",
-            $"({typing}) | script -qefc {SshSession.Quote($"env {command} {arguments}")} {screen}"
-        );
-        return await run.WaitAsync(Eventually.Limit);
+            $"({typing}) | script -qefc {SshSession.Quote($"env {command} {arguments}")} {screen}",
+        ]);
     }
 
     public void Dispose()

@@ -1,6 +1,3 @@
-using System.Security.Cryptography;
-using System.Security.Cryptography.X509Certificates;
-
 namespace NexaLoak.Tests.Orchestrator.Secrets;
 
 /// <summary>Self-signed certificates with their keys, in PEM.</summary>
@@ -20,17 +17,7 @@ internal static class TestCertificates
         ];
 
     /// <summary>A certificate that is valid between two days, counted from now.</summary>
-    public static string Create(string name, int firstDay = -2, int lastDay = 2)
-    {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest("CN=test", key, HashAlgorithmName.SHA256);
-        var names = new SubjectAlternativeNameBuilder();
-        names.AddDnsName(name);
-        request.CertificateExtensions.Add(names.Build());
-        DateTimeOffset now = DateTimeOffset.UtcNow;
-        using X509Certificate2 certificate = request.CreateSelfSigned(now.AddDays(firstDay), now.AddDays(lastDay));
-        return $"{certificate.ExportCertificatePem()}\n\n{key.ExportPkcs8PrivateKeyPem()}\n";
-    }
+    public static string Create(string name, int firstDay = -2, int lastDay = 2) => SelfSigned.Pem("test", name, firstDay, lastDay);
 
     private static string[] Split(string pem) => pem.Split("\n\n");
 }

@@ -18,7 +18,7 @@ public sealed class TokenRotationTests
         await using CloudflareEmulator after = await StartCloudAsync();
         await using CloudflareEmulator before = await CloudflareEmulator.StartAsync(
             new() { ZoneName = after.ZoneName, MoreTokens = [after.Token] }, CancellationToken.None);
-        using var files = new FleetFiles(plan => Alone.Reaching(before, plan));
+        using var files = new FleetFiles(before);
         await WhileServingAsync(files, async _ =>
         {
             Assert.That((await SetTokenAsync(files, $"Bearer {after.Token}")).Errors, Has.One.Contains("one API token and nothing else"));
@@ -57,7 +57,7 @@ public sealed class TokenRotationTests
     public async Task A_node_that_cannot_use_Cloudflare_starts_and_reports_why()
     {
         await using CloudflareEmulator cloud = await StartCloudAsync(), other = await StartCloudAsync("example.org");
-        using var files = new FleetFiles(plan => Alone.Reaching(cloud, plan));
+        using var files = new FleetFiles(cloud);
         await WhileServingAsync(files, _ => Task.CompletedTask);
         files.Edit(root => root["dns"]!["api"] = other.ApiBaseAddress.ToString());
         (Action<string> Change, string Cause)[] faults =
@@ -84,9 +84,9 @@ public sealed class TokenRotationTests
 
     private static async Task WhileServingAsync(FleetFiles files, Func<ProgramRun, Task> test)
     {
-        using ProgramRun run = ProgramRun.Start("serve", "--config", files.Config);
+        using ProgramRun run = files.Serve();
         await Eventually.HoldsAsync(async () => run.HasExited || await Alone.IsServingAsync(files.Api), "the node starts or exits");
-        Assert.That(run.HasExited, Is.False, string.Join('\n', run.Errors));
+        Assert.That(run.HasExited, Is.False, run.ErrorText);
         await test(run);
         Assert.That(await run.TerminateAsync(), Is.Zero);
     }

@@ -50,13 +50,13 @@ public sealed class CdnTests
     [Test]
     public async Task Its_records_are_proxied_and_go_when_it_is_retired()
     {
-        await using CloudflareEmulator cloud = await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, CancellationToken.None);
+        await using CloudflareEmulator cloud = await Alone.StartCloudAsync();
         int port = Alone.FreePort();
         using var files = new FleetFiles(plan => Alone.Reaching(cloud, plan) with { VpnPort = port });
         using var service = new TcpListener(IPAddress.Loopback, port);
         service.Start();
-        using ProgramRun run = ProgramRun.Start("serve", "--config", files.Config);
-        await Eventually.HoldsAsync(() => Alone.IsServingAsync(files.Api), "the node leads its cluster of one");
+        using ProgramRun run = files.Serve();
+        await files.WaitForLeaderAsync();
 
         ProgramResult added = await ProgramRun.RunAsync("dns", "cdn", Name, "--config", files.Config);
         Assert.That(added.ExitCode, Is.Zero);
@@ -64,7 +64,7 @@ public sealed class CdnTests
         await Eventually.Holds(() => cloud.Records.Any(record => record is { Name: Name, Proxied: true }), "Cloudflare passes requests on to the server");
         Assert.That((await ProgramRun.RunAsync("dns", "cdn", "other.example.com", "--config", files.Config)).Errors,
             Has.Some.Contains($"{Name} is already the CDN name"));
-        Assert.That((await ProgramRun.RunAsync("dns", "retire", Name, "--config", files.Config)).ExitCode, Is.Zero);
+        (await ProgramRun.RunAsync("dns", "retire", Name, "--config", files.Config)).Require();
         await Eventually.Holds(() => cloud.Records.All(record => record.Name != Name), "its records are deleted");
         Assert.That(cloud.Records.Any(record => record.Proxied), Is.False);
     }

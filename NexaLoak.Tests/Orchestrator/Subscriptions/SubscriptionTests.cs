@@ -152,9 +152,7 @@ internal sealed class SubscriptionTests : VpnNodeTests
 
     private static async Task<WebApplication> OpenWebsiteAsync()
     {
-        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
-        WebApplication website = builder.Build();
+        WebApplication website = StubServer.Build();
         website.Run(async context =>
         {
             using var body = new MemoryStream();

@@ -80,8 +80,7 @@ public sealed class LocalStateTests
     public async Task A_step_has_the_provisioning_functions_but_runs_none_and_keeps_words_whole()
     {
         const string Word = "it's $(one) word";
-        using ProgramRun run = ProgramRun.StartCommand("bash", "-c", ServerScripts.Call(["step", Word]));
-        ProgramResult result = await run.WaitAsync(TimeSpan.FromMinutes(1));
+        ProgramResult result = await ProgramRun.RunCommandAsync(["bash", "-c", ServerScripts.Call(["step", Word])]);
         Assert.That((result.ExitCode, string.Concat(result.Output.Concat(result.Errors))), Is.EqualTo((0, $"set-up: {Word}")));
     }
 }

@@ -15,7 +15,6 @@ using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Processes;
-using NexaLoak.Tests.Orchestrator.Health;
 using NexaLoak.Tests.Orchestrator.Vpn;
 using NexaLoak.Tests.Storage;
 using NUnit.Framework;
@@ -52,7 +51,7 @@ internal sealed class LimitedEngine : IAsyncDisposable
 
     private readonly TempDirectory _folder = new();
     private readonly ChildLauncher _launcher = new();
-    private readonly SizedReplyServer _target = new(CheckedEngine.Certificate(SiteCertificate.Domain));
+    private readonly SizedReplyServer _target = new(SelfSigned.Create(SiteCertificate.Domain));
     private readonly List<IAsyncDisposable> _owned = [];
     private readonly int _port = Alone.FreePort();
     private readonly int _innerPort = Alone.FreePort();

@@ -22,7 +22,7 @@ internal sealed class UserCommandTests : VpnNodeTests
         int service = ServicePid();
 
         ProgramResult added = await RunAsync("users", "add", "Anna Ж & co", "--expires", "30d", "--note", "a friend", "--qr");
-        Assert.That(added.ExitCode, Is.Zero, string.Join('\n', added.Errors));
+        added.Require();
         Assert.That(added.Output[0], Does.Match($"^vless://[0-9a-f-]{{36}}@vpn.example.com:{Port}\\?encryption=none&security=none&type=tcp#vpn.example.com$"));
         Assert.That(added.Output, Has.Some.Contains("▄"), "the QR code");
         Assert.That(added.Errors, Has.One.Match("^There is no subscription.*\"site\": { \"port\": 2053 }"));

@@ -74,7 +74,7 @@ public sealed class EngineSupervisorTests
         using var launcher = new ChildLauncher();
         VpnSettings settings = new(443) { Run = VpnRun.Unit, Unit = Unit, File = Path.Combine(script.Folder, "config.json") };
         var reporter = new VpnReporter(settings);
-        await using var host = new UnitHost(settings, launcher, TimeProvider.System, NullLogger<UnitHost>.Instance, script.Program);
+        await using UnitHost host = HostOf(settings, launcher, script);
         using var keeper = new EngineSupervisor(settings, host, reporter, TimeProvider.System, NullLogger<EngineSupervisor>.Instance);
         File.WriteAllText(Path.Combine(script.Folder, "active"), "");
         await keeper.StartAsync(CancellationToken.None);
@@ -137,7 +137,7 @@ public sealed class EngineSupervisorTests
     {
         using var script = new Script(SystemCtl);
         using var launcher = new ChildLauncher();
-        await using var host = new UnitHost(new VpnSettings(443) { Unit = Unit }, launcher, TimeProvider.System, NullLogger<UnitHost>.Instance, script.Program);
+        await using UnitHost host = HostOf(new VpnSettings(443) { Unit = Unit }, launcher, script);
         File.WriteAllText(Path.Combine(script.Folder, "limited"), "");
 
         await host.StartAsync(CancellationToken.None);
@@ -152,7 +152,7 @@ public sealed class EngineSupervisorTests
         using var script = new Script(SystemCtl);
         using var launcher = new ChildLauncher();
         string file = Path.Combine(script.Folder, "config.json");
-        await using var host = new UnitHost(new VpnSettings(443) { File = file }, launcher, TimeProvider.System, NullLogger<UnitHost>.Instance, script.Program);
+        await using UnitHost host = HostOf(new VpnSettings(443) { File = file }, launcher, script);
         byte[] byHand = [0xEF, 0xBB, 0xBF, .. "{} // by hand"u8];
         File.WriteAllBytes(file, byHand);
         File.SetUnixFileMode(file, ForGroup);
@@ -171,7 +171,7 @@ public sealed class EngineSupervisorTests
         using var script = new Script(SystemCtl);
         using var launcher = new ChildLauncher();
         string file = Path.Combine(script.Folder, "config.json");
-        await using var host = new UnitHost(new VpnSettings(443) { File = file }, launcher, TimeProvider.System, NullLogger<UnitHost>.Instance, script.Program);
+        await using UnitHost host = HostOf(new VpnSettings(443) { File = file }, launcher, script);
         File.WriteAllText(file, """{ "tag": "nexaloak-blocked" }""");
 
         await host.ConfigureAsync("{}", CancellationToken.None);
@@ -186,7 +186,7 @@ public sealed class EngineSupervisorTests
         using var script = new Script(SystemCtl);
         using var launcher = new ChildLauncher();
         string file = Path.Combine(script.Folder, "config.json");
-        await using var host = new UnitHost(new VpnSettings(443) { File = file }, launcher, TimeProvider.System, NullLogger<UnitHost>.Instance, script.Program);
+        await using UnitHost host = HostOf(new VpnSettings(443) { File = file }, launcher, script);
 
         await host.ConfigureAsync("one", CancellationToken.None);
         Assert.That(File.GetUnixFileMode(file), Is.EqualTo(UnixFileMode.UserRead | UnixFileMode.UserWrite));
@@ -196,4 +196,7 @@ public sealed class EngineSupervisorTests
         Assert.That(File.GetUnixFileMode(file), Is.EqualTo(ForAll));
         Assert.That(File.ReadAllText(file), Is.EqualTo("two"));
     }
+
+    private static UnitHost HostOf(VpnSettings settings, ChildLauncher launcher, Script systemCtl) =>
+        new(settings, launcher, TimeProvider.System, NullLogger<UnitHost>.Instance, systemCtl.Program);
 }

@@ -1,5 +1,4 @@
 using System.Net.Security;
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 
@@ -11,13 +10,7 @@ internal static class SiteCertificate
     public const string Domain = "vpn.example.com";
 
     /// <summary>Writes certificate and key into a node's folder.</summary>
-    public static void Write(string folder)
-    {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        using X509Certificate2 certificate = new CertificateRequest($"CN={Domain}", key, HashAlgorithmName.SHA256).CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
-        File.WriteAllText(Path.Combine(folder, "site.crt"), certificate.ExportCertificatePem());
-        File.WriteAllText(Path.Combine(folder, "site.key"), key.ExportPkcs8PrivateKeyPem());
-    }
+    public static void Write(string folder) => SelfSigned.Write(folder, "site", Domain);
 
     /// <summary>What a document says about them.</summary>
     public static JsonObject Settings() => new()

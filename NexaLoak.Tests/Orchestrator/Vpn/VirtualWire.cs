@@ -46,7 +46,7 @@ internal static class VirtualWire
     private static async Task IpAsync(PrivateNamespace place, string arguments)
     {
         using ProgramRun ip = await place.DoAsync(() => ProgramRun.StartCommand(["ip", .. arguments.Split(' ')]));
-        ProgramResult result = await ip.WaitAsync(Eventually.Limit);
+        ProgramResult result = await ip.WaitAsync();
         Assert.That(result.ExitCode, Is.Zero, $"ip {arguments}: {string.Join(' ', result.Errors)}");
     }
 }

@@ -18,7 +18,7 @@ public sealed class VpnCommandLineTests
         ProgramResult result = await ProgramRun.RunAsync(arguments);
 
         Assert.That(result.ExitCode, Is.EqualTo(exitCode));
-        Assert.That(string.Join('\n', result.Output.Concat(result.Errors)), Does.Contain(text));
+        Assert.That(result.AllText, Does.Contain(text));
         Assert.That(result.Errors, Has.Count.EqualTo(exitCode == 0 ? 0 : 1));
     }
 

@@ -89,7 +89,7 @@ internal sealed class VpnCommandTests : VpnNodeTests
         Assert.That(rollout.Output[^1], Does.StartWith("Rolled back version 2").And.Contain("(vpn.port) accepts no connection"));
         await Eventually.HoldsAsync(IsServingAsync, "V2Ray listens as before");
 
-        Assert.That((await ProgramRun.RunAsync("vpn", "rollout", "force", "--config", Files.Config)).ExitCode, Is.Zero);
+        (await ProgramRun.RunAsync("vpn", "rollout", "force", "--config", Files.Config)).Require();
         await Eventually.Holds(() =>
             node.Output.Count(line => line.Contains("Applied version 2", StringComparison.Ordinal)) == 2, "it is forced");
     }
@@ -109,7 +109,7 @@ internal sealed class VpnCommandTests : VpnNodeTests
 
         // A server whose fleet has no leader serves as before.
         Files.Edit(root => root["members"]!.AsArray().Add(new JsonObject { ["name"] = "n2", ["id"] = 2, ["raft"] = "127.0.0.2:1" }));
-        using ProgramRun alone = ProgramRun.Start("serve", "--config", Files.Config);
+        using ProgramRun alone = Files.Serve();
         await Eventually.HoldsAsync(IsServingAsync, "V2Ray listens by what it ran by last");
     }
 
@@ -125,7 +125,7 @@ internal sealed class VpnCommandTests : VpnNodeTests
         await Eventually.HoldsAsync(IsServingAsync, "V2Ray listens");
         int left = ServicePid();
         await ProgramRun.SignalAsync(killed.Pid, "KILL");
-        await killed.WaitAsync(Eventually.Limit);
+        await killed.WaitAsync();
         Assert.That(ServicePid(), Is.EqualTo(left));
 
         using ProgramRun next = await ServeAsync();

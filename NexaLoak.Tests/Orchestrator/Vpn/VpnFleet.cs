@@ -34,7 +34,7 @@ internal sealed class VpnFleet : IAsyncDisposable
     public static async Task<VpnFleet> StartAsync()
     {
         V2Ray.Require();
-        return new VpnFleet(await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, CancellationToken.None));
+        return new VpnFleet(await Alone.StartCloudAsync());
     }
 
     /// <summary>Where a server meets its users.</summary>

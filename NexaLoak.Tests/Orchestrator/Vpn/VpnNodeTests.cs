@@ -20,7 +20,7 @@ internal abstract class VpnNodeTests
     public async Task StartAsync()
     {
         V2Ray.Require();
-        _cloud = await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, CancellationToken.None);
+        _cloud = await Alone.StartCloudAsync();
         Port = Alone.FreePort();
         Files = new FleetFiles(plan => Alone.Reaching(_cloud, plan) with { VpnPort = Port });
         Files.Edit(root => root["vpn"]!["run"] = "child");
@@ -39,9 +39,9 @@ internal abstract class VpnNodeTests
     /// <summary>Starts the node.</summary>
     protected async Task<ProgramRun> ServeAsync()
     {
-        ProgramRun run = ProgramRun.Start("serve", "--config", Files.Config);
+        ProgramRun run = Files.Serve();
         await Eventually.HoldsAsync(async () => run.HasExited || await Alone.IsServingAsync(Files.Api), "the node leads its cluster of one");
-        Assert.That(run.HasExited, Is.False, string.Join('\n', run.Errors));
+        Assert.That(run.HasExited, Is.False, run.ErrorText);
         return run;
     }
 
@@ -52,7 +52,7 @@ internal abstract class VpnNodeTests
     protected async Task<ProgramResult> SetAsync(string file)
     {
         ProgramResult set = await RunAsync("vpn", "set", file);
-        Assert.That(set.ExitCode, Is.Zero, string.Join('\n', set.Errors));
+        set.Require();
         return set;
     }
 

@@ -1,7 +1,6 @@
 using System.Runtime.Versioning;
 using System.Security.Cryptography;
 using System.Text;
-using NexaLoak.Tests.Orchestrator;
 using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 
@@ -55,11 +54,10 @@ public sealed class ChangeNetworkTests
         Stub("sysctl", "echo 1");
         Stub("nft", $"[ \"$1\" = list ] && exit 1; cat >>{calls}");
 
-        using ProgramRun run = ProgramRun.StartCommand("env", $"PATH={bin}:/usr/bin:/bin", Path.Combine(DebianPackage.Sources, "change-network"), folder.Path);
-        ProgramResult result = await run.WaitAsync(Eventually.Limit);
+        ProgramResult result = await ProgramRun.RunCommandAsync(["env", $"PATH={bin}:/usr/bin:/bin", Path.Combine(DebianPackage.Sources, "change-network"), folder.Path]);
 
         string done = await File.ReadAllTextAsync(Path.Combine(folder.Path, "forwards.done"));
-        Assert.That(result.ExitCode, Is.Zero, string.Join('\n', result.Errors));
+        result.Require();
         Assert.That(done, Is.EqualTo($"{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(wanted)))}\n{complaint}\n"));
         Assert.That(File.Exists(calls) ? await File.ReadAllTextAsync(calls) : "", set.Length > 0 ? Does.Contain(set) : Is.Empty);
 

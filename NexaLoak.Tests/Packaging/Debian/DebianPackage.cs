@@ -1,6 +1,3 @@
-using NexaLoak.Tests.Orchestrator;
-using NUnit.Framework;
-
 namespace NexaLoak.Tests.Packaging.Debian;
 
 /// <summary>The Debian package, made by the repository's own scripts around any program.</summary>
@@ -29,11 +26,5 @@ internal static class DebianPackage
 
     /// <summary>Runs a program that must succeed.</summary>
     /// <returns>What it printed.</returns>
-    public static async Task<string> RunAsync(params string[] command)
-    {
-        using ProgramRun run = ProgramRun.StartCommand(command);
-        ProgramResult result = await run.WaitAsync(Limit);
-        Assert.That(result.ExitCode, Is.Zero, $"{string.Join(' ', command)}: {string.Join('\n', [.. result.Output, .. result.Errors])}");
-        return string.Join('\n', result.Output);
-    }
+    public static async Task<string> RunAsync(params string[] command) => (await ProgramRun.CheckAsync(command)).TrimEnd('\n');
 }

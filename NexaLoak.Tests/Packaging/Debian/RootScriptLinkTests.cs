@@ -1,5 +1,4 @@
 using System.Runtime.Versioning;
-using NexaLoak.Tests.Orchestrator;
 using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 
@@ -92,7 +91,7 @@ public sealed class RootScriptLinkTests : IDisposable
         };
         using ProgramRun run = ProgramRun.StartCommand(
             ["env", "LC_ALL=C", $"PATH={_root.Path}:{DebianPackage.Sources}:/usr/bin:/bin", $"NEXALOAK_ROOT={_root.Path}", .. command]);
-        ProgramResult result = await run.WaitAsync(Eventually.Limit);
+        ProgramResult result = await run.WaitAsync();
 
         Assert.That(Directory.GetFiles(Target).Select(Path.GetFileName), Is.EquivalentTo(Inputs));
         Assert.That(Directory.GetFiles(Target).Select(File.ReadAllText), Has.All.EqualTo($"{Secret}\n"));

@@ -1,5 +1,4 @@
 using System.Runtime.Versioning;
-using NexaLoak.Tests.Orchestrator;
 using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 
@@ -23,12 +22,11 @@ public sealed class TakeAddressTests
         await File.WriteAllTextAsync(Path.Combine(bin, "ip"), $"#!/bin/sh\n[ \"$2\" = route ] && echo 'default via 10.0.0.1 dev wire' || echo \"$*\" >>{calls}\n");
         File.SetUnixFileMode(Path.Combine(bin, "ip"), UnixFileMode.UserRead | UnixFileMode.UserExecute);
 
-        using ProgramRun run = ProgramRun.StartCommand("env", $"PATH={bin}:/usr/bin:/bin", $"NEXALOAK_ROOT={root.Path}", Path.Combine(DebianPackage.Sources, "take-address"));
-        ProgramResult result = await run.WaitAsync(Eventually.Limit);
+        ProgramResult result = await ProgramRun.RunCommandAsync(["env", $"PATH={bin}:/usr/bin:/bin", $"NEXALOAK_ROOT={root.Path}", Path.Combine(DebianPackage.Sources, "take-address")]);
 
         string[] expected = [.. taken.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(address => $"-4 address replace {address} dev wire")];
         Assert.That(File.Exists(calls) ? await File.ReadAllLinesAsync(calls) : [], Is.EqualTo(expected));
-        Assert.That(string.Join('\n', result.Errors), Does.Contain(complaint));
+        Assert.That(result.ErrorText, Does.Contain(complaint));
         Assert.That(result.ExitCode, Is.Zero);
     }
 }

@@ -1,4 +1,3 @@
-using NexaLoak.Tests.Orchestrator;
 using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 
@@ -23,10 +22,9 @@ public sealed class UnitFileTests
                 Path.Combine(folder.Path, unit), lines.Select(line => line.StartsWith("ExecStart=", StringComparison.Ordinal) ? "ExecStart=/bin/true" : line));
         }
 
-        using ProgramRun run = ProgramRun.StartCommand(["systemd-analyze", "verify", .. Units.Select(unit => Path.Combine(folder.Path, unit))]);
-        ProgramResult result = await run.WaitAsync(Eventually.Limit);
+        ProgramResult result = await ProgramRun.RunCommandAsync(["systemd-analyze", "verify", .. Units.Select(unit => Path.Combine(folder.Path, unit))]);
 
         Assert.That(result.Output.Concat(result.Errors).Where(line => line.Contains("nexaloak", StringComparison.Ordinal)), Is.Empty);
-        Assert.That(result.ExitCode, Is.Zero, string.Join('\n', result.Errors));
+        result.Require();
     }
 }

@@ -1,6 +1,5 @@
 using System.Runtime.Versioning;
 using System.Security.Cryptography;
-using NexaLoak.Tests.Orchestrator;
 using NexaLoak.Tests.Storage;
 
 namespace NexaLoak.Tests.Packaging.Debian;
@@ -68,7 +67,7 @@ internal sealed class UpgradeSite : IDisposable
             "NEXALOAK_STEADY=0",
             "DPKG_FORCE=not-root",
             Path.Combine(DebianPackage.Sources, "install-upgrade"));
-        return await run.WaitAsync(Eventually.Limit);
+        return await run.WaitAsync();
     }
 
     /// <summary>Makes a package of nothing but a program.</summary>

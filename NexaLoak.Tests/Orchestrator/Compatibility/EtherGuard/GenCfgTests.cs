@@ -53,9 +53,8 @@ public sealed class GenCfgTests
         using var files = new TempDirectory();
         string network = Path.Combine(files.Path, "gensuper.yaml");
         await File.WriteAllTextAsync(network, $"Network name: eg_net\nNode IDs: \"{ids}\"\n");
-        using ProgramRun run = ProgramRun.StartCommand([$"NEXALOAK_API={node.Api}", "NEXALOAK_TOKEN=any", .. ProgramRun.Nexaloak, "mesh", "gencfg", network, "--out", folder]);
-        ProgramResult result = await run.WaitAsync(Eventually.Limit);
-        Assert.That(result.ExitCode, Is.EqualTo(exitCode), string.Join('\n', result.Errors));
+        ProgramResult result = await ProgramRun.RunCommandAsync([$"NEXALOAK_API={node.Api}", "NEXALOAK_TOKEN=any", .. ProgramRun.Nexaloak, "mesh", "gencfg", network, "--out", folder]);
+        Assert.That(result.ExitCode, Is.EqualTo(exitCode), result.ErrorText);
         return [.. result.Output.Where(line => char.IsAsciiDigit(line[0]))];
     }
 }

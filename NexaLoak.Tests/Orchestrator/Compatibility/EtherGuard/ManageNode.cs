@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using Google.Protobuf;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -18,7 +17,6 @@ using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Hosting;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Orchestrator.State;
-using NUnit.Framework;
 using Raft.Core.Membership;
 using Raft.Core.Node;
 
@@ -77,11 +75,7 @@ internal sealed class ManageNode : IAsyncDisposable
     public async Task<(int Status, string Body)> RunAsync(string line)
     {
         string script = line.Replace("http://127.0.0.1:3456", Api, StringComparison.Ordinal).Replace("curl ", "curl -sS -w '\\n%{http_code}' ", StringComparison.Ordinal);
-        using Process bash = Process.Start(new ProcessStartInfo("bash", ["-c", script]) { RedirectStandardOutput = true, RedirectStandardError = true })!;
-        Task<string> errors = bash.StandardError.ReadToEndAsync();
-        string said = await bash.StandardOutput.ReadToEndAsync();
-        await bash.WaitForExitAsync();
-        Assert.That(bash.ExitCode, Is.Zero, await errors);
+        string said = (await ProgramRun.CheckAsync("bash", "-c", script)).TrimEnd();
         int end = said.LastIndexOf('\n');
         return (int.Parse(said[(end + 1)..], System.Globalization.CultureInfo.InvariantCulture), said[..end].TrimEnd());
     }

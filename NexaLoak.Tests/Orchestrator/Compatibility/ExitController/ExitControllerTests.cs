@@ -16,11 +16,11 @@ public sealed class ExitControllerTests
     [Test]
     public async Task Its_routes_answer_with_its_fields_by_name_and_password()
     {
-        await using CloudflareEmulator cloud = await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, CancellationToken.None);
-        using var files = new FleetFiles(plan => Alone.Reaching(cloud, plan));
+        await using CloudflareEmulator cloud = await Alone.StartCloudAsync();
+        using var files = new FleetFiles(cloud);
         files.Edit(root => root["country"] = "DE");
-        using ProgramRun run = ProgramRun.Start("serve", "--config", files.Config);
-        await Eventually.HoldsAsync(() => Alone.IsServingAsync(files.Api), "the node leads its cluster of one");
+        using ProgramRun run = files.Serve();
+        await files.WaitForLeaderAsync();
         string token = (await ProgramRun.RunAsync("tokens", "add", "raycast", "--scope", "operate", "--config", files.Config)).Output[0];
 
         Assert.That((await AskAsync(HttpMethod.Get, "nodes", "wrong")).Status, Is.EqualTo(HttpStatusCode.Unauthorized));

@@ -117,9 +117,8 @@ public sealed class PanelFileTests
 
         using var folder = new TempDirectory();
         string file = Path.Combine(folder.Path, "panel.db");
-        using ProgramRun python = ProgramRun.StartCommand(["/usr/bin/python3", "-c", script, file, .. arguments]);
-        ProgramResult result = await python.WaitAsync(Eventually.Limit);
-        Assert.That(result.ExitCode, Is.Zero, string.Join('\n', result.Errors));
+        ProgramResult result = await ProgramRun.RunCommandAsync(["/usr/bin/python3", "-c", script, file, .. arguments]);
+        result.Require();
         return Open(file);
     }
 

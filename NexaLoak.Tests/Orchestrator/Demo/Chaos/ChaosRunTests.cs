@@ -33,7 +33,7 @@ public sealed class ChaosRunTests
 
         ProgramResult result = await run.WaitAsync(Limit);
 
-        Assert.That(result.ExitCode, Is.Zero, string.Join('\n', [.. result.Output, .. result.Errors]));
+        result.Require();
         JsonElement report = result
             .Output.Select(line => JsonElement.Parse(line))
             .Single(one => one.GetProperty("event").ValueEquals("chaos"));
@@ -61,7 +61,7 @@ public sealed class ChaosRunTests
         await ProgramRun.SignalAsync(run.Pid, "INT");
         ProgramResult result = await run.WaitAsync(Limit);
 
-        Assert.That(result.ExitCode, Is.EqualTo(1), string.Join('\n', result.Errors));
+        Assert.That(result.ExitCode, Is.EqualTo(1), result.ErrorText);
         Assert.That(result.Output[^1], Does.Contain("The demo was stopped"));
         Assert.That(XDocument.Load(folder.File("chaos-2.svg")).Root!.Value, Does.Contain("n1 pages"));
         Assert.That(Directory.Exists($"/proc/{demo}"), Is.False, "The kernel ends all processes of a PID namespace with the first one.");

@@ -1,6 +1,3 @@
-using System.ComponentModel;
-using System.Diagnostics;
-using System.Globalization;
 using System.Net.Http.Json;
 using NexaLoak.Orchestrator.Providers.Dns;
 using NUnit.Framework;
@@ -98,26 +95,7 @@ public sealed class DigTests
         Assert.That(answer.IsSuccessStatusCode, Is.True, await answer.Content.ReadAsStringAsync(ct));
     }
 
-    private async Task<string> DigAsync(string arguments, CancellationToken ct)
-    {
-        int port = _fixture.Emulator.DnsEndPoint.Port;
-        var start = new ProcessStartInfo("dig", string.Create(CultureInfo.InvariantCulture, $"@127.0.0.1 -p {port} +tries=3 +time=5 {arguments}"))
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        try
-        {
-            using Process process = Process.Start(start)!;
-            Task<string> errors = process.StandardError.ReadToEndAsync(ct);
-            string output = await process.StandardOutput.ReadToEndAsync(ct);
-            await process.WaitForExitAsync(ct);
-            Assert.That(process.ExitCode, Is.Zero, output + await errors);
-            return output;
-        }
-        catch (Win32Exception error)
-        {
-            throw Prerequisites.Missing("dig", error.Message);
-        }
-    }
+    private Task<string> DigAsync(string arguments, CancellationToken ct) =>
+        ProgramRun.CheckAsync([Prerequisites.Program("dig"), .. $"@127.0.0.1 -p {_fixture.Emulator.DnsEndPoint.Port} +tries=3 +time=5 {arguments}"
+            .Split(' ', StringSplitOptions.RemoveEmptyEntries)]).WaitAsync(ct);
 }

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using NexaLoak.Orchestrator.Demo.Emulators.Clouds;
 using NexaLoak.Tests.Orchestrator.Provisioning;
 using NexaLoak.Tests.Storage;
@@ -37,22 +36,19 @@ public sealed class HcloudTests
 
         async Task<string> RunAsync(string arguments, int exitCode = 0)
         {
-            var start = new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true, RedirectStandardError = true };
-
             // No context of the developer's is read, and a request for the real API would end at the emulator as its proxy.
-            start.Environment.Clear();
-            start.Environment["HOME"] = home.Path;
-            start.Environment["HCLOUD_CONFIG"] = Path.Combine(home.Path, "cli.toml");
-            start.Environment["HTTPS_PROXY"] = emulator.Address.ToString();
-            start.Environment["HCLOUD_ENDPOINT"] = emulator.ApiOf("hetzner").ToString().TrimEnd('/');
-            start.Environment["HCLOUD_TOKEN"] = emulator.Token;
-            using Process process = Process.Start(start)!;
-            await using CancellationTokenRegistration kill = cancellationToken.Register(process.Kill);
-            Task<string> errors = process.StandardError.ReadToEndAsync(cancellationToken);
-            string output = await process.StandardOutput.ReadToEndAsync(cancellationToken) + await errors;
-            await process.WaitForExitAsync(cancellationToken);
-            Assert.That(process.ExitCode, Is.EqualTo(exitCode), output);
-            return output;
+            ProgramResult result = await ProgramRun.RunCommandAsync([
+                "-i",
+                $"HOME={home.Path}",
+                $"HCLOUD_CONFIG={home.Path}/cli.toml",
+                $"HTTPS_PROXY={emulator.Address}",
+                $"HCLOUD_ENDPOINT={emulator.ApiOf("hetzner").ToString().TrimEnd('/')}",
+                $"HCLOUD_TOKEN={emulator.Token}",
+                program,
+                .. arguments.Split(' '),
+            ]);
+            Assert.That(result.ExitCode, Is.EqualTo(exitCode), result.AllText);
+            return result.AllText;
         }
     }
 }

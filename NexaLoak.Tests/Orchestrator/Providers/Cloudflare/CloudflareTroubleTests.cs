@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator;
@@ -81,16 +80,7 @@ public sealed class CloudflareTroubleTests
 
     private CloudflareClient Client(Uri api) => new(new CloudflareOptions { BaseAddress = api, Token = new CloudflareTokenFile(_token), ReadRetries = 0 });
 
-    private static X509Certificate2 Certificate(int fromDays, int toDays)
-    {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest("CN=127.0.0.1", key, HashAlgorithmName.SHA256);
-        var names = new SubjectAlternativeNameBuilder();
-        names.AddIpAddress(IPAddress.Loopback);
-        request.CertificateExtensions.Add(names.Build());
-        DateTimeOffset now = DateTimeOffset.UtcNow;
-        return request.CreateSelfSigned(now.AddDays(fromDays), now.AddDays(toDays));
-    }
+    private static X509Certificate2 Certificate(int fromDays, int toDays) => SelfSigned.Create("127.0.0.1", "127.0.0.1", fromDays, toDays);
 
     private static async Task ServeAsync(TcpListener listener, X509Certificate2 certificate, CancellationToken ct)
     {

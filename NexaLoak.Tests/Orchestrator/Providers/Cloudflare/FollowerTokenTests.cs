@@ -17,7 +17,7 @@ public sealed class FollowerTokenTests
     [Test]
     public async Task A_follower_reports_its_stale_token_until_the_file_is_corrected()
     {
-        await using CloudflareEmulator cloud = await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, default);
+        await using CloudflareEmulator cloud = await Alone.StartCloudAsync();
         using var files = new FleetFiles();
         var token = new CloudflareTokenFile(Path.Combine(files.Fleet, "n1", "cloudflare.token"));
         using var client = new CloudflareClient(new CloudflareOptions { BaseAddress = cloud.ApiBaseAddress, Token = token });

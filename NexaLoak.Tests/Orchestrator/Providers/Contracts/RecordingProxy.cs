@@ -1,11 +1,8 @@
 using System.Collections.Concurrent;
-using System.Net;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Http;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using NexaLoak.Orchestrator.Demo.Emulators;
 
 namespace NexaLoak.Tests.Orchestrator.Providers.Contracts;
 
@@ -20,10 +17,7 @@ internal sealed class RecordingProxy : IAsyncDisposable
     private RecordingProxy(Uri target)
     {
         _target = target;
-        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.Services.AddSingleton<IHostLifetime, EmbeddedHostLifetime>();
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
-        _app = builder.Build();
+        _app = StubServer.Build();
         _app.Run(ForwardAsync);
     }
 

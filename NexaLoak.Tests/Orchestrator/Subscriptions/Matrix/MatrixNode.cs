@@ -3,14 +3,12 @@ using System.Globalization;
 using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
-using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
 using NexaLoak.Tests.Orchestrator.Vpn;
-using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Subscriptions.Matrix;
 
@@ -49,10 +47,11 @@ internal sealed partial class MatrixNode : IAsyncDisposable
         }
 
         File.WriteAllText(Document, Port().Replace(Template(engine.Name), port => $"{PortFor(Number(port))}"));
-        _certificate = WriteCertificate(Folder);
+        string certificate = SelfSigned.Write(Folder, "site", SiteCertificate.Domain, SiteCertificate.Domain);
+        _certificate = X509Certificate2.CreateFromPemFile(certificate, Path.ChangeExtension(certificate, "key"));
         _website = Website.Start(PortFor(WebsitePort), body);
         _proxy = new LoopbackServer(PortFor(ProxyPort), TerminateTlsAsync);
-        _node = ProgramRun.Start("serve", "--config", _files.Config);
+        _node = _files.Serve();
     }
 
     /// <summary>The files that the configs name, with throw-away keys.</summary>
@@ -75,17 +74,17 @@ internal sealed partial class MatrixNode : IAsyncDisposable
 
     public static async Task<MatrixNode> StartAsync(Core engine, string body)
     {
-        CloudflareEmulator cloud = await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, CancellationToken.None);
+        CloudflareEmulator cloud = await Alone.StartCloudAsync();
         return new MatrixNode(cloud, engine, body);
     }
 
-    public Task WaitAsync() => Eventually.HoldsAsync(() => Alone.IsServingAsync(_files.Api), "the node leads its cluster of one");
+    public Task WaitAsync() => _files.WaitForLeaderAsync();
 
     /// <summary>Runs a command that must succeed, and returns its output.</summary>
     public async Task<IReadOnlyList<string>> RunAsync(params string[] arguments)
     {
         ProgramResult result = await ProgramRun.RunAsync([.. arguments, "--config", _files.Config]);
-        Assert.That(result.ExitCode, Is.Zero, string.Join('\n', result.Errors));
+        result.Require();
         return result.Output;
     }
 
@@ -145,20 +144,6 @@ internal sealed partial class MatrixNode : IAsyncDisposable
     private static string Key(int length) => Base64Url.EncodeToString([.. Enumerable.Range(1, length).Select(number => (byte)number)]);
 
     private static int Number(Match match) => int.Parse(match.Value, CultureInfo.InvariantCulture);
-
-    // Go verifies only the alternative names.
-    private static X509Certificate2 WriteCertificate(string folder)
-    {
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        var request = new CertificateRequest($"CN={SiteCertificate.Domain}", key, HashAlgorithmName.SHA256);
-        var names = new SubjectAlternativeNameBuilder();
-        names.AddDnsName(SiteCertificate.Domain);
-        request.CertificateExtensions.Add(names.Build());
-        X509Certificate2 certificate = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));
-        File.WriteAllText(Path.Combine(folder, "site.crt"), certificate.ExportCertificatePem());
-        File.WriteAllText(Path.Combine(folder, "site.key"), key.ExportPkcs8PrivateKeyPem());
-        return certificate;
-    }
 
     private static async ValueTask<Stream> ConnectToLoopbackAsync(SocketsHttpConnectionContext context, CancellationToken stop)
     {

@@ -79,9 +79,8 @@ public sealed class ProfileTests
         {
             string file = Path.Combine(folder.Path, $"{number}.json");
             await File.WriteAllTextAsync(file, configuration!.ToJsonString());
-            using ProgramRun test = ProgramRun.StartCommand(V2Ray.Program, "-test", "-config", file);
-            ProgramResult result = await test.WaitAsync(Eventually.Limit);
-            Assert.That(result.ExitCode, Is.Zero, $"{configuration["remarks"]}: {string.Join('\n', result.Output)}");
+            ProgramResult result = await ProgramRun.RunCommandAsync([V2Ray.Program, "-test", "-config", file]);
+            Assert.That(result.ExitCode, Is.Zero, $"{configuration["remarks"]}: {result.Text}");
         }
     }
 

@@ -7,7 +7,6 @@ using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Subscriptions.Site;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
-using NexaLoak.Tests.Orchestrator.Health;
 using NexaLoak.Tests.Orchestrator.Vpn;
 using NexaLoak.Tests.Storage;
 
@@ -38,7 +37,7 @@ internal sealed class SiteFiles : IDisposable
 
     public static string CreatePem()
     {
-        using X509Certificate2 certificate = CheckedEngine.Certificate(SiteCertificate.Domain);
+        using X509Certificate2 certificate = SelfSigned.Create(SiteCertificate.Domain);
         using ECDsa key = certificate.GetECDsaPrivateKey()!;
         return $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n";
     }

@@ -102,9 +102,7 @@ internal sealed class SiteServerTests
 
     private static async Task<WebApplication> OpenDecoyAsync()
     {
-        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
-        WebApplication decoy = builder.Build();
+        WebApplication decoy = StubServer.Build();
         decoy.Run(async context =>
         {
             HttpRequest request = context.Request;

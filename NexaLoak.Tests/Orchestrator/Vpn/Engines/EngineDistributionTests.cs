@@ -63,7 +63,7 @@ internal sealed class EngineDistributionTests
 
     private static async Task<NodeConfiguration> JoinWithoutEngineAsync(GrowingFleet fleet)
     {
-        Assert.That((await fleet.JoinAsync(await fleet.CommandAsync(1, "join-token"), 2)).ExitCode, Is.Zero);
+        (await fleet.JoinAsync(await fleet.CommandAsync(1, "join-token"), 2)).Require();
         await fleet.GiveRuntimeFolderAsync(2);
         string file = Path.Combine(fleet.FolderOf(2), "nexaloak.json");
         JsonNode root = JsonNode.Parse(await File.ReadAllTextAsync(file))!;

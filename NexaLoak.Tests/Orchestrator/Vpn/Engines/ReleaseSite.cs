@@ -1,4 +1,3 @@
-using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using Microsoft.AspNetCore.Builder;
@@ -18,9 +17,7 @@ internal sealed class ReleaseSite : IAsyncDisposable
 
     private ReleaseSite()
     {
-        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
-        _server = builder.Build();
+        _server = StubServer.Build();
         _server.Run(AnswerAsync);
     }
 
