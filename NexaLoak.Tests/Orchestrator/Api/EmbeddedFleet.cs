@@ -1,5 +1,4 @@
 using System.Net;
-using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using Google.Protobuf;
 using Microsoft.AspNetCore.Builder;
@@ -15,6 +14,7 @@ using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Hosting;
+using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Tests.Orchestrator.Api;
 
@@ -25,6 +25,7 @@ internal sealed class EmbeddedFleet : IAsyncDisposable
     private readonly WebApplication?[] _nodes;
     private readonly List<ApiClient> _clients = [];
     private readonly IReadOnlyList<TimeProvider>? _clocks;
+    private Action<Command>? _observe;
     private string _adminToken = "";
 
     private EmbeddedFleet(CloudflareEmulator cloud, int voters, IReadOnlyList<TimeProvider>? clocks)
@@ -52,9 +53,6 @@ internal sealed class EmbeddedFleet : IAsyncDisposable
     /// <summary>The state of the first voter that runs.</summary>
     public FleetData State => Node.Services.GetRequiredService<FleetState>().View.Fleet;
 
-    /// <summary>The hash of the whole replicated state.</summary>
-    public string StateHash => Convert.ToHexString(SHA256.HashData(Snapshot));
-
     public byte[] Snapshot => FleetSnapshotCodec.Encode(new FleetView(0, State)).ToByteArray();
 
     public IEnumerable<ApiOperation> Operations => Node.Mapped<ApiOperation>().Distinct();
@@ -63,13 +61,14 @@ internal sealed class EmbeddedFleet : IAsyncDisposable
 
     public IServiceProvider ServicesOf(int voter) => _nodes[voter]!.Services;
 
-    public static async Task<EmbeddedFleet> StartAsync(int voters = 1, IReadOnlyList<TimeProvider>? clocks = null)
+    /// <summary>Starts a fleet. The observer gets each command that a voter proposes; see <see cref="ProposalSpy"/>.</summary>
+    public static async Task<EmbeddedFleet> StartAsync(
+        int voters = 1,
+        IReadOnlyList<TimeProvider>? clocks = null,
+        Action<Command>? observe = null
+    )
     {
-        var fleet = new EmbeddedFleet(
-            await CloudflareEmulator.StartAsync(new() { ZoneName = "example.com" }, CancellationToken.None),
-            voters,
-            clocks
-        );
+        var fleet = new EmbeddedFleet(await Alone.StartCloudAsync(), voters, clocks) { _observe = observe };
         try
         {
             await Task.WhenAll(Enumerable.Range(0, voters).Select(fleet.StartNodeAsync));
@@ -116,6 +115,11 @@ internal sealed class EmbeddedFleet : IAsyncDisposable
         WebApplication node = NodeServices.Build(configuration, standing, LogFormat.Json, _clocks?[voter]);
         _nodes[voter] = node;
         NodeServices.Map(node);
+        if (_observe is not null)
+        {
+            ProposalSpy.Attach(node.Services, _observe);
+        }
+
         OperatorSocket.Clear(OperatorSocket.PathIn(configuration.DataDirectory));
         await node.StartAsync();
     }

@@ -1,6 +1,8 @@
+using System.Collections.Concurrent;
 using System.Text;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Api.Pipeline;
+using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Orchestrator.Api.Tours;
 using NUnit.Framework;
 
@@ -14,9 +16,6 @@ namespace NexaLoak.Tests.Orchestrator.Api;
 [Slow]
 public sealed class OperationTourTests
 {
-    // Controllers may commit a report during a dry run. They cannot do so during every attempt.
-    private const int MaxAttempts = 20;
-
     [Test]
     public async Task Every_operation_answers_as_documented_and_no_dry_run_changes_the_state()
     {
@@ -27,9 +26,10 @@ public sealed class OperationTourTests
         List<string> faults = [];
         HashSet<string> declared = [],
             succeeded = [];
+        ConcurrentQueue<(bool IsDryRun, string Name)> proposed = [];
         foreach (ITour tour in tours)
         {
-            await using EmbeddedFleet fleet = await EmbeddedFleet.StartAsync(tour.Voters);
+            await using EmbeddedFleet fleet = await EmbeddedFleet.StartAsync(tour.Voters, observe: Observe);
             declared.UnionWith(fleet.Operations.Select(operation => operation.Id));
             JsonNode document = await fleet.DocumentAsync("v2");
             foreach (TourStep step in tour.Steps(fleet))
@@ -41,6 +41,17 @@ public sealed class OperationTourTests
 
         Assert.That(faults, Is.Empty, string.Join('\n', faults));
         Assert.That(declared.Except(succeeded).Order(), Is.EqualTo(NeedMoreServers), "operations that succeed in no tour");
+        Assert.That(proposed.Where(command => command.IsDryRun), Is.Empty, "commands that a dry run proposed");
+        Assert.That(proposed, Is.Not.Empty, "the commands of requests are observed");
+
+        // Controllers commit at any time, so a change of the state proves nothing. The proposer's context tells who caused it.
+        void Observe(Command command)
+        {
+            if (RequestContext.Current is { } request)
+            {
+                proposed.Enqueue((request.IsDryRun, command.KindCase.ToString()));
+            }
+        }
     }
 
     // These need WireGuard, HAProxy, an engine or an exit node. Their tours show the refusal.
@@ -61,20 +72,16 @@ public sealed class OperationTourTests
         await Eventually.Holds(step.After ?? (() => true), $"the precondition of {step.Operation.Id}");
         ApiClient client = fleet.Connect();
         List<string> faults = [];
-        for (int attempt = 1; step.Operation.IsWrite; attempt++)
+        if (step.Operation.IsWrite)
         {
-            (string hash, ulong audited) = (fleet.StateHash, fleet.State.Access.Audited);
+            ulong audited = fleet.State.Access.Audited;
             step.Reply = await SendAsync(client, step, isDryRun: true);
-            if (fleet.State.Access.Audited != audited || (attempt == MaxAttempts && fleet.StateHash != hash))
+            if (fleet.State.Access.Audited != audited)
             {
                 return ["the dry run changed the state"];
             }
 
-            if (fleet.StateHash == hash)
-            {
-                faults.AddRange(Check(document, step, step.Reply).Select(fault => $"dry run: {fault}"));
-                break;
-            }
+            faults.AddRange(Check(document, step, step.Reply).Select(fault => $"dry run: {fault}"));
         }
 
         if (!step.IsDryRunOnly)

@@ -1,4 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
+using NexaLoak.Orchestrator;
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Tests.Orchestrator.Api;
@@ -16,9 +18,23 @@ public sealed class FirstTemplateTests
     [Test]
     public async Task The_probe_page_exists_before_a_new_fleet_has_its_first_config()
     {
-        await using EmbeddedFleet fleet = await EmbeddedFleet.StartAsync();
+        // The leader chooses the page within a second, so the test holds that command back.
+        var release = new TaskCompletionSource();
+        await using EmbeddedFleet fleet = await EmbeddedFleet.StartAsync(observe: command =>
+        {
+            if (command.OpenPage is not null && !release.Task.IsCompleted)
+            {
+                throw new CommandRefusedException("The test holds it back.");
+            }
+        });
+        VpnTemplateService service = fleet.Node.Services.GetRequiredService<VpnTemplateService>();
+        Task SetAsync() => service.SetAsync(KeyLog.Template(), "test", CancellationToken.None);
 
-        await fleet.Node.Services.GetRequiredService<VpnTemplateService>().SetAsync(KeyLog.Template(), "test", CancellationToken.None);
+        Assert.That((await Assert.ThrowsAsync<OperatorException>(SetAsync))!.Error, Is.EqualTo(ApiError.NoLeader));
+        Assert.That(fleet.State.LatestDocument.Version, Is.Zero);
+
+        release.SetResult();
+        await SetAsync();
 
         FleetData state = fleet.State;
         Assert.That(state.LatestDocument.Version, Is.EqualTo(1));
