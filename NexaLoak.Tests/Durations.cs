@@ -9,6 +9,10 @@ namespace NexaLoak.Tests;
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
 internal sealed class SlowAttribute() : CategoryAttribute("Slow");
 
-/// <summary>A scenario or search of half a minute and more: <c>./test.sh --long</c> has it, and <c>./test.sh</c> has not.</summary>
+/// <summary>Too costly for <c>./test.sh</c>: <c>.ci/run</c> and <c>./test.sh --long</c> run it.</summary>
 [AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
 internal sealed class LongAttribute() : CategoryAttribute("Long");
+
+/// <summary>Too costly for <c>.ci/run</c>: <c>.ci/nightly</c> and <c>./test.sh --nightly</c> run it.</summary>
+[AttributeUsage(AttributeTargets.Class | AttributeTargets.Method)]
+internal sealed class NightlyAttribute() : CategoryAttribute("Nightly");

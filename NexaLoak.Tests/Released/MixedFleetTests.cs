@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Commands;
 using NexaLoak.Orchestrator.Demo.Processes;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Tests.Acceptance;
@@ -8,11 +7,12 @@ using NUnit.Framework;
 
 namespace NexaLoak.Tests.Released;
 
-/// <summary>The program of a0c6518 and today's run one fleet together: the voters n1 to n3, and the exit n4.</summary>
+/// <summary>A released program and today's run one fleet together: the voters n1 to n3, and the exit n4.</summary>
 [Platform("Linux")]
-[NonParallelizable]
 [Long]
-internal sealed class MixedFleetTests : SandboxedFleetTests
+[TestFixture(ReleasedVersions.Last)]
+[TestFixture("a0c6518", Category = FaultCampaignAttribute.Category)]
+internal sealed class MixedFleetTests(string version) : SandboxedFleetTests(version)
 {
     private IReadOnlyList<string> _old = [];
     private Dictionary<string, string> _notes = [];
@@ -40,16 +40,19 @@ internal sealed class MixedFleetTests : SandboxedFleetTests
         await ServeAsync(_old, "n4");
         await ElectAsync(Current);
         await ChangeUsersAsync("new-leader");
-        ProgramResult refusal = await Sandbox.RunAsync(CommandAt("n1", "upgrade finish"));
-        Assert.That(refusal.ExitCode, Is.EqualTo(1));
-        Assert.That(refusal.Errors, Has.Some.Contains("an older version runs on n3 and n4"));
+        if (NeedsFinish)
+        {
+            ProgramResult refusal = await Sandbox.RunAsync(CommandAt("n1", "upgrade finish"));
+            Assert.That(refusal.ExitCode, Is.EqualTo(1));
+            Assert.That(refusal.Errors, Has.Some.Contains("an older version runs on n3 and n4"));
+        }
 
         await ServeAsync(Current, "n3", "n4");
-        await ReportsAsync("If the fleet is healthy, run 'nexaloak upgrade finish'.");
+        await AdvisesFinishAsync();
         ulong upgraded = (ulong)(await GetAsync("n1", "status"))["appliedIndex"]!;
         await ChangeUsersAsync("all-new");
         await HoldsAsync("n1 takes a snapshot", async () => (ulong)(await GetAsync("n1", "status"))["snapshotIndex"]! > upgraded);
-        Assert.That(await BackUpKindsAsync("n1"), Is.EqualTo(CommandKinds.Baseline));
+        Assert.That(await BackUpKindsAsync("n1"), Is.EqualTo(StoredKinds));
         string summary = await Sandbox.OutputOfAsync(
             [.. _old, "snapshot", "inspect", Files.PathOf("new.backup"), "--key", Files.PathOf("backup.key"), "--json"]);
         Assert.That((int)JsonNode.Parse(summary)!["users"]!, Is.EqualTo(_notes.Count), "the old program reads the new backup");
@@ -70,10 +73,13 @@ internal sealed class MixedFleetTests : SandboxedFleetTests
     public async Task A_follower_finishes_the_upgrade_and_an_old_exit_can_still_join()
     {
         await ServeAsync(Current, [.. Voters, "n4"]);
-        await ReportsAsync("If the fleet is healthy, run 'nexaloak upgrade finish'.");
+        await AdvisesFinishAsync();
         string follower = (string?)(await GetAsync("n1", "status"))["leader"] == "n1" ? "n2" : "n1";
 
-        await RunAsync(follower, "upgrade finish");
+        if (NeedsFinish)
+        {
+            await RunAsync(follower, "upgrade finish");
+        }
 
         Assert.That(await BackUpKindsAsync(follower), Is.EqualTo(CommandKinds.Known));
         Assert.That(await RunAsync(follower, "upgrade"), Does.StartWith("No upgrade is under way."));
@@ -83,14 +89,17 @@ internal sealed class MixedFleetTests : SandboxedFleetTests
         await ServeAsync(_old, "n5");
         await ChangeUsersAsync("finished");
         await ServesAsync("127.0.1.5", await IdOfAsync("n1", "finished"));
-        await ReportsAsync("Update nexaloak on n5.");
+        await AdvisesAsync("Update nexaloak on n5.");
     }
 
     private static Dictionary<string, string> NotesOf(JsonNode users) =>
         users.AsArray().ToDictionary(user => (string)user!["name"]!, user => (string)user!["note"]!);
 
-    private Task ReportsAsync(string advice) => HoldsAsync($"the status says: {advice}", async () =>
-        ((string)(await GetAsync("n1", "status"))["verdict"]!["you"]!).Contains(advice, StringComparison.Ordinal));
+    private Task AdvisesFinishAsync() => AdvisesAsync("If the fleet is healthy, run 'nexaloak upgrade finish'.");
+
+    // The status gives advice about versions only if they know different commands.
+    private Task AdvisesAsync(string advice) => HoldsAsync($"the status {(NeedsFinish ? "says" : "does not say")}: {advice}", async () =>
+        ((string)(await GetAsync("n1", "status"))["verdict"]!["you"]!).Contains(advice, StringComparison.Ordinal) == NeedsFinish);
 
     // Restarts the leader until a node with the program leads.
     private Task ElectAsync(IReadOnlyList<string> program) => HoldsAsync("the wanted version leads", async () =>
@@ -137,6 +146,6 @@ internal sealed class MixedFleetTests : SandboxedFleetTests
     private async Task<IEnumerable<uint>> BackUpKindsAsync(string node)
     {
         await Sandbox.OutputOfAsync([.. CommandAt(node, "snapshot save"), Files.PathOf("new.backup")]);
-        return SavedFleet.Read(Files.PathOf("new.backup"), Files.PathOf("backup.key")).State.AgreedKinds;
+        return KindsIn("new.backup");
     }
 }

@@ -12,7 +12,11 @@ namespace NexaLoak.Tests.Released;
 internal sealed class MixedTraceTests
 {
     [Test]
-    public Task Commands_are_applied_and_answered_in_both_directions() => RunAsync("a0c6518", answers: true);
+    public Task Commands_are_applied_and_answered_in_both_directions() => RunAsync(ReleasedVersions.Last, answers: true);
+
+    [Test]
+    [FaultCampaign]
+    public Task Commands_are_applied_and_answered_in_both_directions_with_the_second_release() => RunAsync("a0c6518", answers: true);
 
     /// <summary>That version applies a forwarded command, and has no answer to one.</summary>
     [Test]

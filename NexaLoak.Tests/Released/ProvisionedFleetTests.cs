@@ -8,9 +8,8 @@ namespace NexaLoak.Tests.Released;
 
 /// <summary>A fleet of a0c6518 keeps its provisioned server and its mesh, and its observer keeps x1 banned.</summary>
 [Platform("Linux")]
-[NonParallelizable]
 [FaultCampaign]
-internal sealed partial class ProvisionedFleetTests() : SandboxedFleetTests("provisioned/fleet.tar.gz")
+internal sealed partial class ProvisionedFleetTests() : SandboxedFleetTests("a0c6518", "provisioned/fleet.tar.gz")
 {
     // The stored cloud config calls /run/released/fleet/provider. The mesh needs a network namespace for each server, and
     // the bridge needs its own, or the firewall of n1 would filter the traffic between the exits.

@@ -4,10 +4,12 @@ using NUnit.Framework;
 
 namespace NexaLoak.Tests.Released;
 
-/// <summary>Today's program, started on the data or the backup of a0c6518, answers operators and users as a0c6518 did.</summary>
+/// <summary>Today's program, started on the data or the backup of a release, answers operators and users as that release did.</summary>
 [Platform("Linux")]
 [Long]
-internal sealed class ReleasedAnswersTests : SandboxedFleetTests
+[TestFixture("a0c6518")]
+[TestFixture(ReleasedVersions.Last)]
+internal sealed class ReleasedAnswersTests(string version) : SandboxedFleetTests(version)
 {
     private static readonly Dictionary<string, Func<string, bool>> StableKeys = new()
     {
@@ -42,8 +44,12 @@ internal sealed class ReleasedAnswersTests : SandboxedFleetTests
         await AnswersAsync("n1", "announce", _ => false);
         await AnswersAsync("n1", "traffic", _ => false);
 
-        JsonNode routes = JsonNode.Parse(await Sandbox.OutputOfAsync("curl", "-fsS", "http://127.0.1.1:7480/api/v1/openapi.json"))!;
-        Assert.That(RoutesOf(ReleasedVersions.JsonOf(Version, "openapi.json")).Except(RoutesOf(routes)), Is.Empty);
+        foreach (string file in Directory.GetFiles(ReleasedVersions.PathOf(Version, ""), "openapi*.json"))
+        {
+            string url = $"http://127.0.1.1:7480/api/{(file.EndsWith("-v2.json", StringComparison.Ordinal) ? "v2" : "v1")}/openapi.json";
+            JsonNode routes = JsonNode.Parse(await Sandbox.OutputOfAsync("curl", "-fsS", url))!;
+            Assert.That(RoutesOf(JsonNode.Parse(await File.ReadAllTextAsync(file))!).Except(RoutesOf(routes)), Is.Empty, url);
+        }
     }
 
     [Test]
@@ -60,16 +66,19 @@ internal sealed class ReleasedAnswersTests : SandboxedFleetTests
         await AnswersAsync("n9", "users list", IsStableForUser);
         await ServesAsync("127.0.1.9", await IdOfAsync("n9", "late"));
 
-        Assert.That(await RunAsync("n9", "upgrade"), Does.StartWith("n4 runs an older version"));
+        Assert.That(await RunAsync("n9", "upgrade"), Does.StartWith(NeedsFinish ? "n4 runs an older version" : "No upgrade is under way."));
         await RunAsync("n9", "remove n4 --wait 0");
-        Assert.That(await RunAsync("n9", "upgrade finish"), Does.StartWith("The upgrade is over."));
+        if (NeedsFinish)
+        {
+            Assert.That(await RunAsync("n9", "upgrade finish"), Does.StartWith("The upgrade is over."));
+        }
     }
 
     // The first quota reset or expiry of a stored user is due in December 2036.
     private static bool IsStableForUser(string key) =>
         DateTime.UtcNow.Year < 2036 || key is not ("state" or "sentBytes" or "receivedBytes");
 
-    private static JsonNode Stored(string command) =>
+    private JsonNode Stored(string command) =>
         ReleasedVersions.JsonOf(Version, $"answers/{command.Replace("--", "", StringComparison.Ordinal).Replace(' ', '-')}.json");
 
     private static IEnumerable<string> RoutesOf(JsonNode description) =>

@@ -12,19 +12,20 @@ using Raft.Storage.Faster;
 
 namespace NexaLoak.Tests.Released;
 
-/// <summary>Snapshots, log entries and backups of a0c6518 yield the state hash that a0c6518 computed.</summary>
+/// <summary>Snapshots, log entries and backups of a release yield the state hash that the release computed.</summary>
 public sealed class ReleasedReplayTests
 {
     private const string Version = "a0c6518";
     private const string Rule = "A change of what a command does needs a new command kind.";
 
-    private static JsonNode StoredState => ReleasedVersions.JsonOf(Version, "answers/status.json")["state"]!;
-
     [Test]
-    public async Task A_snapshot_and_the_log_behind_it_yield_the_same_state([Values("n1", "n2", "n3")] string node)
+    public async Task A_snapshot_and_the_log_behind_it_yield_the_same_state(
+        [Values(Version, ReleasedVersions.Last)] string version,
+        [Values("n1", "n2", "n3")] string node
+    )
     {
-        using var fleet = new ReleasedFleet(Version);
-        await AssertReplaysAsync(fleet, node, StoredState);
+        using var fleet = new ReleasedFleet(version);
+        await AssertReplaysAsync(fleet, node, StoredState(version));
     }
 
     [Test]
@@ -35,12 +36,13 @@ public sealed class ReleasedReplayTests
     }
 
     [Test]
-    public void The_backup_holds_the_same_state()
+    public void The_backup_holds_the_same_state([Values(Version, ReleasedVersions.Last)] string version)
     {
-        using var fleet = new ReleasedFleet(Version);
+        using var fleet = new ReleasedFleet(version);
         FleetView view = FleetSnapshotCodec.Decode(SavedFleet.Read(fleet.PathOf("fleet.backup"), fleet.PathOf("backup.key")).State);
-        Assert.That(view.StateHash, Is.EqualTo((string)StoredState["hash"]!));
-        Assert.That(CommandKinds.Baseline, Is.EqualTo(view.Fleet.AgreedKinds), "A new kind needs a number above all released ones.");
+        Assert.That(view.StateHash, Is.EqualTo((string)StoredState(version)["hash"]!));
+        IEnumerable<uint> kinds = version == Version ? CommandKinds.Baseline : CommandKinds.Known.Take(view.Fleet.AgreedKinds.Count);
+        Assert.That(kinds, Is.EqualTo(view.Fleet.AgreedKinds), "A new kind needs a number above all released ones.");
     }
 
     [Test]
@@ -61,6 +63,8 @@ public sealed class ReleasedReplayTests
             Assert.That(outcome, Is.EqualTo(fields[3]), () => $"{Rule} Entry {index}: {Command.Parser.ParseFrom(payload)} {reply.Reason}");
         }
     }
+
+    private static JsonNode StoredState(string version) => ReleasedVersions.JsonOf(version, "answers/status.json")["state"]!;
 
     private static async Task AssertReplaysAsync(ReleasedFleet fleet, string node, JsonNode expected)
     {

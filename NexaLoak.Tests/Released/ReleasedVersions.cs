@@ -5,6 +5,8 @@ namespace NexaLoak.Tests.Released;
 /// <summary>The versions that people use, and what is kept of them in this folder.</summary>
 internal static class ReleasedVersions
 {
+    public const string Last = "e240c47";
+
     public static string Root => Path.Combine(Repository.Root, "NexaLoak.Tests", "Released");
 
     public static IEnumerable<string> All => Directory.EnumerateDirectories(Root).Select(folder => Path.GetFileName(folder)).Order(StringComparer.Ordinal);

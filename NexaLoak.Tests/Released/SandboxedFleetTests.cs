@@ -2,16 +2,17 @@ using System.Diagnostics;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Api.Operator;
+using NexaLoak.Orchestrator.Commands;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Tests.Orchestrator;
 using NUnit.Framework;
 using NUnit.Framework.Interfaces;
 
 namespace NexaLoak.Tests.Released;
 
-/// <summary>Base of the tests that run a stored fleet of a0c6518 in a sandbox, with an emulated Cloudflare and a website.</summary>
-internal abstract class SandboxedFleetTests(string archive = "fleet.tar.gz")
+/// <summary>Base of the tests that run a stored fleet of a release in a sandbox, with an emulated Cloudflare and a website.</summary>
+internal abstract class SandboxedFleetTests(string version, string archive = "fleet.tar.gz")
 {
-    protected const string Version = "a0c6518";
     protected static readonly string[] Voters = ["n1", "n2", "n3"];
 
     private const string Page = "the whole page";
@@ -21,6 +22,14 @@ internal abstract class SandboxedFleetTests(string archive = "fleet.tar.gz")
     private int _clientPort = 20_000;
 
     protected static IReadOnlyList<string> Current => ProgramRun.Nexaloak;
+
+    protected string Version => version;
+
+    /// <summary>The kinds of commands that the stored fleet has agreed on.</summary>
+    protected IEnumerable<uint> StoredKinds => KindsIn("fleet.backup");
+
+    /// <summary>Whether today's version has commands that wait for <c>upgrade finish</c>.</summary>
+    protected bool NeedsFinish => !CommandKinds.Known.IsSubsetOf(StoredKinds);
 
     protected ReleasedFleet Files { get; private set; } = null!;
 
@@ -84,6 +93,9 @@ internal abstract class SandboxedFleetTests(string archive = "fleet.tar.gz")
 
     protected static Task HoldsAsync(string what, Func<Task<bool>> condition) =>
         SettlesAsync(what, async () => await condition() ? [] : ["not reached"]);
+
+    protected IEnumerable<uint> KindsIn(string backup) =>
+        SavedFleet.Read(Files.PathOf(backup), Files.PathOf("backup.key")).State.AgreedKinds;
 
     protected async Task RequireAsync(params string[] programs)
     {
