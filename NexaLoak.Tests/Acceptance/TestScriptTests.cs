@@ -35,6 +35,15 @@ public sealed class TestScriptTests
 
         """;
 
+    private const string WriteSkip = WriteResults + """
+        printf '<UnitTestResult testName="Lazy" outcome="NotExecuted">\n' >>"$2/quick.trx"
+        printf '<Message>OneTimeSetUp: Missing prerequisite: %s. No such program.</Message>\n</UnitTestResult>\n' "$MISSING" >>"$2/quick.trx"
+        printf '<test-suite type="TestFixture" fullname="NexaLoak.Tests.%s" duration="%s">\n' Fast 2.1 Slow 11.2 >"$2/quick.xml"
+
+        """;
+
+    private const string Strict = "NEXALOAK_ALLOWED_SKIPS=.ci/allowed-skips";
+
     [TestCase(WriteResults, 0, "2 passed, 0 failed, 1 skipped", TestName = "A_complete_run_passes")]
     [TestCase(WriteResults + "exit 1", 1, "2 passed, 1 failed, 1 skipped", TestName = "An_aborted_test_host_counts_as_a_failure")]
     [TestCase("exit 1", 1, "0 passed, 1 failed", TestName = "A_failed_build_counts_as_a_failure")]
@@ -43,33 +52,40 @@ public sealed class TestScriptTests
     [TestCase(WriteCrash, 1, "2 passed, 1 failed, 1 skipped", ShownCrash, TestName = "The_reason_for_an_abort_is_shown_at_the_end")]
     public async Task The_closing_line_agrees_with_the_exit_code(string dotnet, int exitCode, string closingLine, string shown = "")
     {
-        CommandResult run = await RunInCopyAsync($"""
-            cat >dotnet <<'END'
-            #!/bin/sh
-            {dotnet}
-            END
-            chmod +x dotnet
-            PATH="$PWD:$PATH" ./test.sh --quick
-            """);
+        ProgramResult run = await RunScriptAsync(dotnet);
 
-        Assert.That((run.ExitCode, run.Output.TrimEnd().Split('\n')[^1]), Is.EqualTo((exitCode, closingLine)), run.Error);
-        Assert.That(run.Output, Does.Contain(shown));
+        Assert.That((run.ExitCode, run.Text.TrimEnd().Split('\n')[^1]), Is.EqualTo((exitCode, closingLine)), run.ErrorText);
+        Assert.That(run.Text, Does.Contain(shown));
+    }
+
+    [TestCase("MISSING=dig", 0, "skipped (1): OneTimeSetUp: Missing prerequisite: dig.", TestName = "A_skip_is_shown_with_its_reason")]
+    [TestCase($"MISSING=sing-box {Strict}", 0, "2 passed, 0 failed, 1 skipped", TestName = "A_listed_skip_passes_in_CI")]
+    [TestCase($"MISSING=dig {Strict}", 1, "the prerequisite 'dig', for which", TestName = "An_unlisted_skip_fails_in_CI")]
+    [TestCase($"MISSING= {Strict}", 1, "2 passed, 1 failed\n", TestName = "A_skip_without_a_prerequisite_fails_in_CI")]
+    [TestCase("MISSING=xray", 0, "The default engine was not tested", TestName = "A_run_without_Xray_says_so")]
+    [TestCase("MISSING=dig", 0, "11 s  Slow\n      2 s  Fast\n", TestName = "The_slowest_fixtures_are_printed")]
+    public async Task The_summary_accounts_for_skips_and_durations(string variables, int exitCode, string shown)
+    {
+        ProgramResult run = await RunScriptAsync(WriteSkip, variables);
+
+        Assert.That(run.ExitCode, Is.EqualTo(exitCode), run.AllText);
+        Assert.That(run.Text, Does.Contain(shown));
     }
 
     [Test]
     public async Task A_phase_that_hangs_is_named_and_ended_with_its_children()
     {
         // A surviving child would keep the output open, and this call would time out.
-        CommandResult run = await RunInCopyAsync(". .ci/phases; phase waiting 1 sh -c 'sleep 600 & wait'");
+        ProgramResult run = await RunInCopyAsync(". .ci/phases; phase waiting 1 sh -c 'sleep 600 & wait'");
 
-        Assert.That((run.ExitCode, run.Error), Is.EqualTo((124, "timed out after 1 s while waiting\n")));
+        Assert.That((run.ExitCode, run.ErrorText), Is.EqualTo((124, "timed out after 1 s while waiting\n")));
     }
 
     /// <summary>The shell forgets a finished job when its PID is reused. <c>disown</c> has the same effect.</summary>
     [Test]
     public async Task The_exit_code_of_a_job_survives_the_reuse_of_its_pid([Values(0, 3)] int code)
     {
-        CommandResult run = await RunInCopyAsync($"""
+        ProgramResult run = await RunInCopyAsync($"""
             . .ci/phases
             start_job code sh -c 'exit {code}'
             job=$!
@@ -78,10 +94,19 @@ public sealed class TestScriptTests
             wait_for_job code "$job"
             """);
 
-        Assert.That(run.ExitCode, Is.EqualTo(code), run.Error);
+        Assert.That(run.ExitCode, Is.EqualTo(code), run.ErrorText);
     }
 
-    private static Task<CommandResult> RunInCopyAsync(string script) => HostProcess.RunAsync(
+    private static Task<ProgramResult> RunScriptAsync(string dotnet, string variables = "") => RunInCopyAsync($"""
+        cat >dotnet <<'END'
+        #!/bin/sh
+        {dotnet}
+        END
+        chmod +x dotnet
+        env -u NEXALOAK_ALLOWED_SKIPS PATH="$PWD:$PATH" {variables} ./test.sh --quick
+        """);
+
+    private static Task<ProgramResult> RunInCopyAsync(string script) => ProgramRun.RunCommandAsync(
     [
         "env", "-C", Repository.Root, "bash", "-ec",
         $"""copy="$(mktemp -d)"; trap 'rm -r "$copy"' EXIT; cp -r test.sh .ci "$copy"; cd "$copy"; {script}""",

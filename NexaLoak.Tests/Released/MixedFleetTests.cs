@@ -2,7 +2,6 @@ using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Demo.Processes;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Tests.Acceptance;
-using NexaLoak.Tests.Orchestrator;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Released;

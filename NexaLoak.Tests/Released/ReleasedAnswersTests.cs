@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using NexaLoak.Tests.Orchestrator;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Released;

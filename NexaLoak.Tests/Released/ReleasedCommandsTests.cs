@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using NexaLoak.Tests.Orchestrator;
 using NexaLoak.Tests.Orchestrator.Commands;
 using NUnit.Framework;
 

@@ -1,7 +1,6 @@
 using Microsoft.Win32.SafeHandles;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
-using NexaLoak.Tests.Orchestrator;
 using NUnit.Framework;
 using Raft.Storage.Faster;
 using Raft.Storage.Faster.Inspection;

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using NexaLoak.Tests.Acceptance;
-using NexaLoak.Tests.Orchestrator;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Released;

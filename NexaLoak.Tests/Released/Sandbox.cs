@@ -1,4 +1,3 @@
-using NexaLoak.Tests.Orchestrator;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Released;

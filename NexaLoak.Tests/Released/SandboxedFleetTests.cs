@@ -4,7 +4,6 @@ using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Commands;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
-using NexaLoak.Tests.Orchestrator;
 using NUnit.Framework;
 using NUnit.Framework.Interfaces;
 

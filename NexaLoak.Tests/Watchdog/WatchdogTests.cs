@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using NexaLoak.Tests.Orchestrator;
 using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 
