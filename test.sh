@@ -10,6 +10,7 @@
 #   ./test.sh --nightly     the longest scenarios and searches
 #   ./test.sh --faults      the fault campaign: failed checks, bad changes, lost servers, full disks, upgrades from old releases; as root
 #   ./test.sh --scenarios   every demo scenario, with the native binary; as root
+#   ./test.sh --lint        .ci/lint
 #   Several options run one after the other.
 set -euo pipefail
 [ -z "${NEXALOAK_PACKAGE:-}" ] || NEXALOAK_PACKAGE="$(realpath -m "$NEXALOAK_PACKAGE")"
@@ -22,11 +23,12 @@ export DOTNET_TieredPGO=0
 # When no test starts or finishes for this long, the test assembly names the hung tests, kills their processes and fails.
 export NEXALOAK_HANG_SECONDS="${NEXALOAK_HANG_SECONDS:-600}"
 
-needs_programs="" needs_package=""
+needs_programs="" needs_package="" needs_lint=""
 [ $# -gt 0 ] || set -- default
 for mode; do
     case "$mode" in
         --quick) ;;
+        --lint) needs_lint=yes ;;
         default | --long | --nightly) needs_programs=yes ;;
         --acceptance) needs_package=yes ;;
         --all | --faults | --scenarios) needs_programs=yes needs_package=yes ;;
@@ -164,7 +166,7 @@ finish() {
     jobs -pr | xargs -r kill || true
     wait
     [ -z "$timeline" ] || echo "seconds from the start to the end of each group of tests: $timeline"
-    keep_durations artifacts/test-durations
+    keep_durations artifacts/test-durations.tsv
     report_skips "${NEXALOAK_ALLOWED_SKIPS:-}"
     cat "$results/failed"
     rm -rf "$results"
@@ -186,7 +188,8 @@ trap finish EXIT
 [ -z "$needs_programs" ] || install_test_programs
 # Most of the native build uses one core, so it runs beside the other build and the library's tests.
 [ -z "$needs_package" ] || prepare_acceptance
-phase "restoring and building" 1800 flock -o . dotnet build NexaLoak.sln -c Release -v quiet
+[ -z "$needs_lint" ] || { phase "linting" 3600 .ci/lint; passed=$((passed + 1)); }
+phase "restoring and building" 1800 flock -o . dotnet build NexaLoak.Tests -c Release -v quiet
 
 for mode; do
     case "$mode" in

@@ -34,4 +34,4 @@ jobs:
         with:
           name: results
           path: |
-            artifacts/test-durations
+            artifacts/test-durations.tsv

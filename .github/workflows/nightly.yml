@@ -33,5 +33,5 @@ jobs:
         with:
           name: results
           path: |
-            artifacts/test-durations
+            artifacts/test-durations.tsv
             artifacts/scenario-logs

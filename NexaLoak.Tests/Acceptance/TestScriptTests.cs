@@ -37,8 +37,9 @@ public sealed class TestScriptTests
 
     private const string WriteSkip = WriteResults + """
         printf '<UnitTestResult testName="Lazy" outcome="NotExecuted">\n' >>"$2/quick.trx"
-        printf '<Message>OneTimeSetUp: Missing prerequisite: %s. No such program.</Message>\n</UnitTestResult>\n' "$MISSING" >>"$2/quick.trx"
-        printf '<test-suite type="TestFixture" fullname="NexaLoak.Tests.%s" duration="%s">\n' Fast 2.1 Slow 11.2 >"$2/quick.xml"
+        printf '<Message>OneTimeSetUp: Missing prerequisite: %s. Why.</Message>\n</UnitTestResult>\n' "$MISSING" >>"$2/quick.trx"
+        printf '<test-suite type="TestFixture" fullname="NexaLoak.Tests.%s">\n<test-case name="A" duration="%s">\n' \
+            Fast 2.1 Slow 5.2 Slow 6 >"$2/quick.xml"
 
         """;
 

@@ -9,7 +9,7 @@ namespace NexaLoak.Tests.Containers;
 /// The KeyValue sample as three processes with the manifest's settings. <c>RAFT_CONTAINER_ROUNDS</c> adds the full-size run, with that many
 /// replacements.
 /// </summary>
-[Slow]
+[Long]
 internal sealed class StatefulSetTests
 {
     private const string Readmitted = "This node has caught up and is readmitted";

@@ -10,7 +10,7 @@ using Raft.Jepsen.Workloads;
 namespace NexaLoak.Tests.Jepsen;
 
 /// <summary>Three processes over gRPC, because a thread pool belongs to a whole process.</summary>
-[Slow]
+[Long]
 internal sealed class StarvedLeaderTests
 {
     [Test]

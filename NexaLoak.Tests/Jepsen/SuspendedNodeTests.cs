@@ -6,6 +6,7 @@ using Raft.Jepsen.Running.Faults;
 namespace NexaLoak.Tests.Jepsen;
 
 /// <summary>A real node on a machine that seems to have been suspended.</summary>
+[Long]
 internal sealed class SuspendedNodeTests
 {
     [Test]

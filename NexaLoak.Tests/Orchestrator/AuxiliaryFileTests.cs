@@ -13,7 +13,7 @@ namespace NexaLoak.Tests.Orchestrator;
 internal sealed class AuxiliaryFileTests
 {
     [Test]
-    [Slow]
+    [Long]
     public async Task A_node_starts_without_its_corrupt_traffic_counters_and_names_the_file()
     {
         await using CloudflareEmulator cloud = await Alone.StartCloudAsync();

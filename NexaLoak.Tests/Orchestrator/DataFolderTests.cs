@@ -17,6 +17,7 @@ public sealed class DataFolderTests
     private const UnixFileMode Open = OwnerOnly | UnixFileMode.GroupRead | UnixFileMode.GroupExecute | UnixFileMode.OtherRead | UnixFileMode.OtherExecute;
 
     [Test]
+    [Long]
     public async Task A_node_keeps_its_data_to_itself_and_closes_a_log_that_was_left_open()
     {
         await using CloudflareEmulator cloud = await Alone.StartCloudAsync();

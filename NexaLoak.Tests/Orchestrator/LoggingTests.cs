@@ -8,7 +8,7 @@ namespace NexaLoak.Tests.Orchestrator;
 /// <summary>The log level, and priorities for systemd's journal.</summary>
 [Platform("Linux")]
 [Parallelizable]
-[Slow]
+    [Long]
 internal sealed class LoggingTests
 {
     [Test]

@@ -42,6 +42,7 @@ public sealed class ServeRefusalTests
     }
 
     [Test]
+    [Long]
     public async Task A_busy_port()
     {
         await using CloudflareEmulator cloud = await Alone.StartCloudAsync();
@@ -95,6 +96,7 @@ public sealed class ServeRefusalTests
     }
 
     [Test]
+    [Long]
     public async Task A_Cloudflare_that_can_not_be_reached_when_a_node_starts_for_the_first_time()
     {
         using var files =
@@ -104,6 +106,7 @@ public sealed class ServeRefusalTests
     }
 
     [Test]
+    [Long]
     public async Task A_Cloudflare_that_can_not_be_reached_does_not_keep_a_known_node_from_voting()
     {
         using var files = await FormedAsync();
@@ -118,6 +121,7 @@ public sealed class ServeRefusalTests
     }
 
     [Test]
+    [Long]
     public async Task The_data_of_another_cluster()
     {
         using var files = await FormedAsync();
@@ -130,6 +134,7 @@ public sealed class ServeRefusalTests
     }
 
     [Test]
+    [Long]
     public async Task A_corrupted_log()
     {
         using var files = await FormedAsync();

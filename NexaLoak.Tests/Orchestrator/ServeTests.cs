@@ -65,6 +65,7 @@ public sealed class ServeTests
     }
 
     [Test]
+    [Long]
     public async Task A_node_that_has_given_up_its_log_remembers_the_fleet_after_a_restart()
     {
         await using CloudflareEmulator cloud = await Alone.StartCloudAsync();

@@ -7,7 +7,7 @@ using NUnit.Framework;
 namespace NexaLoak.Tests.Packaging;
 
 /// <summary>The packages as their users get them.</summary>
-[Slow]
+[Long]
 public sealed class PackageTests
 {
     private const string Testing = "Raft.Testing";
@@ -93,6 +93,7 @@ public sealed class PackageTests
 
     /// <summary>Nor does it need packages: the repository may lie in another one.</summary>
     [Test]
+    [Nightly]
     public async Task A_project_with_the_repository_as_a_submodule_runs_the_job_queue()
     {
         string project = _folder.CreateSubdirectory("submodule").FullName;

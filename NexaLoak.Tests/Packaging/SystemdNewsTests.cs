@@ -7,6 +7,7 @@ using NUnit.Framework;
 namespace NexaLoak.Tests.Packaging;
 
 /// <summary>What a node tells systemd.</summary>
+[Long]
 public sealed class SystemdNewsTests
 {
     [Test]

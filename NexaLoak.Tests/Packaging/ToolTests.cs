@@ -4,7 +4,7 @@ using NUnit.Framework;
 namespace NexaLoak.Tests.Packaging;
 
 /// <summary>The .NET tool as its users get it.</summary>
-[Slow]
+[Long]
 public sealed class ToolTests
 {
     [Test]

@@ -8,6 +8,7 @@ public sealed partial class JobQueueSampleTests
     private static string Folder => Path.Combine(Repository.Root, "docs", "samples", "JobQueue");
 
     [Test]
+    [Long]
     public Task Any_of_its_nodes_takes_jobs_while_one_dies_and_another_joins()
         => JobQueueScenario.RunAsync(Path.Combine(Folder, "bin", Repository.Configuration, "net10.0", "JobQueue.dll"));
 

@@ -9,7 +9,7 @@ namespace NexaLoak.Tests.Samples;
 [TestFixture]
 [Platform("Linux")]
 [NonParallelizable]
-[Slow]
+[Long]
 public sealed class KeyValueDiskTests
 {
     private static readonly HttpClient Client = new() { Timeout = TimeSpan.FromSeconds(10) };

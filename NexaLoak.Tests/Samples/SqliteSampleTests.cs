@@ -13,6 +13,7 @@ public sealed class SqliteSampleTests
 
     /// <summary><c>RAFT_SQLITE_ROUNDS</c> sets the number of rounds.</summary>
     [Test]
+    [Long]
     public async Task Each_command_is_applied_exactly_once_across_kills_under_load()
     {
         int rounds = int.Parse(Environment.GetEnvironmentVariable("RAFT_SQLITE_ROUNDS") ?? "3", CultureInfo.InvariantCulture);
@@ -66,7 +67,7 @@ public sealed class SqliteSampleTests
 
     /// <summary>Prints times and asserts none, because they depend on the machine.</summary>
     [Test]
-    [Explicit("Writes 1 GiB to each of three nodes, and needs 7 GiB of disk.")]
+    [Nightly]
     public async Task Restart_times_with_1_GiB_of_state()
     {
         using var cluster = new SqliteCluster("--Raft:Snapshots:Entries=100000", "--Logging:LogLevel:Default=Warning");

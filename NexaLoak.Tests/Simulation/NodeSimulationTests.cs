@@ -11,7 +11,7 @@ internal sealed class NodeSimulationTests
     private const long Duration = 60 * NodeWorld.Second;
 
     [Test]
-    [Slow]
+    [Long]
     public void Seeds_pass_and_meet_every_situation()
     {
         NodeRun[] runs = [.. Enumerable.Range(0, 100).Select(seed => new NodeRun((ulong)seed, NodeMutant.None))];
@@ -46,8 +46,14 @@ internal sealed class NodeSimulationTests
     [TestCase(NodeMutant.DuplicateForwardApplied, "N2 ")]
     public void A_disabled_safeguard_is_found(NodeMutant mutant, string property)
     {
-        // The longest search first tries the seed that has found its fault before.
-        int likely = mutant == NodeMutant.SequencesRepeat ? 177 : 0;
+        // The long searches first try the seed that has found their fault before.
+        int likely = mutant switch
+        {
+            NodeMutant.SequencesRepeat => 241,
+            NodeMutant.LeaseAssumed => 71,
+            NodeMutant.RestoreReusesIndexes => 18,
+            _ => 0,
+        };
         SimulationResult? found = Enumerable.Range(0, 2_000).OrderBy(seed => seed != likely)
             .Select(seed => new NodeRun((ulong)seed, mutant).Run(Duration))
             .FirstOrDefault(result => result.Failure is not null);

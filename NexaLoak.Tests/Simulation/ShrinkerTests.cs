@@ -32,6 +32,7 @@ internal sealed class ShrinkerTests
     [TestCase("vote-forgotten")]
     [TestCase("read-without-round")]
     [TestCase("candidate-ignores-higher-term")]
+    [Long]
     public void A_failure_becomes_a_small_scenario(string mutant)
     {
         (SimulationResult original, Scenario recorded) = Fail(mutant, moreFaultsThan: FewFaults);
@@ -46,6 +47,7 @@ internal sealed class ShrinkerTests
     /// <summary>A node is left out together with the changes of the membership that name it.</summary>
     [TestCase("change-before-own-commit")]
     [TestCase("configuration-in-force-at-commit")]
+    [Long]
     public void A_scenario_names_no_node_that_was_left_out(string mutant)
     {
         (_, Scenario recorded) = Fail(mutant);

@@ -47,14 +47,21 @@ internal sealed class SimulatorTests
     }
 
     [TestCaseSource(nameof(AllMutants))]
+    [Long]
     public void A_planted_bug_is_found(string name)
     {
         Mutant mutant = MutantCatalog.Find(name)!;
         var options = new SimulationOptions(OneMinute, mutant);
         var campaign = new SeedCampaign(options);
 
-        // The longest search first tries the seed that has found its bug before.
-        ulong likely = name == "lease-read-during-transfer" ? 370UL : 0;
+        // The long searches first try the seed that has found their bug before.
+        ulong likely = name switch
+        {
+            "lease-read-during-transfer" => 370,
+            "promise-forgotten" => 125,
+            "lease-after-transfer" => 125,
+            _ => 0,
+        };
         long? needed = campaign.RunUntil(result => result.Failure is not null, likely, seeds: 1, threads: 1)
             ?? campaign.RunUntil(result => result.Failure is not null, start: 0, seeds: 1000, threads: 1);
         Assert.That(needed, Is.Not.Null);

@@ -40,6 +40,7 @@ public sealed class DirectoryLockTests
 
     /// <summary>Descriptors below the lock's own close while the process is searched for it.</summary>
     [Test]
+    [Long]
     public async Task A_busy_process_is_named_too()
     {
         string other = Path.Combine(_directory.Path, "other");

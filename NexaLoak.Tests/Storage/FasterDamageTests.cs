@@ -28,6 +28,7 @@ public sealed class FasterDamageTests
 
     [TestCase(true)]
     [TestCase(false)]
+    [Long]
     public async Task A_flipped_bit_in_any_file_of_a_longer_log_is_harmless_or_refused(bool closed)
     {
         SimulatedDisk disk = await WrittenLong(closed);
@@ -41,6 +42,7 @@ public sealed class FasterDamageTests
     }
 
     [Test]
+    [Long]
     public async Task A_log_or_marker_cut_anywhere_is_harmless_or_refused()
     {
         SimulatedDisk disk = await WrittenLong(closed: true);

@@ -24,6 +24,7 @@ public sealed class PowerCutTests
 
     [TestCase("ext4")]
     [TestCase("xfs")]
+    [Long]
     public async Task Power_cuts_lose_nothing_durable_and_leave_nothing_behind(string fileSystem)
     {
         (int code, string[] lines) = await RunAsync("--cuts", "6", "--file-system", fileSystem, "--json");

@@ -7,7 +7,7 @@ namespace NexaLoak.Tests.Orchestrator.Access;
 /// <summary>An API that is served to a network: over TLS, and to nobody without a token.</summary>
 [Platform("Linux")]
 [Parallelizable]
-[Slow]
+[Long]
 public sealed class ClosedApiTests
 {
     [Test]

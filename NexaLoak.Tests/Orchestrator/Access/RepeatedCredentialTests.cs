@@ -7,7 +7,7 @@ namespace NexaLoak.Tests.Orchestrator.Access;
 /// <summary>Requests that create a credential, repeated under one idempotency key.</summary>
 [Platform("Linux")]
 [Parallelizable]
-[Slow]
+[Long]
 public sealed class RepeatedCredentialTests
 {
     [Test]

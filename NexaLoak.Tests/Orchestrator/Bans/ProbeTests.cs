@@ -107,6 +107,7 @@ public sealed class ProbeTests
     }
 
     [Test]
+    [Long]
     public async Task A_probe_tries_a_server_through_its_VPN_port_and_tells_the_fleet()
     {
         V2Ray.Require();

@@ -25,6 +25,7 @@ internal sealed class ClockFleetTests
     private static readonly TimeSpan Tolerance = TimeSpan.FromSeconds(10);
 
     [Test]
+    [Long]
     public async Task A_wrong_follower_leader_or_exit_keeps_the_fleets_time_and_raises_an_alert()
     {
         SkewedClock[] clocks = Clocks(4);
@@ -42,6 +43,7 @@ internal sealed class ClockFleetTests
     }
 
     [Test]
+    [Long]
     public async Task A_fleet_of_one_or_two_ignores_a_jump([Values(1, 2)] int voters)
     {
         SkewedClock[] clocks = Clocks(voters);

@@ -9,7 +9,7 @@ namespace NexaLoak.Tests.Orchestrator.ControlChannel;
 
 /// <summary>To whom a voter gives its state without asking a majority.</summary>
 [Parallelizable]
-[Slow]
+[Long]
 internal sealed class BootstrapTests
 {
     [Test]

@@ -6,7 +6,7 @@ namespace NexaLoak.Tests.Orchestrator.ControlChannel;
 /// <summary>Commands that an operator runs on an exit node.</summary>
 [Platform(Include = "Linux", Reason = "Each server needs an address of 127.0.0.0/8 to itself.")]
 [Parallelizable]
-[Slow]
+[Long]
 public sealed class ExitCommandTests
 {
     [Test]

@@ -52,6 +52,7 @@ public sealed class GrowingFleetTests
     }
 
     [Test]
+    [Long]
     public async Task Commands_say_what_is_wrong_with_a_token()
     {
         await using GrowingFleet fleet = await GrowingFleet.StartAsync();

@@ -17,7 +17,7 @@ namespace NexaLoak.Tests.Orchestrator.ControlChannel;
 
 /// <summary>A server that does not vote gets its users' subscriptions from one that does.</summary>
 [Parallelizable]
-[Slow]
+[Long]
 public sealed class RemoteSubscriptionTests
 {
     [Test]

@@ -7,7 +7,7 @@ namespace NexaLoak.Tests.Orchestrator.ControlChannel;
 [Platform(Include = "Linux", Reason = "Each server needs an address of 127.0.0.0/8 to itself.")]
 [Parallelizable]
 [UnsupportedOSPlatform("windows")]
-[Slow]
+[Long]
 public sealed class RemovedServerTests
 {
     [Test]

@@ -10,7 +10,7 @@ namespace NexaLoak.Tests.Orchestrator.Controllers;
 /// <summary>A voter and an exit node with real engines, all of whose controllers fail while users download.</summary>
 [Platform(Include = "Linux", Reason = "Each server needs an address of 127.0.0.0/8 to itself.")]
 [NonParallelizable] // Its nodes turn on the Raft metrics of the whole process, which tests of allocations would notice.
-[Slow]
+[Long]
 internal sealed class ControllerFaultTests
 {
     [Test]

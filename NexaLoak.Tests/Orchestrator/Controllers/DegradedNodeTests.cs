@@ -5,7 +5,7 @@ namespace NexaLoak.Tests.Orchestrator.Controllers;
 
 /// <summary>What an operator sees of a real failure in the real program.</summary>
 [Parallelizable]
-[Slow]
+[Long]
 internal sealed class DegradedNodeTests
 {
     [Test]

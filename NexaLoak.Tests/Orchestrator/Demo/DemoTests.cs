@@ -76,6 +76,7 @@ public sealed class DemoTests
 
     [TestCase("STOP")]
     [TestCase("KILL")]
+    [Long]
     public async Task A_VPN_service_that_fails_while_its_server_lives_leaves_the_domain_until_it_is_back(string signal)
     {
         using DemoProcess demo = await DemoProcess.StartAsync("--nodes", "3", "--no-restarts");
@@ -99,6 +100,7 @@ public sealed class DemoTests
     }
 
     [Test]
+    [Long]
     public async Task An_operator_stops_and_starts_the_VPN_service_of_another_server()
     {
         using DemoProcess demo = await DemoProcess.StartAsync("--nodes", "3");
@@ -116,6 +118,7 @@ public sealed class DemoTests
     }
 
     [Test]
+    [Long]
     public async Task A_demo_that_is_killed_leaves_nothing_behind()
     {
         using DemoProcess demo = await DemoProcess.StartAsync("--nodes", "3");
@@ -127,6 +130,7 @@ public sealed class DemoTests
     }
 
     [Test]
+    [Long]
     public async Task A_leader_that_is_suspended_in_the_middle_of_a_write_does_no_harm()
     {
         using DemoProcess demo = await DemoProcess.StartAsync("--nodes", "5");

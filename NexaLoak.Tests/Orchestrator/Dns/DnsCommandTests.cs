@@ -54,6 +54,7 @@ public sealed class DnsCommandTests
     }
 
     [Test]
+    [Long]
     public async Task A_CNAME_in_the_way_is_named_where_the_operator_looks()
     {
         await using CloudflareEmulator cloud = await Alone.StartCloudAsync();

@@ -38,6 +38,7 @@ public sealed class Ipv6Tests
         Assert.That(new BannedFleet().State.Send(new Command { AnnounceIpv6 = new AnnounceIpv6 { Address = address } }, 2).Accepted, Is.False);
 
     [Test]
+    [Long]
     public async Task The_domain_names_an_IPv6_address_as_long_as_the_VPN_service_answers_there()
     {
         Prerequisites.Require(Socket.OSSupportsIPv6, "ipv6");

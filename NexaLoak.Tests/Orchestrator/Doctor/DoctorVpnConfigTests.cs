@@ -7,7 +7,7 @@ namespace NexaLoak.Tests.Orchestrator.Doctor;
 /// <summary>The doctor on a node that cannot build its engine's config.</summary>
 [Platform("Linux")]
 [Parallelizable]
-[Slow]
+[Long]
 internal sealed class DoctorVpnConfigTests : VpnNodeTests
 {
     [Test]

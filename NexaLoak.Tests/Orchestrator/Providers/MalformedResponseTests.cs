@@ -49,6 +49,7 @@ public sealed class MalformedResponseTests
     }
 
     [TestCaseSource(nameof(Names))]
+    [Long]
     public async Task A_malformed_response_is_a_failure_or_changes_nothing(string name)
     {
         ProviderCall call = Calls[name];

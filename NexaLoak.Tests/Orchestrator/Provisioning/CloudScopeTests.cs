@@ -9,7 +9,7 @@ namespace NexaLoak.Tests.Orchestrator.Provisioning;
 /// <summary>Who may set which cloud config on a real node.</summary>
 [Platform("Linux")]
 [Parallelizable]
-[Slow]
+[Long]
 public sealed class CloudScopeTests
 {
     [Test]

@@ -10,7 +10,7 @@ using NUnit.Framework;
 namespace NexaLoak.Tests.Orchestrator.Provisioning;
 
 /// <summary>The command line's part of <c>clouds test</c>: the price, the consent, Ctrl-C and the exit code.</summary>
-[Slow]
+[Long]
 public sealed class CloudTestCommandTests
 {
     private const string Config = """

@@ -9,7 +9,7 @@ namespace NexaLoak.Tests.Orchestrator.Secrets;
 /// <summary>A node with data starts whatever has become of its token, and its status reports the fault.</summary>
 [Platform("Linux")]
 [Parallelizable]
-[Slow]
+[Long]
 public sealed class TokenRotationTests
 {
     [Test]

@@ -13,7 +13,7 @@ using Raft.Jepsen.Running.Namespaces;
 namespace NexaLoak.Tests.Orchestrator.Subscriptions;
 
 /// <summary>A fleet of three servers in one network, and a phone in another.</summary>
-[Slow]
+[Long]
 public sealed class PhoneTests
 {
     private const string Phone = "203.0.113.9";

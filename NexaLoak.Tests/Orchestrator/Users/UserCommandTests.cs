@@ -51,6 +51,7 @@ internal sealed class UserCommandTests : VpnNodeTests
     [TestCase("""{ "access": "none" }""")]
     [TestCase("""{ "LogLevel": "None" }""")]
     [TestCase("""{ "access": "${folder}/access.log" }""")]
+    [Long]
     public async Task Devices_are_counted_and_a_removed_user_is_disconnected_whatever_the_log_settings(string? log)
     {
         using ProgramRun node = await ServeAsync();
@@ -79,6 +80,7 @@ internal sealed class UserCommandTests : VpnNodeTests
     }
 
     [Test]
+    [Long]
     public async Task The_device_that_came_first_makes_room_and_the_time_of_who_was_on_hold_begins()
     {
         using ProgramRun node = await ServeAsync();
@@ -116,6 +118,7 @@ internal sealed class UserCommandTests : VpnNodeTests
     }
 
     [Test]
+    [Long]
     public async Task The_users_of_another_panel_are_taken_over_once()
     {
         using ProgramRun node = await ServeAsync();

@@ -7,7 +7,7 @@ namespace NexaLoak.Tests.Orchestrator.Vpn;
 
 /// <summary>Requests about one user that reach three real voters at the same moment.</summary>
 [Parallelizable]
-[Slow]
+[Long]
 public sealed class ConcurrentChangeTests
 {
     [Test]

@@ -8,7 +8,7 @@ namespace NexaLoak.Tests.Orchestrator.Vpn;
 
 /// <summary>A voter that has lost its runtime directory, and finds no majority.</summary>
 [Parallelizable]
-[Slow]
+[Long]
 public sealed class RebootTests
 {
     [Test]

@@ -38,6 +38,7 @@ internal sealed class VpnCommandTests : VpnNodeTests
     }
 
     [Test]
+    [Long]
     public async Task A_document_that_the_engine_refuses_changes_nothing()
     {
         using ProgramRun node = await ServeAsync();
@@ -52,6 +53,7 @@ internal sealed class VpnCommandTests : VpnNodeTests
     }
 
     [Test]
+    [Long]
     public async Task A_document_that_the_service_can_not_start_by_gives_way_to_the_last()
     {
         using ProgramRun node = await ServeAsync();
@@ -72,6 +74,7 @@ internal sealed class VpnCommandTests : VpnNodeTests
     }
 
     [Test]
+    [Long]
     public async Task A_document_with_another_port_is_rolled_back_and_can_be_forced()
     {
         using ProgramRun node = await ServeAsync();
@@ -95,6 +98,7 @@ internal sealed class VpnCommandTests : VpnNodeTests
     }
 
     [Test]
+    [Long]
     public async Task A_service_that_dies_is_started_again_and_one_whose_node_is_killed_ends_with_it()
     {
         using ProgramRun node = await ServeAsync();
@@ -115,6 +119,7 @@ internal sealed class VpnCommandTests : VpnNodeTests
 
     [Test]
     [UnsupportedOSPlatform("windows")]
+    [Long]
     public async Task A_service_that_outlives_its_node_ends_before_the_next_one_starts()
     {
         // The kernel does the same for a program with capabilities whose node is not root.

@@ -6,7 +6,7 @@ namespace NexaLoak.Tests.Orchestrator.Vpn;
 
 /// <summary>One document for all servers.</summary>
 [Parallelizable]
-[Slow]
+[Long]
 public sealed class VpnFleetTests
 {
     [Test]

@@ -115,6 +115,7 @@ internal sealed class FleetSimulationTests
     }
 
     [Test]
+    [Long]
     public void A_failure_shrinks_to_the_fault_that_causes_it()
     {
         FleetScenario drawn = FleetScenario.Draw(seed: 1, days: 6, servers: 6);

@@ -15,6 +15,7 @@ internal sealed class GroupsSimulationTests
     private static IEnumerable<string> AllMutants => GroupsMutantCatalog.All.Select(mutant => mutant.Name);
 
     [Test]
+    [Long]
     public void Groups_on_one_transport_keep_every_property_and_meet_every_situation()
     {
         GroupsCampaign campaign = Run(GroupsMutant.None, start: 0, seeds: 40);
@@ -33,6 +34,7 @@ internal sealed class GroupsSimulationTests
     }
 
     [Test]
+    [Long]
     public void The_same_seed_gives_the_same_run_on_any_number_of_threads_and_another_seed_another()
     {
         GroupsCampaign first = Run(GroupsMutant.None, start: 7000, seeds: 4, threads: 2);

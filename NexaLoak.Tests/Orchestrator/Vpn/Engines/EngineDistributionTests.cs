@@ -13,7 +13,7 @@ namespace NexaLoak.Tests.Orchestrator.Vpn.Engines;
 /// <summary>A voter that runs no engine installs a release, and an exit node without an engine joins.</summary>
 [Platform("Linux")]
 [Parallelizable]
-[Slow]
+[Long]
 internal sealed class EngineDistributionTests
 {
     [Test]
