@@ -132,10 +132,10 @@ internal sealed class StatefulSetTests
         PodSet.Ordinals.ToList().ForEach(pods.Publish);
     }
 
-    private static Task PassesAsync(Pod pod, string probe) =>
+    private static Task<(HttpStatusCode Status, string Body)> PassesAsync(Pod pod, string probe) =>
         Eventually.ReadsAsync(() => pod.ProbeAsync(probe), answer => answer.Status == HttpStatusCode.OK, $"the {probe} passes");
 
-    private static Task AnswersAsync(Pod pod, HttpStatusCode status, string text) =>
+    private static Task<(HttpStatusCode Status, string Body)> AnswersAsync(Pod pod, HttpStatusCode status, string text) =>
         Eventually.ReadsAsync(
             () => pod.ProbeAsync("readinessProbe"),
             answer => answer.Status == status && answer.Body.Contains(text, StringComparison.Ordinal),

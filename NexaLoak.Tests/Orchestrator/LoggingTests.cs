@@ -8,10 +8,11 @@ namespace NexaLoak.Tests.Orchestrator;
 /// <summary>The log level, and priorities for systemd's journal.</summary>
 [Platform("Linux")]
 [Parallelizable]
-    [Long]
+[Slow]
 internal sealed class LoggingTests
 {
     [Test]
+    [Long]
     public async Task The_flag_overrides_the_configured_level_and_the_journal_gets_priorities()
     {
         IReadOnlyCollection<string> lines = await ServeAsync(AsJournal(1), "--log-level", "debug", "--log-format", "json");

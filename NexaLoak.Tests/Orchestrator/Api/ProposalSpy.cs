@@ -17,7 +17,7 @@ internal class ProposalSpy : DispatchProxy
     /// <summary>Shows each command to the observer, in the proposer's execution context. If it throws, Raft gets nothing.</summary>
     public static void Attach(IServiceProvider node, Action<Command> observe)
     {
-        var spy = (ProposalSpy)Create(typeof(IRaft), typeof(ProposalSpy));
+        var spy = (ProposalSpy)Create<IRaft, ProposalSpy>();
         (spy._raft, spy._observe) = (node.GetRequiredService<IRaft>(), observe);
         typeof(FleetProposer)
             .GetFields(BindingFlags.Instance | BindingFlags.NonPublic)

@@ -102,7 +102,7 @@ internal sealed class DashboardDriver(Browser browser, int width)
 
     private Task PaintAsync(bool isDark) => browser.PaintAsync(width, isDark, height: 844);
 
-    private Task ReadsAsync(string expression, Func<string, bool> isExpected, string what) =>
+    private Task<string> ReadsAsync(string expression, Func<string, bool> isExpected, string what) =>
         Eventually.ReadsAsync(() => ReadAsync(expression), isExpected, what);
 
     // Live data can move a control between aiming and tapping. Such a tap is discarded and repeated.

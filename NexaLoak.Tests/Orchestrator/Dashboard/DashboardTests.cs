@@ -70,7 +70,7 @@ public sealed class DashboardTests
     }
 
     // The verdict may change between the three reads, and the page follows the node with a delay.
-    private static Task AgreesAsync(Browser browser, string api) => Eventually.ReadsAsync(
+    private static Task<string?> AgreesAsync(Browser browser, string api) => Eventually.ReadsAsync(
         async () =>
         {
             ProgramResult said = await ProgramRun.RunAsync("status", "--api", api, "--json");
