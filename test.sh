@@ -126,8 +126,7 @@ any_of() { printf '|FullyQualifiedName~NexaLoak.Tests.%s.' "$@" | cut -c 2-; }
 none_of() { printf '&FullyQualifiedName!~NexaLoak.Tests.%s.' "$@" | cut -c 2-; }
 
 # execute_serially NAME FILTER
-# A single upgrade test takes over seven minutes beside the other phases, and no other test finishes meanwhile.
-execute_serially() { NEXALOAK_HANG_SECONDS=$((3 * NEXALOAK_HANG_SECONDS)) execute_tests "$1" 3600 "$2" 1; }
+execute_serially() { execute_tests "$1" 3600 "$2" 1; }
 
 # execute_at_low_priority NAME FILTER
 # Linux shares the CPU between sessions before it looks at a process's nice value, and each phase is a session.
@@ -146,19 +145,17 @@ run_beside() {
     add_results "$2" "$code"
 }
 
-# The upgrade and demo scenarios cannot run in parallel and mostly wait, so each group shares the CPU with another phase.
+# The library's tests run while the native binary is compiled. The demo's cannot run in parallel, and mostly wait.
 run_all_tests() {
-    local fleet=(Orchestrator Released Documentation) upgrades=(Released.MixedFleetTests)
-    local demos=(Orchestrator.{Demo.Demo,Dashboard.Dashboard,Dashboard.DailyTask}Tests) filter="$in_ci"
-    run_beside execute_serially upgrade "$filter&$(any_of "${upgrades[@]}")" \
-        run_regular_tests library "$filter&$(none_of "${fleet[@]}" Simulation)"
+    local fleet=(Orchestrator Released Documentation) demos=(Orchestrator.{Demo.Demo,Dashboard.Dashboard,Dashboard.DailyTask}Tests)
+    run_regular_tests library "$in_ci&$(none_of "${fleet[@]}" Simulation)"
 
     use_native_binary
-    run_beside execute_serially demo "$(any_of "${demos[@]}")" \
-        run_regular_tests fleet "$filter&($(any_of "${fleet[@]}"))&$(none_of "${upgrades[@]}" "${demos[@]}")"
+    run_beside execute_serially demo "$in_ci&($(any_of "${demos[@]}"))" \
+        run_regular_tests fleet "$in_ci&($(any_of "${fleet[@]}"))&$(none_of "${demos[@]}")"
 
     # Simulations run in virtual time, so they can use the CPU that the acceptance tests leave idle.
-    run_beside execute_at_low_priority simulation "$filter&$(any_of Simulation)" run_acceptance_tests all-acceptance
+    run_beside execute_at_low_priority simulation "$in_ci&$(any_of Simulation)" run_acceptance_tests all-acceptance
 }
 
 finish() {

@@ -12,7 +12,7 @@ namespace NexaLoak.Tests.Released;
 internal sealed class MixedTraceTests
 {
     [Test]
-    public Task Commands_are_applied_and_answered_in_both_directions() => RunAsync(ReleasedVersions.Last, answers: true);
+    public Task Commands_are_applied_and_answered_in_both_directions() => RunAsync(ReleasedVersions.Last, answers: true, traces: true);
 
     [Test]
     [FaultCampaign]
@@ -23,7 +23,7 @@ internal sealed class MixedTraceTests
     [FaultCampaign]
     public Task Commands_are_applied_in_both_directions_with_the_first_release() => RunAsync("0893640", answers: false);
 
-    private static async Task RunAsync(string version, bool answers)
+    private static async Task RunAsync(string version, bool answers, bool traces = false)
     {
         string directory = await ReleasedProgram.BuildAsync(version);
         Type type = LibraryNode.On(directory);
@@ -72,9 +72,11 @@ internal sealed class MixedTraceTests
                     : Released<bool>(nameof(LibraryNode.TryForward), "to today");
                 return isSent && BothHave("to today") && today.Leads;
             },
-            "today's leader applies a command without a context"
+            "today's leader applies a command of the released node"
         );
-        Assert.That(spans.Ended(SpanRecorder.Leader), Is.Empty);
+
+        // A leader records a span only if both versions pass the trace context on.
+        Assert.That(spans.Ended(SpanRecorder.Leader), traces ? Is.Not.Empty : Is.Empty);
     }
 
     private static async Task<bool> SucceedsAsync(Task call)

@@ -36,11 +36,12 @@ public sealed class ReleasedReplayTests
     }
 
     [Test]
-    public void The_backup_holds_the_same_state([Values(Version, ReleasedVersions.Last)] string version)
+    public async Task The_backup_holds_the_same_state([Values(Version, ReleasedVersions.Last)] string version)
     {
         using var fleet = new ReleasedFleet(version);
         FleetView view = FleetSnapshotCodec.Decode(SavedFleet.Read(fleet.PathOf("fleet.backup"), fleet.PathOf("backup.key")).State);
-        Assert.That(view.StateHash, Is.EqualTo((string)StoredState(version)["hash"]!));
+        ulong index = (ulong)ReleasedVersions.JsonOf(version, "answers/snapshot-inspect.json")["index"]!;
+        Assert.That(view.StateHash, Is.EqualTo(await ReplayAsync(fleet, "n1", index)));
         IEnumerable<uint> kinds = version == Version ? CommandKinds.Baseline : CommandKinds.Known.Take(view.Fleet.AgreedKinds.Count);
         Assert.That(kinds, Is.EqualTo(view.Fleet.AgreedKinds), "A new kind needs a number above all released ones.");
     }
@@ -66,7 +67,11 @@ public sealed class ReleasedReplayTests
 
     private static JsonNode StoredState(string version) => ReleasedVersions.JsonOf(version, "answers/status.json")["state"]!;
 
-    private static async Task AssertReplaysAsync(ReleasedFleet fleet, string node, JsonNode expected)
+    private static async Task AssertReplaysAsync(ReleasedFleet fleet, string node, JsonNode expected) =>
+        Assert.That(await ReplayAsync(fleet, node, (ulong)expected["appliedIndex"]!), Is.EqualTo((string)expected["hash"]!), Rule);
+
+    /// <summary>Returns the state hash at a log index.</summary>
+    private static async Task<string> ReplayAsync(ReleasedFleet fleet, string node, ulong index)
     {
         await using var storage = FasterRaftStorage.Open(new() { Directory = fleet.StorageOf(node), Identity = $"{fleet.Cluster}/{node}" });
         var state = new FleetState();
@@ -78,12 +83,12 @@ public sealed class ReleasedReplayTests
         }
 
         List<Entry> entries = [];
-        storage.Read((storage.Recovered.Snapshot?.Id.Index ?? 0) + 1, (ulong)expected["appliedIndex"]!, long.MaxValue, entries);
+        storage.Read((storage.Recovered.Snapshot?.Id.Index ?? 0) + 1, index, long.MaxValue, entries);
         foreach (Entry entry in entries.Where(entry => entry.Type == EntryType.Command))
         {
             state.Apply(entry);
         }
 
-        Assert.That(state.View.StateHash, Is.EqualTo((string)expected["hash"]!), Rule);
+        return state.View.StateHash;
     }
 }
