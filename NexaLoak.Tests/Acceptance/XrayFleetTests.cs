@@ -6,6 +6,7 @@ namespace NexaLoak.Tests.Acceptance;
 
 /// <summary>The manual's first fleet moves to the Xray on <c>PATH</c> and the REALITY preset. Skipped without an Xray.</summary>
 [Acceptance]
+[FaultCampaign]
 public sealed class XrayFleetTests
 {
     private const string ThirdParty = "api.cloudflare.com:8443";

@@ -7,7 +7,7 @@ namespace NexaLoak.Tests.Simulation;
 
 /// <summary>A seed means the same run in every process, whatever the compiler of the moment makes of the code.</summary>
 [Parallelizable(ParallelScope.All)]
-[Long]
+[Nightly]
 internal sealed class ProcessDeterminismTests
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(20);

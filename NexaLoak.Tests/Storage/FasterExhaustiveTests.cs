@@ -23,7 +23,7 @@ namespace NexaLoak.Tests.Storage;
 /// </remarks>
 [TestFixture]
 [Parallelizable(ParallelScope.All)]
-[Long]
+[Nightly]
 public sealed class FasterExhaustiveTests
 {
     private const string LengthVariable = "RAFT_STORAGE_OPERATIONS";
