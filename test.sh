@@ -190,13 +190,13 @@ phase "restoring and building" 1800 flock -o . dotnet build NexaLoak.Tests -c Re
 
 for mode; do
     case "$mode" in
-        default) run_regular_tests regular "$in_ci&TestCategory!=Long" ;;
+        default) run_tests regular 3600 "$in_ci&TestCategory!=Long" $(($(nproc) + 4)) ;;
         --quick) run_regular_tests quick "$in_ci&TestCategory!=Long&TestCategory!=Slow" ;;
         --long) run_regular_tests long "$in_ci&TestCategory=Long" ;;
         --acceptance) run_acceptance_tests acceptance ;;
         --all) run_all_tests ;;
         --nightly) run_regular_tests nightly "TestCategory=Nightly" ;;
-        --faults) run_package_tests faults 14400 TestCategory=Faults "$(nproc)" ;;
+        --faults) run_package_tests faults 14400 TestCategory=Faults $(($(nproc) + 2)) ;;
         --scenarios) run_scenarios ;;
     esac
 done

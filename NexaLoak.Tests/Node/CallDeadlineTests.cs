@@ -12,6 +12,7 @@ internal sealed class CallDeadlineTests
     private static readonly NodeId One = new(1), Two = new(2), Three = new(3);
 
     [Test]
+    [Long]
     public async Task A_follower_that_cannot_apply_returns_the_reply_and_refuses_reads([Values] bool diskHangs)
     {
         await using NodeCluster cluster = await StartAsync();

@@ -15,6 +15,7 @@ public sealed class DnsCommandTests
     private const string Own = "127.0.0.1";
 
     [Test]
+    [Long]
     public async Task A_domain_with_records_made_by_hand_comes_to_the_fleet_and_is_left_again()
     {
         await using CloudflareEmulator cloud = await Alone.StartCloudAsync();

@@ -73,6 +73,7 @@ public sealed class RefusalTests
     }
 
     [Test]
+    [Long]
     public async Task A_server_that_the_provider_fails_to_start_is_deleted_and_its_size_skipped()
     {
         await using var fleet = new RentingFleet();

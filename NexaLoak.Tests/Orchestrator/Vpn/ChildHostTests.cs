@@ -52,6 +52,9 @@ public sealed class ChildHostTests
         string record = Path.Combine(engine.Folder, "vpn.pid");
         string[] fields = File.ReadAllText(record).Split(' ');
         fields[0] = other.Pid.ToString(CultureInfo.InvariantCulture);
+
+        // The earlier owner of a PID has started earlier. These two may have started in one clock tick.
+        fields[1] = "1";
         File.WriteAllText(record, string.Join(' ', fields));
         await host.StartAsync(CancellationToken.None);
 
