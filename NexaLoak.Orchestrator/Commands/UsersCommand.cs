@@ -167,7 +167,8 @@ internal static class UsersCommand
         if (arguments.CommandResult.Command.Options.Contains(Days) && arguments.GetValue(Days) > 0)
         {
             await errors.WriteLineAsync(
-                "The old links still work, and the old subscription returns the new ones. If a link has leaked, repeat with --days 0.");
+                "The replaced links still work, and their subscription returns the new ones. Any older links stop working. "
+                    + "If a link has leaked, repeat with --days 0.");
         }
 
         return 0;

@@ -29,6 +29,13 @@ internal static class VpnRolloutCommand
                 .WithExamples("nexaloak vpn rollout cancel"),
         };
         rollout.WithExamples("nexaloak vpn rollout --wait");
+        rollout.Validators.Add(result =>
+        {
+            if (result.GetValue(Wait) && result.GetValue(LocalNode.Json))
+            {
+                result.AddError("--wait prints text only. Leave out --json, and use the exit code.");
+            }
+        });
         rollout.SetAction(ShowAsync);
         return rollout;
     }
@@ -45,11 +52,6 @@ internal static class VpnRolloutCommand
         if (!arguments.GetValue(Wait))
         {
             return await LocalNode.AskAsync(arguments, node => node.GetAsync("vpn/rollout", cancellationToken));
-        }
-
-        if (arguments.GetValue(LocalNode.Json))
-        {
-            throw new OperatorException("--wait prints text only. Leave out --json, and use the exit code.");
         }
 
         using OperatorClient client = LocalNode.Connect(arguments);

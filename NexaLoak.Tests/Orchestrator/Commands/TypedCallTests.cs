@@ -34,6 +34,10 @@ internal sealed class TypedCallTests
     }
 
     [Test]
+    public async Task A_usage_error_does_not_look_like_a_rollback() =>
+        Assert.That((await RunAsync(v1: "", v2: null, "vpn", "rollout", "--wait", "--json")).ExitCode, Is.EqualTo(2));
+
+    [Test]
     public async Task A_node_without_v2_gives_QR_codes_of_the_links_only()
     {
         const string Text = "ben: on (paid, https://t.me/ben)\nvless://id@vpn.example.com:443";

@@ -71,6 +71,17 @@ public sealed class UserAdministrationTests
     }
 
     [Test]
+    public async Task A_negative_grace_period_revokes_no_link()
+    {
+        string? id = (string?)(await SendAsync("POST", "users", """{ "name": "typo" }"""))["uuid"];
+
+        ProgramResult renewal = await ProgramRun.RunAsync("users", "renew", "typo", "--days", "-3", "--config", _fleet.Files.Config);
+
+        Assert.That(renewal.Errors, Has.One.Contains("(--days) must be 0 to 365"));
+        Assert.That((string?)(await SendAsync("GET", "users/typo"))["uuid"], Is.Not.Null.And.EqualTo(id));
+    }
+
+    [Test]
     public async Task The_command_line_takes_input_as_people_type_it()
     {
         Assert.That(

@@ -70,7 +70,7 @@ internal static class UsersV1
             {
                 Query = V1Query.Of(Json.V1RenewQuery, query => new RenewUserRequest(
                     query.Name,
-                    Math.Clamp(query.Days, 0, UserService.MaxGraceDays)
+                    Math.Min(query.Days, UserService.MaxGraceDays)
                 )),
                 DryRunText = (user, _) => $"{user.Name} would get new links. {Unchanged}",
             },

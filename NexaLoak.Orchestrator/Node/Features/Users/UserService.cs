@@ -154,7 +154,7 @@ internal sealed class UserService(
     {
         if (request.GraceDays is < 0 or > MaxGraceDays)
         {
-            throw OperatorException.Invalid($"'graceDays' must be 0 to {MaxGraceDays}.");
+            throw OperatorException.Invalid($"'graceDays' (--days) must be 0 to {MaxGraceDays}.");
         }
 
         request = request with { Name = (await FindAsync(request.Name, cancellationToken)).Name };
