@@ -31,7 +31,7 @@ public sealed partial class RaftNode
             }
             catch (Exception refusal) when (IsPassing(refusal) && _time.GetElapsedTime(began) < _electionTimeout * ForwardPatience)
             {
-                await Task.Delay(_tick, _time, cancellationToken).ConfigureAwait(false);
+                await Scheduler.DelayAsync(_tick, _time, cancellationToken).ConfigureAwait(false);
             }
         }
     }

@@ -1,3 +1,5 @@
+using Raft.Core.Node.Scheduling;
+
 namespace Raft.Core.Node;
 
 /// <summary>Waiting until a node can serve.</summary>
@@ -15,9 +17,10 @@ public static class RaftReadiness
     public static async Task WhenReadyAsync(this IRaft raft, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(raft);
+        NodeScheduler scheduler = (raft as RaftNode)?.Scheduler ?? NodeScheduler.Default;
         while (!await TryPassAsync(raft, cancellationToken).ConfigureAwait(false))
         {
-            await Task.Delay(_pause, TimeProvider.System, cancellationToken).ConfigureAwait(false);
+            await scheduler.DelayAsync(_pause, scheduler.AwakeTime, cancellationToken).ConfigureAwait(false);
         }
     }
 

@@ -18,6 +18,13 @@ internal class NodeScheduler
     /// <summary>Runs the item later, never within this call.</summary>
     public virtual void Post(NodeWork kind, IThreadPoolWorkItem item) => ThreadPool.UnsafeQueueUserWorkItem(item, preferLocal: false);
 
+    /// <summary>A delay whose cancellation continues on the thread pool.</summary>
+    public virtual Task DelayAsync(TimeSpan delay, TimeProvider time, CancellationToken cancellationToken)
+        => Task.Delay(delay, time, cancellationToken);
+
+    /// <summary>Cancels at once, and runs the callbacks on the thread pool.</summary>
+    public virtual Task CancelAsync(CancellationTokenSource source) => source.CancelAsync();
+
     /// <summary>Posted work has waited for more than a tick.</summary>
     /// <returns>True when the thread pool begins to grow.</returns>
     public virtual bool AddThreads() => ThreadPoolGrowth.Grow();
