@@ -59,6 +59,12 @@ public sealed class GrpcTransportOptions
     /// </summary>
     public string? Advertise { get; set; }
 
+    /// <summary>
+    /// Reach a member at its address among the application's peers, even if the log has another one. For a cluster whose members have
+    /// moved, and so cannot elect the leader that could change the log.
+    /// </summary>
+    public bool PreferPeers { get; set; }
+
     /// <summary>Largest sum of <see cref="Raft.Core.Log.Entry.Size"/> for which <see cref="FrameFor"/> is at most <see cref="MaxFrameBytes"/>.</summary>
     internal long MaxEntriesBytes
     {

@@ -28,4 +28,7 @@ public enum ConfigurationStatus : byte
 
     /// <summary>The change is not possible; <see cref="ConfigurationChanger.Apply"/> with the configuration in force says why.</summary>
     Refused = 7,
+
+    /// <summary>Too few of the new voters respond, have caught up and count toward a quorum: the change would stop the cluster.</summary>
+    NoWorkingMajority = 8,
 }

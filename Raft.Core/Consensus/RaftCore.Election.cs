@@ -175,19 +175,22 @@ public sealed partial class RaftCore
         {
             if (voter != Id && Configuration.IsVoter(voter) && !_votes.ContainsKey(voter))
             {
-                SendPromise(new Message
-                {
-                    Type = type,
-                    From = Id,
-                    To = voter,
-                    Term = term,
-                    LogIndex = _log.LastId.Index,
-                    LogTerm = _log.LastId.Term,
-                    LeadershipTransfer = byTransfer,
-                });
+                AskForVote(voter, type, term, byTransfer);
             }
         }
     }
+
+    private void AskForVote(NodeId voter, MessageType type, ulong term, bool byTransfer = false)
+        => SendPromise(new Message
+        {
+            Type = type,
+            From = Id,
+            To = voter,
+            Term = term,
+            LogIndex = _log.LastId.Index,
+            LogTerm = _log.LastId.Term,
+            LeadershipTransfer = byTransfer,
+        });
 
     /// <summary>
     /// Grants at most one vote a term, and only to a log at least as up to date as the own one (Raft paper, section 5.4.1). Only a granted real vote

@@ -54,10 +54,18 @@ public sealed partial class RaftCore
     /// Begins a change of the configuration. It is in force at once. A joint configuration that this brings about is left by the leader, this one or a later one,
     /// as soon as it is committed. A leader that is no voter any more leads until the change is committed, then tells another voter to campaign.
     /// </summary>
+    /// <remarks>
+    /// A majority of the new voters must work, as far as their last responses show. A voter that is no member yet is assumed to work only
+    /// if all others do, so add it as a learner first.
+    /// </remarks>
     /// <param name="change">What shall be different.</param>
     /// <param name="expectedIndex">Refuse unless <see cref="ConfigurationIndex"/> is this: nobody has changed the configuration that the caller saw.</param>
     /// <param name="id">Place of the change's first entry, when the result is <see cref="ConfigurationStatus.Appended"/>.</param>
     public ConfigurationStatus ProposeConfiguration(ConfigurationChange change, ulong? expectedIndex, out LogId id)
+        => ProposeConfiguration(change, expectedIndex, marker: null, out id);
+
+    /// <summary>With a marker (<see cref="AppendMarker"/>), only voters that have responded since then are taken to work.</summary>
+    internal ConfigurationStatus ProposeConfiguration(ConfigurationChange change, ulong? expectedIndex, ulong? marker, out LogId id)
     {
         ArgumentNullException.ThrowIfNull(change);
         id = default;
@@ -75,6 +83,11 @@ public sealed partial class RaftCore
         if (change.Operations.Any(LearnerLags))
         {
             return ConfigurationStatus.LearnerLags;
+        }
+
+        if (next.IsJoint && !HasWorkingMajority(next, marker))
+        {
+            return ConfigurationStatus.NoWorkingMajority;
         }
 
         id = AppendConfiguration(next);

@@ -1,4 +1,3 @@
-using Raft.Core.Log;
 using Raft.Core.Membership;
 using Raft.Core.Replication;
 
@@ -67,10 +66,7 @@ public sealed partial class RaftCore
             return;
         }
 
-        Progress progress = AddProgress(member);
-        _log.Append(new Entry(Term, _log.LastIndex + 1, EntryType.NoOp, default));
-        TraceAppend(RaftTraceEvent.Replicate);
-        progress.BeginRejoin(_log.LastIndex);
+        AddProgress(member).BeginRejoin(AppendMarker());
         if (TransferTarget == member)
         {
             EndTransfer();

@@ -92,11 +92,14 @@ public sealed partial class RaftCore
     }
 
     /// <summary>A leader opens its term with an empty entry: only with it can it commit, and learn, what earlier terms left (section 8).</summary>
-    private void AppendNoOp()
+    private void AppendNoOp() => _termStart = AppendMarker();
+
+    /// <summary>Appends an empty entry on a leader. A member that acknowledges it has stored everything before it, after this call.</summary>
+    internal ulong AppendMarker()
     {
-        _termStart = _log.LastIndex + 1;
-        _log.Append(new Entry(Term, _termStart, EntryType.NoOp, default));
+        _log.Append(new Entry(Term, _log.LastIndex + 1, EntryType.NoOp, default));
         TraceAppend(RaftTraceEvent.Replicate);
+        return _log.LastIndex;
     }
 
     private void TickLeader()

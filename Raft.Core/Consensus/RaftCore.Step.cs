@@ -104,6 +104,7 @@ public sealed partial class RaftCore
 
                 return false;
             case MessageType.PreVoteResponse when !message.Reject:
+                HearFromStranger(message.From);
                 CountVote(message);
                 return false;
             case MessageType.VoteRequest when IsLeaderSticky && !message.LeadershipTransfer:

@@ -302,6 +302,7 @@ public sealed partial class RaftCore
     {
         _progress.Clear();
         _departing.Clear();
+        _strangers.Clear();
         _votes.Clear();
         _putOff.Clear();
         _chunksToSend.Clear();

@@ -50,6 +50,17 @@ public static class ConfigurationChanger
             addresses: joint.Addresses.Where(address => joint.IsIncomingVoter(address.Key) || learners.Contains(address.Key)));
     }
 
+    /// <summary>The outgoing voters of a joint configuration alone. Its new voters are learners, and its new witnesses are gone.</summary>
+    internal static ClusterConfiguration Undo(ClusterConfiguration joint)
+    {
+        NodeId[] members = [.. joint.Members.Where(member => joint.VotersOutgoing.Contains(member) || !joint.IsWitness(member))];
+        return new ClusterConfiguration(
+            joint.VotersOutgoing,
+            learners: members.Except(joint.VotersOutgoing),
+            witnesses: joint.Witnesses.Intersect(members),
+            addresses: joint.Addresses.Where(address => members.Contains(address.Key)));
+    }
+
     internal static ConfigurationRefusal Refuse(ConfigurationRefusalReason reason, string message) => new(reason, message);
 
     private static ConfigurationRefusal? FindContradiction(ConfigurationChange change)

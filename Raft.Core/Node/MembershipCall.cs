@@ -19,6 +19,9 @@ internal sealed class MembershipCall(
     /// <summary>The first entry of the step; none while it waits for learners to catch up.</summary>
     public LogId Id { get; set; }
 
+    /// <summary>The entry that a majority of the new voters must store before the change, and the tick at which it was appended.</summary>
+    public (ulong Index, long Tick)? Marker { get; set; }
+
     public bool IsWaiting => Id == default;
 
     public bool IsLastStep => Step == Change;

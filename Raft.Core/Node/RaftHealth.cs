@@ -26,6 +26,10 @@ public sealed record RaftHealth(RaftHealthState State, string Reason)
                 RaftHealthState.Unhealthy,
                 $"This node lost data. It votes again once it has caught up. {NoMajorityRemedy}"),
             { IdentityConflict: { } conflict } when status.Leader.IsNone || status.HasDiverged => new(RaftHealthState.Unhealthy, conflict),
+            { Leader.IsNone: true, Configuration.IsJoint: true } when !(status.SinceLeaderContact <= limits.MaxLeaderSilence) => new(
+                RaftHealthState.Unhealthy,
+                $"There is no leader, and the membership change {status.Configuration} needs a majority of both sets of voters. "
+                    + "Start the missing nodes. If they lost their data, undo the change with QuorumRecovery."),
             { Leader.IsNone: true, RejoiningMembers.Count: > 0 } => new(
                 RaftHealthState.Unhealthy,
                 $"There is no leader, and members lost data: {string.Join(", ", status.RejoiningMembers)}. {NoMajorityRemedy}"),

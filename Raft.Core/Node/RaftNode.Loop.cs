@@ -135,6 +135,7 @@ public sealed partial class RaftNode
         _clock?.Tick();
         TickIdentity();
         TickDeadlines();
+        AskStrangers();
         WatchReplication();
     }
 

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Raft.Core.Consensus;
 using Raft.Core.Membership;
 
@@ -7,6 +8,7 @@ namespace Raft.Core.Node;
 public sealed partial class RaftNode
 {
     private readonly List<MembershipCall> _changes = [];
+    private bool _transportKnowsStrangers;
 
     /// <inheritdoc/>
     public async ValueTask<ClusterConfiguration> ChangeMembershipAsync(
@@ -54,7 +56,9 @@ public sealed partial class RaftNode
     /// <summary>Proposes the call's step. Returns false when that ended the call.</summary>
     private bool Propose(MembershipCall call)
     {
-        ConfigurationStatus status = _core.ProposeConfiguration(call.Step, call.ExpectedIndex, out Log.LogId id);
+        // A voter may have failed since its last response, so no response counts before the call has its marker.
+        ulong marker = call.Marker?.Index ?? ulong.MaxValue;
+        ConfigurationStatus status = _core.ProposeConfiguration(call.Step, call.ExpectedIndex, marker, out Log.LogId id);
         switch (status)
         {
             case ConfigurationStatus.Appended:
@@ -63,6 +67,10 @@ public sealed partial class RaftNode
             case ConfigurationStatus.LearnerLags:
                 call.WaitFrom(_core.ConfigurationIndex);
                 return true;
+            case ConfigurationStatus.NoWorkingMajority when call.Marker is null:
+                call.Marker = (_core.AppendMarker(), _ticksSeen);
+                return true;
+            case ConfigurationStatus.NoWorkingMajority when _ticksSeen - call.Marker?.Tick <= ForwardTicks:
             case ConfigurationStatus.NoCommitInTerm:
             case ConfigurationStatus.ChangeInFlight or ConfigurationStatus.LeadershipTransfer when _changes.Contains(call):
                 return true;
@@ -83,8 +91,48 @@ public sealed partial class RaftNode
         ConfigurationStatus.ChangeInFlight => "Another change of the membership is not finished yet.",
         ConfigurationStatus.IndexMismatch
             => $"The configuration in force is that of entry {_core.ConfigurationIndex}, not that of {call.ExpectedIndex}: somebody else has changed it.",
+        ConfigurationStatus.NoWorkingMajority => WhyNoWorkingMajority(call),
         _ => ConfigurationChanger.Apply(_core.Configuration, call.Change, out _)?.Message ?? "The change is not possible.",
     };
+
+    private string WhyNoWorkingMajority(MembershipCall call)
+    {
+        ConfigurationChanger.Apply(_core.Configuration, call.Change, out ClusterConfiguration next);
+        IEnumerable<string> problems = next.Voters
+            .Select(voter => _core.WhyNotWorking(voter, call.Marker?.Index) is { } why ? $"node {voter} {why}" : null)
+            .OfType<string>();
+        return $"The change would stop the cluster, because the voters ({string.Join(' ', next.Voters)}) have no working majority: "
+            + $"{string.Join(", ", problems)}. Try again when they work, or remove them first.";
+    }
+
+    /// <summary>A new witness cannot be a learner first, so the leader asks it each tick whether it runs, at the change's address.</summary>
+    private void AskStrangers()
+    {
+        if (_changes.Count == 0 && !_transportKnowsStrangers)
+        {
+            return;
+        }
+
+        ConfigurationChange strangers = ConfigurationChange.Empty;
+        foreach (MembershipCall call in _changes.Where(call => call is { IsWaiting: true, Marker: not null } && _core.Role == Role.Leader))
+        {
+            foreach (ConfigurationOperation operation in call.Step.Operations)
+            {
+                if (operation.Kind is ConfigurationOperationKind.AddWitness or ConfigurationOperationKind.AddVoter
+                    && !_core.Configuration.Contains(operation.Id))
+                {
+                    strangers = strangers.AddLearner(operation.Id, operation.Address);
+                    _core.AskStranger(operation.Id);
+                }
+            }
+        }
+
+        if (strangers.Operations.Count > 0 || _transportKnowsStrangers)
+        {
+            _transportKnowsStrangers = ConfigurationChanger.Apply(_core.Configuration, strangers, out ClusterConfiguration reached) is null;
+            _transport.UpdateMembers(reached);
+        }
+    }
 
     /// <summary>
     /// A change is done when a configuration at or behind its entry is committed and not joint. When the term of its entry is over before, nobody here knows
@@ -119,4 +167,17 @@ public sealed partial class RaftNode
 
         return isDone || isOver;
     }
+
+    /// <summary>Founders are expected to differ from later members, unless an empty node relies on them to find its cluster.</summary>
+    private void CompareFounders()
+    {
+        (ClusterConfiguration founders, ClusterConfiguration members) = (_options.Configuration, _core.Configuration);
+        if (!founders.IsEmpty && !members.IsEmpty && !founders.Members.SequenceEqual(members.Members) && _options.GroupMetrics is null)
+        {
+            LogOtherMembers(_options.WaitForAllFounders ? LogLevel.Warning : LogLevel.Information, founders, members);
+        }
+    }
+
+    [LoggerMessage(Message = "Peers lists the nodes {Founders}, but the members in the log are {Members}. Editing Peers changes no membership")]
+    private partial void LogOtherMembers(LogLevel level, ClusterConfiguration founders, ClusterConfiguration members);
 }

@@ -151,6 +151,7 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
             throw new InvalidOperationException("A node is started once.");
         }
 
+        CompareFounders();
         var listener = new Listener(this);
         _storage.Start(listener);
         _transport.UpdateMembers(_core.Configuration);

@@ -42,6 +42,14 @@ internal sealed class DurableHost(NodeWorld world, NodeNetwork network, RaftNode
 
     public void ReplaceRaftStorage(ulong storageId) => Disk = new NodeDisk(World, storageId);
 
+    /// <summary>Ends the process, and gives the machine empty disks.</summary>
+    public void Wipe()
+    {
+        Crash();
+        ReplaceRaftStorage(World.Random.Next() | 1);
+        Store.Reset(MachineDisk.Image.Empty);
+    }
+
     protected override HostedProcess CreateProcess(NodeProcessClock clock, SimulatedNodeScheduler scheduler)
     {
         if (!IsDurable)

@@ -126,7 +126,8 @@ public static class QuorumRecovery
         if (configuration.IsJoint || !configuration.IsFullVoter(survivor))
         {
             throw new RecoveryRefusedException(
-                $"The configuration {configuration} must not be joint, and must have node {survivor} as a voter that stores commands.");
+                $"The configuration {configuration} must not be joint, and must have node {survivor} as a voter that stores commands."
+                    + (configuration.IsJoint ? $" Use {nameof(QuorumRecoveryPlan.NonJoint)} of the plan instead." : ""));
         }
 
         if (configuration.Members.Count > 1 && !allowOthers)

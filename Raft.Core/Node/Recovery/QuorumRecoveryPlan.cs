@@ -25,6 +25,15 @@ public sealed record QuorumRecoveryPlan
     /// <summary>The configuration that was in force and has no majority any more.</summary>
     public required ClusterConfiguration Before { get; init; }
 
+    /// <summary>
+    /// <see cref="Before"/> without an unfinished change: the members for a recovery that keeps the others. The change is undone, unless
+    /// the survivor votes only after it. Nodes that the change was to promote stay learners.
+    /// </summary>
+    public ClusterConfiguration NonJoint =>
+        !Before.IsJoint ? Before
+        : Before.VotersOutgoing.Contains(Survivor) ? ConfigurationChanger.Undo(Before)
+        : ConfigurationChanger.Leave(Before);
+
     /// <summary>The configuration that takes its place.</summary>
     public required ClusterConfiguration After { get; init; }
 

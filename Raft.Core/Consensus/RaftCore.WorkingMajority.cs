@@ -1,0 +1,59 @@
+using Raft.Core.Membership;
+using Raft.Core.Quorums;
+using Raft.Core.Replication;
+
+namespace Raft.Core.Consensus;
+
+// A joint configuration is in force as soon as it is appended, and only a majority of its new voters can end it. So a leader changes the
+// voters only if that majority works. Leaving needs no such rule: the new voters have just committed the joint configuration.
+public sealed partial class RaftCore
+{
+    // Nodes that are no members and were asked whether they run, with the leader's last index when they answered.
+    private readonly Dictionary<NodeId, ulong> _strangers = [];
+
+    /// <summary>Asks a node that is no member whether it runs. The question is a pre-vote, which changes nothing there.</summary>
+    internal void AskStranger(NodeId node)
+    {
+        _strangers.TryAdd(node, 0);
+        AskForVote(node, MessageType.PreVoteRequest, Term + 1);
+    }
+
+    /// <summary>On a leader, why a new voter cannot be relied on; <c>null</c> if it works.</summary>
+    /// <param name="voter">The node.</param>
+    /// <param name="marker">An entry that it must have stored. Without one, it may lag as much as a learner at its promotion.</param>
+    internal string? WhyNotWorking(NodeId voter, ulong? marker)
+    {
+        if (voter == Id)
+        {
+            return null;
+        }
+
+        ulong needed = marker ?? (_log.CommitIndex - Math.Min(_options.PromotionLag, _log.CommitIndex - 1));
+        if (!Configuration.Contains(voter))
+        {
+            return _strangers.GetValueOrDefault(voter) >= needed ? null : "does not respond";
+        }
+
+        Progress progress = _progress[voter];
+        return !progress.Counts ? "lost data and is not readmitted yet"
+            : !IsResponsive(progress) ? "does not respond"
+            : progress.Match < needed ? "has not caught up"
+            : null;
+    }
+
+    private void HearFromStranger(NodeId node)
+    {
+        if (_strangers.ContainsKey(node))
+        {
+            _strangers[node] = _log.LastIndex;
+        }
+    }
+
+    /// <summary>Witnesses alone commit nothing, so the majority must include a voter that stores commands.</summary>
+    private bool HasWorkingMajority(ClusterConfiguration next, ulong? marker)
+    {
+        NodeId[] working = [.. next.Voters.Where(voter => WhyNotWorking(voter, marker) is null)];
+        bool trustsStrangers = marker is null && !next.Voters.Except(working).Any(Configuration.Contains);
+        return trustsStrangers || (working.Length >= MajorityQuorum.Size(next.Voters.Count) && !working.All(next.IsWitness));
+    }
+}
