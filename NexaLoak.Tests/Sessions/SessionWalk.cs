@@ -27,6 +27,9 @@ internal sealed class SessionWalk
 
     public Dictionary<SessionStatus, int> Seen { get; } = [];
 
+    /// <summary>Each entry so far, with its reply.</summary>
+    public List<(byte[] Command, byte[] Reply)> Log { get; } = [];
+
     public long Suppressed => _replica.Machine.Suppressed;
 
     public long Evictions => _replica.Machine.Evictions;
@@ -65,6 +68,7 @@ internal sealed class SessionWalk
     private string? Apply(byte[] bytes)
     {
         byte[] reply = _replica.Apply(bytes);
+        Log.Add((bytes, reply));
         if (!_other.Apply(bytes).AsSpan().SequenceEqual(reply) || _other.Machine.ComputeSessionHash() != _replica.Machine.ComputeSessionHash())
         {
             return "replicas differ";

@@ -7,20 +7,23 @@ namespace Raft.Core.Sessions;
 /// <see cref="SessionStateMachine"/>. The session table is part of each <see cref="AppliedPosition"/>, so an
 /// <see cref="IDurableStateMachine"/> stores it atomically with its state.
 /// </summary>
-public class AsyncSessionStateMachine : IAsyncStateMachine, ITimedStateMachine
+public class AsyncSessionStateMachine : IAsyncStateMachine, ITimedStateMachine, IStateMachineWrapper
 {
     private readonly IAsyncStateMachine _inner;
 
     private protected AsyncSessionStateMachine(IAsyncStateMachine inner, LogClock clock) => (_inner, Gate) = (inner, new(clock));
 
     /// <summary>The latest clock that a command carried, in milliseconds since 1970; never falls.</summary>
-    public ulong LogTime => Gate.Table.LogTime;
+    public ulong LogTime => Gate.LatestTime;
 
-    private protected SessionGate Gate { get; }
+    /// <inheritdoc/>
+    object IStateMachineWrapper.Inner => _inner;
+
+    internal SessionGate Gate { get; }
 
     /// <summary>Adds sessions. The result is an <see cref="IDurableStateMachine"/> if <paramref name="inner"/> is one.</summary>
     /// <param name="inner">The application's state machine. It sees each command of a session at most once.</param>
-    /// <param name="clock">Shows the log time of the command that <paramref name="inner"/> has last read from its batch.</param>
+    /// <param name="clock">Shows the log time. During a batch, that is the time of the command that was last read.</param>
     public static AsyncSessionStateMachine Over(IAsyncStateMachine inner, LogClock? clock = null)
     {
         ArgumentNullException.ThrowIfNull(inner);
@@ -34,8 +37,7 @@ public class AsyncSessionStateMachine : IAsyncStateMachine, ITimedStateMachine
     public ValueTask ApplyAsync(CommandBatch batch, CancellationToken cancellationToken)
     {
         ArgumentNullException.ThrowIfNull(batch);
-        batch.Sessions = Gate;
-        return _inner.ApplyAsync(batch, cancellationToken);
+        return ApplyInPartsAsync(batch, cancellationToken);
     }
 
     /// <inheritdoc/>
@@ -49,12 +51,29 @@ public class AsyncSessionStateMachine : IAsyncStateMachine, ITimedStateMachine
     /// <inheritdoc/>
     public async ValueTask RestoreAsync(Stream content, AppliedPosition position, CancellationToken cancellationToken)
     {
-        SessionTable table = SessionTableImage.Read(content);
-        await _inner.RestoreAsync(content, PositionCodec.WithSessions(position, table), cancellationToken).ConfigureAwait(false);
-        Gate.Table = table;
+        Gate.Replace(SessionTableImage.Read(content));
+        await _inner.RestoreAsync(content, PositionCodec.WithSessions(position, Gate.Table), cancellationToken).ConfigureAwait(false);
     }
 
     /// <inheritdoc/>
     ReadOnlyMemory<byte> ITimedStateMachine.WithTime(ReadOnlyMemory<byte> command, ulong milliseconds) =>
         SessionGate.WithTime(command, milliseconds);
+
+    /// <summary>One call applies the whole batch, unless <see cref="CommandBatch.ReadAll"/> ends it early.</summary>
+    [System.Runtime.CompilerServices.AsyncMethodBuilder(typeof(System.Runtime.CompilerServices.PoolingAsyncValueTaskMethodBuilder))]
+    private async ValueTask ApplyInPartsAsync(CommandBatch batch, CancellationToken cancellationToken)
+    {
+        while (true)
+        {
+            batch.BeginCall(Gate);
+            await _inner.ApplyAsync(batch, cancellationToken).ConfigureAwait(false);
+            batch.Complete();
+            if (batch.IsComplete)
+            {
+                return;
+            }
+
+            cancellationToken.ThrowIfCancellationRequested();
+        }
+    }
 }

@@ -15,7 +15,7 @@ internal sealed class DurableSessionStateMachine(IDurableStateMachine inner, Log
         if (position.Index > 0 && PositionCodec.Decode(position).Sessions is { IsEmpty: false } sessions)
         {
             using var image = new MemoryStream(sessions.ToArray());
-            Gate.Table = SessionTableImage.Read(image);
+            Gate.Replace(SessionTableImage.Read(image));
         }
 
         return position;

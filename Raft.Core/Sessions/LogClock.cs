@@ -5,7 +5,8 @@ namespace Raft.Core.Sessions;
 /// <summary>
 /// The time by the log, the same on every node: the latest time that a leader wrote into a command, which never falls. A state machine
 /// behind a <see cref="SessionStateMachine"/> asks it in <see cref="IStateMachine.Apply"/>, where the machine's own clock would tell each
-/// node something else. It stands still between commands.
+/// node something else. During a call it shows the time of the current command. Between calls it shows the time of the last applied entry,
+/// also after a restore and once a durable state machine is open.
 /// </summary>
 public sealed class LogClock : TimeProvider
 {

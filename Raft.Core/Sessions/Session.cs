@@ -62,6 +62,17 @@ internal sealed class Session(ulong id)
         return freed;
     }
 
+    /// <summary>Returns to an earlier state.</summary>
+    public void Reset(ulong lastUsed, ulong lowestUnanswered, ReadOnlySpan<KeptReply> replies)
+    {
+        (LastUsed, LowestUnanswered, ReplyBytes) = (lastUsed, lowestUnanswered, 0);
+        _replies.Clear();
+        foreach (KeptReply reply in replies)
+        {
+            Keep(reply);
+        }
+    }
+
     /// <summary>Place of the first reply that is not below a sequence. New commands come last nearly always.</summary>
     private int PlaceOf(ulong sequence)
     {

@@ -10,8 +10,20 @@ internal sealed class SessionGate(LogClock clock)
     private static readonly byte[] _stale = SessionCodec.EncodeStatus(SessionStatus.StaleSequence);
     private static readonly byte[] _windowExceeded = SessionCodec.EncodeStatus(SessionStatus.WindowExceeded);
     private static readonly byte[] _malformed = SessionCodec.EncodeStatus(SessionStatus.Malformed);
+    private static readonly byte[] _emptyReply = SessionCodec.EncodeApplied([]);
 
-    public SessionTable Table { get; set; } = new();
+    private (Session? Session, ulong Sequence) _admitted;
+
+    public SessionTable Table { get; private set; } = new();
+
+    public LogClock Clock => clock;
+
+    /// <summary>The table's log time, except that it does not fall when an attempt is undone. Safe to read from any thread.</summary>
+    public ulong LatestTime
+    {
+        get => Volatile.Read(ref field);
+        private set => Volatile.Write(ref field, value);
+    }
 
     /// <summary>Commands answered with a kept reply.</summary>
     public long Suppressed { get; private set; }
@@ -24,23 +36,42 @@ internal sealed class SessionGate(LogClock clock)
         return copy;
     }
 
-    /// <summary>
-    /// The reply to an entry, or <c>null</c> if the state machine must apply <paramref name="admitted"/>. The next call is then
-    /// <see cref="Complete"/>.
-    /// </summary>
-    public byte[]? Answer(in Entry entry, out Admitted admitted)
+    /// <summary>Sets the clock to the table's log time.</summary>
+    public void ShowTime() => clock.Set(Table.LogTime);
+
+    /// <summary>Continues with the table of a snapshot or of a stored position.</summary>
+    public void Replace(SessionTable table)
     {
-        admitted = default;
+        (Table, LatestTime) = (table, table.LogTime);
+        ShowTime();
+    }
+
+    /// <summary>Ends a batch.</summary>
+    public void Commit()
+    {
+        Table.Commit();
+        ShowTime();
+    }
+
+    /// <summary>
+    /// The reply to an entry, or <c>null</c> if the state machine must apply <paramref name="payload"/>. The next call is then
+    /// <see cref="Keep"/>.
+    /// </summary>
+    public byte[]? Answer(in Entry entry, out ReadOnlyMemory<byte> payload)
+    {
+        payload = default;
         if (!SessionCodec.TryDecode(entry.Payload, out SessionCommand command))
         {
             return _malformed;
         }
 
+        payload = command.Payload;
         Table.Advance(command.Time);
+        LatestTime = Math.Max(LatestTime, Table.LogTime);
         switch (command.Kind)
         {
             case SessionCommandKind.Plain:
-                admitted = Admit(session: null, command);
+                _admitted = default;
                 return null;
             case SessionCommandKind.Open:
                 Table.Open(entry.Index);
@@ -49,23 +80,24 @@ internal sealed class SessionGate(LogClock clock)
                 Table.Configure(command.Limits!);
                 return _done;
             default:
-                return Table.Use(command.Session) is { } session ? AnswerIn(session, command, ref admitted) : _expired;
+                return Table.Use(command.Session) is { } session ? AnswerIn(session, command) : _expired;
         }
     }
 
-    /// <summary>Encodes the state machine's reply, and keeps it for retries.</summary>
-    public byte[] Complete(in Admitted admitted, ReadOnlySpan<byte> applied)
+    /// <summary>Keeps the reply to the admitted command for retries, and returns it.</summary>
+    /// <param name="reply">The result of <see cref="SessionCodec.EncodeApplied"/>; <c>null</c> for an empty reply.</param>
+    public byte[] Keep(byte[]? reply)
     {
-        byte[] reply = SessionCodec.EncodeApplied(applied);
-        if (admitted.Session is { } session)
+        reply ??= _emptyReply;
+        if (_admitted.Session is { } session)
         {
-            Table.Keep(session, new KeptReply(admitted.Sequence, reply));
+            Table.Keep(session, new KeptReply(_admitted.Sequence, reply));
         }
 
         return reply;
     }
 
-    private byte[]? AnswerIn(Session session, in SessionCommand command, ref Admitted admitted)
+    private byte[]? AnswerIn(Session session, in SessionCommand command)
     {
         switch (command.Kind)
         {
@@ -77,11 +109,11 @@ internal sealed class SessionGate(LogClock clock)
                 return _done;
             default:
                 Table.Acknowledge(session, command.LowestUnanswered);
-                return AnswerOnce(session, command, ref admitted);
+                return AnswerOnce(session, command);
         }
     }
 
-    private byte[]? AnswerOnce(Session session, in SessionCommand command, ref Admitted admitted)
+    private byte[]? AnswerOnce(Session session, in SessionCommand command)
     {
         if (command.Sequence < session.LowestUnanswered)
         {
@@ -99,16 +131,7 @@ internal sealed class SessionGate(LogClock clock)
             return _windowExceeded;
         }
 
-        admitted = Admit(session, command);
+        _admitted = (session, command.Sequence);
         return null;
     }
-
-    private Admitted Admit(Session? session, in SessionCommand command)
-    {
-        clock.Set(Table.LogTime);
-        return new Admitted(session, command.Sequence, command.Payload);
-    }
-
-    /// <summary>A command for the state machine. <paramref name="Session"/> is <c>null</c> for a plain command.</summary>
-    internal readonly record struct Admitted(Session? Session, ulong Sequence, ReadOnlyMemory<byte> Payload);
 }

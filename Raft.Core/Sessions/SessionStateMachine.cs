@@ -10,7 +10,7 @@ namespace Raft.Core.Sessions;
 /// carried out at most once and gets the first reply again. Every entry's payload is a <see cref="SessionCommand"/>, every reply a <see cref="SessionReply"/>.
 /// What happens is decided by the log alone, so it is the same on every node. Used by the thread that applies commands.
 /// </summary>
-public class SessionStateMachine : IStateMachine, ITimedStateMachine
+public class SessionStateMachine : IStateMachine, ITimedStateMachine, IStateMachineWrapper
 {
     private readonly IStateMachine _inner;
     private readonly SessionGate _gate;
@@ -35,10 +35,13 @@ public class SessionStateMachine : IStateMachine, ITimedStateMachine
     /// <summary>Commands answered with a kept reply since the process began. Not part of the replicated state.</summary>
     public long Suppressed => _gate.Suppressed;
 
+    /// <inheritdoc/>
+    object IStateMachineWrapper.Inner => _inner;
+
     /// <summary>Puts sessions before a state machine. The result is an <see cref="ISnapshotStateMachine"/> when <paramref name="inner"/> is one.</summary>
     public static SessionStateMachine Over(IStateMachine inner) => Over(inner, new LogClock());
 
-    /// <summary>Puts sessions before a state machine that tells the time by <paramref name="clock"/>, in <see cref="IStateMachine.Apply"/> and nowhere else.</summary>
+    /// <summary>Puts sessions before a state machine that tells the time by <paramref name="clock"/>.</summary>
     /// <inheritdoc cref="Over(IStateMachine)"/>
     public static SessionStateMachine Over(IStateMachine inner, LogClock clock)
     {
@@ -49,8 +52,11 @@ public class SessionStateMachine : IStateMachine, ITimedStateMachine
 
     /// <inheritdoc/>
     public ReadOnlyMemory<byte> Apply(in Entry entry)
-        => _gate.Answer(entry, out SessionGate.Admitted admitted)
-            ?? _gate.Complete(admitted, _inner.Apply(entry with { Payload = admitted.Payload }).Span);
+    {
+        byte[]? answer = _gate.Answer(entry, out ReadOnlyMemory<byte> payload);
+        _gate.ShowTime();
+        return answer ?? _gate.Keep(SessionCodec.EncodeApplied(_inner.Apply(entry with { Payload = payload }).Span));
+    }
 
     /// <summary>
     /// Hash of the sessions, log time and limits: equal on all nodes after the same entry. For tests and simulations; takes time and memory in proportion to what is kept.
@@ -68,5 +74,5 @@ public class SessionStateMachine : IStateMachine, ITimedStateMachine
 
     private protected SessionTableImage CaptureTable() => new(_gate.Table);
 
-    private protected void Replace(SessionTable table) => _gate.Table = table;
+    private protected void Replace(SessionTable table) => _gate.Replace(table);
 }

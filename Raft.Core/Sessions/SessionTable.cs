@@ -9,11 +9,13 @@ internal sealed class SessionTable
     private readonly Dictionary<ulong, Session> _sessions = [];
     private Session? _oldest;
     private Session? _newest;
+    private SessionJournal? _journal;
+    private (SessionLimits Limits, ulong LogTime, long ReplyBytes)? _beforeAttempt;
 
     /// <summary>The limits in force.</summary>
     public SessionLimits Limits { get; private set; } = new();
 
-    /// <summary>The latest clock that a command carried, in milliseconds since 1970; never falls.</summary>
+    /// <summary>The latest clock that a command carried, in milliseconds since 1970; falls only when an attempt is undone.</summary>
     public ulong LogTime { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
     /// <summary>Number of sessions.</summary>
@@ -21,6 +23,9 @@ internal sealed class SessionTable
 
     /// <summary>Bytes of kept replies, with their overhead.</summary>
     public long ReplyBytes { get; private set; }
+
+    /// <summary>Bytes of replies that can be kept before a session is evicted.</summary>
+    public long FreeReplyBytes => Limits.MaxReplyBytes - ReplyBytes;
 
     /// <summary>Sessions dropped since the process began, other than by their clients. Not part of the state.</summary>
     public long Evictions { get; private set; }
@@ -58,15 +63,18 @@ internal sealed class SessionTable
             return null;
         }
 
+        _journal?.RecordContent(session);
+        _journal?.RecordPlace(session, isInTable: true);
         session.LastUsed = LogTime;
         Unlink(session);
-        Link(session);
+        Link(session, _newest);
         return session;
     }
 
     /// <summary>Drops a session at its client's wish.</summary>
     public void Remove(Session session)
     {
+        _journal?.RecordPlace(session, isInTable: true);
         _sessions.Remove(session.Id);
         Unlink(session);
         ReplyBytes -= session.ReplyBytes;
@@ -102,8 +110,40 @@ internal sealed class SessionTable
     public void Add(Session session)
     {
         RaftInvariantException.Require(_sessions.TryAdd(session.Id, session), "an entry of the log opens one session");
-        Link(session);
+        _journal?.RecordPlace(session, isInTable: false);
+        Link(session, _newest);
         ReplyBytes += session.ReplyBytes;
+    }
+
+    /// <summary>Undoes the previous attempt at a batch, unless it was committed, and records the changes of the next one.</summary>
+    public void BeginAttempt()
+    {
+        _journal ??= new SessionJournal();
+        _journal.Undo(this);
+        _beforeAttempt ??= (Limits, LogTime, ReplyBytes);
+        (Limits, LogTime, ReplyBytes) = _beforeAttempt.Value;
+    }
+
+    /// <summary>Makes the changes of the current attempt final.</summary>
+    public void Commit()
+    {
+        _journal?.Clear();
+        _beforeAttempt = null;
+    }
+
+    /// <summary>Undoes the last addition, move or removal of a session.</summary>
+    public void PutBack(Session session, bool wasInTable, Session? older)
+    {
+        if (_sessions.Remove(session.Id))
+        {
+            Unlink(session);
+        }
+
+        if (wasInTable)
+        {
+            _sessions.Add(session.Id, session);
+            Link(session, older);
+        }
     }
 
     private void EvictBeyondLimits()
@@ -120,37 +160,33 @@ internal sealed class SessionTable
         Evictions++;
     }
 
-    private void Link(Session session)
+    private void Link(Session session, Session? older)
     {
-        session.Older = _newest;
-        session.Newer = null;
-        _oldest ??= session;
-        if (_newest is not null)
-        {
-            _newest.Newer = session;
-        }
-
-        _newest = session;
+        Join(session, older is null ? _oldest : older.Newer);
+        Join(older, session);
     }
 
-    private void Unlink(Session session)
+    private void Unlink(Session session) => Join(session.Older, session.Newer);
+
+    /// <summary>Makes two sessions neighbors. <c>null</c> stands for an end of the list.</summary>
+    private void Join(Session? older, Session? newer)
     {
-        if (session.Older is { } older)
+        if (older is not null)
         {
-            older.Newer = session.Newer;
+            older.Newer = newer;
         }
         else
         {
-            _oldest = session.Newer;
+            _oldest = newer;
         }
 
-        if (session.Newer is { } newer)
+        if (newer is not null)
         {
-            newer.Older = session.Older;
+            newer.Older = older;
         }
         else
         {
-            _newest = session.Older;
+            _newest = older;
         }
     }
 }

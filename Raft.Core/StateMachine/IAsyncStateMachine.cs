@@ -9,7 +9,8 @@ public interface IAsyncStateMachine
 {
     /// <summary>
     /// Applies every command of the batch, in order. The node answers proposers and releases read barriers when the task completes, so
-    /// readers must see the changes by then. An exception stops the node: reply to an invalid command, and do not throw.
+    /// readers must see the changes by then. An exception stops the node: reply to an invalid command, and do not throw. After a
+    /// transient error, undo all changes of the attempt, also those in memory, and read the batch again.
     /// </summary>
     /// <param name="batch">Valid until the task completes. It has no commands if it covers only no-ops and membership changes.</param>
     /// <param name="cancellationToken">Cancelled when the node stops.</param>
