@@ -1,3 +1,4 @@
+using Raft.Core.StateMachine;
 using Raft.Jepsen.Simulation;
 using Raft.Testing.Checks;
 using Raft.Testing.Cluster;
@@ -56,15 +57,22 @@ internal sealed class Campaign(SimulationPlan plan)
     private Defect? Examine(SeedLog log, ReplicaLedger ledger, Workspace workspace, bool hasDiverged)
     {
         var random = new RandomStream(Hash.Mix(unchecked((ulong)log.Seed)));
-        IEnumerable<int> positions = (hasDiverged ? ledger.Restores.TakeLast(RepeatedSnapshots) : []).Concat(
-            Enumerable.Range(0, RandomSnapshots).Select(_ => random.Below(log.Commands.Count + 1))
-        );
+        IEnumerable<int> drawn = Enumerable.Range(0, RandomSnapshots).Select(_ => random.Below(log.Commands.Count + 1));
+        int[] positions = [.. (hasDiverged ? ledger.Restores.TakeLast(RepeatedSnapshots) : []).Union(drawn)];
         var subject = new Subject(plan.Machine, log.Commands, workspace);
         try
         {
             var determinism = new DeterminismCheck(subject);
-            return determinism.Run(isSuspect: hasDiverged)
-                ?? new SnapshotCheck(subject, determinism.Baseline).Run(positions.Distinct())
+            BatchCheck? batches = hasDiverged && ledger.Instance is IAsyncStateMachine ? new(subject, random) : null;
+            return batches?.FindWrongRetry()
+                ?? determinism.Run(isSuspect: hasDiverged)
+                ?? batches?.FindDependenceOnBatches()
+                ?? new SnapshotCheck(subject, determinism.Baseline).Run(positions)
+                ?? (
+                    ledger.Instance is IDurableStateMachine
+                        ? new ReopenCheck(subject, determinism.Baseline).Run(positions, hasDiverged)
+                        : null
+                )
                 ?? (plan.Model is null || hasDiverged ? null : ModelCheck.Run(subject, plan.Model, determinism.Baseline));
         }
         catch (DefectException error)

@@ -61,6 +61,12 @@ public sealed class ClusterSimulation<TMachine>
     public bool CompareSnapshots { get; init; } = true;
 
     /// <summary>
+    /// Whether the state machine runs behind client sessions, which also drive <see cref="ReplicaContext.LogClock"/>. Turn it off only for
+    /// a state machine that cannot run behind them. The default is <c>true</c>.
+    /// </summary>
+    public bool UseSessions { get; init; } = true;
+
+    /// <summary>
     /// Whether the commands are also applied in child processes, which have other string hash codes and, on Linux x64, another system
     /// clock. The default is <c>true</c>.
     /// </summary>
@@ -84,7 +90,8 @@ public sealed class ClusterSimulation<TMachine>
         ArgumentOutOfRangeException.ThrowIfGreaterThan(Nodes, MaxNodes);
         ArgumentOutOfRangeException.ThrowIfLessThan(Duration, TimeSpan.FromSeconds(1));
         ArgumentOutOfRangeException.ThrowIfGreaterThan(Duration, TimeSpan.FromHours(1));
-        MachineDefinition machine = _machine with { CompareSnapshots = CompareSnapshots };
+        bool hasOwnSessions = typeof(TMachine).IsAssignableTo(typeof(ITimedStateMachine));
+        MachineDefinition machine = _machine with { CompareSnapshots = CompareSnapshots, UseSessions = UseSessions && !hasOwnSessions };
         var plan = new SimulationPlan(machine, _command, Model, Nodes, (long)Duration.TotalMicroseconds, UseChildProcesses, log);
 
         // A test framework's synchronization context or task scheduler would move continuations out of virtual time.

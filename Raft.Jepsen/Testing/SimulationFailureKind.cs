@@ -9,7 +9,7 @@ public enum SimulationFailureKind
     /// <summary>An instance that was restored from a snapshot differs from the instance that was captured.</summary>
     IncompleteSnapshot,
 
-    /// <summary>Two replicas disagree after the same commands, and no further check found the cause.</summary>
+    /// <summary>Two replicas disagree after the same commands, for example because of batch boundaries or a retry.</summary>
     DivergedReplicas,
 
     /// <summary>A client saw a reply or a state that the model, or the order of the calls, does not allow.</summary>

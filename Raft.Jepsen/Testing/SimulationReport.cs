@@ -6,7 +6,7 @@ public sealed record SimulationReport
     /// <summary>Seeds that were run.</summary>
     public int Seeds { get; init; }
 
-    /// <summary>Commands that were committed.</summary>
+    /// <summary>Commands that were committed, including repeated ones and the openings of sessions.</summary>
     public long Commands { get; init; }
 
     /// <summary>Linearizable reads that were served.</summary>

@@ -10,7 +10,8 @@ internal static class ModelCheck
 {
     public static Defect? Run(Subject subject, Func<ReplicaContext, ISequentialModel> create, IReadOnlyList<Observation> baseline)
     {
-        using var model = new Rerun(subject with { Machine = MachineDefinition.Of(create, static model => model.Query()) });
+        MachineDefinition definition = MachineDefinition.Of(create, static model => model.Query());
+        using var model = new Rerun(subject with { Machine = definition with { UseSessions = subject.Machine.UseSessions } });
         return model.FindDifference(baseline, "of the cluster", "of the model") is { } evidence
             ? new Defect(SimulationFailureKind.NotLinearizable, $"The state machine disagrees with the model.{evidence}")
             : null;

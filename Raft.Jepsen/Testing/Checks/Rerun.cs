@@ -1,21 +1,24 @@
+using Raft.Core.Log;
+using Raft.Core.StateMachine;
 using Raft.Testing.Replicas;
 
 namespace Raft.Testing.Checks;
 
-/// <summary>A new instance that applies a seed's commands one at a time, outside the cluster.</summary>
+/// <summary>A new instance that applies a seed's commands outside the cluster, usually one at a time.</summary>
 internal sealed class Rerun : IDisposable
 {
     private readonly Subject _subject;
     private readonly RerunClock _clock;
+    private readonly Lazy<string> _directory;
 
     public Rerun(Subject subject, bool isClockMoving = false)
     {
-        (_subject, _clock) = (subject, new RerunClock(isClockMoving));
+        (_subject, _clock, _directory) = (subject, new RerunClock(isClockMoving), subject.Workspace.NewDirectory());
         _clock.MoveTo(0);
-        Replica = Replica.Open(subject.Machine, new ReplicaContext(_clock, subject.Workspace.NewDirectory()));
+        Replica = Open();
     }
 
-    public Replica Replica { get; }
+    public Replica Replica { get; private set; }
 
     /// <summary>The number of commands that the state includes.</summary>
     public int Position { get; private set; }
@@ -25,7 +28,7 @@ internal sealed class Rerun : IDisposable
     {
         while (Position < Math.Min(position, _subject.Commands.Count))
         {
-            ApplyNext();
+            ApplyBatch(1);
         }
     }
 
@@ -39,7 +42,30 @@ internal sealed class Rerun : IDisposable
         }
     }
 
-    public Observation ObserveNext() => new(ApplyNext(), Replica.Query());
+    public Observation ObserveNext() => new(ApplyBatch(1)[0], Replica.Query());
+
+    /// <summary>Applies the next commands together, and returns their replies.</summary>
+    public byte[][] ApplyBatch(int count)
+    {
+        LoggedCommand[] commands = [.. _subject.Commands.Skip(Position).Take(count)];
+        Position += count;
+        _clock.MoveTo(Position);
+        return [.. Replica.Apply(commands).Select(reply => _subject.Machine.Unwrap(reply))];
+    }
+
+    /// <summary>Applies the no-op of a new leader, after the last command.</summary>
+    public void ApplyEmptyBatch()
+    {
+        LoggedCommand last = _subject.Commands[^1];
+        Replica.Apply(new CommandBatch(new Entry(last.Term + 1, last.Index + 1, EntryType.NoOp, default)), []);
+    }
+
+    /// <summary>Replaces a durable instance by a new one on the same files.</summary>
+    public void Reopen()
+    {
+        Replica.Dispose();
+        Replica = Open();
+    }
 
     /// <summary>Applies the remaining commands, and stops at the first difference from the baseline.</summary>
     /// <returns>Indented lines that describe the difference; <c>null</c> if there is none.</returns>
@@ -85,9 +111,5 @@ internal sealed class Rerun : IDisposable
         return bytes;
     }
 
-    private byte[] ApplyNext()
-    {
-        _clock.MoveTo(Position + 1);
-        return Replica.Apply([_subject.Commands[Position++]])[0];
-    }
+    private Replica Open() => Replica.Open(_subject.Machine, new ReplicaContext(_clock, _directory));
 }

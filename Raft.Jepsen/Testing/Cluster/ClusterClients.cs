@@ -1,5 +1,6 @@
 using Raft.Core.Consensus;
 using Raft.Core.Node;
+using Raft.Core.Sessions;
 using Raft.Jepsen.Simulation.Nodes;
 
 namespace Raft.Testing.Cluster;
@@ -12,6 +13,7 @@ internal sealed class ClusterClients(NodeWorld world, ReplicaLedger ledger, Func
 {
     private readonly Random _random = new(seed);
     private readonly List<Task> _calls = [];
+    private readonly ClientSession? _session = ledger.Machine.UseSessions ? new(world) : null;
 
     /// <summary>The highest position that a completed call has seen.</summary>
     private int _seen;
@@ -35,11 +37,17 @@ internal sealed class ClusterClients(NodeWorld world, ReplicaLedger ledger, Func
     private static bool IsExpected(Exception error) =>
         error is NotLeaderException or ProposalDroppedException or RaftStoppedException or OutcomeUnknownException;
 
-    private async Task ProposeAsync(ReplicaProcess process)
-    {
-        byte[] command = DefectException.Guard<byte[]>("The command generator", () =>
+    private byte[] Generate() =>
+        DefectException.Guard<byte[]>("The command generator", () =>
             [.. generate(_random) ?? throw new InvalidOperationException("It returned null.")]
         );
+
+    /// <summary>A payload of the log, without the leader's time.</summary>
+    private byte[] AsSent(byte[] payload) => _session is null ? payload : SessionGate.WithTime(payload, 0);
+
+    private async Task ProposeAsync(ReplicaProcess process)
+    {
+        byte[] command = _session?.Next(Generate) ?? Generate();
         int before = _seen;
         try
         {
@@ -47,14 +55,15 @@ internal sealed class ClusterClients(NodeWorld world, ReplicaLedger ledger, Func
             int position = ledger.PositionOf(result.Index);
             if (
                 position <= before
-                || !ledger.Commands[position - 1].Payload.SequenceEqual(command)
-                || !result.Reply.Span.SequenceEqual(ledger.Expected(position).Reply)
+                || !AsSent(ledger.Commands[position - 1].Payload).SequenceEqual(command)
+                || !ledger.Machine.Unwrap(result.Reply).AsSpan().SequenceEqual(ledger.Expected(position).Reply)
             )
             {
                 Fail($"Node {process.Node.Id} acknowledged a command with log index {result.Index}, or a reply, that is not its own.");
             }
 
-            (_seen, Acknowledged) = (Math.Max(_seen, position), Acknowledged + 1);
+            _seen = Math.Max(_seen, position);
+            Acknowledged += _session is null || _session.Accept(result.Reply) ? 1 : 0;
         }
         catch (ProposalDroppedException error) when (error.Reason == ProposalStatus.TooLarge)
         {

@@ -3,7 +3,7 @@ using Raft.Core.StateMachine;
 namespace Raft.Testing.Cluster;
 
 /// <summary>What a node sees of a durable state machine.</summary>
-internal sealed class DurableMachineAdapter(ObservedReplica replica) : AsyncMachineAdapter(replica), IDurableStateMachine
+internal class DurableMachineAdapter(ObservedReplica replica) : AsyncMachineAdapter(replica), IDurableStateMachine
 {
     public ValueTask<AppliedPosition> OpenAsync(CancellationToken cancellationToken) => new(Replica.Replica.Stored);
 
@@ -12,4 +12,6 @@ internal sealed class DurableMachineAdapter(ObservedReplica replica) : AsyncMach
         Replica.Flush();
         return ValueTask.CompletedTask;
     }
+
+    public new sealed class Timed(ObservedReplica replica) : DurableMachineAdapter(replica), ITimedAdapter;
 }

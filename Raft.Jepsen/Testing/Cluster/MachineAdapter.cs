@@ -6,7 +6,9 @@ namespace Raft.Testing.Cluster;
 /// <summary>What a node sees of a state machine without snapshots.</summary>
 internal class MachineAdapter(ObservedReplica replica) : IStateMachine
 {
-    protected ObservedReplica Replica => replica;
+    public ObservedReplica Replica => replica;
 
-    public ReadOnlyMemory<byte> Apply(in Entry entry) => replica.Apply([entry])[0];
+    public ReadOnlyMemory<byte> Apply(in Entry entry) => replica.Apply(entry);
+
+    public sealed class Timed(ObservedReplica replica) : MachineAdapter(replica), ITimedAdapter;
 }

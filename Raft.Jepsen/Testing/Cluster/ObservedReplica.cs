@@ -44,28 +44,16 @@ internal sealed class ObservedReplica(NodeId id, Replica replica, ReplicaLedger 
         Verify();
     }
 
-    /// <summary>The reference's reply to a command of the next batch, which has this many commands before it.</summary>
-    public byte[]? ExpectedReply(int offset, Entry command) =>
+    public byte[] Apply(Entry entry) => Call(() => Compare(replica.Apply([ledger.Record(Position, entry)]))[0]);
+
+    /// <summary>Passes the node's own batch on, so that the node gets this replica's replies.</summary>
+    public void Apply(CommandBatch batch) =>
         Call(() =>
         {
-            ledger.Record(Position + offset, command);
-            return ledger.Expected(Position + offset + 1).Reply;
-        });
-
-    /// <inheritdoc cref="Replica.Apply(IReadOnlyList{LoggedCommand}, LogId)"/>
-    public byte[][] Apply(IReadOnlyList<Entry> commands, LogId last = default) =>
-        Call(() =>
-        {
-            byte[][] replies = replica.Apply([.. commands.Select((entry, i) => ledger.Record(Position + i, entry))], last);
-            _applied = last.Index;
-            foreach (byte[] reply in replies)
-            {
-                Position++;
-                Require(Difference(ledger.Expected(Position) with { Reply = reply }));
-            }
-
-            Verify();
-            return replies;
+            IEnumerable<Entry> commands = batch.Entries.ToArray().Where(static entry => entry.Type == EntryType.Command);
+            byte[][] replies = replica.Apply(batch, [.. commands.Select((entry, i) => ledger.Record(Position + i, entry))]);
+            _applied = batch.Entries[^1].Index;
+            return Compare(replies);
         });
 
     /// <summary>Runs the query, which must show the state at <see cref="Position"/>.</summary>
@@ -135,6 +123,18 @@ internal sealed class ObservedReplica(NodeId id, Replica replica, ReplicaLedger 
     {
         _hasEnded = true;
         replica.Dispose();
+    }
+
+    private byte[][] Compare(byte[][] replies)
+    {
+        foreach (byte[] reply in replies)
+        {
+            Position++;
+            Require(Difference(ledger.Expected(Position) with { Reply = ledger.Machine.Unwrap(reply) }));
+        }
+
+        Verify();
+        return replies;
     }
 
     /// <param name="seen"><c>null</c> to run the query.</param>

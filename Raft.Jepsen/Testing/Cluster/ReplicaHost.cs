@@ -55,13 +55,26 @@ internal sealed class ReplicaHost(
             throw;
         }
 
-        RaftNode node = opened.Machine switch
-        {
-            IDurableStateMachine => CreateNode(new DurableMachineAdapter(replica), clock, scheduler),
-            IAsyncStateMachine => CreateNode(new AsyncMachineAdapter(replica), clock, scheduler),
-            ISnapshotStateMachine => CreateNode(new SnapshotMachineAdapter(replica), clock, scheduler),
-            _ => CreateNode(new MachineAdapter(replica), clock, scheduler),
-        };
+        MachineAdapter Synchronous() =>
+            (opened.Machine, machine.UseSessions) switch
+            {
+                (ISnapshotStateMachine, true) => new SnapshotMachineAdapter.Timed(replica),
+                (ISnapshotStateMachine, false) => new SnapshotMachineAdapter(replica),
+                (_, true) => new MachineAdapter.Timed(replica),
+                _ => new MachineAdapter(replica),
+            };
+        AsyncMachineAdapter Asynchronous() =>
+            (opened.Machine, machine.UseSessions) switch
+            {
+                (IDurableStateMachine, true) => new DurableMachineAdapter.Timed(replica),
+                (IDurableStateMachine, false) => new DurableMachineAdapter(replica),
+                (_, true) => new AsyncMachineAdapter.Timed(replica),
+                _ => new AsyncMachineAdapter(replica),
+            };
+        RaftNode node =
+            opened.Machine is IAsyncStateMachine
+                ? CreateNode(Asynchronous(), clock, scheduler)
+                : CreateNode(Synchronous(), clock, scheduler);
         return new ReplicaProcess(node, replica, clock, scheduler);
     }
 }

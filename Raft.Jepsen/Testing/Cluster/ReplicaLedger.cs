@@ -22,6 +22,11 @@ internal sealed class ReplicaLedger : IDisposable
     public ReplicaLedger(NodeWorld world, MachineDefinition machine, Workspace workspace) =>
         (_world, _subject) = (world, new Subject(machine, _commands, workspace));
 
+    public MachineDefinition Machine => _subject.Machine;
+
+    /// <summary>The reference's instance of the user's state machine, to tell its kind; <c>null</c> if it could not be created.</summary>
+    public object? Instance => _reference?.Replica.Machine;
+
     public IReadOnlyList<LoggedCommand> Commands => _commands;
 
     /// <summary>The positions of the snapshots that replicas restored.</summary>
@@ -49,9 +54,8 @@ internal sealed class ReplicaLedger : IDisposable
     {
         if (position == _commands.Count)
         {
-            // Whole seconds, because a batch is split where the time changes.
-            ulong time = (ulong)NodeWorld.TimeOfDay(_world.Now).ToUnixTimeSeconds() * 1000;
-            _commands.Add(new LoggedCommand(entry.Term, entry.Index, time, entry.Payload.ToArray()));
+            byte[] payload = entry.Payload.ToArray();
+            _commands.Add(new LoggedCommand(entry.Term, entry.Index, payload, Machine.NameOf(payload)));
             _indexes.Add(entry.Index);
             _world.Log($"{_commands[^1]} is committed");
             _expected.Add(_reference!.ObserveNext());

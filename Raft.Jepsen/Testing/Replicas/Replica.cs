@@ -1,5 +1,6 @@
 using Raft.Core.Log;
 using Raft.Core.Node.Snapshots;
+using Raft.Core.Sessions;
 using Raft.Core.StateMachine;
 
 namespace Raft.Testing.Replicas;
@@ -11,18 +12,39 @@ namespace Raft.Testing.Replicas;
 internal sealed class Replica : IDisposable
 {
     private readonly MachineDefinition _definition;
-    private readonly ReplicaContext _context;
     private readonly ulong _storageId;
     private readonly List<IStateMachineSnapshot> _captures = [];
     private string _origin = "";
+    private LogId _last;
+    private bool _isDisposed;
 
     private Replica(MachineDefinition definition, ReplicaContext context, ulong storageId)
     {
-        (_definition, _context, _storageId) = (definition, context, storageId);
+        (_definition, _storageId) = (definition, storageId);
         Machine = Guard("The create delegate", () => definition.Create(context) ?? throw ReturnedNull());
+        Outermost =
+            !definition.UseSessions ? Machine
+            : Machine is IAsyncStateMachine machine ? AsyncSessionStateMachine.Over(machine, context.LogClock)
+            : SessionStateMachine.Over((IStateMachine)Machine, context.LogClock);
     }
 
+    /// <summary>The user's instance.</summary>
     public object Machine { get; }
+
+    /// <summary>What a node would call: the session layer if there is one, or else <see cref="Machine"/>.</summary>
+    public object Outermost { get; }
+
+    /// <summary>The position of the last batch or restore, which a durable state machine must have stored.</summary>
+    public AppliedPosition Position => PositionCodec.Encode(_last, _storageId, (Outermost as AsyncSessionStateMachine)?.Gate);
+
+    /// <summary>Whether the last batch gave the state machine a command.</summary>
+    public bool HadCommands { get; private set; }
+
+    /// <summary>Whether the state machine read the last batch more than once.</summary>
+    public bool WasRetried { get; private set; }
+
+    /// <summary>The number of batches that it read more than once.</summary>
+    public int Retries { get; private set; }
 
     public bool CanSave => Machine is ISnapshotStateMachine or IAsyncStateMachine;
 
@@ -37,7 +59,7 @@ internal sealed class Replica : IDisposable
         var replica = new Replica(definition, context, storageId);
         try
         {
-            if (replica.Machine is IDurableStateMachine durable)
+            if (replica.Outermost is IDurableStateMachine durable)
             {
                 replica.Stored = replica.Guard(nameof(durable.OpenAsync), () => Wait(durable.OpenAsync(default)));
             }
@@ -51,25 +73,38 @@ internal sealed class Replica : IDisposable
         }
     }
 
-    /// <param name="commands">The commands, in order.</param>
-    /// <param name="last">The last entry of an asynchronous state machine's batch. It need not be a command.</param>
-    /// <returns>The replies.</returns>
-    public byte[][] Apply(IReadOnlyList<LoggedCommand> commands, LogId last = default)
-    {
-        if (Machine is not IAsyncStateMachine machine)
-        {
-            return [.. commands.Select(Apply)];
-        }
+    /// <summary>Applies commands, in one batch if the state machine is asynchronous.</summary>
+    /// <returns>The replies, as a node would get them.</returns>
+    public byte[][] Apply(IReadOnlyList<LoggedCommand> commands) =>
+        Outermost is IAsyncStateMachine
+            ? Apply(new CommandBatch([.. commands.Select(static command => command.ToEntry())], _storageId), commands)
+            : [.. commands.Select(Apply)];
 
-        // The log clock cannot advance within a batch.
-        List<byte[]> replies = [.. commands.GroupBy(static command => command.Time).SelectMany(batch => Apply(machine, [.. batch]))];
-        if (last.Index > (commands.Count == 0 ? 0 : commands[^1].Index))
+    /// <param name="batch">A batch, which may also have entries that are not commands.</param>
+    /// <param name="commands">Its commands.</param>
+    /// <returns>The replies to the commands, as a node would get them.</returns>
+    public byte[][] Apply(CommandBatch batch, IReadOnlyList<LoggedCommand> commands)
+    {
+        DefectException.Guard(
+            nameof(IAsyncStateMachine.ApplyAsync),
+            () =>
+            {
+                Wait(((IAsyncStateMachine)Outermost).ApplyAsync(batch, default));
+                batch.Complete();
+                return true;
+            },
+            () => $"\n  on a batch {(commands.Count == 0 ? "without commands" : $"that begins with {commands[0]}")}{_origin}"
+        );
+        (_last, HadCommands, WasRetried) = (batch.Entries[^1].Id, batch.HasCommands, batch.Attempts > 1);
+        Retries += WasRetried ? 1 : 0;
+        List<byte[]> replies = [];
+        for (int offset = 0; offset < batch.Entries.Length; offset++)
         {
-            Apply(
-                machine,
-                new CommandBatch([new Entry(last.Term, last.Index, EntryType.NoOp, default)], _storageId),
-                "a batch without commands"
-            );
+            if (batch.Entries[offset].Type == EntryType.Command)
+            {
+                RequireUnchanged(commands[replies.Count], batch.Entries[offset]);
+                replies.Add(batch.GetReply(offset).ToArray());
+            }
         }
 
         return [.. replies];
@@ -80,7 +115,7 @@ internal sealed class Replica : IDisposable
     public IStateMachineSnapshot Capture()
     {
         IStateMachineSnapshot captured = Guard("Capture", () =>
-            (Machine is IAsyncStateMachine machine ? Wait(machine.CaptureAsync(default)) : ((ISnapshotStateMachine)Machine).Capture())
+            (Outermost is IAsyncStateMachine machine ? Wait(machine.CaptureAsync(default)) : ((ISnapshotStateMachine)Outermost).Capture())
             ?? throw ReturnedNull()
         );
         _captures.Add(captured);
@@ -102,20 +137,27 @@ internal sealed class Replica : IDisposable
         using var content = new MemoryStream(snapshot, writable: false);
         using var input = new SnapshotInput(content);
         _origin = $"\n  on an instance that restored a snapshot at log index {last.Index}";
-        if (Machine is IAsyncStateMachine machine)
+        _last = last;
+        if (Outermost is IAsyncStateMachine machine)
         {
             Guard(nameof(machine.RestoreAsync), () => Wait(machine.RestoreAsync(input, PositionCodec.Encode(last, _storageId), default)));
         }
         else
         {
-            Guard("Restore", () => ((ISnapshotStateMachine)Machine).Restore(input));
+            Guard("Restore", () => ((ISnapshotStateMachine)Outermost).Restore(input));
         }
     }
 
-    public void Flush() => Guard("FlushAsync", () => Wait(((IDurableStateMachine)Machine).FlushAsync(default)));
+    public void Flush() => Guard("FlushAsync", () => Wait(((IDurableStateMachine)Outermost).FlushAsync(default)));
 
     public void Dispose()
     {
+        if (_isDisposed)
+        {
+            return;
+        }
+
+        _isDisposed = true;
         Array.ForEach([.. _captures], Release);
         if (Machine is IAsyncDisposable disposable)
         {
@@ -145,42 +187,14 @@ internal sealed class Replica : IDisposable
     private byte[] Apply(LoggedCommand command)
     {
         Entry entry = command.ToEntry();
-        _context.LogClock.Set(command.Time);
         byte[] reply = DefectException.Guard(
             "Apply",
-            () => ((IStateMachine)Machine).Apply(entry).ToArray(),
+            () => ((IStateMachine)Outermost).Apply(entry).ToArray(),
             () => $"\n  on {command}{_origin}"
         );
         RequireUnchanged(command, entry);
         return reply;
     }
-
-    private byte[][] Apply(IAsyncStateMachine machine, LoggedCommand[] commands)
-    {
-        Entry[] entries = [.. commands.Select(static command => command.ToEntry())];
-        var batch = new CommandBatch(entries, _storageId);
-        _context.LogClock.Set(commands[0].Time);
-        Apply(machine, batch, $"a batch of {commands.Length} that begins with {commands[0]}");
-        var replies = new byte[commands.Length][];
-        for (int i = 0; i < commands.Length; i++)
-        {
-            RequireUnchanged(commands[i], entries[i]);
-            replies[i] = batch.GetReply(i).ToArray();
-        }
-
-        return replies;
-    }
-
-    private void Apply(IAsyncStateMachine machine, CommandBatch batch, string description) =>
-        DefectException.Guard(
-            nameof(machine.ApplyAsync),
-            () =>
-            {
-                Wait(machine.ApplyAsync(batch, default));
-                return batch.IsRead ? true : throw new InvalidOperationException("It returned before its loop over the batch had ended.");
-            },
-            () => $"\n  on {description}{_origin}"
-        );
 
     private void Release(IStateMachineSnapshot captured)
     {
