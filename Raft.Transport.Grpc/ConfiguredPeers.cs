@@ -37,7 +37,11 @@ internal sealed partial class ConfiguredPeers(LocalNode self, IReadOnlyDictionar
         foreach ((NodeId member, string text) in logged.Addresses)
         {
             string address = self.ReadAddress(text).Address is { } usable ? PeerAddress.Format(usable) : text;
-            if (!_configured.TryGetValue(member, out string? configured) || configured == address || _reported.GetValueOrDefault(member) == text)
+            if (
+                !_configured.TryGetValue(member, out string? configured)
+                || configured == address
+                || _reported.GetValueOrDefault(member) == text
+            )
             {
                 continue;
             }
