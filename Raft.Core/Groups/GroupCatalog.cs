@@ -1,6 +1,7 @@
 using Raft.Core.Groups.Catalog;
 using Raft.Core.Groups.Runtime;
 using Raft.Core.Log;
+using Raft.Core.Node.Scheduling;
 using Raft.Core.StateMachine;
 
 namespace Raft.Core.Groups;
@@ -12,9 +13,17 @@ public sealed class GroupCatalog : ISnapshotStateMachine
 
     private volatile CatalogState _state = CatalogState.Empty;
 
+    /// <summary>Creates an empty catalog.</summary>
+    public GroupCatalog()
+        : this(NodeScheduler.Default) { }
+
+    internal GroupCatalog(NodeScheduler scheduler) => (Scheduler, Changed) = (scheduler, new ChangeSignal(scheduler.CompletionOptions));
+
+    internal NodeScheduler Scheduler { get; }
+
     internal CatalogState State => _state;
 
-    internal ChangeSignal Changed { get; } = new();
+    internal ChangeSignal Changed { get; }
 
     /// <inheritdoc/>
     /// <returns>Nothing, unless the command was refused.</returns>

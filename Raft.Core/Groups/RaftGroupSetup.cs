@@ -1,6 +1,8 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Raft.Core.Node;
+using Raft.Core.Node.Scheduling;
+using Raft.Core.Sessions;
 
 namespace Raft.Core.Groups;
 
@@ -39,5 +41,13 @@ public sealed record RaftGroupSetup
     /// <summary>Creates the loggers.</summary>
     public ILoggerFactory Loggers { get; init; } = NullLoggerFactory.Instance;
 
+    /// <summary>The options of each group's <see cref="RaftGroup.Client"/>; <c>null</c> for the defaults.</summary>
+    internal RaftSessionOptions? ClientOptions { get; init; }
+
+    /// <summary>All concurrency of the groups goes through it, so that the simulator can run them on one thread.</summary>
+    internal NodeScheduler Scheduler => Catalog.Scheduler;
+
     internal TimeSpan ElectionTimeout => Node.TickInterval * Node.Raft.ElectionTicks;
+
+    internal Task DelayAsync(TimeSpan delay, CancellationToken cancellationToken) => Scheduler.DelayAsync(delay, Time, cancellationToken);
 }

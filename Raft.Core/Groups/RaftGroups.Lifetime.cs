@@ -33,7 +33,7 @@ public sealed partial class RaftGroups
     /// <summary>Stops and closes all replicas; leaders hand over first. Stop the catalog's node afterwards. Idempotent.</summary>
     public async ValueTask DisposeAsync()
     {
-        await _stop.CancelAsync().ConfigureAwait(false);
+        await _shared.Setup.Scheduler.CancelAsync(_stop).ConfigureAwait(false);
         await (_running ?? Task.CompletedTask).ConfigureAwait(false);
         _shared.Dispose();
     }
@@ -57,7 +57,7 @@ public sealed partial class RaftGroups
         {
             while (true)
             {
-                await Task.Delay(_shared.Setup.ElectionTimeout, _shared.Setup.Time, stop).ConfigureAwait(false);
+                await _shared.Setup.DelayAsync(_shared.Setup.ElectionTimeout, stop).ConfigureAwait(false);
                 await round(stop).ConfigureAwait(false);
             }
         });
@@ -76,7 +76,7 @@ public sealed partial class RaftGroups
         {
             _failure ??= error;
             _shared.Logger.ManagerFailed(error);
-            await _stop.CancelAsync().ConfigureAwait(false);
+            await _shared.Setup.Scheduler.CancelAsync(_stop).ConfigureAwait(false);
         }
     }
 }

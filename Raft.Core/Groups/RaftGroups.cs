@@ -2,7 +2,6 @@ using System.Text;
 using Raft.Core.Groups.Catalog;
 using Raft.Core.Groups.Runtime;
 using Raft.Core.Node;
-using Raft.Core.Node.Scheduling;
 
 namespace Raft.Core.Groups;
 
@@ -128,7 +127,7 @@ public sealed partial class RaftGroups : IAsyncDisposable
             if (catalog.Find(name) is not { } group)
             {
                 RequireRoom(catalog);
-                var random = new GroupId(NodeScheduler.Default.NextRandom());
+                var random = new GroupId(_shared.Setup.Scheduler.NextRandom());
                 await _shared.Catalog.ProposeAsync(CatalogCommandKind.Create, name, random, cancellationToken).ConfigureAwait(false);
             }
             else if (await WhenReadyAsync(group, cancellationToken).ConfigureAwait(false) is { } ready)

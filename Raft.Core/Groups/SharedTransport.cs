@@ -27,9 +27,11 @@ public sealed partial class SharedTransport : IAsyncDisposable
     private readonly IRaftTransport _carrier;
     private readonly ILogger _logger;
     private readonly ITimer _flush;
-    private readonly ConcurrentDictionary<GroupId, ITransportListener> _groups = new();
     private readonly ConcurrentDictionary<GroupId, bool> _reported = new();
-    private readonly ConcurrentDictionary<NodeId, bool> _lost = new();
+
+    // With one lock, the order of enumeration does not depend on the number of processors, so simulations repeat.
+    private readonly ConcurrentDictionary<GroupId, ITransportListener> _groups = new(concurrencyLevel: 1, capacity: 0);
+    private readonly ConcurrentDictionary<NodeId, bool> _lost = new(concurrencyLevel: 1, capacity: 0);
 
     // The carrier is called by one thread at a time. It may report a peer from within, so what it calls back takes neither lock.
     private readonly Lock _sending = new();

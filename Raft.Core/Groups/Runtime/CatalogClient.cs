@@ -54,7 +54,7 @@ internal sealed class CatalogClient(RaftGroupSetup setup, ILogger logger)
         catch (Exception error) when (error is NotLeaderException or OutcomeUnknownException or ProposalDroppedException)
         {
             logger.CatalogUnavailable(error.Message);
-            await Task.Delay(setup.Node.TickInterval, setup.Time, cancellationToken).ConfigureAwait(false);
+            await setup.DelayAsync(setup.Node.TickInterval, cancellationToken).ConfigureAwait(false);
             return false;
         }
     }

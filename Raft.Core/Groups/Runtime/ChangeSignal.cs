@@ -1,13 +1,13 @@
 namespace Raft.Core.Groups.Runtime;
 
 /// <summary>Wakes all waiters when something has changed. Take <see cref="Next"/> before you look at the state. Thread-safe.</summary>
-internal sealed class ChangeSignal
+internal sealed class ChangeSignal(TaskCreationOptions options)
 {
-    private TaskCompletionSource _next = Create();
+    private TaskCompletionSource _next = new(options);
 
     public Task Next => Volatile.Read(ref _next).Task;
 
-    public void Raise() => Interlocked.Exchange(ref _next, Create()).SetResult();
+    public void Raise() => Interlocked.Exchange(ref _next, new TaskCompletionSource(options)).SetResult();
 
     public async Task WaitUntilAsync(Func<bool> condition, CancellationToken cancellationToken)
     {
@@ -16,6 +16,4 @@ internal sealed class ChangeSignal
             await next.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
     }
-
-    private static TaskCompletionSource Create() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 }

@@ -12,6 +12,7 @@ internal sealed class GroupEnvironment : IDisposable
     public GroupEnvironment(RaftGroupSetup setup)
     {
         Setup = setup;
+        CaughtUp = new TaskCompletionSource(setup.Scheduler.CompletionOptions);
         Logger = setup.Loggers.CreateLogger<RaftGroups>();
         Catalog = new CatalogClient(setup, Logger);
         Metrics = new NodeMetrics(setup.Node.Id, setup.Node.ClusterId, BootTimeProvider.InPlaceOf(setup.Time), isShared: true);
@@ -56,7 +57,7 @@ internal sealed class GroupEnvironment : IDisposable
     /// Completes after this process's first linearizable read of the catalog. Until then the catalog may show a group whose replica this
     /// node has deleted or lost, so no empty replica may start.
     /// </summary>
-    public TaskCompletionSource CaughtUp { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    public TaskCompletionSource CaughtUp { get; }
 
     /// <summary>Deletes a removed group's data, and retries until that succeeds.</summary>
     public async Task DeleteAsync(GroupId group, CancellationToken cancellationToken)
@@ -76,7 +77,7 @@ internal sealed class GroupEnvironment : IDisposable
                 }
             }
 
-            await Task.Delay(Setup.ElectionTimeout, Setup.Time, cancellationToken).ConfigureAwait(false);
+            await Setup.DelayAsync(Setup.ElectionTimeout, cancellationToken).ConfigureAwait(false);
         }
     }
 

@@ -3,6 +3,7 @@ using Raft.Core.Consensus;
 using Raft.Core.Groups.Catalog;
 using Raft.Core.Membership;
 using Raft.Core.Node;
+using Raft.Core.Node.Scheduling;
 using Raft.Core.Sessions;
 using Raft.Core.StateMachine;
 using Raft.Core.Storage;
@@ -13,7 +14,7 @@ namespace Raft.Core.Groups.Runtime;
 /// <summary>The life of one group on this node: open, serve, close, and delete if the group was removed.</summary>
 internal sealed class GroupReplica(GroupEnvironment shared, string name, GroupId id)
 {
-    private readonly TaskCompletionSource _removed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _removed = new(shared.Setup.Scheduler.CompletionOptions);
     private readonly Stack<object> _parts = [];
     private RaftClient? _client;
     private volatile RaftGroup? _group;
@@ -40,11 +41,11 @@ internal sealed class GroupReplica(GroupEnvironment shared, string name, GroupId
 
     public void Start(bool hasData, CancellationToken stop)
     {
-        Completion = Task.Run(() => RunAsync(hasData, stop), CancellationToken.None);
+        Completion = RunAsync(hasData, stop);
         _ = Completion.ContinueWith(
             _ => shared.Changed.Raise(),
             CancellationToken.None,
-            TaskContinuationOptions.None,
+            TaskContinuationOptions.ExecuteSynchronously,
             TaskScheduler.Default
         );
     }
@@ -53,11 +54,12 @@ internal sealed class GroupReplica(GroupEnvironment shared, string name, GroupId
 
     private async Task RunAsync(bool hasData, CancellationToken stop)
     {
+        await Setup.Scheduler.SwitchTo(NodeWork.Completion);
         using (var end = CancellationTokenSource.CreateLinkedTokenSource(stop))
         {
             Task serving = ServeAndCloseAsync(hasData, end.Token);
             await _removed.Task.WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await end.CancelAsync().ConfigureAwait(false);
+            await Setup.Scheduler.CancelAsync(end).ConfigureAwait(false);
             await serving.ConfigureAwait(false);
         }
 
@@ -69,7 +71,7 @@ internal sealed class GroupReplica(GroupEnvironment shared, string name, GroupId
         catch (Exception reason) when (reason is OperationCanceledException or RaftStoppedException)
         {
             // The node stops. Its next start finishes a removal.
-            await Task.Delay(Timeout.InfiniteTimeSpan, Setup.Time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Setup.DelayAsync(Timeout.InfiniteTimeSpan, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
@@ -130,7 +132,7 @@ internal sealed class GroupReplica(GroupEnvironment shared, string name, GroupId
                 await shared.Catalog.ProposeAsync(CatalogCommandKind.Activate, name, id, end).ConfigureAwait(false);
             }
 
-            await Task.Delay(Setup.Node.TickInterval, Setup.Time, end).ConfigureAwait(false);
+            await Setup.DelayAsync(Setup.Node.TickInterval, end).ConfigureAwait(false);
         }
 
         await node.Completion.WaitAsync(end).ConfigureAwait(false);
@@ -148,7 +150,7 @@ internal sealed class GroupReplica(GroupEnvironment shared, string name, GroupId
         IRaftTransport transport = Own(Setup.Transport.CreateTransport(id));
         RaftNode node = Own(CreateNode(options, storage, transport, machine, context.Clock));
         node.Start();
-        _client = Setup.Sessions ? new RaftClient(node, time: Setup.Time) : null;
+        _client = Setup.Sessions ? new RaftClient(node, Setup.ClientOptions, Setup.Time) : null;
         _group = new RaftGroup(context, node, machine, _client);
         return node;
     }
@@ -156,8 +158,8 @@ internal sealed class GroupReplica(GroupEnvironment shared, string name, GroupId
     private RaftNode CreateNode(RaftNodeOptions options, IRaftStorage storage, IRaftTransport transport, object machine, LogClock clock) =>
         machine switch
         {
-            IAsyncStateMachine inner => new(options, storage, transport, WithSessions(inner, clock), Setup.Time, Logger),
-            IStateMachine inner => new(options, storage, transport, WithSessions(inner, clock), Setup.Time, Logger),
+            IAsyncStateMachine inner => new(options, storage, transport, WithSessions(inner, clock), Setup.Time, Logger, Setup.Scheduler),
+            IStateMachine inner => new(options, storage, transport, WithSessions(inner, clock), Setup.Time, Logger, Setup.Scheduler),
             _ => throw new InvalidOperationException($"{machine?.GetType().Name} implements neither IStateMachine nor IAsyncStateMachine."),
         };
 

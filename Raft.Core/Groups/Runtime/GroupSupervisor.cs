@@ -6,7 +6,8 @@ namespace Raft.Core.Groups.Runtime;
 /// <summary>Makes this node's replicas match the catalog. A crash at any point leaves work that the next start finishes.</summary>
 internal sealed class GroupSupervisor(GroupEnvironment shared)
 {
-    private readonly ConcurrentDictionary<GroupId, GroupReplica> _replicas = new();
+    // With one lock, the order of enumeration does not depend on the number of processors, so simulations repeat.
+    private readonly ConcurrentDictionary<GroupId, GroupReplica> _replicas = new(concurrencyLevel: 1, capacity: 0);
 
     public ICollection<GroupReplica> Replicas => _replicas.Values;
 

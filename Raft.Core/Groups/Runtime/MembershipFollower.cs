@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Raft.Core.Consensus;
 using Raft.Core.Membership;
 using Raft.Core.Node;
@@ -20,11 +21,16 @@ internal sealed class MembershipFollower(GroupEnvironment shared, GroupSuperviso
         IEnumerable<GroupReplica> differing = supervisor.Replicas.Where(replica =>
             replica.Group?.Raft.Status is { Role: Role.Leader } status && !GroupMembers.Match(status.Configuration, members)
         );
-        return Parallel.ForEachAsync(
-            differing,
-            new ParallelOptions { MaxDegreeOfParallelism = ChangesAtOnce, CancellationToken = stop },
-            FollowAsync
-        );
+        var waiting = new ConcurrentQueue<GroupReplica>(differing);
+        return Task.WhenAll(Enumerable.Range(0, Math.Min(ChangesAtOnce, waiting.Count)).Select(_ => FollowEachAsync(waiting, stop)));
+    }
+
+    private async Task FollowEachAsync(ConcurrentQueue<GroupReplica> waiting, CancellationToken stop)
+    {
+        while (waiting.TryDequeue(out GroupReplica? replica))
+        {
+            await FollowAsync(replica, stop).ConfigureAwait(false);
+        }
     }
 
     private async ValueTask FollowAsync(GroupReplica replica, CancellationToken stop)
