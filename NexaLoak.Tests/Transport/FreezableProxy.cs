@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 
@@ -12,7 +13,11 @@ internal sealed class FreezableProxy : IAsyncDisposable
     private readonly IPEndPoint _target;
     private readonly Task _accepting;
     private readonly CancellationTokenSource _stop = new();
+    private readonly Lock _pacing = new();
+    private readonly long _began = Stopwatch.GetTimestamp();
     private volatile TaskCompletionSource _thawed = new();
+    private TimeSpan _busyUntil;
+    private long _bytesToTarget;
 
     public FreezableProxy(IPEndPoint target)
     {
@@ -26,6 +31,11 @@ internal sealed class FreezableProxy : IAsyncDisposable
 
     /// <summary>Bytes that one way of a connection carries, after which it gets stuck for good.</summary>
     public long BytesPerConnection { get; init; } = long.MaxValue;
+
+    /// <summary>The rate of all connections together, towards the target.</summary>
+    public double BytesPerSecond { get; init; } = double.PositiveInfinity;
+
+    public long BytesToTarget => Interlocked.Read(ref _bytesToTarget);
 
     public void Freeze() => _thawed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -73,10 +83,23 @@ internal sealed class FreezableProxy : IAsyncDisposable
         var outgoing = new TcpClient();
         _clients.Add(outgoing);
         await outgoing.ConnectAsync(_target);
-        await Task.WhenAll(CopyAsync(incoming, outgoing), CopyAsync(outgoing, incoming));
+        await Task.WhenAll(CopyAsync(incoming, outgoing, toTarget: true), CopyAsync(outgoing, incoming, toTarget: false));
     }
 
-    private async Task CopyAsync(TcpClient from, TcpClient to)
+    private Task PaceAsync(int bytes)
+    {
+        Interlocked.Add(ref _bytesToTarget, bytes);
+        lock (_pacing)
+        {
+            // Timers are coarse, so the link may make up for a few milliseconds in which it was idle.
+            TimeSpan now = Stopwatch.GetElapsedTime(_began);
+            TimeSpan earliest = now - TimeSpan.FromMilliseconds(20);
+            _busyUntil = (_busyUntil > earliest ? _busyUntil : earliest) + TimeSpan.FromSeconds(bytes / BytesPerSecond);
+            return _busyUntil > now ? Task.Delay(_busyUntil - now) : Task.CompletedTask;
+        }
+    }
+
+    private async Task CopyAsync(TcpClient from, TcpClient to, bool toTarget)
     {
         byte[] buffer = new byte[16 * 1024];
         long carried = 0;
@@ -91,6 +114,7 @@ internal sealed class FreezableProxy : IAsyncDisposable
                     await Task.Delay(Timeout.InfiniteTimeSpan, _stop.Token);
                 }
 
+                await (toTarget ? PaceAsync(read) : Task.CompletedTask);
                 await to.GetStream().WriteAsync(buffer.AsMemory(0, read));
             }
 

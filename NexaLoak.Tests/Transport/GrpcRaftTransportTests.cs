@@ -4,8 +4,10 @@ using System.Net.Sockets;
 using FsCheck.Fluent;
 using NUnit.Framework;
 using Raft.Core.Consensus;
+using Raft.Core.Groups;
 using Raft.Core.Log;
 using Raft.Core.Membership;
+using Raft.Core.Transport;
 using Raft.Transport.Grpc;
 
 namespace NexaLoak.Tests.Transport;
@@ -165,6 +167,27 @@ public sealed class GrpcRaftTransportTests
         static long WaitsOfThisThread() => long.Parse(
             File.ReadLines("/proc/thread-self/status").Single(line => line.StartsWith("voluntary", StringComparison.Ordinal)).Split(':')[1],
             System.Globalization.CultureInfo.InvariantCulture);
+    }
+
+    [Test]
+    public async Task A_full_queue_is_reported_only_to_the_groups_that_lose_messages()
+    {
+        var options = new GrpcTransportOptions { MaxQueuedMessages = 1, ConnectTimeout = TimeSpan.FromMinutes(5) };
+        await using var cluster = new TransportCluster(2);
+        using var silent = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        silent.Bind(cluster.EndPoints[new NodeId(2)]);
+        silent.Listen();
+        TransportNode one = await cluster.StartAsync(1, options, startTransport: false);
+        var time = new ManualTimeProvider();
+        await using var shared = new SharedTransport(one.Transport, time: time);
+        RecordingListener[] listeners = [new(), new(), new()];
+        IRaftTransport[] groups = [.. Enumerable.Range(0, 3).Select(group => shared.CreateTransport(new GroupId((ulong)group)))];
+        Array.ForEach([0, 1, 2], group => groups[group].Start(listeners[group]));
+
+        Array.ForEach([0, 1, 1, 2, 1], group => groups[group].Send(Append(1, 2, new byte[1])));
+        time.Advance(shared.Linger);
+
+        Assert.That(listeners.Select(static listener => listener.Unreachable.Count), Is.EqualTo(new[] { 0, 1, 1 }));
     }
 
     [Test]

@@ -167,7 +167,7 @@ public sealed partial class RaftCore
                 continue;
             }
 
-            while (progress.CanSendEntries && progress.Next <= LastFor(progress))
+            while (progress.CanSendEntries && progress.Next <= LastFor(progress) && MaySendEntries(peer, progress))
             {
                 SendAppend(peer, progress, withEntries: true);
             }

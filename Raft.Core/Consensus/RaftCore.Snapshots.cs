@@ -194,7 +194,7 @@ public sealed partial class RaftCore
             Progress progress = _progress.GetValueAtIndex(i);
             if (progress.InSight)
             {
-                progress.Transfer?.Tick(_options.ElectionTicks);
+                progress.Transfer?.Tick(TransferPatience(_progress.GetKeyAtIndex(i)));
             }
         }
     }
@@ -219,7 +219,7 @@ public sealed partial class RaftCore
             progress.BecomeSnapshot(new SnapshotTransfer(snapshot, _options.SnapshotChunkBytes, _options.MaxInflightSnapshotChunks));
         }
 
-        for (SnapshotTransfer transfer = progress.Transfer!; transfer.CanSend && _chunkBudget > 0;)
+        for (SnapshotTransfer transfer = progress.Transfer!; transfer.CanSend && _chunkBudget > 0 && MaySendChunk(peer, transfer);)
         {
             _chunksToSend.Add(new OutboundChunk(Id, peer, Term, transfer.Snapshot, transfer.NextOffset, transfer.NextLength));
             _trace?.OnSend(this, _chunksToSend[^1].ToMessage(default));

@@ -191,6 +191,7 @@ public sealed partial class RaftCore
         }
 
         StepDownIfRemoved();
+        ReportToBudget();
         TakeReads(ready);
         TakeWrite(ready);
         (ready.MessageList, _outbox) = (_outbox, ready.MessageList);

@@ -6,7 +6,7 @@ namespace Raft.Core.Groups;
 /// <summary>Keeps one storage per group. Calls may overlap, but a group is never opened while it is deleted.</summary>
 public interface IGroupStorage
 {
-    /// <summary>Lists the groups that have data, and finishes deletions that a crash interrupted. Called once, first.</summary>
+    /// <summary>Lists the groups that have data, and finishes deletions that a crash interrupted. Called while no group is open.</summary>
     Task<IReadOnlyCollection<GroupId>> RecoverAsync(CancellationToken cancellationToken);
 
     /// <summary>Opens a group's storage, or creates an empty one. The caller disposes it.</summary>

@@ -1,3 +1,4 @@
+using Raft.Core.Replication;
 using Raft.Core.Transport;
 
 namespace Raft.Core.Groups;
@@ -6,4 +7,12 @@ namespace Raft.Core.Groups;
 internal interface IGroupTransport : IRaftTransport
 {
     GroupId Group { get; }
+
+    /// <summary>The largest append message that leaves the other groups their turns, in bytes.</summary>
+    long MaxAppendBytes { get; }
+
+    /// <summary>The node's part in the budgets of its peers.</summary>
+    /// <param name="patience">How long to wait for an acknowledgement before the bytes count as lost.</param>
+    /// <param name="wake">Gives the node a turn, later.</param>
+    ISendBudget CreateBudget(TimeSpan patience, Action wake);
 }

@@ -12,10 +12,10 @@ public sealed class RaftGroup
     private readonly object _stateMachine;
     private readonly RaftClient? _client;
 
-    internal RaftGroup(GroupContext context, IRaft raft, object stateMachine, RaftClient? client)
+    internal RaftGroup(GroupContext context, RaftNode node, object stateMachine, RaftClient? client)
     {
         (Name, Id) = (context.Name, context.Id);
-        Raft = raft;
+        Node = node;
         _stateMachine = stateMachine;
         _client = client;
     }
@@ -27,13 +27,15 @@ public sealed class RaftGroup
     public GroupId Id { get; }
 
     /// <summary>The group's node. Its members follow those of the cluster, so a membership change made here is reverted.</summary>
-    public IRaft Raft { get; }
+    public IRaft Raft => Node;
 
     /// <summary>Proposes commands from any node, and applies each at most once.</summary>
     /// <exception cref="InvalidOperationException">The groups have no sessions.</exception>
     public RaftClient Client =>
         _client
         ?? throw new InvalidOperationException("These groups have no sessions. Use UseGroups(sessions: true), or Raft.ForwardAsync.");
+
+    internal RaftNode Node { get; }
 
     /// <summary>The group's state machine on this node.</summary>
     /// <exception cref="InvalidCastException">It has another type.</exception>

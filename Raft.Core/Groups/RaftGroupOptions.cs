@@ -29,6 +29,9 @@ public sealed record RaftGroupOptions
     /// <summary>A group takes a snapshot after this many bytes, if that comes first; at least 1.</summary>
     public long SnapshotBytes { get; init; } = 4 << 20;
 
+    /// <summary>A hosted node's <see cref="SharedTransport.MaxInflightBytes"/>; at least 1.</summary>
+    public long MaxInflightBytes { get; init; } = SharedTransport.DefaultInflightBytes;
+
     /// <summary>Checks the values.</summary>
     /// <exception cref="ValidationException">A value is out of range; the message names it and the range.</exception>
     public void Validate()
@@ -39,6 +42,7 @@ public sealed record RaftGroupOptions
         Require(TrailingEntries >= 0, nameof(TrailingEntries), "at least 0");
         Require(SnapshotEntries >= 1, nameof(SnapshotEntries), "at least 1");
         Require(SnapshotBytes >= 1, nameof(SnapshotBytes), "at least 1");
+        Require(MaxInflightBytes >= 1, nameof(MaxInflightBytes), "at least 1");
     }
 
     private static void Require(bool holds, string name, string bound)

@@ -22,7 +22,8 @@ public sealed record RaftGroupSetup
     public required IGroupStorage Storage { get; init; }
 
     /// <summary>
-    /// Creates a group's synchronous or asynchronous state machine. One that is disposable is disposed when its replica stops.
+    /// Creates a group's synchronous or asynchronous state machine. One that is disposable is disposed when its replica has stopped
+    /// and its calls have returned.
     /// </summary>
     public required Func<GroupContext, object> CreateStateMachine { get; init; }
 

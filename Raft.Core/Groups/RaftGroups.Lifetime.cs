@@ -7,9 +7,16 @@ namespace Raft.Core.Groups;
 public sealed partial class RaftGroups
 {
     private readonly CancellationTokenSource _stop = new();
+    private readonly TaskCompletionSource _released;
     private volatile Task? _running;
     private volatile Exception? _failure;
     private int _started;
+
+    /// <summary>
+    /// Completes after <see cref="DisposeAsync"/>, when every call of a state machine has returned and all replicas are closed. Await it
+    /// before you dispose what the state machines use. Never faults.
+    /// </summary>
+    public Task StateMachinesReleased => _released.Task;
 
     /// <summary>Begins to open the groups in the background. Start the catalog's node first.</summary>
     /// <exception cref="InvalidOperationException">It was started before.</exception>
@@ -30,12 +37,23 @@ public sealed partial class RaftGroups
         );
     }
 
-    /// <summary>Stops and closes all replicas; leaders hand over first. Stop the catalog's node afterwards. Idempotent.</summary>
+    /// <summary>
+    /// Stops and closes all replicas; leaders hand over first. A replica whose state machine is still in a call after
+    /// <see cref="RaftNodeOptions.StopTimeout"/> is closed later, when the call returns. Stop the catalog's node afterwards. Idempotent.
+    /// </summary>
     public async ValueTask DisposeAsync()
     {
         await _shared.Setup.Scheduler.CancelAsync(_stop).ConfigureAwait(false);
         await (_running ?? Task.CompletedTask).ConfigureAwait(false);
         _shared.Dispose();
+        _ = ReleaseAsync();
+    }
+
+    private async Task ReleaseAsync()
+    {
+        await Task.WhenAll(_supervisor.Replicas.Select(static replica => replica.Completion))
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _released.TrySetResult();
     }
 
     private void RequireRunning()

@@ -17,6 +17,7 @@ public sealed partial class RaftGroups : IAsyncDisposable
     private readonly GroupEnvironment _shared;
     private readonly GroupSupervisor _supervisor;
     private readonly GroupMonitor _monitor;
+    private readonly GroupReadiness _readiness;
 
     /// <summary>Creates a manager that runs no group until <see cref="StartAsync"/>.</summary>
     /// <exception cref="System.ComponentModel.DataAnnotations.ValidationException">An option is out of range.</exception>
@@ -28,6 +29,8 @@ public sealed partial class RaftGroups : IAsyncDisposable
         _shared = new GroupEnvironment(setup);
         _supervisor = new GroupSupervisor(_shared);
         _monitor = new GroupMonitor(_shared, _supervisor);
+        _readiness = new GroupReadiness(_shared, _supervisor);
+        _released = new TaskCompletionSource(setup.Scheduler.CompletionOptions);
         _monitor.AddGauges();
     }
 
@@ -55,7 +58,7 @@ public sealed partial class RaftGroups : IAsyncDisposable
                 (await _shared.Catalog.ReadAsync(token).ConfigureAwait(false)).Find(name) is { } group
                     ? await WhenReadyAsync(group, token).ConfigureAwait(false)
                     : null,
-            reason => new NotLeaderException(default, reason),
+            NoLeader,
             cancellationToken
         );
     }
@@ -93,10 +96,13 @@ public sealed partial class RaftGroups : IAsyncDisposable
     /// Sums up this node's replicas: unhealthy if all are, or before the catalog was read, and degraded if any is not healthy.
     /// </summary>
     /// <param name="limits">The thresholds for each group; <c>null</c> for the defaults.</param>
-    public RaftHealth GetHealth(RaftHealthLimits? limits = null) =>
-        _stop.IsCancellationRequested
-            ? new RaftHealth(RaftHealthState.Unhealthy, new RaftStoppedException(_failure).Message)
-            : _monitor.Evaluate(limits);
+    public RaftHealth GetHealth(RaftHealthLimits? limits = null) => Stopped() ?? _monitor.Evaluate(limits);
+
+    /// <summary>
+    /// For a readiness probe: unhealthy until each replica has caught up once since this node's start, and while one rejoins after a loss
+    /// of data. Otherwise healthy. The catalog has <see cref="RaftStatus.IsReady"/>.
+    /// </summary>
+    public RaftHealth GetReadiness() => Stopped() ?? _readiness.Evaluate();
 
     private static void RequireValid(string name)
     {
@@ -114,6 +120,13 @@ public sealed partial class RaftGroups : IAsyncDisposable
     }
 
     private static OutcomeUnknownException OutcomeUnknown(string reason) => new($"{reason} The change may still take effect.");
+
+    private static NotLeaderException NoLeader(string reason) => new(default, reason);
+
+    private RaftHealth? Stopped() =>
+        _stop.IsCancellationRequested ? new RaftHealth(RaftHealthState.Unhealthy, new RaftStoppedException(_failure).Message) : null;
+
+    private bool IsRemoved(GroupRecord group) => Current(group) is null or { Phase: GroupPhase.Removing };
 
     private RaftGroup? Running(GroupRecord? group) => group is { Phase: GroupPhase.Active } ? _supervisor.Find(group.Id)?.Group : null;
 
@@ -174,11 +187,14 @@ public sealed partial class RaftGroups : IAsyncDisposable
     private async Task<RaftGroup?> WhenReadyAsync(GroupRecord group, CancellationToken cancellationToken)
     {
         await _shared
-            .Changed.WaitUntilAsync(() => IsRemoved() || Running(Current(group)) is not null || Failure() is not null, cancellationToken)
+            .Changed.WaitUntilAsync(
+                () => IsRemoved(group) || Running(Current(group)) is not null || Failure() is not null,
+                cancellationToken
+            )
             .ConfigureAwait(false);
         if (Running(Current(group)) is not { } running)
         {
-            return IsRemoved() ? null : throw new RaftStoppedException(Failure());
+            return IsRemoved(group) ? null : throw new RaftStoppedException(Failure());
         }
 
         try
@@ -186,12 +202,10 @@ public sealed partial class RaftGroups : IAsyncDisposable
             await running.Raft.WhenReadyAsync(cancellationToken).ConfigureAwait(false);
             return running;
         }
-        catch (RaftStoppedException) when (IsRemoved())
+        catch (RaftStoppedException) when (IsRemoved(group))
         {
             return null;
         }
-
-        bool IsRemoved() => Current(group) is null or { Phase: GroupPhase.Removing };
 
         Exception? Failure() => _supervisor.Find(group.Id)?.Failure;
     }

@@ -2,7 +2,9 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using Raft.Core.Consensus;
+using Raft.Core.Groups.Budget;
 using Raft.Core.Membership;
+using Raft.Core.Replication;
 using Raft.Core.Transport;
 
 namespace Raft.Core.Groups;
@@ -19,6 +21,11 @@ namespace Raft.Core.Groups;
 /// </remarks>
 public sealed partial class SharedTransport : IAsyncDisposable
 {
+    internal const long DefaultInflightBytes = 4 << 20;
+
+    // This many groups can have a full append message under way to a peer at once.
+    private const int AppendsPerBudget = 64;
+
     // Beyond, those that wait go at once: the timer is late.
     private const int MaxHeld = 16_384;
 
@@ -26,7 +33,9 @@ public sealed partial class SharedTransport : IAsyncDisposable
 
     private readonly IRaftTransport _carrier;
     private readonly ILogger _logger;
+    private readonly TimeProvider _time;
     private readonly ITimer _flush;
+    private readonly ConcurrentDictionary<NodeId, PeerBudget> _budgets = new();
     private readonly ConcurrentDictionary<GroupId, bool> _reported = new();
 
     // With one lock, the order of enumeration does not depend on the number of processors, so simulations repeat.
@@ -57,12 +66,28 @@ public sealed partial class SharedTransport : IAsyncDisposable
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(Linger, TimeSpan.Zero, nameof(linger));
         _carrier = carrier;
         _logger = logger ?? NullLogger<SharedTransport>.Instance;
-        _flush = (time ?? TimeProvider.System).CreateTimer(
+        _time = time ?? TimeProvider.System;
+        _flush = _time.CreateTimer(
             static shared => ((SharedTransport)shared!).Flush(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>How long a heartbeat waits for those of other groups. Well below a tick, and longer than all nodes of the process take for one.</summary>
     public TimeSpan Linger { get; }
+
+    /// <summary>
+    /// Bytes of entries and snapshots that all groups together have under way to one peer; 4 MiB by default. The groups take turns, and
+    /// each gets at most half. Small appends may exceed it, so keep the carrier's queue several times as large.
+    /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is less than 1.</exception>
+    public long MaxInflightBytes
+    {
+        get;
+        init
+        {
+            ArgumentOutOfRangeException.ThrowIfLessThan(value, 1);
+            field = value;
+        }
+    } = DefaultInflightBytes;
 
     /// <summary>Messages that were ignored because no node of their group runs here.</summary>
     public long StrayMessages => Interlocked.Read(ref _strayMessages);
@@ -212,6 +237,8 @@ public sealed partial class SharedTransport : IAsyncDisposable
         _heldCount = 0;
     }
 
+    private PeerBudget BudgetOf(NodeId peer) => _budgets.GetOrAdd(peer, _ => new PeerBudget(MaxInflightBytes, _time));
+
     private void Ignore(in Message message)
     {
         Interlocked.Increment(ref _strayMessages);
@@ -249,6 +276,8 @@ public sealed partial class SharedTransport : IAsyncDisposable
             shared.FlushSoon();
         }
 
+        public void OnDropped(NodeId peer, GroupId group) => shared._groups.GetValueOrDefault(group)?.OnUnreachable(peer);
+
         public void OnGone(NodeId peer)
         {
             foreach (ITransportListener listener in shared._groups.Values)
@@ -267,6 +296,10 @@ public sealed partial class SharedTransport : IAsyncDisposable
         public GroupId Group => group;
 
         public long MaxEntriesBytes => shared._carrier.MaxEntriesBytes;
+
+        public long MaxAppendBytes => Math.Max(1, shared.MaxInflightBytes / AppendsPerBudget);
+
+        public ISendBudget CreateBudget(TimeSpan patience, Action wake) => new GroupBudget(shared.BudgetOf, patience, wake);
 
         public void Start(ITransportListener listener)
         {

@@ -1,3 +1,4 @@
+using Raft.Core.Groups;
 using Raft.Core.Membership;
 using Raft.Core.Node.Recovery;
 using Raft.Core.Storage;
@@ -9,6 +10,11 @@ namespace Raft.Core.Hosting;
 /// <param name="Members">The members from now on.</param>
 public sealed record HostedBackup(string File, ClusterConfiguration Members)
 {
+    /// <summary>
+    /// Gives the storage of the node's groups, if it has any. The file is then a backup of groups, and the opened storage is the catalog's.
+    /// </summary>
+    public Func<IGroupStorage?>? Groups { get; init; }
+
     /// <summary>Opens a storage, and puts the backup's state into it if it is empty.</summary>
     /// <exception cref="InvalidDataException">The file is no backup, or it is damaged. The message names it.</exception>
     public T Open<T>(Func<T> open)
@@ -21,12 +27,14 @@ public sealed record HostedBackup(string File, ClusterConfiguration Members)
             return storage;
         }
 
+        IGroupStorage? groups = Groups?.Invoke();
+
         // Services are created without await; the pool's thread is there for what the storage continues with.
-        Task.Run(() => RestoreAsync(storage)).GetAwaiter().GetResult();
+        Task.Run(() => RestoreAsync(storage, groups)).GetAwaiter().GetResult();
         return open();
     }
 
-    private async Task RestoreAsync(IRaftStorage storage)
+    private async Task RestoreAsync(IRaftStorage storage, IGroupStorage? groups)
     {
         await using (storage.ConfigureAwait(false))
         {
@@ -35,7 +43,10 @@ public sealed record HostedBackup(string File, ClusterConfiguration Members)
             {
                 try
                 {
-                    await ClusterBackup.RestoreAsync(backup, storage, Members).ConfigureAwait(false);
+                    Task restore = groups is null
+                        ? ClusterBackup.RestoreAsync(backup, storage, Members)
+                        : GroupRecovery.RestoreAsync(backup, storage, groups, Members);
+                    await restore.ConfigureAwait(false);
                 }
                 catch (InvalidDataException error)
                 {

@@ -2,6 +2,7 @@ using Raft.Core.Consensus;
 using Raft.Core.Membership;
 using Raft.Core.Node.Events;
 using Raft.Core.StateMachine;
+using Raft.Core.Storage;
 
 namespace Raft.Core.Node;
 
@@ -115,4 +116,9 @@ public interface IRaft
     /// </exception>
     /// <exception cref="RaftStoppedException">The node has stopped.</exception>
     ValueTask ReadBarrierAsync(ReadConsistency consistency, CancellationToken cancellationToken = default);
+
+    /// <inheritdoc cref="RaftNode.TakeSnapshotAsync"/>
+    /// <remarks>An <see cref="IRaft"/> that does not implement this fails with <see cref="NotSupportedException"/>.</remarks>
+    Task<SnapshotMetadata> TakeSnapshotAsync(CancellationToken cancellationToken = default)
+        => Task.FromException<SnapshotMetadata>(new NotSupportedException($"{GetType().Name} takes no snapshots on request."));
 }

@@ -6,7 +6,7 @@ namespace Raft.Core.Node;
 public sealed record RaftHealth(RaftHealthState State, string Reason)
 {
     private const string NoMajorityRemedy
-        = "If no majority of the voters is intact, run QuorumRecovery on an intact node, or restore a backup.";
+        = "If no majority of the voters is intact, run QuorumRecovery (with groups, GroupRecovery) on an intact node, or restore a backup.";
 
     /// <summary>Judges a node by its status. Depends on nothing else, so it can be asked anywhere and at any time.</summary>
     /// <param name="status">What the node shows of itself.</param>

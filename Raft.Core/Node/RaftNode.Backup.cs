@@ -42,6 +42,17 @@ public sealed partial class RaftNode
     public async Task<SnapshotMetadata> BackupAsync(Stream destination, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(destination);
+        (SnapshotMetadata snapshot, Stream content) = await OpenBackupAsync(cancellationToken).ConfigureAwait(false);
+        await using (content.ConfigureAwait(false))
+        {
+            await ClusterBackup.WriteAsync(snapshot, Status.Term, content, destination, cancellationToken).ConfigureAwait(false);
+            return snapshot;
+        }
+    }
+
+    /// <summary>Opens a full snapshot of all that the state machine has applied. The caller disposes the content.</summary>
+    internal async Task<(SnapshotMetadata Snapshot, Stream Content)> OpenBackupAsync(CancellationToken cancellationToken)
+    {
         while (true)
         {
             SnapshotMetadata snapshot = await TakeSnapshotAsync(cancellationToken).ConfigureAwait(false);
@@ -52,14 +63,9 @@ public sealed partial class RaftNode
 
             try
             {
-                (snapshot, Stream content) = CheckpointSnapshot.Is(snapshot)
+                return CheckpointSnapshot.Is(snapshot)
                     ? await OpenExportAsync(snapshot.Id.Index, cancellationToken).ConfigureAwait(false)
                     : (snapshot, _storage.OpenSnapshot(snapshot));
-                await using (content.ConfigureAwait(false))
-                {
-                    await ClusterBackup.WriteAsync(snapshot, Status.Term, content, destination, cancellationToken).ConfigureAwait(false);
-                    return snapshot;
-                }
             }
             catch (FileNotFoundException)
             {

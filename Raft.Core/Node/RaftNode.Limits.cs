@@ -43,12 +43,13 @@ public sealed partial class RaftNode
     {
         RaftOptions asked = _options.Raft;
         long carried = _transport.MaxEntriesBytes;
+        long perTurn = (_transport as IGroupTransport)?.MaxAppendBytes ?? long.MaxValue;
         return asked with
         {
             TickMicroseconds = (long)_tick.TotalMicroseconds,
             MaxEntryBytes = MaxCommandBytes,
             ElectionRotation = _transport is IGroupTransport { Group: var group } ? ElectionTimer.Mix(group.Value) : 0,
-            MaxAppendBytes = (int)Math.Min(asked.MaxAppendBytes, carried),
+            MaxAppendBytes = (int)Math.Min(Math.Min(asked.MaxAppendBytes, carried), perTurn),
 
             // A piece of a snapshot travels with the configuration.
             SnapshotChunkBytes = (int)Math.Min(asked.SnapshotChunkBytes, Math.Max(carried - MaxConfigurationBytes, carried / 2)),

@@ -378,7 +378,8 @@ public sealed partial class RaftNode
         _coalescer.Dispose();
         _mailbox.Close();
         EndLeadership();
-        await AwaitAsync(applying).ConfigureAwait(false);
+        _core.Budget?.EndTurn();
+        await AwaitStateMachineAsync(applying).ConfigureAwait(false);
         _changes.ForEach(call => call.Fail(new OutcomeUnknownException("The node stopped before the change was committed.", StopReason)));
         while (_mailbox.TryTake(out NodeInput input))
         {
@@ -406,19 +407,6 @@ public sealed partial class RaftNode
         }
     }
 
-    /// <summary>Waits for the other loops, but not for ever: the state machine is not ours.</summary>
-    private async Task AwaitAsync(Task applying)
-    {
-        try
-        {
-            await Task.WhenAll(applying, _snapshotSaver.WhenIdleAsync()).WaitAsync(_options.StopTimeout / 2, _time).ConfigureAwait(false);
-        }
-        catch (TimeoutException)
-        {
-            LogApplyLeft();
-        }
-    }
-
     private void Refuse(in NodeInput input)
     {
         if (input.Proposer is { } proposer)
@@ -436,7 +424,4 @@ public sealed partial class RaftNode
 
     [LoggerMessage(Level = LogLevel.Critical, Message = "The Raft node stops for good")]
     private partial void LogFailure(Exception error);
-
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The state machine does not return, from a command or from writing a snapshot; the node stops without it")]
-    private partial void LogApplyLeft();
 }

@@ -93,6 +93,7 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
         _options = options;
         Scheduler = scheduler;
         _completion = new TaskCompletionSource(scheduler.CompletionOptions);
+        _released = new TaskCompletionSource(scheduler.CompletionOptions);
         _proposers = new CompletionPool<ProposalResult>(scheduler);
         _readers = new CompletionPool<bool>(scheduler);
         _slowDisk = new SlowDiskWatch(options.MaxSlowDiskTicks);
@@ -113,7 +114,10 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
         _tick = options.Ticker?.Interval ?? options.TickInterval;
         _electionTimeout = _tick * options.Raft.ElectionTicks;
         ulong seed = options.Seed ?? scheduler.NextRandom();
-        _core = new RaftCore(options.Id, ClusterConfiguration.Empty, CreateCoreOptions(), storage.Recovered, storage, seed);
+        _core = new RaftCore(options.Id, ClusterConfiguration.Empty, CreateCoreOptions(), storage.Recovered, storage, seed)
+        {
+            Budget = (transport as Groups.IGroupTransport)?.CreateBudget(_electionTimeout, _mailbox.Wake),
+        };
         if (storage.Recovered.IsEmpty && !options.Configuration.IsEmpty && !options.WaitForAllFounders)
         {
             _core.Bootstrap(options.Configuration);
@@ -166,8 +170,8 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
 
     /// <summary>
     /// Stops the node and ends every waiting call, within <see cref="RaftNodeOptions.StopTimeout"/>. A leader first tries to hand its leadership over, so that
-    /// the others need not wait for an election timeout. A state machine that does not return from a command by then is left to itself. Safe to call more than
-    /// once.
+    /// the others need not wait for an election timeout. A state machine that does not return from a command by then is left to itself: see
+    /// <see cref="StateMachineReleased"/>. Safe to call more than once.
     /// </summary>
     public async Task StopAsync()
     {
@@ -175,6 +179,7 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
         {
             _mailbox.Close();
             EndObservation();
+            _released.TrySetResult();
             _completion.TrySetResult();
         }
         else if (!_stop.IsCancellationRequested)

@@ -9,6 +9,7 @@ internal sealed class Progress(ulong next, Inflights inflights)
 {
     private bool _appendDue;
     private bool _probeSent;
+    private long _probeBytes;
     private bool _isProbeRepeated;
     private bool _mayRepeat = true;
     private bool _activeBefore;
@@ -69,6 +70,9 @@ internal sealed class Progress(ulong next, Inflights inflights)
 
     /// <summary>The snapshot on its way; <c>null</c> outside of <see cref="ProgressState.Snapshot"/>.</summary>
     public SnapshotTransfer? Transfer { get; private set; }
+
+    /// <summary>Bytes of entries or of a snapshot that were sent, and are neither acknowledged nor taken for lost.</summary>
+    public long UnacknowledgedBytes => State == ProgressState.Probe ? _probeBytes : Transfer?.UnacknowledgedBytes ?? inflights.Bytes;
 
     /// <summary>Highest index that the log must keep for this member: it goes on behind it.</summary>
     public ulong Needs => Transfer?.Snapshot.Id.Index ?? Match;
@@ -132,6 +136,7 @@ internal sealed class Progress(ulong next, Inflights inflights)
         if (State == ProgressState.Probe)
         {
             _probeSent = true;
+            _probeBytes += bytes;
         }
         else if (count > 0)
         {
@@ -198,6 +203,7 @@ internal sealed class Progress(ulong next, Inflights inflights)
 
         Next = Math.Max(Math.Min(rejected, retryFrom + 1), Match + 1);
         SentCommit = 0;
+        _probeBytes = 0;
         _probeSent = _isProbeRepeated = false;
         return true;
     }
@@ -219,6 +225,7 @@ internal sealed class Progress(ulong next, Inflights inflights)
         State = ProgressState.Probe;
         Next = Match + 1;
         SentCommit = 0;
+        _probeBytes = 0;
         _probeSent = _isProbeRepeated = false;
         inflights.Clear();
     }

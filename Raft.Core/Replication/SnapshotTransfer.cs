@@ -20,6 +20,9 @@ internal sealed class SnapshotTransfer(SnapshotMetadata snapshot, int pieceLengt
     /// <summary>Everything below this offset has arrived.</summary>
     public long Acknowledged { get; private set; }
 
+    /// <summary>Bytes that are under way.</summary>
+    public long UnacknowledgedBytes => Math.Max(0, _sent - Acknowledged);
+
     /// <summary>Offset of the next piece.</summary>
     public long NextOffset => _sent;
 

@@ -1,4 +1,5 @@
 using Raft.Core.Consensus;
+using Raft.Core.Groups;
 using Raft.Core.Membership;
 
 namespace Raft.Core.Transport;
@@ -14,6 +15,11 @@ public interface ITransportListener
 
     /// <summary>Messages to a peer were lost: it can't be reached, or it does not keep up.</summary>
     void OnUnreachable(NodeId peer);
+
+    /// <summary>
+    /// Messages of one <see cref="Message.Group"/> to a peer were dropped, as by a full queue, while those of other groups may arrive.
+    /// </summary>
+    void OnDropped(NodeId peer, GroupId group) => OnUnreachable(peer);
 
     /// <summary>
     /// A peer that was connected has ended: where it listened, connections are refused. Followers of a leader that dies so need not wait for an election timeout.

@@ -15,9 +15,7 @@ namespace Raft.Transport.Grpc.Hosting;
 /// <summary>Lets a hosted node run many groups.</summary>
 public static class RaftGroupExtensions
 {
-    private const string NoRestore = "Restore is not supported with groups: a backup holds the catalog only. Remove the key.";
-
-    // Every group may queue a heartbeat for a peer on each tick. A full queue would report the peer as unreachable to all groups.
+    // Every group may queue a heartbeat for a peer on each tick.
     private const int QueuedMessagesPerGroup = 16;
 
     /// <summary>
@@ -71,7 +69,6 @@ public static class RaftGroupExtensions
         services
             .AddOptions<RaftHostOptions>()
             .PostConfigure(MakeRoomInQueues)
-            .Validate(static options => options.Restore is null, NoRestore)
             .Validate(
                 static options => !options.StopWhenRemoved,
                 "Raft:StopWhenRemoved cannot be used with groups: a removed node must run until every group has removed it. Turn it off."
@@ -128,12 +125,19 @@ public static class RaftGroupExtensions
         }
     }
 
-    private static SharedTransport ShareTransport(IServiceProvider provider) =>
-        new(
+    private static SharedTransport ShareTransport(IServiceProvider provider)
+    {
+        RaftHostOptions options = provider.GetRequiredService<IOptions<RaftHostOptions>>().Value;
+        return new SharedTransport(
             provider.GetService<IRaftTransport>() ?? throw Lacks("transport, such as UseGrpcTransport"),
             time: provider.GetService<TimeProvider>(),
             logger: provider.GetService<ILogger<SharedTransport>>()
-        );
+        )
+        {
+            // The rest of the queue is for small appends, forwarded commands and heartbeats.
+            MaxInflightBytes = Math.Min(options.Groups.MaxInflightBytes, options.Transport.MaxQueuedBytes / 2),
+        };
+    }
 
     private static RaftGroups CreateGroups(IServiceProvider provider, Func<GroupContext, object> create, bool sessions)
     {

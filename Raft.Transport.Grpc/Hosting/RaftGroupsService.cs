@@ -16,5 +16,7 @@ internal sealed class RaftGroupsService(RaftGroups groups) : IHostedLifecycleSer
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    /// <summary>The services are disposed next, so a call of a state machine gets the rest of the host's shutdown timeout.</summary>
+    public async Task StoppedAsync(CancellationToken cancellationToken) =>
+        await groups.StateMachinesReleased.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 }

@@ -42,7 +42,9 @@ internal sealed partial class RaftHostedService(
 
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    /// <summary>The services are disposed next, so a call of the state machine gets the rest of the host's shutdown timeout.</summary>
+    public async Task StoppedAsync(CancellationToken cancellationToken) =>
+        await node.StateMachineReleased.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     /// <summary>A node that was removed stops by itself where it shall, and its application with it. That is no failure.</summary>
     private void OnStopped(Task completion)

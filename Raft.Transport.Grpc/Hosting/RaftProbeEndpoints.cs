@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
+using Raft.Core.Groups;
 using Raft.Core.Node;
 using Raft.Transport.Grpc.Peers;
 
@@ -14,8 +15,8 @@ public static class RaftProbeEndpoints
     /// <summary>Maps <c>GET /livez</c> and <c>GET /readyz</c>. Each answers 200 or 503, with the reason as plain text.</summary>
     /// <remarks>
     /// Liveness fails only when the node has stopped. Readiness passes when the node has caught up with a leader
-    /// (<see cref="RaftStatus.IsReady"/>). Without a leader, it passes only while a peer with a higher ID has no DNS record: a StatefulSet
-    /// with ordered startup creates that pod only after this one is ready.
+    /// (<see cref="RaftStatus.IsReady"/>), and so have its groups (<see cref="RaftGroups.GetReadiness"/>). Without a leader, it passes only
+    /// while a peer with a higher ID has no DNS record: a StatefulSet with ordered startup creates that pod only after this one is ready.
     /// </remarks>
     /// <exception cref="InvalidOperationException">The application has no node.</exception>
     public static IEndpointConventionBuilder MapRaftProbes(this IEndpointRouteBuilder endpoints)
@@ -24,7 +25,11 @@ public static class RaftProbeEndpoints
         IServiceProvider services = endpoints.ServiceProvider;
         IRaft raft = services.GetService<IRaft>()
             ?? throw new InvalidOperationException("MapRaftProbes needs a node: call AddRaft on the services first.");
-        var probes = new RaftProbes(services.GetRequiredService<IOptions<RaftHostOptions>>().Value.Peers(), NameLookup.ResolveAsync);
+        var probes = new RaftProbes(
+            services.GetRequiredService<IOptions<RaftHostOptions>>().Value.Peers(),
+            NameLookup.ResolveAsync,
+            services.GetService<RaftGroups>()
+        );
         RouteGroupBuilder group = endpoints.MapGroup("");
         group.MapGet("/livez", context => AnswerAsync(context, RaftProbes.Liveness(raft.Status)));
         group.MapGet("/readyz", async context =>

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using Raft.Core.Groups;
 using Raft.Core.Membership;
 using Raft.Core.Node;
 
@@ -8,7 +9,8 @@ namespace Raft.Transport.Grpc.Hosting;
 /// <summary>Decides the results of <see cref="RaftProbeEndpoints.MapRaftProbes"/>. Thread-safe.</summary>
 /// <param name="peers">The configured addresses, including this node's.</param>
 /// <param name="resolve">Looks up a host name.</param>
-internal sealed class RaftProbes(IReadOnlyDictionary<NodeId, Uri> peers, Func<string, Task<IPAddress[]>> resolve)
+/// <param name="groups">The node's groups, if it has any.</param>
+internal sealed class RaftProbes(IReadOnlyDictionary<NodeId, Uri> peers, Func<string, Task<IPAddress[]>> resolve, RaftGroups? groups = null)
 {
     private readonly Lock _gate = new();
     private Task<string?>? _search;
@@ -21,7 +23,9 @@ internal sealed class RaftProbes(IReadOnlyDictionary<NodeId, Uri> peers, Func<st
     {
         if (status.IsReady)
         {
-            return (true, "The node is ready.");
+            return groups?.GetReadiness() is { State: not RaftHealthState.Healthy } awaited
+                ? (false, awaited.Reason)
+                : (true, "The node is ready.");
         }
 
         string reason = RaftHealth.Evaluate(status).Reason is { Length: > 0 } problem ? problem : "The node is catching up.";

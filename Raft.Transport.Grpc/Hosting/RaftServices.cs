@@ -3,6 +3,7 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using Raft.Core.Groups;
 using Raft.Core.Hosting;
 using Raft.Core.Membership;
 using Raft.Core.Node;
@@ -64,7 +65,9 @@ public static class RaftServices
             RaftHostOptions options = provider.GetRequiredService<IOptions<RaftHostOptions>>().Value;
             return new HostedNode(options.ClusterId!, new NodeId(options.NodeId))
             {
-                Beginning = options.Restore is { } file ? new HostedBackup(file, options.Configuration()) : null,
+                Beginning = options.Restore is { } file
+                    ? new HostedBackup(file, options.Configuration()) { Groups = provider.GetService<IGroupStorage> }
+                    : null,
                 PortableDisk = options.PortableDisk,
             };
         });

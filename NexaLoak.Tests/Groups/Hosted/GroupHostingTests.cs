@@ -132,8 +132,6 @@ internal sealed class GroupHostingTests
         );
         await using var both = new GroupCluster { UseGroups = static raft => raft.UseGroups<WordSet>().UseStateMachine<GroupCatalog>() };
         await Assert.ThatAsync(() => both.StartAsync(1), Throws.InvalidOperationException.With.Message.Contains("without UseStateMachine"));
-        await using var restoring = new GroupCluster { Configure = static options => options.Restore = typeof(WordSet).Assembly.Location };
-        await Assert.ThatAsync(() => restoring.StartAsync(1), Throws.TypeOf<OptionsValidationException>().With.Message.Contains("Restore"));
         await using var stopping = new GroupCluster { Configure = static options => options.StopWhenRemoved = true };
         await Assert.ThatAsync(
             () => stopping.StartAsync(1),

@@ -219,6 +219,32 @@ internal sealed class GroupLifecycleTests
     }
 
     [Test]
+    public async Task A_group_keeps_a_removed_node_until_its_other_replicas_work()
+    {
+        await using var cluster = new GroupCluster();
+        await cluster.StartAsync(1, 2, 3);
+        RaftGroup group = await cluster[1].CreateAsync("orders");
+        await cluster.WhenHealthyAsync(1);
+        await cluster.StopAsync(3);
+        var open = new TaskCompletionSource();
+        cluster.Disks[3].Gate = open.Task;
+        await cluster.StartAsync(3);
+        await WriteAsync(group, "one");
+        RaftStatus before = group.Raft.Status;
+
+        await cluster.ChangeMembersAsync(ConfigurationChange.Empty.Remove(NodeOf(2)), 1, 3);
+        await Eventually.Holds(() => group.Raft.Status.LastIndex >= before.LastIndex + 2, "the group's leader tries the change again");
+        await WriteAsync(group, "two");
+        Assert.That(group.Raft.Status.ConfigurationIndex, Is.EqualTo(before.ConfigurationIndex));
+        Assert.That(cluster[1].GetHealth().Reason, Does.Contain("not adopted"));
+
+        open.SetResult();
+        await Eventually.Holds(() => cluster[1].GetHealth().State == RaftHealthState.Healthy, "the group removes node 2");
+        await cluster.StopAsync(2);
+        await WriteAsync(group, "three");
+    }
+
+    [Test]
     public async Task Leaders_spread_again_after_a_node_returns()
     {
         await using var cluster = new GroupCluster();

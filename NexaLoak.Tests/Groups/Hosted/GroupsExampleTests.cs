@@ -23,10 +23,11 @@ internal sealed partial class GroupsExampleTests
     public void The_page_shows_this_code()
     {
         string page = File.ReadAllText(Path.Combine(Repository.Root, "docs", "raft", "groups.md"));
-        string source = File.ReadAllText(Path.Combine(Repository.Root, "NexaLoak.Tests", "Groups", "Hosted", "GroupsExampleTests.cs"));
+        string folder = Path.Combine(Repository.Root, "NexaLoak.Tests", "Groups", "Hosted");
+        string source = File.ReadAllText($"{folder}/GroupsExampleTests.cs") + File.ReadAllText($"{folder}/GroupRecoveryTests.cs");
         string[] blocks = [.. CodeBlock().Matches(page[..page.IndexOf("## Without AddRaft", StringComparison.Ordinal)]).Select(Code)];
 
-        Assert.That(blocks, Has.Length.EqualTo(3));
+        Assert.That(blocks, Has.Length.EqualTo(4));
         Assert.That(blocks.Where(block => !Squeeze(source).Contains(Squeeze(block), StringComparison.Ordinal)), Is.Empty);
 
         static string Code(Match match) => match.Groups[1].Value;

@@ -10,6 +10,8 @@ internal static class GroupMembers
 {
     public static NodeId[] VotersOf(ClusterConfiguration cluster) => [.. cluster.Voters.Where(cluster.IsFullVoter)];
 
+    public static ClusterConfiguration Of(ClusterConfiguration cluster) => new(VotersOf(cluster), learners: cluster.Learners);
+
     public static bool Match(ClusterConfiguration group, ClusterConfiguration cluster) =>
         !group.IsJoint && group.Voters.SequenceEqual(VotersOf(cluster)) && group.Learners.SequenceEqual(cluster.Learners);
 

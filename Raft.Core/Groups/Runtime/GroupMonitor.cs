@@ -10,6 +10,9 @@ internal sealed class GroupMonitor(GroupEnvironment shared, GroupSupervisor supe
 {
     private const int MaxNamed = 3;
 
+    public static RaftHealth CatalogNotRead { get; } =
+        new(RaftHealthState.Unhealthy, "The node has not read the group catalog since its start.");
+
     public void AddGauges()
     {
         Gauge("raft.groups", "Groups in the catalog", () => shared.Catalog.Local.Groups.Count);
@@ -22,7 +25,7 @@ internal sealed class GroupMonitor(GroupEnvironment shared, GroupSupervisor supe
     {
         if (!shared.CaughtUp.Task.IsCompleted)
         {
-            return new RaftHealth(RaftHealthState.Unhealthy, "The node has not read the group catalog since its start.");
+            return CatalogNotRead;
         }
 
         (string Name, RaftHealth Health)[] all = EvaluateAll(limits);

@@ -15,6 +15,7 @@ namespace Raft.Core.Groups.Runtime;
 internal sealed class GroupReplica(GroupEnvironment shared, string name, GroupId id)
 {
     private readonly TaskCompletionSource _removed = new(shared.Setup.Scheduler.CompletionOptions);
+    private readonly TaskCompletionSource _outlasted = new(shared.Setup.Scheduler.CompletionOptions);
     private readonly Stack<object> _parts = [];
     private RaftClient? _client;
     private volatile RaftGroup? _group;
@@ -52,6 +53,9 @@ internal sealed class GroupReplica(GroupEnvironment shared, string name, GroupId
 
     public void Remove() => _removed.TrySetResult();
 
+    /// <summary>Completes when the replica is closed, or has stopped and waits only for a call of its state machine.</summary>
+    public Task WhenStoppedAsync() => Task.WhenAny(Completion, _outlasted.Task).Unwrap();
+
     private async Task RunAsync(bool hasData, CancellationToken stop)
     {
         await Setup.Scheduler.SwitchTo(NodeWork.Completion);
@@ -81,6 +85,13 @@ internal sealed class GroupReplica(GroupEnvironment shared, string name, GroupId
         while (_parts.TryPop(out object? part))
         {
             await GuardAsync(() => DisposeAsync(part), end).ConfigureAwait(false);
+
+            // The node is the last part, so this comes before the state machine and the storage.
+            if (part is RaftNode { StateMachineReleased: { IsCompleted: false } released })
+            {
+                _outlasted.SetResult();
+                await released.ConfigureAwait(false);
+            }
         }
 
         await (_client?.EndKeepAliveAsync() ?? Task.CompletedTask).ConfigureAwait(false);

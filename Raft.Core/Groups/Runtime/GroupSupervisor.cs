@@ -13,7 +13,7 @@ internal sealed class GroupSupervisor(GroupEnvironment shared)
 
     public GroupReplica? Find(GroupId id) => _replicas.GetValueOrDefault(id);
 
-    /// <summary>Runs until it is cancelled, and then waits for all replicas to close.</summary>
+    /// <summary>Runs until it is cancelled, and then waits for all replicas to stop.</summary>
     public async Task RunAsync(IReadOnlySet<GroupId> stored, CancellationToken stop)
     {
         try
@@ -27,7 +27,7 @@ internal sealed class GroupSupervisor(GroupEnvironment shared)
         }
         catch (OperationCanceledException)
         {
-            await Task.WhenAll(Replicas.Select(static replica => replica.Completion)).ConfigureAwait(false);
+            await Task.WhenAll(Replicas.Select(static replica => replica.WhenStoppedAsync())).ConfigureAwait(false);
         }
     }
 

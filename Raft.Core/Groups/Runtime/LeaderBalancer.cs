@@ -8,6 +8,7 @@ namespace Raft.Core.Groups.Runtime;
 internal sealed class LeaderBalancer(GroupEnvironment shared, GroupSupervisor supervisor)
 {
     private readonly BalancePlanner _planner = new(shared.NodeOptions.Id);
+    private Dictionary<GroupId, ulong> _committedLastRound = [];
 
     public Task RunOnceAsync(CancellationToken stop)
     {
@@ -25,12 +26,15 @@ internal sealed class LeaderBalancer(GroupEnvironment shared, GroupSupervisor su
             }
         }
 
+        Dictionary<GroupId, ulong> committed = _committedLastRound;
+        _committedLastRound = led.ToDictionary(static group => group.Replica.Id, static group => group.Status.CommitIndex);
         List<Task> transfers = [];
         foreach (NodeId target in _planner.Plan(leaders, Candidates(led.Select(static group => group.Status))))
         {
             // A group that has just moved is left alone, so that the other nodes see where it is.
             int found = led.FindIndex(group =>
-                group.Status.LeadingFor >= shared.Setup.ElectionTimeout && CanTakeOver(group.Status, target)
+                group.Status.LeadingFor >= shared.Setup.ElectionTimeout
+                && CanTakeOver(group.Status, target, committed.GetValueOrDefault(group.Replica.Id, group.Status.CommitIndex))
             );
             if (found >= 0)
             {
@@ -59,7 +63,9 @@ internal sealed class LeaderBalancer(GroupEnvironment shared, GroupSupervisor su
         return [.. voters.Where(voter => priorities[voter] == highest)];
     }
 
-    private bool CanTakeOver(RaftStatus group, NodeId target) => group.Peers.Any(peer => peer.Id == target && IsFit(group, peer));
+    /// <summary>A transfer holds up the group's writes until the target has the log. A few large entries can take long.</summary>
+    private bool CanTakeOver(RaftStatus group, NodeId target, ulong committedLastRound) =>
+        group.Peers.Any(peer => peer.Id == target && peer.Match >= committedLastRound && IsFit(group, peer));
 
     private bool IsFit(RaftStatus group, PeerStatus peer) =>
         peer.SinceContact < shared.Setup.ElectionTimeout / 2

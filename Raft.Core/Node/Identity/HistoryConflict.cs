@@ -35,7 +35,8 @@ internal readonly record struct HistoryConflict(NodeId Peer, ClusterIdentity The
 
             return BootstrappedAgain == Peer
                 ? $"That node lost its data and bootstrapped a new cluster. This node has the original data: keep it. "
-                    + $"Start that node {Rejoin}. If most voters lost their data, stop them and run QuorumRecovery on this node."
+                    + $"Start that node {Rejoin}. If most voters lost their data, stop them and run QuorumRecovery (with groups, "
+                    + "GroupRecovery) on this node."
                 : "Each may hold commands that the other lacks, so copy both data directories and decide which history to keep. "
                     + $"Start the nodes of the other history {Rejoin}.";
         }

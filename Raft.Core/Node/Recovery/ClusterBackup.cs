@@ -15,7 +15,7 @@ namespace Raft.Core.Node.Recovery;
 /// </remarks>
 public static class ClusterBackup
 {
-    private const int HeaderBytes = 40;
+    internal const int HeaderBytes = 40;
 
     /// <summary>Session IDs are log indexes, so a restore skips more indexes than the old cluster can have used since the backup.</summary>
     internal const ulong IndexGap = 1UL << 40;

@@ -20,7 +20,7 @@ internal sealed class SnapshotSaver(
     /// <summary>States that were given up and whose writers have not returned: with more of them no further one is begun, because each holds a thread and a state.</summary>
     private const int MaxLeft = 1;
 
-    private volatile Task _saving = Task.CompletedTask;
+    private readonly List<Task> _saving = [];
     private volatile SnapshotAttempt? _attempt;
     private int _left;
 
@@ -38,7 +38,8 @@ internal sealed class SnapshotSaver(
     {
         var attempt = new SnapshotAttempt(firstByte, cancellationToken);
         _attempt = attempt;
-        _saving = SaveAsync();
+        _saving.RemoveAll(static saving => saving.IsCompleted);
+        _saving.Add(SaveAsync());
 
         async Task SaveAsync()
         {
@@ -51,8 +52,8 @@ internal sealed class SnapshotSaver(
     public void BeginCheckpoint(AppliedState state, CancellationToken cancellationToken)
         => Begin(state, StateMachineSnapshot.WrittenBy(static _ => { }), CheckpointSnapshot.Content, cancellationToken);
 
-    /// <summary>Completes when nothing is being written any more, except for what was given up.</summary>
-    public Task WhenIdleAsync() => _saving;
+    /// <summary>Completes when every captured state is released, also those that were given up. Call it after the last begin.</summary>
+    public Task WhenIdleAsync() => Task.WhenAll(_saving);
 
     /// <summary>Gives up a state of which nothing was written for more than <paramref name="patience"/> ticks, so that a later one can be saved. Used by the node's loop.</summary>
     public void GiveUpWhatHangs(long tick, long patience)
@@ -60,7 +61,6 @@ internal sealed class SnapshotSaver(
         if (_attempt is { } attempt && attempt.TryGiveUp(tick, patience))
         {
             Interlocked.Increment(ref _left);
-            _saving = Task.CompletedTask;
             _attempt = null;
             onAbandoned(new TimeoutException($"{nameof(IStateMachineSnapshot.WriteTo)} has neither written anything nor returned for {patience} ticks."));
         }
