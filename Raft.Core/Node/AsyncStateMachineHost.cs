@@ -41,10 +41,7 @@ internal sealed partial class AsyncStateMachineHost(
         try
         {
             await machine.ApplyAsync(batch, cancellationToken).ConfigureAwait(false);
-            if (!batch.IsRead)
-            {
-                throw new InvalidOperationException("ApplyAsync returned before its loop over the commands of the batch had ended.");
-            }
+            batch.Complete();
         }
         catch (Exception error) when (!IsStop(error, cancellationToken))
         {

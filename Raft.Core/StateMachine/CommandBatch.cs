@@ -82,7 +82,7 @@ public sealed class CommandBatch
     /// <summary>Whether the current call has been given a command.</summary>
     internal bool HasCommands { get; private set; }
 
-    internal bool IsRead { get; private set; }
+    private bool IsRead { get; set; }
 
     /// <summary>Whether all entries are applied, and their replies are final.</summary>
     internal bool IsComplete { get; private set; }
@@ -284,8 +284,8 @@ public sealed class CommandBatch
             if (TryAdmit(offset, out Entry command) != isListed)
             {
                 throw new InvalidOperationException(
-                    $"The replies of this batch exceed SessionLimits.MaxReplyBytes, which changes the outcome of log index {command.Index}. "
-                        + "Pass the size of the largest reply to ReadAll."
+                    $"The replies of this batch exceed SessionLimits.MaxReplyBytes, which changes the outcome of log index "
+                        + $"{command.Index}. Pass the size of the largest reply to ReadAll."
                 );
             }
 

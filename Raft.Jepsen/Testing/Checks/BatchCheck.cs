@@ -19,7 +19,7 @@ internal sealed class BatchCheck(Subject subject, RandomStream random)
 
     private List<Difference> Differences => _differences ??= [.. Compare(subject)];
 
-    /// <summary>Blames a retry if the instances agree on batches that are read once, and part only at batches that are read again.</summary>
+    /// <summary>Blames a retry if the instances agree on batches that are read once, and differ on those that are read again.</summary>
     public Defect? FindWrongRetry() =>
         Differences.Count > 0 && Differences.TrueForAll(static difference => difference.WasRetried) && _sawSingleAttempt
             ? Diverged($"The results change when ApplyAsync reads a batch again. {UndoAdvice}")
