@@ -163,7 +163,7 @@ internal sealed class GroupRecoveryTests
 
     private static GroupCluster CreateCluster() => new() { UseGroups = static raft => raft.UseGroups<Ballast>(sessions: true) };
 
-    private static Task WriteAsync(RaftGroup group, string text) => group.Client.ProposeAsync(new byte[text.Length]).AsTask();
+    private static async Task WriteAsync(RaftGroup group, string text) => await group.Client.ProposeAsync(new byte[text.Length]);
 
     private static async Task<GroupCluster> StartAsync()
     {
