@@ -1,10 +1,14 @@
 using System.CommandLine;
+using System.Text.Json;
 using NexaLoak.Orchestrator.Commands.Help;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Dns;
+using NexaLoak.Orchestrator.Features.Vpn.Impact;
 using NexaLoak.Orchestrator.Fleet.Dns;
 
 namespace NexaLoak.Orchestrator.Commands;
 
-/// <summary><c>nexaloak dns</c>: takes over records that were made by hand, and gives up names.</summary>
+/// <summary><c>nexaloak dns</c>: the fleet's names and their records.</summary>
 internal static class DnsCommand
 {
     private static readonly Option<bool> DryRun = new("--dry-run")
@@ -31,13 +35,14 @@ internal static class DnsCommand
         adopt.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => arguments.GetValue(DryRun)
             ? node.GetAsync("dns/found", cancellation)
             : node.PostAsync("dns/adopt", "", cancellation)));
-        var retire = new Command("retire", "Delete the fleet's records at a name that is no longer configured, and stop serving it.")
+        Command add = BuildSet("add", "Serve users under a standby name too, so that they stay connected if the primary name is blocked.");
+        Command use = BuildSet("use", "Make a name the primary one, and add it if it is new. The other names keep working.");
+        var retire = new Command("retire", "Stop serving a name, and delete its records. Links and URLs with that name stop working.")
         {
             Name, LeaveRecords, LocalNode.Config, LocalNode.Json,
-        };
-        retire.WithExamples("nexaloak dns retire old.example.com");
-        retire.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.PostAsync(
-            arguments.GetValue(LeaveRecords) ? "dns/retire?leaveRecords=true" : "dns/retire", ReadName(arguments), cancellation)));
+        }.WithImpactOptions();
+        retire.WithExamples("nexaloak dns retire old.example.com --dry-run");
+        retire.SetAction(RetireAsync);
         var cdn = new Command(
             "cdn",
             "Publish the servers under a new name behind Cloudflare's CDN, for users who cannot reach them directly. "
@@ -50,10 +55,58 @@ internal static class DnsCommand
         };
         cdn.WithExamples("nexaloak dns cdn cdn.example.com");
         cdn.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.PostAsync("dns/cdn", ReadName(arguments), cancellation)));
-        return new Command("dns", "Adopt existing DNS records, retire a name, or add a CDN name.") { adopt, retire, cdn }.WithExamples(
-            "nexaloak dns adopt --dry-run",
-            "nexaloak dns cdn cdn.example.com"
-        );
+        return new Command("dns", "Add, change or retire the fleet's names, or adopt existing DNS records.") { add, use, retire, cdn, adopt }
+            .WithExamples("nexaloak dns use vpn.example.org --dry-run", "nexaloak dns adopt --dry-run");
+    }
+
+    private static Command BuildSet(string verb, string description)
+    {
+        var command = new Command(verb, description) { Name, LocalNode.Config, LocalNode.Json }.WithImpactOptions();
+        command.WithExamples($"nexaloak dns {verb} vpn.example.org --dry-run");
+        command.SetAction((arguments, cancellation) => SetAsync(arguments, isPrimary: verb == "use", cancellation));
+        return command;
+    }
+
+    private static Task<int> SetAsync(ParseResult arguments, bool isPrimary, CancellationToken cancellationToken)
+    {
+        var request = new SetDnsNameRequest(ReadName(arguments), isPrimary) { Force = ImpactOptions.IsForced(arguments) };
+        return LocalNode.AskAsync(arguments, async node =>
+        {
+            bool isDryRun = arguments.GetValue(ImpactOptions.DryRun);
+            await ImpactOptions.ConfirmAsync(arguments, async () => (await SendAsync(isDryRun: true)).Impact, cancellationToken);
+            DnsNameResponse name = await SendAsync(isDryRun);
+            return node.WantsJson ? JsonSerializer.Serialize(name, DnsOperations.SetName.ResponseType!) : Describe(name, isDryRun);
+
+            Task<DnsNameResponse> SendAsync(bool isDryRun) => node.CallAsync(DnsOperations.SetName, request, cancellationToken, isDryRun);
+        });
+    }
+
+    private static string Describe(DnsNameResponse name, bool isDryRun)
+    {
+        string role = name.State == "primary" ? "the primary name" : "a standby name";
+        string result = isDryRun
+            ? $"{name.Name} would be {role}. Nothing was changed."
+            : $"{name.Name} is {role}. A new name is used once DNS shows it and the certificate covers it; 'nexaloak status' shows the "
+                + "progress.";
+        string impact = name.Impact is null
+            ? "\nThe links and subscription URLs that users hold keep working."
+            : ImpactText.Describe(name.Impact);
+        return result + impact + string.Concat((name.Warnings ?? []).Select(text => $"\nWarning: {text}"));
+    }
+
+    private static Task<int> RetireAsync(ParseResult arguments, CancellationToken cancellationToken)
+    {
+        var request = new RetireDnsNameRequest(ReadName(arguments), arguments.GetValue(LeaveRecords));
+        return LocalNode.AskAsync(arguments, async node =>
+        {
+            await ImpactOptions.ConfirmAsync(
+                arguments,
+                async () => (await node.CallAsync(DnsOperations.Retire, request, cancellationToken, isDryRun: true)).Impact,
+                cancellationToken
+            );
+            string path = V1Url.Of("dns/retire", [("leaveRecords", request.LeaveRecords ? true : null), .. ImpactOptions.ToParameters(arguments)]);
+            return await node.PostAsync(path, request.Name, cancellationToken);
+        });
     }
 
     private static string ReadName(ParseResult arguments) =>

@@ -13,6 +13,7 @@ internal static class EmulateCommand
     private static readonly TimeSpan BootTime = TimeSpan.FromSeconds(2);
 
     private static readonly Option<string> Zone = CheckedOption.Domain("--zone", "The emulated zone. The default is example.com.");
+    private static readonly Option<string> SecondZone = CheckedOption.Domain("--second-zone", "Another zone, to try a change of the domain.");
 
     private static readonly Option<string?> Token = new("--token")
     {
@@ -53,10 +54,10 @@ internal static class EmulateCommand
     {
         var cloudflare = new Command(
             "cloudflare",
-            "Emulate Cloudflare's API and name server for one zone on 127.0.0.1, until Ctrl-C. Nothing is saved."
+            "Emulate Cloudflare's API and name server on 127.0.0.1, until Ctrl-C. Nothing is saved."
         )
         {
-            Zone, Token, ApiPort, DnsPort, Json,
+            Zone, SecondZone, Token, ApiPort, DnsPort, Json,
         };
         cloudflare.WithExamples("nexaloak emulate cloudflare --zone example.com");
         cloudflare.SetAction(RunAsync);
@@ -113,6 +114,7 @@ internal static class EmulateCommand
         var options = new CloudflareEmulatorOptions
         {
             ZoneName = CheckedOption.ReadDomain(arguments.CommandResult, Zone) is { Length: > 0 } zone ? zone : "example.com",
+            MoreZones = CheckedOption.ReadDomain(arguments.CommandResult, SecondZone) is { Length: > 0 } second ? [new(second, "active")] : [],
             ApiPort = arguments.GetValue(ApiPort),
             DnsPort = arguments.GetValue(DnsPort),
         };

@@ -115,6 +115,11 @@ internal sealed class StatusText(NodeStatus status, DateTimeOffset now, int? wid
             yield return $"names served: {string.Join(' ', names.Served)}";
         }
 
+        if (status.Names?.Primary is { } primary && primary != status.Domain.Name)
+        {
+            yield return $"next primary name: {primary}";
+        }
+
         foreach (FoundStatus found in status.Names?.Found ?? [])
         {
             string next = found.Wanted ? "the fleet is taking it over" : "'nexaloak dns adopt' takes it over";

@@ -2,6 +2,8 @@ using System.CommandLine;
 using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Commands.Help;
 using NexaLoak.Orchestrator.Commands.Users;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Fleet.Users.Input;
 
 namespace NexaLoak.Orchestrator.Commands;
@@ -14,12 +16,15 @@ internal static class UsersCommand
     private static readonly Option<bool> Off = new("--disable", "--off") { Description = "Disable the user." };
     private static readonly Option<bool> On = new("--enable", "--on") { Description = "Enable the user." };
 
-    private static readonly Option<int> Days = new("--days")
+    private static readonly Option<string> Days = new Option<string>("--days")
     {
         Description = "Days for which the old links work and the old subscription returns the new ones. Use 0 for a leaked link.",
         HelpName = "N",
-        DefaultValueFactory = _ => 3,
-    };
+        DefaultValueFactory = _ => "3",
+    }.Checked(
+        typed => ReadDays(typed) is not null,
+        $"is not valid. The grace period (--days) must be 0 to {UserService.MaxGraceDays} whole days, such as 3, 3d or 2w."
+    );
 
     public static Command Build()
     {
@@ -40,7 +45,7 @@ internal static class UsersCommand
             "edit",
             "Change a user's expiry, quota, device limit, groups or note; enable or disable the user.",
             [.. UserOptions.All, Off, On]
-        );
+        ).WithImpactOptions();
         edit.WithExamples("nexaloak users edit alice --quota 100GB", "nexaloak users edit alice --disable");
         add.Validators.Add(UserOptions.CheckHold);
         edit.Validators.Add(UserOptions.CheckHold);
@@ -51,7 +56,7 @@ internal static class UsersCommand
                 result.AddError("--disable (--off) and --enable (--on) contradict each other");
             }
         });
-        Command renew = Post("renew", "Replace a user's links. For a leaked link, add --days 0.", Days, Qr, Confirmation.Yes);
+        Command renew = Post("renew", "Replace a user's links. For a leaked link, add --days 0.", Days, Qr, ImpactOptions.DryRun, Confirmation.Yes);
         renew.WithExamples("nexaloak users renew alice --days 0");
         return new Command("users", "Add, list, edit or remove VPN users, and set their quotas.")
         {
@@ -121,19 +126,40 @@ internal static class UsersCommand
         command.SetAction((arguments, cancellation) => AskAsync(arguments, async node =>
         {
             bool? off = arguments.GetValue(Off) || arguments.GetValue(On) ? arguments.GetValue(Off) : null;
-            int? days = options.Contains(Days) ? arguments.GetValue(Days) : null;
-            if (options.Contains(Confirmation.Yes) && !node.WantsJson && Confirmation.ShouldAsk(arguments))
-            {
-                UserOutput user = await UserOutput.ShowAsync(node, arguments.GetRequiredValue(Name), cancellation);
-                await Confirmation.AskAsync($"{user.Text.Split('\n')[0]}\n{Question(verb)}", cancellation);
-            }
-
-            string route = Route(verb, arguments, [.. UserOptions.ToParameters(arguments), ("off", off), ("days", days)]);
-            return options.Contains(Qr) && !node.WantsJson
+            int? days = options.Contains(Days) ? ReadDays(arguments.GetRequiredValue(Days)) : null;
+            await ConfirmAsync(verb, days, arguments, node, cancellation);
+            string route = Route(
+                verb, arguments, [.. UserOptions.ToParameters(arguments), ("off", off), ("days", days), .. ImpactOptions.ToParameters(arguments)]);
+            return options.Contains(Qr) && !node.WantsJson && !arguments.GetValue(ImpactOptions.DryRun)
                 ? UserOutput.FromJson(await node.PostForJsonAsync(route, cancellation), isNewUser: verb == "add")
                 : new UserOutput(await node.PostAsync(route, "", cancellation), [], []);
         }));
         return command;
+    }
+
+    private static int? ReadDays(string typed) =>
+        (TypedText.ReadQuantity(typed) is (0, "" or "d" or "days") ? 0 : TypedDuration.ReadDays(typed)) is <= UserService.MaxGraceDays and { } days
+        && double.IsInteger(days)
+            ? (int)days
+            : null;
+
+    private static async Task ConfirmAsync(string verb, int? days, ParseResult arguments, OperatorClient node, CancellationToken cancellation)
+    {
+        if (verb == "add" || node.WantsJson || !Confirmation.ShouldAsk(arguments))
+        {
+            return;
+        }
+
+        string name = arguments.GetRequiredValue(Name);
+        string? question = verb == "edit" ? null : $"{(await UserOutput.ShowAsync(node, name, cancellation)).Text.Split('\n')[0]}\n{Question(verb)}";
+        await ImpactOptions.ConfirmAsync(arguments, PreviewAsync, cancellation, question);
+
+        async Task<AccessImpact?> PreviewAsync() =>
+            days is not null
+                ? (await node.CallAsync(UserOperations.Renew, new RenewUserRequest(name, days.Value), cancellation, isDryRun: true)).Impact
+            : UserOptions.ReadGroups(arguments) is { } groups
+                ? (await node.CallAsync(UserOperations.Update, new UserRequest(name, Groups: groups), cancellation, isDryRun: true)).Impact
+            : null;
     }
 
     private static string Question(string verb) =>
@@ -164,11 +190,11 @@ internal static class UsersCommand
             await errors.WriteLineAsync(warning);
         }
 
-        if (arguments.CommandResult.Command.Options.Contains(Days) && arguments.GetValue(Days) > 0)
+        if (arguments.CommandResult.Command.Options.Contains(Days) && ReadDays(arguments.GetRequiredValue(Days)) > 0
+            && !arguments.GetValue(ImpactOptions.DryRun))
         {
             await errors.WriteLineAsync(
-                "The replaced links still work, and their subscription returns the new ones. Any older links stop working. "
-                    + "If a link has leaked, repeat with --days 0.");
+                "The replaced links still work, and their subscription returns the new ones. If a link has leaked, repeat with --days 0.");
         }
 
         return 0;

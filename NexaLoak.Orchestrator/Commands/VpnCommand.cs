@@ -1,6 +1,10 @@
 using System.CommandLine;
+using System.Text.Json;
 using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Commands.Help;
+using NexaLoak.Orchestrator.Compatibility.ApiV1;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 
 namespace NexaLoak.Orchestrator.Commands;
@@ -15,7 +19,6 @@ internal static class VpnCommand
 
     private static readonly Argument<string> Server = new("SERVER") { Description = "The server's name, as in 'nexaloak status'." };
 
-    private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Test the file and change nothing." };
     private static readonly Option<bool> Operator = new("--operator")
     {
         Description = "Show the template as it was set, without what nexaloak adds for this node.",
@@ -28,10 +31,16 @@ internal static class VpnCommand
             Document,
             LocalNode.Config,
             LocalNode.Json,
-            DryRun,
-        };
+        }.WithImpactOptions();
         set.WithExamples("nexaloak vpn set service.json --dry-run", "nexaloak vpn set service.json");
         set.SetAction(SetAsync);
+        var rollback = new Command("rollback", "Roll out the VPN config that was stable before the current one.")
+        {
+            LocalNode.Config,
+            LocalNode.Json,
+        }.WithImpactOptions();
+        rollback.WithExamples("nexaloak vpn rollback --dry-run", "nexaloak vpn rollback");
+        rollback.SetAction(RollBackAsync);
         var example = new Command("example", "Print a sample template for 'vpn set': VLESS over TLS, with subscriptions. "
             + "For a ready-made config, use 'vpn preset'.");
         example.WithExamples("nexaloak vpn example > service.json");
@@ -44,6 +53,7 @@ internal static class VpnCommand
             example,
             set,
             show,
+            rollback,
             VpnEngineCommand.Build(),
             VpnRolloutCommand.Build(),
             VpnPresetCommand.Build(),
@@ -69,9 +79,27 @@ internal static class VpnCommand
 
         // The node checks it once more; here the messages name the file.
         OperatorDocument.ParseNew(text, file);
-        string dryRun = arguments.GetValue(DryRun) ? "&dryRun=true" : "";
-        return await LocalNode.AskAsync(arguments, node => node.PostAsync($"vpn?{dryRun}", text, cancellationToken));
+        return await LocalNode.AskAsync(arguments, async node =>
+        {
+            await ImpactOptions.ConfirmAsync(arguments, PreviewAsync, cancellationToken);
+            return await node.PostAsync(V1Url.Of("vpn", ImpactOptions.ToParameters(arguments)), text, cancellationToken);
+
+            async Task<AccessImpact?> PreviewAsync() =>
+                (await node.CallAsync(VpnOperations.SetTemplate, new VpnTemplateRequest(text), cancellationToken, isDryRun: true)).Impact;
+        });
     }
+
+    private static Task<int> RollBackAsync(ParseResult arguments, CancellationToken cancellationToken) =>
+        LocalNode.AskAsync(arguments, async node =>
+        {
+            bool isDryRun = arguments.GetValue(ImpactOptions.DryRun);
+            var request = new ForceRequest { Force = ImpactOptions.IsForced(arguments) };
+            await ImpactOptions.ConfirmAsync(arguments, async () => (await SendAsync(isDryRun: true)).Impact, cancellationToken);
+            VpnTemplateUpdateResponse update = await SendAsync(isDryRun);
+            return node.WantsJson ? JsonSerializer.Serialize(update, VpnOperations.RollBack.ResponseType!) : VpnV1.Describe(update, isDryRun);
+
+            Task<VpnTemplateUpdateResponse> SendAsync(bool isDryRun) => node.CallAsync(VpnOperations.RollBack, request, cancellationToken, isDryRun);
+        });
 
     private static async Task<int> ShowAsync(ParseResult arguments, CancellationToken cancellationToken)
     {

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Commands.Help;
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 
@@ -46,6 +47,8 @@ internal static class VpnEngineCommand
             FileVersion,
             LocalNode.Config,
             LocalNode.Json,
+            ImpactOptions.DryRun,
+            ImpactOptions.Force,
         };
         install.WithExamples("nexaloak vpn engine install", "nexaloak vpn engine install Xray-linux-64.zip");
         install.SetAction(InstallAsync);
@@ -55,17 +58,27 @@ internal static class VpnEngineCommand
             LocalNode.Config,
             LocalNode.Json,
             install,
-        };
+        }.WithImpactOptions();
         engine.WithExamples("nexaloak vpn engine", "nexaloak vpn engine 26.7.28");
         engine.SetAction(
             (arguments, cancellation) =>
                 LocalNode.AskAsync(arguments, node =>
                     arguments.GetValue(Version) is { } version
-                        ? node.PostAsync($"engine/?name={Uri.EscapeDataString(version.Trim())}", "", cancellation)
+                        ? PinAsync(arguments, node, version.Trim(), cancellation)
                         : node.GetAsync("engine/", cancellation)
                 )
         );
         return engine;
+    }
+
+    private static async Task<string> PinAsync(ParseResult arguments, OperatorClient node, string name, CancellationToken cancellationToken)
+    {
+        await ImpactOptions.ConfirmAsync(
+            arguments,
+            async () => (await node.CallAsync(EngineOperations.Pin, new EnginePinRequest(name), cancellationToken, isDryRun: true)).Impact,
+            cancellationToken
+        );
+        return await node.PostAsync(V1Url.Of("engine/", [("name", name), .. ImpactOptions.ToParameters(arguments)]), "", cancellationToken);
     }
 
     private static async Task<int> InstallAsync(ParseResult arguments, CancellationToken cancellationToken)
@@ -95,21 +108,18 @@ internal static class VpnEngineCommand
             );
         }
 
-        (string Name, string? Value)[] fields =
+        (string Name, object? Value)[] fields =
         [
             ("version", isRelease ? source : arguments.GetValue(FileVersion)),
             ("engine", kind),
             ("baseUrl", arguments.GetValue(From)),
+            .. ImpactOptions.ToParameters(arguments),
         ];
-        string query = string.Join(
-            '&',
-            fields.Where(one => one.Value is not null).Select(one => $"{one.Name}={Uri.EscapeDataString(one.Value!)}")
-        );
         using OperatorClient node = LocalNode.Connect(arguments, EngineInstaller.DownloadTimeout + TimeSpan.FromMinutes(2));
         await arguments.InvocationConfiguration.Output.WriteLineAsync(
             isRelease
-                ? await node.PostAsync($"engine/release?{query}", "", cancellationToken)
-                : await node.PostFileAsync($"engine/file?{query}", source, cancellationToken)
+                ? await node.PostAsync(V1Url.Of("engine/release", fields), "", cancellationToken)
+                : await node.PostFileAsync(V1Url.Of("engine/file", fields), source, cancellationToken)
         );
         return 0;
     }

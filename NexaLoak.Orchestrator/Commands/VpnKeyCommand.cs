@@ -1,6 +1,8 @@
 using System.CommandLine;
-using NexaLoak.Orchestrator.Api.Operator;
+using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Commands.Help;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Vpn.Keys;
 
 namespace NexaLoak.Orchestrator.Commands;
 
@@ -16,27 +18,21 @@ internal static class VpnKeyCommand
         HelpName = "FILE",
     };
 
-    private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Show the effect, and change nothing." };
-    private static readonly Option<bool> Yes = new("--yes") { Description = "Do not ask for confirmation in a terminal." };
-
     public static Command Build()
     {
         var import = new Command("import", "Import an existing REALITY private key, so that its links stay valid.")
         {
             From,
-            DryRun,
             LocalNode.Config,
             LocalNode.Json,
-        };
+        }.WithImpactOptions();
         import.WithExamples("nexaloak vpn key import --file reality.key");
         import.SetAction(ImportAsync);
         var rotate = new Command("rotate", "Replace the key with a new one. All REALITY links change.")
         {
-            DryRun,
-            Yes,
             LocalNode.Config,
             LocalNode.Json,
-        };
+        }.WithImpactOptions();
         rotate.WithExamples("nexaloak vpn key rotate --dry-run");
         rotate.SetAction(RotateAsync);
         var key = new Command("key", "Show the fleet's REALITY public key; import or rotate the key.")
@@ -54,29 +50,28 @@ internal static class VpnKeyCommand
     private static async Task<int> ImportAsync(ParseResult arguments, CancellationToken cancellationToken)
     {
         string text = await TextInput.ReadAsync(arguments.GetValue(From), "the private key", cancellationToken);
-        return await LocalNode.AskAsync(arguments, node => node.PostAsync(KeyPath + Query(arguments), text, cancellationToken));
+        return await SetAsync(arguments, RealityKeyOperations.Import, new RealityKeyRequest(text), KeyPath, text, cancellationToken);
     }
 
     private static Task<int> RotateAsync(ParseResult arguments, CancellationToken cancellationToken) =>
-        LocalNode.AskAsync(arguments, async node =>
-        {
-            if (!Console.IsInputRedirected && !arguments.GetValue(Yes) && !arguments.GetValue(DryRun))
-            {
-                await ConfirmAsync(node, arguments.InvocationConfiguration.Error, cancellationToken);
-            }
+        SetAsync(arguments, RealityKeyOperations.Rotate, new ForceRequest(), RotatePath, "", cancellationToken);
 
-            return await node.PostAsync(RotatePath + Query(arguments), "", cancellationToken);
+    private static Task<int> SetAsync<TRequest>(
+        ParseResult arguments,
+        ApiOperation<TRequest, RealityKeyUpdateResponse> operation,
+        TRequest request,
+        string path,
+        string body,
+        CancellationToken cancellationToken
+    )
+        where TRequest : class => LocalNode.AskAsync(arguments, async node =>
+        {
+            await ImpactOptions.ConfirmAsync(
+                arguments,
+                async () => (await node.CallAsync(operation, request, cancellationToken, isDryRun: true)).Impact,
+                cancellationToken,
+                path == RotatePath ? "The old key cannot be recovered. Rotate the key?" : null
+            );
+            return await node.PostAsync(V1Url.Of(path, ImpactOptions.ToParameters(arguments)), body, cancellationToken);
         });
-
-    // The old key cannot be recovered afterwards.
-    private static async Task ConfirmAsync(OperatorClient node, TextWriter prompt, CancellationToken cancellationToken)
-    {
-        await prompt.WriteAsync($"{await node.PostAsync($"{RotatePath}?dryRun=true", "", cancellationToken)}\nRotate the key? [y/N] ");
-        if ((await Console.In.ReadLineAsync(cancellationToken))?.Trim().ToLowerInvariant() is not ("y" or "yes"))
-        {
-            throw new OperatorException("The key was not changed.");
-        }
-    }
-
-    private static string Query(ParseResult arguments) => arguments.GetValue(DryRun) ? "?dryRun=true" : "";
 }

@@ -1,5 +1,7 @@
 using System.CommandLine;
 using NexaLoak.Orchestrator.Commands.Help;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Vpn.Presets;
 
 namespace NexaLoak.Orchestrator.Commands;
 
@@ -24,7 +26,6 @@ internal static class VpnPresetCommand
             "Whether REALITY accepts sing-box, Clash Meta and Xray before 26.3.27. The default is the current value, or 'refuse'.",
     }.AcceptOnlyFromAmong("allow", "refuse");
 
-    private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Test the preset and change nothing." };
     private static readonly Option<bool> Print = new("--print") { Description = "Print the config for 'vpn set', and change nothing." };
 
     public static Command Build()
@@ -34,27 +35,35 @@ internal static class VpnPresetCommand
             Name,
             Target,
             OlderClients,
-            DryRun,
             Print,
             LocalNode.Config,
             LocalNode.Json,
-        };
+        }.WithImpactOptions();
         preset.WithExamples("nexaloak vpn preset reality", "nexaloak vpn preset tls --print > service.json");
         preset.SetAction(RunAsync);
         return preset;
     }
 
-    private static Task<int> RunAsync(ParseResult arguments, CancellationToken cancellationToken)
-    {
-        string path =
-            $"vpn/presets/{arguments.GetRequiredValue(Name)}?"
-            + Parameter("target", arguments.GetValue(Target))
-            + Parameter("olderClients", arguments.GetValue(OlderClients));
-        string dryRun = arguments.GetValue(DryRun) ? "dryRun=true" : "";
-        return LocalNode.AskAsync(arguments, node =>
-            arguments.GetValue(Print) ? node.GetAsync(path, cancellationToken) : node.PostAsync(path + dryRun, "", cancellationToken)
-        );
-    }
+    private static Task<int> RunAsync(ParseResult arguments, CancellationToken cancellationToken) =>
+        LocalNode.AskAsync(arguments, async node =>
+        {
+            var request = new PresetRequest(
+                arguments.GetRequiredValue(Name),
+                arguments.GetValue(Target)?.Trim(),
+                arguments.GetValue(OlderClients)
+            );
+            string path = $"vpn/presets/{request.Name}";
+            (string, object?)[] options = [("target", request.Target), ("olderClients", request.OlderClients)];
+            if (arguments.GetValue(Print))
+            {
+                return await node.GetAsync(V1Url.Of(path, options), cancellationToken);
+            }
 
-    private static string Parameter(string name, string? value) => value is null ? "" : $"{name}={Uri.EscapeDataString(value.Trim())}&";
+            await ImpactOptions.ConfirmAsync(
+                arguments,
+                async () => (await node.CallAsync(PresetOperations.Apply, request, cancellationToken, isDryRun: true)).Template.Impact,
+                cancellationToken
+            );
+            return await node.PostAsync(V1Url.Of(path, [.. options, .. ImpactOptions.ToParameters(arguments)]), "", cancellationToken);
+        });
 }

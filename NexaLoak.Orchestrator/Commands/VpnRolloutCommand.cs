@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Diagnostics;
 using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Commands.Help;
 using NexaLoak.Orchestrator.Contracts;
@@ -10,10 +11,11 @@ namespace NexaLoak.Orchestrator.Commands;
 internal static class VpnRolloutCommand
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LeaderTimeout = TimeSpan.FromMinutes(1);
 
     private static readonly Option<bool> Wait = new("--wait")
     {
-        Description = "Print the progress until the rollout ends. Exit with 1 if a change was rolled back.",
+        Description = "Print the progress until the rollout ends. Exit with 1 after a rollback, a cancel, or a minute without a leader.",
     };
 
     public static Command Build()
@@ -55,18 +57,29 @@ internal static class VpnRolloutCommand
         }
 
         using OperatorClient client = LocalNode.Connect(arguments);
+        VpnRolloutResponse? pending = null;
+        var sinceLeader = Stopwatch.StartNew();
         for (string last = ""; ; await Task.Delay(Interval, cancellationToken))
         {
             VpnRolloutResponse rollout = await client.CallAsync(VpnRolloutOperations.Get, new EmptyRequest(), cancellationToken);
-            string text = VpnRolloutText.Describe(rollout);
+            bool isOver = rollout is { Stale: false, Change: null };
+            bool isCancelled =
+                isOver && rollout.RolledBack is null && pending?.StableRevision is { } stable && stable == rollout.StableRevision;
+            string text = isCancelled ? $"The rollout of {pending!.Change} was cancelled." : VpnRolloutText.Describe(rollout);
             if (text != last)
             {
                 await arguments.InvocationConfiguration.Output.WriteLineAsync(last = text);
             }
 
-            if (rollout.Change is null)
+            if (!rollout.Stale)
             {
-                return rollout.RolledBack is null ? 0 : 1;
+                pending = rollout;
+                sinceLeader.Restart();
+            }
+
+            if (isOver || sinceLeader.Elapsed > LeaderTimeout)
+            {
+                return isOver && !isCancelled && rollout.RolledBack is null ? 0 : 1;
             }
         }
     }

@@ -3,10 +3,15 @@ using System.Text.Json.Serialization;
 
 namespace NexaLoak.Orchestrator.Contracts;
 
+internal sealed record SetDnsNameRequest(
+    string Name,
+    [property: Description("Give this name to users from now on. Otherwise a new name is a standby.")] bool Primary = false
+) : ForceRequest;
+
 internal sealed record RetireDnsNameRequest(
     string Name,
     [property: Description("Forget the name without deleting its records at the provider.")] bool LeaveRecords = false
-);
+) : ForceRequest;
 
 /// <summary>An A record that points to a server of the fleet, and that the fleet has not created.</summary>
 internal sealed record DnsRecordResponse(
@@ -25,16 +30,19 @@ internal sealed record DnsAdoptionResponse(
 
 internal sealed record DnsNameResponse(
     string Name,
-    [property: OneOf("proxied", "retiring", "retired", "forgotten")]
+    [property: OneOf("primary", "standby", "proxied", "retiring", "retired", "forgotten")]
     [property: Description("The records of a retiring name are being deleted. Those of a forgotten name remain.")]
         string State,
-    [property: Description("The risks of a proxied name. Null for other states.")] IReadOnlyList<string>? Warnings = null
+    [property: Description("What the operator should know or do. Null for a name that was retired.")]
+        IReadOnlyList<string>? Warnings = null,
+    [property: Description("Null if no user is affected.")] AccessImpact? Impact = null
 );
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(EmptyRequest))]
 [JsonSerializable(typeof(NameRequest))]
 [JsonSerializable(typeof(PageRequest))]
+[JsonSerializable(typeof(SetDnsNameRequest))]
 [JsonSerializable(typeof(RetireDnsNameRequest))]
 [JsonSerializable(typeof(Page<DnsRecordResponse>))]
 [JsonSerializable(typeof(DnsAdoptionResponse))]

@@ -5,6 +5,7 @@ internal static class FindingCodes
 {
     public const string BanSuspected = "ban_suspected";
     public const string NetworkIsolated = "network_isolated";
+    public const string TrafficCollapsed = "traffic_collapsed";
     public const string UpgradeUnfinished = "upgrade_unfinished";
     public const string VoterNotReplaced = "voter_not_replaced";
 }

@@ -9,7 +9,7 @@ internal sealed record PresetRequest(
         string? Target = null,
     [property: OneOf("allow", "refuse"), Description("reality: whether clients such as sing-box get in. Absent: as now, or 'refuse'.")]
         string? OlderClients = null
-);
+) : ForceRequest;
 
 internal sealed record PresetResponse([property: Description("The VPN config template, for setVpnTemplate.")] string Content);
 

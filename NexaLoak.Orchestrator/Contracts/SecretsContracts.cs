@@ -7,7 +7,7 @@ internal sealed record SecretRequest(string Name, [property: Sensitive, Descript
 
 internal sealed record SecretResponse(string Name, DateTimeOffset UpdatedAt, string UpdatedBy)
 {
-    [Description("After setting the Cloudflare token: why it could not be verified, or the names for which it does not work.")]
+    [Description("After setting it: why a Cloudflare token may not work for all names, or that renewal may replace a certificate.")]
     public string? Warning { get; init; }
 }
 

@@ -55,7 +55,8 @@ internal sealed record BulkUsersResponse(
     [property: Description("Number of selected users.")] int Matched,
     [property: Description("Number of those on whom the change has an effect.")] int Changed,
     [property: Description("The first 20 users on whom it has an effect.")] IReadOnlyList<string> Names,
-    [property: Description("Send it with the same request to apply the change. Null except in a dry run.")] string? Selection
+    [property: Description("Send it with the same request to apply the change. Null except in a dry run.")] string? Selection,
+    [property: Description("Null if no user is affected.")] AccessImpact? Impact = null
 );
 
 internal sealed record UserUsageResponse(

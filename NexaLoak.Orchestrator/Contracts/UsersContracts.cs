@@ -30,6 +30,9 @@ internal abstract record UserSettings(
 
     [Description("Instead of resetDays or resetDayOfMonth, text such as '30d', 'monthly', 'monthly:15' or 'never'.")]
     public string? ResetText { get; init; }
+
+    [Description(ForceRequest.Meaning), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? Force { get; init; }
 }
 
 /// <summary>The settings and the credentials of one user.</summary>
@@ -121,6 +124,12 @@ internal sealed record UserResponse(
 
     [Description("Why the connection URIs are about to stop working. Null if they are not, and in lists.")]
     public string? LinkWarning { get; init; }
+
+    [Description("Why the user has no links. Null if there are some, and in lists.")]
+    public string? LinkProblem { get; init; }
+
+    [Description("What an update or a rotation does to the links that users hold. Null if nobody is affected.")]
+    public AccessImpact? Impact { get; init; }
 
     [Description("Subscription URLs, then connection URIs. Null in lists, and empty in a dry run.")]
     public IReadOnlyList<string>? Links { get; init; }

@@ -10,6 +10,8 @@ internal sealed record VpnTemplateResponse(
     DateTimeOffset UpdatedAt
 );
 
+internal sealed record VpnTemplateRequest([property: Sensitive, Description("The text of the file.")] string Content) : ForceRequest;
+
 internal sealed record VpnTemplateUpdateResponse(
     ulong Version,
     [property: Description("False if the fleet already had this text.")] bool Changed,
@@ -17,14 +19,19 @@ internal sealed record VpnTemplateUpdateResponse(
     string? Warning,
     [property: Description("Whether it is tested on one server before the others use it. See getVpnRollout.")] bool RollingOut,
     [property: Description("What works with each inbound.")] IReadOnlyList<VpnInbound>? Inbounds = null,
-    [property: Description("The warnings of the engine's config test.")] IReadOnlyList<string>? EngineWarnings = null
+    [property: Description("The warnings of the engine's config test.")] IReadOnlyList<string>? EngineWarnings = null,
+    [property: Description("Servers that changes do not reach for now.")] IReadOnlyList<string>? UnreachedServers = null,
+    [property: Description("Null if no user is affected.")] AccessImpact? Impact = null
 );
 
 internal sealed record VpnRolloutResponse(
     [property: Description("What is being rolled out, or is about to be. Null if nothing is.")] string? Change,
     [property: Description("How far that rollout is, as text.")] string? Progress,
     [property: Description("What was rolled back. Null once it is dismissed or corrected.")] string? RolledBack,
-    [property: Description("Why it was rolled back.")] string? Cause
+    [property: Description("Why it was rolled back.")] string? Cause,
+    [property: Description("A text that changes whenever a change becomes stable.")] string? StableRevision = null,
+    [property: Description("Servers that changes do not reach for now.")] IReadOnlyList<string>? UnreachedServers = null,
+    [property: Description("Whether no leader has confirmed this response. A rollout needs one.")] bool Stale = false
 );
 
 internal sealed record VpnConfigResponse([property: Description("The engine's JSON config, without secrets.")] string Content);
@@ -46,8 +53,11 @@ internal sealed record EngineResponse(
     [property: Description("A version that an operator has asked for, until its rollout ends. See getVpnRollout.")] string? Requested,
     [property: Description("The files that the fleet distributes.")] IReadOnlyList<EngineFile> Files,
     [property: Description("Servers that can't get the version in use or the requested one.")] IReadOnlyList<MissingEngine> Missing,
-    [property: Description("Architectures whose file the requested version waits for.")] IReadOnlyList<string> AwaitedArchitectures
+    [property: Description("Architectures whose file the requested version waits for.")] IReadOnlyList<string> AwaitedArchitectures,
+    [property: Description("Null if no user is affected.")] AccessImpact? Impact = null
 );
+
+internal sealed record EnginePinRequest(string Name) : ForceRequest;
 
 internal sealed record EngineFile(string Name, string Architecture, string Sha256, long SizeBytes);
 
@@ -56,13 +66,13 @@ internal sealed record MissingEngine(string Server, string Name, string Error);
 internal sealed record EngineFileRequest(
     [property: Description("The file's version. Needed only if this voter has another architecture.")] string? Version = null,
     [property: OneOf("xray", "v2ray"), Description("Which engine that version is of. The default is xray.")] string? Engine = null
-);
+) : ForceRequest;
 
 internal sealed record EngineReleaseRequest(
     [property: Description("Such as 26.7.28, or latest.")] string Version,
     [property: OneOf("xray", "v2ray"), Description("The default is xray.")] string? Engine = null,
     [property: Description("A mirror of the engine's releases page on GitHub.")] string? BaseUrl = null
-);
+) : ForceRequest;
 
 internal sealed record EngineCanary(string Name, string Server, DateTimeOffset EndsAt);
 
@@ -75,7 +85,9 @@ internal sealed record EngineInstallation(
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(EmptyRequest))]
 [JsonSerializable(typeof(NameRequest))]
-[JsonSerializable(typeof(ContentRequest))]
+[JsonSerializable(typeof(ForceRequest))]
+[JsonSerializable(typeof(VpnTemplateRequest))]
+[JsonSerializable(typeof(EnginePinRequest))]
 [JsonSerializable(typeof(VpnTemplateResponse))]
 [JsonSerializable(typeof(VpnTemplateUpdateResponse))]
 [JsonSerializable(typeof(VpnConfigResponse))]

@@ -31,15 +31,16 @@ internal sealed class DomainCheck(TimeProvider time) : IDoctorCheck
         patience.CancelAfter(Patience);
         try
         {
+            string name = patient.Status?.Domain.Name ?? settings.Domain;
             var domains = new CloudflareServiceDomains(client, settings);
-            IReadOnlyList<DomainRecord> records = await domains.Main.ListAsync(patience.Token);
-            if ((await domains.ReadZoneAsync(settings.Domain, patience.Token)).Inactive is { } zone)
+            IReadOnlyList<DomainRecord> records = await domains.Find(name).ListAsync(patience.Token);
+            if ((await domains.ReadZoneAsync(name, patience.Token)).Inactive is { } zone)
             {
                 return Finding.Wrong(zone.Describe());
             }
 
             return Finding.Ok(
-                $"The token can read {settings.Domain}, which has {records.Count} address{(records.Count == 1 ? "" : "es")}."
+                $"The token can read {name}, which has {records.Count} address{(records.Count == 1 ? "" : "es")}."
             );
         }
         catch (DnsException error)

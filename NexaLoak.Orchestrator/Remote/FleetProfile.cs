@@ -4,8 +4,8 @@ using NexaLoak.Orchestrator.Configuration;
 
 namespace NexaLoak.Orchestrator.Remote;
 
-/// <summary>What the operator's machine knows of a fleet, in one file per domain. It contains no secret.</summary>
-/// <param name="Domain">The fleet's domain.</param>
+/// <summary>What the operator's machine knows of a fleet, in one file per fleet. It contains no secret.</summary>
+/// <param name="Domain">The domain that the fleet was created with.</param>
 /// <param name="Servers">The servers that the operator can log in to.</param>
 /// <param name="FleetDirectory">The local directory with the fleet's CA; <c>null</c> if this machine has none.</param>
 internal sealed record FleetProfile(string Domain, IReadOnlyList<FleetServer> Servers, string? FleetDirectory)
@@ -31,12 +31,18 @@ internal sealed record FleetProfile(string Domain, IReadOnlyList<FleetServer> Se
 
     private static string ProfileDirectory => Path.Combine(ConfigDirectory, "profiles");
 
+    /// <summary>The names of all saved profiles.</summary>
+    public static string[] ListNames()
+    {
+        string[] files = Directory.Exists(ProfileDirectory) ? Directory.GetFiles(ProfileDirectory, "*.json") : [];
+        return [.. files.Select(file => Path.GetFileNameWithoutExtension(file)).Order(StringComparer.Ordinal)];
+    }
+
     /// <summary>The profile that <c>NEXALOAK_FLEET</c> names, or else the only one; <c>null</c> if there is none.</summary>
     /// <exception cref="OperatorException">The choice is ambiguous, or the file is invalid.</exception>
     public static FleetProfile? Load()
     {
-        string[] files = Directory.Exists(ProfileDirectory) ? Directory.GetFiles(ProfileDirectory, "*.json") : [];
-        string[] domains = [.. files.Select(file => Path.GetFileNameWithoutExtension(file)).Order(StringComparer.Ordinal)];
+        string[] domains = ListNames();
         string known = string.Join(", ", domains.DefaultIfEmpty("none"));
         if (Environment.GetEnvironmentVariable(FleetVariable) is { Length: > 0 } chosen)
         {

@@ -45,7 +45,7 @@ internal sealed class FleetSetUp(UpPlan plan, FleetConnections connections, UpPr
             && !named.Any(server => server.Name == known.Name || server.Target.ToString() == known.Target.ToString())
         );
         var profile = new FleetProfile(
-            plan.Request.Domain,
+            plan.ProfileName,
             [.. named.Concat(others).OrderBy(server => server.Name.Length).ThenBy(server => server.Name, StringComparer.Ordinal)],
             plan.Directory.Location
         );

@@ -52,7 +52,7 @@ public sealed class HealthCheckTests : FleetFixture
         {
             subscription = FirstFleet.SubscriptionIn(await leader.RunAsync("nexaloak users add dora"));
             await World.WaitForDnsAsync([.. FirstFleet.Servers.Except([lagging.Name])]);
-            await leader.WaitForStatusAsync("has not received a user change");
+            await leader.WaitForStatusAsync("has not confirmed the latest user change");
         });
         await AssertServesAsync(subscription, lagging);
     }

@@ -29,6 +29,7 @@ public sealed class RolloutTests : FleetFixture
     {
         string[] before = await SerialsAsync();
         await N1.WriteAsync("own.pem", TestCertificates.Create(TestCertificates.Domain));
+        await N1.RunAsync("nexaloak certificate stop");
         await N1.RunAsync("nexaloak secrets set domain-tls --file own.pem");
         Assert.That((await N1.TryAsync("nexaloak vpn rollout --wait")).Text, Does.Contain("Rolled back the new secret domain-tls"));
         await N1.RunAsync("nexaloak vpn rollout cancel");

@@ -59,6 +59,9 @@ internal sealed class VpnClient : IDisposable
     /// <summary>Tries once: returns the address from which the site saw the request, or <c>null</c>.</summary>
     public async Task<string?> TryLoadPageAsync() => await RequestPageAsync() is { ExitCode: 0 } page ? page.Text.Trim() : null;
 
+    /// <summary>Tries once to open an HTTPS URL through the VPN.</summary>
+    public Task<ProgramResult> TryOpenAsync(string url) => _world.TryAsync(Curl("--max-time", "10", "--cacert", Authority, url));
+
     /// <summary>Starts a download that the site never ends, and waits for its first data.</summary>
     public async Task<ProgramRun> StartDownloadAsync()
     {

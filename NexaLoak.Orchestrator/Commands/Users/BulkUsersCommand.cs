@@ -5,6 +5,7 @@ using NexaLoak.Orchestrator.Commands.Help;
 using NexaLoak.Orchestrator.Compatibility.ApiV1;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Impact;
 using NexaLoak.Orchestrator.Fleet.Users.Input;
 
 namespace NexaLoak.Orchestrator.Commands.Users;
@@ -30,11 +31,13 @@ internal static class BulkUsersCommand
         Required = true,
     }.Checked(typed => TypedExtension.Read(typed) is not null, TypedExtension.Problem);
 
+    private static Option[] EditOptions => [.. UserOptions.All, ImpactOptions.Force];
+
     public static Command Build() =>
         new Command("bulk", "Change or remove many users at once, after a preview.")
         {
             Build("extend", "Add time or data to the selected users.", "--state active --by 3d", By),
-            Build("edit", "Change the limits, groups or note of the selected users.", "--group premium --quota 200GB", UserOptions.All),
+            Build("edit", "Change the limits, groups or note of the selected users.", "--group premium --quota 200GB", EditOptions),
             Build("enable", "Enable the selected users.", "alice bob"),
             Build("disable", "Disable the selected users.", "--inactive 90d"),
             Build("reset", "Reset the used traffic of the selected users.", "--all"),
@@ -75,6 +78,7 @@ internal static class BulkUsersCommand
             ExpiringDays = filter.ExpiringDays,
             InactiveDays = filter.InactiveDays,
             By = arguments.GetValue(By),
+            Force = ImpactOptions.IsForced(arguments),
         };
         return UserOptions.AddTo(request, arguments);
     }
@@ -89,6 +93,11 @@ internal static class BulkUsersCommand
         {
             await PrintAsync(preview);
             return 0;
+        }
+
+        if (preview.Impact is { LocksOutEveryone: true } impact && request.Force is null)
+        {
+            throw new OperatorException(ImpactText.Refusal(impact));
         }
 
         if (Confirmation.ShouldAsk(arguments))

@@ -144,7 +144,8 @@ internal static class UserOptions
         }
     }
 
-    private static string[]? ReadGroups(ParseResult arguments) =>
+    /// <summary>The value of <c>--groups</c>.</summary>
+    public static string[]? ReadGroups(ParseResult arguments) =>
         arguments
             .GetValue(Groups)
             ?.Split([',', '\u060C', '\uFF0C'], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);

@@ -3,6 +3,7 @@ using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Compatibility.ApiV1;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Impact;
 
 namespace NexaLoak.Orchestrator.Commands.Users;
 
@@ -36,7 +37,7 @@ internal sealed record UserOutput(string Text, IReadOnlyList<string> Links, IRea
         UserResponse user = UserOperations.Get.ReadResponse(json);
         if (user.Links is not { Count: > 0 })
         {
-            return Of(user, isNewUser ? UserText.Added(user) : UserText.NoInbound);
+            return Of(user, isNewUser ? UserText.Added(user) : UserText.Links(user));
         }
 
         UserOutput output = Of(user, UserText.Links(user));
@@ -49,7 +50,10 @@ internal sealed record UserOutput(string Text, IReadOnlyList<string> Links, IRea
     }
 
     private static UserOutput Of(UserResponse user, string text) =>
-        new(text, user.Links ?? [], user.LinkWarning is { } warning ? [UserText.Warning + warning] : []);
+        new(text, user.Links ?? [], [.. WarningsOf(user).OfType<string>().Select(warning => UserText.Warning + warning)]);
+
+    private static string?[] WarningsOf(UserResponse user) =>
+        [user.LinkWarning, user.Impact is { AtRisk: > 0 } ? ImpactText.Summary(user.Impact) : null];
 
     // The fallback for a node that gives only text. A link has no spaces, and a sentence has.
     private static UserOutput FromText(string text) =>

@@ -16,7 +16,7 @@ internal sealed class PhoneApp(Machine machine, DemoUser user)
     /// <summary>How long a page it asks for.</summary>
     public int PageBytes { get; init; } = Website.PageBytes;
 
-    /// <summary>Where the servers are, in the subscription's order.</summary>
+    /// <summary>The entries that have an address, in the subscription's order.</summary>
     public IReadOnlyList<(string Title, IPEndPoint Place)> Entries { get; private set; } = [];
 
     /// <summary>Whether a server has ever accepted a connection and then let the page time out.</summary>
@@ -32,7 +32,8 @@ internal sealed class PhoneApp(Machine machine, DemoUser user)
 
         Entries =
         [
-            .. Encoding.UTF8.GetString(Convert.FromBase64String(text)).Split('\n').Select(link => new Uri(link)).Select(link =>
+            .. Encoding.UTF8.GetString(Convert.FromBase64String(text)).Split('\n', StringSplitOptions.RemoveEmptyEntries)
+                .Select(link => new Uri(link)).Where(link => link.HostNameType != UriHostNameType.Dns).Select(link =>
                 (Uri.UnescapeDataString(link.Fragment.TrimStart('#')), new IPEndPoint(IPAddress.Parse(link.Host), link.Port))),
         ];
         _current = 0;

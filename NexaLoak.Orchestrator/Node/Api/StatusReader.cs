@@ -112,7 +112,8 @@ internal sealed class StatusReader(
     /// The name that the published addresses belong to: the leader's. This node may still have another one, since a change of the configuration goes from server
     /// to server.
     /// </summary>
-    public string DomainOf(FleetData fleet, NodeView own) => fleet.Names.Configured.GetValueOrDefault(own.Leader ?? own.Name, node.Domain);
+    public string DomainOf(FleetData fleet, NodeView own) =>
+        fleet.MainName(fleet.Names.Configured.GetValueOrDefault(own.Leader ?? own.Name, node.Domain));
 
     /// <summary>A verdict as the API words it.</summary>
     public static VerdictStatus Verdict(Verdict verdict) => new(
@@ -122,10 +123,13 @@ internal sealed class StatusReader(
     /// <summary>The servers as the API words them.</summary>
     public ServerStatus[] Servers(FleetData fleet, FleetSummary summary, RaftStatus status)
     {
-        long now = time.GetUtcNow().ToUnixTimeMilliseconds();
-        Dictionary<string, uint> answers = ServerVitals.Answers(fleet, now);
-        return [.. summary.Servers.Select(server => Server(server, fleet, status, now) with { ResponseMs = answers.TryGetValue(server.Name, out uint response) ? response : null })];
+        Dictionary<string, ServerFigures> figures = FiguresOf(fleet, status);
+        return [.. summary.Servers.Select(server => Server(server, fleet, status, figures.GetValueOrDefault(server.Name)))];
     }
+
+    /// <summary>The current measurements by server. Without a leader there are none, because no report arrives.</summary>
+    public Dictionary<string, ServerFigures> FiguresOf(FleetData fleet, RaftStatus status) =>
+        status.IsReady ? ServerFigures.Of(fleet, time.GetUtcNow().ToUnixTimeMilliseconds()) : [];
 
     /// <summary>The VPN service of this node and the document of the fleet as the API words them.</summary>
     public static VpnStatus Vpn(FleetData fleet, NodeView own) => new(
@@ -141,11 +145,11 @@ internal sealed class StatusReader(
         Traffic = fleet.Traffic.Servers.IsEmpty || own.IsExit ? null : Traffic(fleet.Traffic, own.NowUnixMs),
     };
 
-    private ServerStatus Server(ServerSummary server, FleetData fleet, RaftStatus status, long nowUnixMs)
+    private ServerStatus Server(ServerSummary server, FleetData fleet, RaftStatus status, ServerFigures? figures)
     {
         const double Whole = 1_000;
         FleetNode? node = fleet.Nodes.GetValueOrDefault(server.Name);
-        ServerVitals? vitals = fleet.Vitals.GetValueOrDefault(server.Name) is { } told && told.IsFresh(nowUnixMs) ? told : null;
+        ServerVitals? vitals = figures?.Vitals;
         string? raftUrl = node is null ? null : status.Configuration.Addresses.GetValueOrDefault(new NodeId(node.RaftId));
         return new ServerStatus
         {
@@ -167,13 +171,16 @@ internal sealed class StatusReader(
             DocumentVersion = fleet.DocumentUses.GetValueOrDefault(server.Name, DocumentUse.None).Version,
             Country = node?.Profile.Country.NullIfEmpty(),
             Provider = node?.Profile.Provider.NullIfEmpty(),
-            Users = fleet.Traffic.Servers.GetValueOrDefault(server.Name) is { } traffic ? Figures.Of(traffic, nowUnixMs).Online : null,
+            Users = figures?.Users,
             Processor = vitals?.Processor / Whole,
             Memory = vitals?.Memory / Whole,
-            MegabitsPerSecond = fleet.Machines.Loads.GetValueOrDefault(server.Name) is { } load && load.IsFresh(nowUnixMs) ? load.KilobitsPerSecond / Whole : null,
+            ResponseMs = figures?.ResponseMs,
+            MegabitsPerSecond = figures?.Load?.KilobitsPerSecond / Whole,
             Term = vitals is { Term: > 0 } ? vitals.Term : null,
             LogIndex = vitals is { LogIndex: > 0 } ? vitals.LogIndex : null,
-            EndToEnd = EndToEndStatus.Of(fleet.ChecksOf(server.Name)),
+            EndToEnd = server.State is ServerState.Crashed or ServerState.Silent
+                ? EndToEndStatus.Unchecked
+                : EndToEndStatus.Of(fleet.ChecksOf(server.Name)),
             BlockedFrom = node is null ? [] : fleet.Bans.Accusers(node),
             ReachedBy = status.IsReady ? Observers(fleet, server.Name, ServiceState.Up) : [],
             NotReachedBy = status.IsReady ? Observers(fleet, server.Name, ServiceState.Down) : [],

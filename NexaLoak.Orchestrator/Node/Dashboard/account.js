@@ -36,6 +36,7 @@ function accountPage(account) {
       action("Extend…", "extendUser", "strong"), action("Edit…", "editUser"), action(user.enabled ? "Disable…" : "Enable…", "toggleUser"),
       action("Reset usage…", "resetUsage"), action("New links…", "rotateLinks"), action("Remove…", "removeUser", "danger")),
     make("h3", {}, "Links"),
+    user.linkProblem && make("p", { class: "needs-you" }, user.linkProblem),
     user.linkWarning && make("p", { class: "handled" }, user.linkWarning),
     user.subscriptionProblem && make("p", { class: "quiet" }, `There is no subscription. ${user.subscriptionProblem}`),
     make("ul", { class: "links" }, user.links.map(link => make("li", {}, make("code", {}, link),
@@ -100,10 +101,22 @@ commands.toggleUser = () => shownAccount.user.enabled
 commands.resetUsage = () => confirmChange("Reset the usage of", `The usage, ${usageText(shownAccount.user)}, returns to zero.`,
   { path: "/reset-usage", confirm: "Reset usage", danger: true, done: () => "The usage is reset." });
 
-commands.rotateLinks = () => confirmChange("Replace the links of",
+/* The paragraphs that say whom a change affects, and why. */
+function impactText(impact) {
+  if (!impact) return [];
+  const counts = [[impact.loseAccess, "will lose all access"], [impact.mustUpdate, "must update the subscription to connect again"],
+    [impact.loseSubscription, "will lose the subscription URL"], [impact.loseSomeLinks, "will lose some links"],
+    [impact.atRisk, "may lose access"]].filter(([users]) => users).map(([users, effect]) => `${plural(users, "user")} ${effect}.`);
+  return [make("p", { class: "needs-you" }, counts.join(" ")), make("p", {}, impact.reasons.join(" "))];
+}
+
+commands.rotateLinks = () => request(`${userPath(shownAccount.user.name)}/rotate-links?dryRun=true`,
+  { method: "POST", body: { graceDays: 3 } }).then(({ impact }) => confirmRotation(impact), error => say(error.message));
+
+const confirmRotation = impact => confirmChange("Replace the links of",
   "After a leak, revoke the old links at once. An old subscription that you keep returns the new links to anyone who has it.", {
     path: "/rotate-links",
-    fields: dropdown("Old links", "graceDays", [[0, "Revoke at once"], [3, "Keep for 3 days"]]),
+    fields: [...impactText(impact), dropdown("Old links", "graceDays", [[0, "Revoke at once"], [3, "Keep for 3 days"]])],
     confirm: "Replace links",
     danger: true,
     body: ({ graceDays }) => ({ graceDays: Number(graceDays) }),

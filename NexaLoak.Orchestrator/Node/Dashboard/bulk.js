@@ -1,6 +1,6 @@
 "use strict";
 /* global make, facts, isolated, plural, whole, request, commands, openForm, dropdown, changed */
-/* global selectedNames, currentFilter, extensionFields, extension, extensionRules, settingFields, changedSettings */
+/* global selectedNames, currentFilter, extensionFields, extension, extensionRules, settingFields, changedSettings, impactText */
 /* One change to the selected users, or to all who match the list's filter. Only users of the preview change. */
 
 const bulkActions = {
@@ -39,6 +39,7 @@ async function previewBulk(body) {
     title: `${confirm}?`,
     content: [
       make("p", {}, text),
+      ...impactText(preview.impact),
       facts([
         ["Add", body.by], ["Expires", body.expiresText], ["On hold", body.onHold && "yes"], ["Quota", body.quotaText],
         ["Usage resets", body.resetText], ["Devices", body.maxDevices], ["Groups", body.groups && (body.groups.join(", ") || "none")],
@@ -48,9 +49,10 @@ async function previewBulk(body) {
         unnamed > 0 && make("li", {}, `and ${whole.format(unnamed)} more`)),
     ],
     confirm,
-    danger,
+    danger: danger || preview.impact?.loseAccess > 0,
     submit: async (values, key) => {
-      const result = await request("v2/user-changes", { method: "POST", key, body: { ...body, selection: preview.selection } });
+      const confirmed = { ...body, selection: preview.selection, force: preview.impact?.locksOutEveryone };
+      const result = await request("v2/user-changes", { method: "POST", key, body: confirmed });
       selectedNames.clear();
       changed(`${body.action === "delete" ? "Removed" : "Changed"} ${plural(result.changed, "user")}.`);
     },

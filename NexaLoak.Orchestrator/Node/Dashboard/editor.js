@@ -1,6 +1,6 @@
 "use strict";
 /* global make, isolated, bytes, request, userPath, commands, openForm, field, checkbox, valuesOf, changed, say */
-/* global shownAccount, exactExpiry, withUnit, userLink */
+/* global shownAccount, exactExpiry, withUnit, userLink, impactText */
 /* The forms that add and edit a user. The server parses sizes, durations and dates, as it does for the CLI. */
 
 function settingFields(user = {}) {
@@ -68,8 +68,11 @@ commands.editUser = () => {
     confirm: "Save",
     submit: async (values, key) => {
       const body = changedSettings(values, before);
-      if (Object.keys(body).length) changed(savedText(await request(userPath(user.name), { method: "PATCH", key, body })));
-      else say("Nothing was changed.");
+      if (!Object.keys(body).length) return say("Nothing was changed.");
+      const save = async force => changed(savedText(await request(userPath(user.name), { method: "PATCH", key, body: { ...body, force } })));
+      const { impact } = body.groups ? await request(`${userPath(user.name)}?dryRun=true`, { method: "PATCH", body }) : {};
+      if (!impact) return save();
+      return openForm({ title: "Change the groups?", content: impactText(impact), confirm: "Save", danger: true, submit: () => save(true) });
     },
   }));
 };

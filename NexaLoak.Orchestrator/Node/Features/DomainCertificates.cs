@@ -8,17 +8,21 @@ internal static class DomainCertificates
 {
     /// <summary>When it ends, in milliseconds since 1970-01-01 UTC; 0 while there is none that can be read. Where it is used, that is told.</summary>
     public static long EndsUnixMs(this IDomainCertificate certificate) =>
-        Read(certificate, read => new DateTimeOffset(read.NotAfter).ToUnixTimeMilliseconds());
+        Read(certificate.Pem, read => new DateTimeOffset(read.NotAfter).ToUnixTimeMilliseconds());
 
     /// <summary>Its lifetime in milliseconds; 0 while there is none that can be read.</summary>
     public static long LifetimeMs(this IDomainCertificate certificate) =>
-        Read(certificate, read => (long)(read.NotAfter.ToUniversalTime() - read.NotBefore.ToUniversalTime()).TotalMilliseconds);
+        Read(certificate.Pem, read => (long)(read.NotAfter.ToUniversalTime() - read.NotBefore.ToUniversalTime()).TotalMilliseconds);
 
-    private static long Read(IDomainCertificate certificate, Func<X509Certificate2, long> select)
+    /// <summary>Whether a PEM text begins with a certificate for a name.</summary>
+    public static bool Covers(string pem, string name) => Read(pem, read => read.MatchesHostname(name));
+
+    private static T Read<T>(string pem, Func<X509Certificate2, T> select)
+        where T : struct
     {
-        if (certificate.Pem is not { Length: > 0 } pem)
+        if (pem.Length == 0)
         {
-            return 0;
+            return default;
         }
 
         try
@@ -28,7 +32,7 @@ internal static class DomainCertificates
         }
         catch (CryptographicException)
         {
-            return 0;
+            return default;
         }
     }
 }

@@ -24,4 +24,7 @@ internal sealed record SubscriptionQuery(string Token)
 
     /// <summary>The network's country; empty when that is not known.</summary>
     public string Country { get; init; } = "";
+
+    /// <summary>Whether the request came over IPv6, or through the tunnel, which hides how the app connects.</summary>
+    public bool MayNeedIpv6 { get; init; }
 }

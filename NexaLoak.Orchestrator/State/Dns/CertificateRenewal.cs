@@ -34,13 +34,15 @@ internal sealed record CertificateRenewal
     /// <summary>The earliest time of the next attempt.</summary>
     public long RetryUnixMs { get; init; }
 
-    /// <summary>A number that changes whenever the certificate, the ACME account or the DNS token is set or removed.</summary>
+    /// <summary>A number that changes with the certificate, the ACME account, the DNS token and the names.</summary>
     public static long StampOf(FleetData fleet) =>
         SetAt(fleet, RevisionSecrets.Latest(fleet, SecretNames.DomainTls))
         + SetAt(fleet, SecretNames.Acme)
-        + SetAt(fleet, SecretNames.Cloudflare);
+        + SetAt(fleet, SecretNames.Cloudflare)
+        + fleet.Names.ChangedUnixMs
+        + fleet.Names.Retired.Count;
 
-    /// <summary>This record, or <see cref="None"/> if one of the secrets has changed since.</summary>
+    /// <summary>This record, or <see cref="None"/> if one of those has changed since.</summary>
     public CertificateRenewal IfCurrent(FleetData fleet) => Stamp == StampOf(fleet) ? this : None;
 
     /// <summary>Its form in commands and snapshots.</summary>

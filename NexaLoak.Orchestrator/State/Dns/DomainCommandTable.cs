@@ -11,6 +11,7 @@ internal static class DomainCommandTable
         [
             FromLeader(Kind.ReportDomain, (fleet, command, origin) => DomainCommands.Report(fleet, command.ReportDomain, origin)),
             FromVoter(Kind.ServeName, (fleet, command, origin) => NameCommands.Serve(fleet, command.ServeName, origin)),
+            FromVoter(Kind.SetName, (fleet, command, origin) => NameCommands.Set(fleet, command.SetName, origin)),
             FromVoter(Kind.RetireName, (fleet, command, origin) => NameCommands.Retire(fleet, command.RetireName, origin)),
             FromLeader(Kind.ReportRecords, (fleet, command, origin) => NameCommands.Report(fleet, command.ReportRecords, origin)),
             FromVoter(Kind.AdoptRecords, (fleet, command, origin) => NameCommands.Adopt(fleet, command.AdoptRecords, origin)),

@@ -7,4 +7,15 @@ internal sealed partial record FleetData
 {
     /// <summary>What the leader knows about the domain's certificate and DNS zones.</summary>
     public DomainHealth DomainHealth { get; init; } = DomainHealth.None;
+
+    /// <summary>The name of new URLs and links: the primary one, once every server accepts it.</summary>
+    /// <param name="configured">The result for a fleet that does not replicate its main name yet.</param>
+    public string MainName(string configured) =>
+        Vpn is { Version: > 0, Names.Count: 0 }
+            ? configured
+            : Vpn.Names.FirstOrDefault(name => !Names.Retired.Contains(name)) ?? (Names.Primary.Length > 0 ? Names.Primary : configured);
+
+    /// <summary>The names under which every server serves users, the main one first.</summary>
+    public string[] NamesInUse(string configured) =>
+        [.. (Vpn.Names.Count > 0 ? Vpn.Names.Except(Names.Retired) : CommonNames).Prepend(MainName(configured)).Distinct()];
 }

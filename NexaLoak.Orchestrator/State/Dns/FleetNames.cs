@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Dns;
@@ -10,7 +9,19 @@ internal sealed record FleetNames
     /// <summary>Before the first one.</summary>
     public static FleetNames None { get; } = new();
 
-    /// <summary>The configured name, and earlier ones that no operator has retired.</summary>
+    /// <summary>The name that new URLs and links should have. Empty until the fleet has activated <see cref="SetName"/>.</summary>
+    public string Primary { get; init; } = "";
+
+    /// <summary>For each served name that was the main one: until when. Users from before that time hold it.</summary>
+    public ImmutableSortedDictionary<string, long> Former { get; init; } = ImmutableSortedDictionary.Create<string, long>(StringComparer.Ordinal);
+
+    /// <summary>The names that were retired, oldest first. A configuration file that still has one does not bring it back.</summary>
+    public ImmutableList<string> Retired { get; init; } = [];
+
+    /// <summary>When a name was last added or made the primary one.</summary>
+    public long ChangedUnixMs { get; init; }
+
+    /// <summary>All names that have the fleet's records.</summary>
     public ImmutableSortedSet<string> Served { get; init; } = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
 
     /// <summary>Names that an operator gave up, and that may still hold records of this cluster.</summary>
@@ -35,10 +46,6 @@ internal sealed record FleetNames
     /// <summary>The same with a name given up: its records are still there.</summary>
     public FleetNames Retire(string name) => this with { Served = Served.Remove(name), Retiring = Retiring.Add(name), Proxied = Proxied == name ? "" : Proxied };
 
-    /// <summary>True for the name that the leader is configured with, which is meant where none is named.</summary>
-    public bool IsMain(string name, FleetNode? leader) =>
-        name.Length == 0 || (leader is not null && Configured.GetValueOrDefault(leader.Name) == name);
-
     /// <summary>What a snapshot holds of it; <c>null</c> before the first name.</summary>
     public NamesRecord? ToRecord()
     {
@@ -47,7 +54,9 @@ internal sealed record FleetNames
             return null;
         }
 
-        var record = new NamesRecord { Proxied = Proxied };
+        var record = new NamesRecord { Proxied = Proxied, Primary = Primary, ChangedUnixMs = ChangedUnixMs };
+        record.Former.AddRange(Former.Select(entry => new FormerName { Name = entry.Key, UntilUnixMs = entry.Value }));
+        record.Retired.AddRange(Retired);
         record.Served.AddRange(Served);
         record.Retiring.AddRange(Retiring);
         record.Configured.AddRange(Configured.Select(entry => new ConfiguredName { Node = entry.Key, Name = entry.Value }));
@@ -60,6 +69,10 @@ internal sealed record FleetNames
     public static FleetNames From(NamesRecord? record) => record is null ? None : new FleetNames
     {
         Proxied = record.Proxied,
+        Primary = record.Primary,
+        Former = None.Former.AddRange(record.Former.Select(entry => KeyValuePair.Create(entry.Name, entry.UntilUnixMs))),
+        Retired = [.. record.Retired],
+        ChangedUnixMs = record.ChangedUnixMs,
         Served = None.Served.Union(record.Served),
         Retiring = None.Retiring.Union(record.Retiring),
         Configured = None.Configured.AddRange(record.Configured.Select(entry => KeyValuePair.Create(entry.Node, entry.Name))),

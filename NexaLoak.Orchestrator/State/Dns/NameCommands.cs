@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using NexaLoak.Orchestrator.Fleet.Dns.Operations;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Dns;
@@ -8,7 +9,9 @@ namespace NexaLoak.Orchestrator.Fleet.Dns;
 /// <summary>Commands about the names that the fleet serves, and about the records that it found there.</summary>
 internal static class NameCommands
 {
-    /// <summary>A node tells which name it is configured with: the fleet begins to serve it.</summary>
+    private const int MaxRetired = 64;
+
+    /// <summary>A node reports its configured name. The first one becomes the primary name, and so does one that was edited.</summary>
     public static Transition Serve(FleetData fleet, ServeName serve, CommandOrigin origin)
     {
         if (WhyNotServe(fleet, serve.Name, origin.Proposer) is { } refusal)
@@ -16,16 +19,15 @@ internal static class NameCommands
             return Transition.Refused(fleet, refusal);
         }
 
-        string node = fleet.NodeByRaftId(origin.Proposer)!.Name;
-        return Transition.Accepted(fleet with
-        {
-            Names = fleet.Names with
-            {
-                Served = fleet.Names.Served.Add(serve.Name),
-                Retiring = fleet.Names.Retiring.Remove(serve.Name),
-                Configured = fleet.Names.Configured.SetItem(node, serve.Name),
-            },
-        });
+        (string node, string name, FleetNames names) = (fleet.NodeByRaftId(origin.Proposer)!.Name, serve.Name, fleet.Names);
+        bool isEdited = names.Configured.TryGetValue(node, out string? before) && before != name;
+        bool isNew = !names.Served.Contains(name) && !names.Retired.Contains(name);
+        names = !CommandKinds.IsAgreed(fleet, Command.KindOneofCase.SetName)
+                ? names with { Served = names.Served.Add(name), Retiring = names.Retiring.Remove(name) }
+            : isEdited || isNew
+                ? Add(names, name, isPrimary: (isEdited || names.Configured.IsEmpty) && WhyReserved(fleet, name) is null, origin)
+            : names;
+        return Transition.Accepted(fleet with { Names = names with { Configured = names.Configured.SetItem(node, name) } });
     }
 
     /// <summary>Why a node's name is not served, or <c>null</c>.</summary>
@@ -35,6 +37,13 @@ internal static class NameCommands
         : !fleet.Names.IsKnown(name) && fleet.CommonNames.Count() + fleet.Names.Retiring.Count >= FleetLimits.ServedNames
             ? $"The fleet serves {FleetLimits.ServedNames} names, which is the limit. Remove an unused one with 'nexaloak dns retire'."
         : null;
+
+    /// <summary>An operator adds a name, or makes it the primary one.</summary>
+    public static Transition Set(FleetData fleet, SetName set, CommandOrigin origin) =>
+        !DomainName.IsValid(set.Name) ? Transition.Invalid(fleet, "The name must be a domain name in lower case.")
+        : (WhyNotServe(fleet, set.Name, origin.Proposer) ?? WhyReserved(fleet, set.Name)) is { } refusal
+            ? Transition.Refused(fleet, refusal)
+        : Transition.Accepted(fleet with { Names = Add(fleet.Names, set.Name, set.IsPrimary, origin) });
 
     /// <summary>An operator gives up a name: its records are deleted, and then it is forgotten.</summary>
     public static Transition Retire(FleetData fleet, RetireName retire, CommandOrigin origin)
@@ -52,8 +61,14 @@ internal static class NameCommands
                 $"{name} publishes the servers in {pool.Country}. Remove it with 'nexaloak countries remove {pool.Country}'.");
         }
 
+        if (name == fleet.Names.Primary)
+        {
+            return Transition.Refused(fleet, $"{name} is the primary name. First choose another one with 'nexaloak dns use NAME'.");
+        }
+
+        bool hasPrimary = fleet.Names.Primary.Length > 0;
         string[] users = [.. fleet.Nodes.Values.Where(node => IsConfigured(fleet, node, name)).Select(node => node.Name)];
-        if (users.Length > 0)
+        if (users.Length > 0 && !hasPrimary)
         {
             return Transition.Refused(
                 fleet,
@@ -66,9 +81,9 @@ internal static class NameCommands
             return Transition.Refused(fleet, $"{name} is the only name that the fleet serves.");
         }
 
-        // A server that has crashed with the name in its configuration says it again when it comes back.
-        FleetNames names = fleet.Names with
+        FleetNames names = hasPrimary ? Remember(fleet.Names, name) : fleet.Names with
         {
+            // A server that has crashed with the name in its configuration says it again when it comes back.
             Configured = fleet.Names.Configured.RemoveRange(fleet.Names.Configured.Where(entry => entry.Value == name).Select(entry => entry.Key)),
         };
         return Transition.Accepted(retire.LeaveRecords
@@ -143,6 +158,26 @@ internal static class NameCommands
             },
         });
     }
+
+    private static string? WhyReserved(FleetData fleet, string name) =>
+        name == fleet.Names.Proxied ? $"{name} is the CDN name. Choose a name that is not in use."
+        : fleet.Pools.Named(name) is { } pool ? $"{name} publishes the servers in {pool.Country}. Choose a name that is not in use."
+        : null;
+
+    private static FleetNames Add(FleetNames names, string name, bool isPrimary, CommandOrigin origin) => names with
+    {
+        Primary = isPrimary ? name : names.Primary,
+        Served = names.Served.Add(name),
+        Retiring = names.Retiring.Remove(name),
+        Retired = names.Retired.Remove(name),
+        ChangedUnixMs = origin.TimeUnixMs,
+    };
+
+    private static FleetNames Remember(FleetNames names, string retired) => names with
+    {
+        Former = names.Former.Remove(retired),
+        Retired = [.. names.Retired.Remove(retired).Add(retired).TakeLast(MaxRetired)],
+    };
 
     // A server that is gone for good would keep its name for ever.
     private static bool IsConfigured(FleetData fleet, FleetNode node, string name) =>

@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Fleet.Vpn.Keys;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Health;
@@ -44,6 +45,12 @@ internal static class CheckCommands
             };
     }
 
+    /// <summary>A server reports what its engine runs with.</summary>
+    public static Transition Report(FleetData fleet, ReportApplied report, CommandOrigin origin) =>
+        fleet.NodeByRaftId(origin.Proposer) is { } server && report.RealityKey.Length <= RealityKeys.FingerprintLength
+            ? Store(fleet, server.Name, fleet.ChecksOf(server.Name) with { Applied = AppliedState.From(report) })
+            : Transition.Refused(fleet, "The node is not registered, or the key's fingerprint is too long.");
+
     /// <summary>The leader sets or clears a server's fault.</summary>
     public static Transition Judge(FleetData fleet, JudgeChecks verdict)
     {
@@ -65,7 +72,7 @@ internal static class CheckCommands
         Transition.Accepted(
             fleet with
             {
-                Checks = checks is { Results.IsEmpty: true, IsInconclusive: false, Fault: null }
+                Checks = checks is { Results.IsEmpty: true, IsInconclusive: false, Applied: null, Fault: null }
                     ? fleet.Checks.Remove(server)
                     : fleet.Checks.SetItem(server, checks),
             }

@@ -8,7 +8,13 @@ namespace NexaLoak.Orchestrator.Fleet.Health;
 internal sealed record CheckFault(CheckStage Stage, string Detail)
 {
     /// <summary>The stage's name in the status and in the manual.</summary>
-    public string StageName => Stage == CheckStage.Dns ? "DNS" : Stage.ToString().ToLowerInvariant();
+    public string StageName =>
+        Stage switch
+        {
+            CheckStage.Dns => "DNS",
+            CheckStage.Users => "update",
+            _ => Stage.ToString().ToLowerInvariant(),
+        };
 
     /// <summary>The stage and the reason.</summary>
     public override string ToString() => $"{StageName}: {Detail}";

@@ -34,5 +34,14 @@ internal static class HealthCommandTable
                 )
             ),
             FromLeader(Kind.JudgeChecks, (fleet, command, _) => CheckCommands.Judge(fleet, command.JudgeChecks)),
+            FromAnyServer(
+                Kind.ReportApplied,
+                (fleet, command, origin) => CheckCommands.Report(fleet, command.ReportApplied, origin),
+                new ExitReport(
+                    RelayReport.ReportOneofCase.Applied,
+                    command => new RelayReport { Applied = command.ReportApplied },
+                    report => new Command { ReportApplied = report.Applied }
+                )
+            ),
         ];
 }

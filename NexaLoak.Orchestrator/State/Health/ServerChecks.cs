@@ -15,6 +15,9 @@ internal sealed record ServerChecks
     /// <summary>Whether its last round was inconclusive, so that <see cref="Results"/> may be outdated.</summary>
     public bool IsInconclusive { get; init; }
 
+    /// <summary>What its engine runs with; <c>null</c> before its first report.</summary>
+    public AppliedState? Applied { get; init; }
+
     /// <summary>What keeps it from serving users; <c>null</c> for nothing.</summary>
     public CheckFault? Fault { get; init; }
 
@@ -24,6 +27,7 @@ internal sealed record ServerChecks
         {
             Results = [.. record.Results.Select(CheckResult.From)],
             IsInconclusive = record.IsInconclusive,
+            Applied = record.Applied is null ? null : AppliedState.From(record.Applied),
             Fault = record.FaultStage == CheckStage.None ? null : new CheckFault(record.FaultStage, record.FaultDetail),
         };
 
@@ -34,6 +38,7 @@ internal sealed record ServerChecks
             Name = server,
             Results = { Results.Select(result => result.ToRecord()) },
             IsInconclusive = IsInconclusive,
+            Applied = Applied?.ToReport(),
             FaultStage = Fault?.Stage ?? CheckStage.None,
             FaultDetail = Fault?.Detail ?? "",
         };

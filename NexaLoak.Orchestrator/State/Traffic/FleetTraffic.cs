@@ -34,6 +34,9 @@ internal sealed record FleetTraffic
     /// <summary>Bans of servers by day.</summary>
     public History Bans { get; init; } = History.None;
 
+    /// <summary>How many users had traffic.</summary>
+    public UserActivity Activity { get; init; } = UserActivity.None;
+
     /// <summary>
     /// Whether the rules are active that guard the counts against wrong clocks, lost reports and compromised servers. Until they are,
     /// commands must have the effect that they have in earlier versions.
@@ -41,8 +44,11 @@ internal sealed record FleetTraffic
     public static bool IsGuarded(FleetData fleet) => CommandKinds.IsAgreed(fleet, Command.KindOneofCase.CorrectTimes);
 
     /// <summary>How many users are online.</summary>
-    public int CountOnline(long nowUnixMs) =>
-        _seen.From(nowUnixMs - UserTraffic.OnlineMs + 1).TakeWhile(seen => seen.Key < nowUnixMs + UserTraffic.OnlineMs).Sum(seen => seen.Value);
+    public int CountOnline(long nowUnixMs) => CountActive(nowUnixMs - UserTraffic.OnlineMs, nowUnixMs);
+
+    /// <summary>How many users have had traffic after a time.</summary>
+    public int CountActive(long afterUnixMs, long nowUnixMs) =>
+        _seen.From(afterUnixMs + 1).TakeWhile(seen => seen.Key < nowUnixMs + UserTraffic.OnlineMs).Sum(seen => seen.Value);
 
     /// <summary>What a server gets to know that does not vote: which of its reports have counted.</summary>
     public FleetTraffic OnlyMark(string server) => Servers.GetValueOrDefault(server) is { } own
@@ -88,6 +94,8 @@ internal sealed record FleetTraffic
         Users = { UserRecords },
         Crashes = Crashes.ToRecord(),
         Bans = Bans.ToRecord(),
+        ActiveHours = Activity.Hours.ToRecord(),
+        ActiveDays = Activity.Days.ToRecord(),
     };
 
     /// <summary>What <see cref="ToRecord"/> was called on.</summary>
@@ -97,6 +105,7 @@ internal sealed record FleetTraffic
         Users = None.Users.AddRange(record.Users.Select(user => KeyValuePair.Create(user.User, UserTraffic.From(user)))),
         Crashes = History.From(record.Crashes),
         Bans = History.From(record.Bans),
+        Activity = UserActivity.From(record),
     };
 
     private static PagedMap<long, int> CountSeen(PagedMap<long, int> seen, IEnumerable<(ulong, UserTraffic?, UserTraffic?)> changes)

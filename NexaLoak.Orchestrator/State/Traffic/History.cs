@@ -18,7 +18,8 @@ internal sealed record History(long Newest, ImmutableArray<ulong> Counts)
     /// </summary>
     public ImmutableArray<HistorySlot> Outside { get; init; } = [];
 
-    private IEnumerable<HistorySlot> Slots =>
+    /// <summary>The hours or days that have a count.</summary>
+    public IEnumerable<HistorySlot> Slots =>
         Counts.Select((count, place) => new HistorySlot(Newest - place, count)).Where(slot => slot.Count > 0).Concat(Outside);
 
     /// <summary>Counts more at an hour or day.</summary>
@@ -79,6 +80,9 @@ internal sealed record History(long Newest, ImmutableArray<ulong> Counts)
 
     /// <summary>Both together.</summary>
     public History Add(History other, int length) => other.Counts.Select((count, place) => (count, place)).Aggregate(this, (sum, one) => sum.Add(other.Newest - one.place, one.count, length));
+
+    /// <summary>The count of one hour or day; <c>null</c> before the oldest count and after the newest.</summary>
+    public ulong? At(long at) => at <= Newest && Newest - at < Counts.Length ? Counts[(int)(Newest - at)] : null;
 
     /// <summary>What was counted from an hour or day on.</summary>
     public ulong Since(long first)

@@ -57,6 +57,7 @@ internal static class TrafficCommands
         long now = nowUnixMs / TimeSpan.MillisecondsPerHour;
         Dictionary<ulong, UserTraffic> users = [];
         Dictionary<ulong, FleetUser> named = [];
+        List<long> lastSeen = [];
         bool activates = CommandKinds.IsAgreed(fleet, Command.KindOneofCase.PatchUser);
         bool isGuarded = FleetTraffic.IsGuarded(fleet);
         foreach (TrafficPart part in report.Parts)
@@ -72,7 +73,12 @@ internal static class TrafficCommands
                 {
                     var passed = new UsageShare(node.RaftId, part.UsersUp[i], part.UsersDown[i]);
                     UserTraffic counted = users.GetValueOrDefault(number) ?? fleet.Traffic.Users.GetValueOrDefault(number, UserTraffic.None);
-                    counted = hour == now ? counted with { SeenUnixMs = nowUnixMs } : counted;
+                    if (hour == now)
+                    {
+                        lastSeen.Add(counted.SeenUnixMs);
+                        counted = counted with { SeenUnixMs = nowUnixMs };
+                    }
+
                     users[number] = isGuarded
                         ? Count(counted, user, hour, passed, nowUnixMs)
                         : CountUnguarded(counted, user, hour, passed, nowUnixMs);
@@ -86,6 +92,9 @@ internal static class TrafficCommands
         FleetTraffic traffic = fleet.Traffic with
         {
             Users = fleet.Traffic.Users.SetItems(users),
+            Activity = CommandKinds.IsAgreed(fleet, Command.KindOneofCase.ReportApplied)
+                ? fleet.Traffic.Activity.Add(lastSeen, nowUnixMs)
+                : fleet.Traffic.Activity,
             Servers = fleet.Traffic.Servers.SetItem(node.Name, server with { Users = online, SeenUnixMs = nowUnixMs }),
         };
         return fleet with

@@ -35,12 +35,16 @@ internal sealed record FleetUsers
                 .RemoveRange(changes.Where(user => user.Before is { } old && old.Number != user.After?.Number).Select(user => user.Before!.Number))
                 .SetItems(changes.Select(user => user.After).OfType<FleetUser>().Select(user => KeyValuePair.Create(user.Number, user)));
             (_names, _credentials, _deadlines) = (_names.After(changes), _credentials.After(changes), _deadlines.After(changes));
+            AccessDigest = changes.Aggregate(AccessDigest, (digest, user) => digest ^ AccessOf(user.Before) ^ AccessOf(user.After));
             _signed += changes.Count(user => user.After?.HasSignedTokens == true) - changes.Count(user => user.Before?.HasSignedTokens == true);
         }
     } = new(StringComparer.Ordinal, (_, user) => RowDigest.Of(user.ToRecord().ToByteArray()));
 
     /// <summary>The users by number.</summary>
     public PagedMap<ulong, FleetUser> ByNumber { get; private init; } = new();
+
+    /// <summary>Changes with whatever decides who is let in. It is the same on voters and exit nodes, and at any time.</summary>
+    public ulong AccessDigest { get; private init; }
 
     /// <summary>Whether any user has subscription URLs that another panel signed.</summary>
     public bool HasSignedTokens => _signed > 0;
@@ -134,6 +138,11 @@ internal sealed record FleetUsers
 
     // Differs between processes, which no result shows: the users of one hash are in order of their numbers.
     private static long Hash(string text) => text.GetHashCode(StringComparison.Ordinal);
+
+    // Servers of different versions compare it, so it must never change.
+    private static ulong AccessOf(FleetUser? user) => user is null ? 0 : RowDigest.Of(
+        Encoding.UTF8.GetBytes(new ServedUser(user.Id, user).Credentials + user.Groups),
+        user.Number, user.IsOff ? 1UL : 0, (ulong)user.ExpiresUnixMs, (ulong)user.UsedUpUntilUnixMs);
 
     private static string[] CredentialsOf(FleetUser user) => Array.FindAll(
         [

@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Vpn.Keys;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Protos;
@@ -16,6 +17,10 @@ internal static class VpnCommandTable
             FromVoter(Kind.SetVpnConfiguration, (fleet, command, origin) =>
                 AfterVpnChange(fleet, VpnCommands.Set(fleet, command.SetVpnConfiguration, origin))
             ),
+            FromVoter(Kind.ForceVpnConfiguration, (fleet, command, origin) =>
+                AfterVpnChange(fleet, VpnCommands.Set(fleet, command.ForceVpnConfiguration, origin, isForced: true))
+            ),
+            FromLeader(Kind.UseNames, (fleet, command, origin) => VpnCommands.UseNames(fleet, command.UseNames, origin)),
             FromAnyServer(
                 Kind.ReportDocument,
                 (fleet, command, origin) => VpnCommands.Report(fleet, command.ReportDocument, origin),
@@ -84,11 +89,17 @@ internal static class VpnCommandTable
             ),
         ];
 
-    private static Transition AfterVpnChange(FleetData before, Transition transition) =>
-        before.Nodes.Keys.All(server => transition.Fleet.DocumentOn(server) == before.DocumentOn(server))
-            ? transition
-            : transition with
-            {
-                Fleet = ServiceCommands.ForgetAnswers(transition.Fleet),
-            };
+    private static Transition AfterVpnChange(FleetData before, Transition transition)
+    {
+        FleetData next = transition.Fleet;
+
+        // Earlier versions would lose the previous template from their snapshots.
+        if (before.Vpn.Version > 0 && next.Vpn.Text != before.Vpn.Text && CommandKinds.IsAgreed(next, Kind.ForceVpnConfiguration))
+        {
+            next = next with { VpnRollout = next.VpnRollout with { PreviousDocument = before.Vpn } };
+        }
+
+        bool isSame = before.Nodes.Keys.All(server => next.DocumentOn(server) == before.DocumentOn(server));
+        return transition with { Fleet = isSame ? next : ServiceCommands.ForgetAnswers(next) };
+    }
 }

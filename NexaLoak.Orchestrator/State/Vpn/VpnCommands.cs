@@ -1,4 +1,6 @@
 using System.Text;
+using NexaLoak.Orchestrator.Fleet.Dns;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Protos;
 
@@ -8,7 +10,7 @@ namespace NexaLoak.Orchestrator.Fleet.Vpn;
 internal static class VpnCommands
 {
     /// <summary>An operator sets the document. What it says is checked by the node that he asked: all versions must judge alike here, so only its size counts.</summary>
-    public static Transition Set(FleetData fleet, SetVpnConfiguration set, CommandOrigin origin)
+    public static Transition Set(FleetData fleet, SetVpnConfiguration set, CommandOrigin origin, bool isForced = false)
     {
         if (set.Document.Length == 0 || Encoding.UTF8.GetByteCount(set.Document) > VpnDocument.MaxBytes)
         {
@@ -35,13 +37,39 @@ internal static class VpnCommands
         {
             Version = fleet.LastDocumentVersion + 1,
             Text = set.Document,
+            Names = fleet.LatestDocument.Version > 0 ? fleet.LatestDocument.Names : FirstNames(fleet, set.Domain),
             Author = set.Author,
             Node = fleet.NodeByRaftId(origin.Proposer)?.Name ?? "",
             SetUnixMs = origin.TimeUnixMs,
+            IsForced = isForced,
         };
-        return Transition.Accepted(VpnRevisions.NeedRollout(fleet) || fleet.VpnRollout.Document is not null
-            ? fleet with { VpnRollout = fleet.VpnRollout with { QueuedDocument = document, LastVersion = document.Version } }
-            : fleet with { Vpn = document });
+        return Transition.Accepted(Queue(fleet, document));
+    }
+
+    /// <summary>The leader changes the names that servers accept. That is a new version of the same config, and is rolled out.</summary>
+    public static Transition UseNames(FleetData fleet, UseNames use, CommandOrigin origin)
+    {
+        if (use.Names.Count == 0 || use.Names.Distinct().Count() != use.Names.Count || use.Names.Except(fleet.CommonNames).Any())
+        {
+            return Transition.Refused(fleet, "The list is empty, repeats a name, or has one that the fleet does not serve.");
+        }
+
+        if (fleet.Vpn.Version == 0 || fleet.VpnRollout.IsActive || VpnRevisions.HasQueued(fleet))
+        {
+            return Transition.Refused(fleet, "The fleet has no VPN config, or another change is being rolled out.");
+        }
+
+        if (use.Names.SequenceEqual(fleet.Vpn.Names))
+        {
+            return Transition.Accepted(fleet);
+        }
+
+        // Before the first list, any served name may have been the main one.
+        IEnumerable<KeyValuePair<string, long>> former = (fleet.Vpn.Names.Count > 0 ? fleet.Vpn.Names.Take(1) : use.Names)
+            .Intersect(use.Names.Skip(1))
+            .Select(name => KeyValuePair.Create(name, origin.TimeUnixMs));
+        FleetData next = fleet with { Names = fleet.Names with { Former = fleet.Names.Former.SetItems(former) } };
+        return Transition.Accepted(Queue(next, fleet.Vpn with { Version = fleet.LastDocumentVersion + 1, Names = use.Names.ToArray() }));
     }
 
     /// <summary>A node tells how its service uses the document.</summary>
@@ -63,4 +91,14 @@ internal static class VpnCommands
             DocumentUses = use == DocumentUse.None ? fleet.DocumentUses.Remove(node.Name) : fleet.DocumentUses.SetItem(node.Name, use),
         });
     }
+
+    private static FleetData Queue(FleetData fleet, VpnDocument document) =>
+        VpnRevisions.NeedRollout(fleet) || fleet.VpnRollout.Document is not null
+            ? fleet with { VpnRollout = fleet.VpnRollout with { QueuedDocument = document, LastVersion = document.Version } }
+            : fleet with { Vpn = document };
+
+    private static string[] FirstNames(FleetData fleet, string configured) =>
+        fleet.Names.Primary.Length > 0 ? [fleet.Names.Primary]
+        : CommandKinds.IsAgreed(fleet, Command.KindOneofCase.SetName) && DomainName.IsValid(configured) ? [configured]
+        : [];
 }

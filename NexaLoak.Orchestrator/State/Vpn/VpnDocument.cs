@@ -17,6 +17,9 @@ internal sealed record VpnDocument
     /// <summary>As the operator wrote it, comments included.</summary>
     public string Text { get; init; } = "";
 
+    /// <summary>The names that servers accept with it, the main one first. While it is empty, each server uses its configured name.</summary>
+    public IReadOnlyList<string> Names { get; init; } = [];
+
     /// <summary>Name of the user who set it.</summary>
     public string Author { get; init; } = "";
 
@@ -26,14 +29,22 @@ internal sealed record VpnDocument
     /// <summary>When it was set, in milliseconds since 1970-01-01 UTC by that node's clock.</summary>
     public long SetUnixMs { get; init; }
 
+    /// <summary>Whether an operator has accepted that it may serve no user.</summary>
+    public bool IsForced { get; init; }
+
+    /// <summary><see cref="Names"/>, or else the configured name.</summary>
+    public IReadOnlyList<string> NamesOr(string configured) => Names.Count > 0 ? Names : [configured];
+
     /// <summary>What a snapshot holds of it; <c>null</c> before the first one.</summary>
     public VpnRecord? ToRecord() => Version == 0 ? null : new VpnRecord
     {
         Version = Version,
         Document = Text,
+        Names = { Names },
         Author = Author,
         Node = Node,
         SetUnixMs = SetUnixMs,
+        IsForced = IsForced,
     };
 
     /// <summary>The document that <see cref="ToRecord"/> was called on.</summary>
@@ -41,8 +52,10 @@ internal sealed record VpnDocument
     {
         Version = record.Version,
         Text = record.Document,
+        Names = record.Names.ToArray(),
         Author = record.Author,
         Node = record.Node,
         SetUnixMs = record.SetUnixMs,
+        IsForced = record.IsForced,
     };
 }

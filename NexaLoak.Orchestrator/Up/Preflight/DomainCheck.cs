@@ -58,6 +58,9 @@ internal sealed record DomainCheck(string Domain, Zone Zone, IReadOnlyList<DnsRe
         }
     }
 
+    /// <summary>The clusters that have published a record.</summary>
+    public IEnumerable<string?> Clusters => Records.Select(OwnerOf);
+
     /// <summary>Whether a cluster has published a record.</summary>
     public bool HasRecordOf(string? cluster) => Records.Any(record => OwnerOf(record) is { } owner && owner == cluster);
 

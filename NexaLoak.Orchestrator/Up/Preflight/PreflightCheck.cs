@@ -16,25 +16,22 @@ internal sealed class PreflightCheck(FleetConnections connections, UpProgress pr
     public async Task<UpPlan> RunAsync(UpRequest request, CancellationToken cancellationToken)
     {
         progress.Begin("check", $"checking {request.Domain} and {string.Join(", ", request.Targets)}");
-        FleetProfile? profile = FleetProfile.Load(request.Domain);
-        var directory = new FleetDirectory(
-            request.Directory ?? profile?.FleetDirectory ?? Path.Combine(FleetProfile.ConfigDirectory, "fleets", request.Domain)
-        );
-        FleetIdentity? identity = directory.Read();
-        if (identity is { Domain: { } other } && other != request.Domain && profile?.FleetDirectory != directory.Location)
-        {
-            throw new OperatorException($"{directory.Location} belongs to the fleet for {other}. Correct --domain, or name another --out.");
-        }
-
-        request = request with { Token = request.Token ?? (directory.IsFounded ? null : await AskTokenAsync(cancellationToken)) };
-        DomainCheck? domain = request.Token is null
-            ? null
-            : await DomainCheck.ReadAsync(new CloudflareOptions { Token = request.Token }, request.Domain, cancellationToken);
         ServerFacts[] facts = await Task.WhenAll(
             request.Targets.Select(async target =>
                 await (await connections.OpenAsync(target, cancellationToken)).InspectAsync(cancellationToken)
             )
         );
+        (FleetDirectory directory, FleetProfile? profile) = FleetLocator.Find(request, facts.Select(server => server.Node?.Cluster));
+        request = request with { Token = request.Token ?? (directory.IsFounded ? null : await AskTokenAsync(cancellationToken)) };
+        DomainCheck? domain = request.Token is null
+            ? null
+            : await DomainCheck.ReadAsync(new CloudflareOptions { Token = request.Token }, request.Domain, cancellationToken);
+        if (directory.Read() is null && domain is not null)
+        {
+            (directory, profile) = FleetLocator.Find(request, domain.Clusters);
+        }
+
+        FleetIdentity? identity = directory.Read();
 
         IReadOnlyList<FleetServer> known =
             identity is not null && profile is not null && (profile.FleetDirectory ?? directory.Location) == directory.Location
@@ -44,6 +41,7 @@ internal sealed class PreflightCheck(FleetConnections connections, UpProgress pr
         (ServerConnection Connection, NodeStatus Status)? voter = identity is null
             ? null
             : await connections.FindVoterAsync(nodes.Concat(known.Select(server => server.Target)), identity.Cluster, cancellationToken);
+        RequireName(request.Domain, directory, identity, voter?.Status);
         bool isFounded = directory.IsFounded || domain?.HasRecordOf(identity?.Cluster) == true;
         IReadOnlyList<PlannedServer> servers = ServerPlanner.Plan(
             facts,
@@ -66,6 +64,7 @@ internal sealed class PreflightCheck(FleetConnections connections, UpProgress pr
         {
             Request = request,
             Directory = directory,
+            ProfileName = profile?.Domain ?? request.Domain,
             NewZone = identity is null ? domain!.Zone.Name : null,
             Servers = servers,
             KnownServers = known,
@@ -75,6 +74,22 @@ internal sealed class PreflightCheck(FleetConnections connections, UpProgress pr
                 : !isFounded || directory.AddedUsers.Count == 0,
             NeedsConfig = voter?.Status.Vpn?.Document is null,
         };
+    }
+
+    // A running fleet knows its names. Until then, the founder's files have the only one.
+    private static void RequireName(string name, FleetDirectory directory, FleetIdentity? identity, NodeStatus? status)
+    {
+        string[] names =
+            status?.Names is { Served: [_, ..] served } ? [.. served]
+            : !directory.IsFounded && identity?.Domain is { } first ? [first]
+            : [name];
+        if (!names.Contains(name))
+        {
+            throw new OperatorException(
+                $"{directory.Location} belongs to the fleet for {string.Join(", ", names)}. Correct --domain, or name another --out. "
+                    + $"To move that fleet to {name}, run 'nexaloak dns use {name}'."
+            );
+        }
     }
 
     // The voter checks a zip's content, and the engine's version.

@@ -11,6 +11,9 @@ internal sealed record UpPlan
     /// <summary>The fleet directory on this machine.</summary>
     public required FleetDirectory Directory { get; init; }
 
+    /// <summary>The name of the fleet's profile, which stays when the fleet moves to another name.</summary>
+    public required string ProfileName { get; init; }
+
     /// <summary>The zone for a directory that has yet to be written; <c>null</c> if it exists.</summary>
     public required string? NewZone { get; init; }
 

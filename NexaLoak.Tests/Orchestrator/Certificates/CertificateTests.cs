@@ -142,17 +142,20 @@ public sealed class CertificateTests
         Assert.That(secrets.Texts, Is.EquivalentTo(new Dictionary<string, string> { ["domain-tls"] = "mine" }));
     }
 
-    private CloudflareTextRecords CreateRecords() =>
-        new(_client, new CloudflareSettings(_cloud.ApiBaseAddress, "example.com", null, "vpn.example.com", TimeSpan.FromMinutes(1), null));
+    private CloudflareSettings Settings => new(_cloud.ApiBaseAddress, "example.com", null, "vpn.example.com", TimeSpan.FromMinutes(1), null);
+
+    private CloudflareTextRecords CreateRecords() => new(_client, Settings);
 
     private CertificateService CreateService(IFleetSecrets secrets, string domain, ITextRecords? records = null, TimeProvider? clock = null)
     {
         clock ??= new SkippingTimeProvider();
         var lookup = new NameServerLookup("example.com", _cloud.DnsEndPoint) { Timeout = Eventually.Limit };
-        var propagation = new DnsPropagation(lookup, clock, NullLogger<DnsPropagation>.Instance);
+        var zones = new CloudflareServiceDomains(_client, Settings);
+        var propagation = new DnsPropagation(lookup, zones, clock, NullLogger<DnsPropagation>.Instance);
         return new CertificateService(
             new AcmeClient(_http, TimeProvider.System),
             new ChallengeRecords(records ?? CreateRecords(), propagation, clock, NullLogger<ChallengeRecords>.Instance),
+            zones,
             secrets,
             new FleetState(),
             new NodeDescription("c1", "n1", domain, "example.com", _folder.Path, "", new Dictionary<NodeId, string>()),

@@ -124,5 +124,5 @@ public sealed class DnsPropagationTests : IDisposable
     }
 
     private Task WaitAsync(NameServerLookup lookup) =>
-        new DnsPropagation(lookup, _time, _log.CreateLogger<DnsPropagation>()).WaitAsync(Name, ["one", "two"], default);
+        new DnsPropagation(lookup, new FakeZones(), _time, _log.CreateLogger<DnsPropagation>()).WaitAsync(Name, ["one", "two"], default);
 }

@@ -28,6 +28,7 @@ public sealed class RenewalTests
     private readonly ManualTimeProvider _time = new();
     private readonly FakeLog _log = new();
     private readonly FakeSecrets _secrets = new();
+    private readonly FakeZones _zones = new();
     private readonly ScriptedAuthority _ca;
     private readonly CertificateService _service;
 
@@ -37,7 +38,7 @@ public sealed class RenewalTests
         var self = new NodeDescription("c1", "n1", "vpn.example.com", "example.com", "", "", new Dictionary<NodeId, string>());
 
         // The scripted CA sets no challenge.
-        _service = new CertificateService(_ca, records: null!, _secrets, _log.State, self, _time);
+        _service = new CertificateService(_ca, records: null!, _zones, _secrets, _log.State, self, _time);
         _secrets.Texts[SecretNames.Acme] = CertificateAccount.Create(Directory, "").ToString();
     }
 
@@ -46,6 +47,22 @@ public sealed class RenewalTests
     private FleetData Fleet => _log.State.View.Fleet;
 
     private CertificateRenewal Renewal => Fleet.DomainHealth.Renewal;
+
+    [TestCase(100, "vpn.example.com vpn.example.org")]
+    [TestCase(145, "vpn.example.com")]
+    public async Task Names_of_all_zones_are_ordered_until_a_lost_zone_would_let_the_certificate_expire(int ageHours, string domains)
+    {
+        Begin(age: TimeSpan.FromHours(ageHours));
+        _log.AddHealthyNodes(1);
+        _log.Serve("vpn.example.com", 1);
+        _log.Send(new Command { SetName = new SetName { Name = "vpn.example.org" } });
+        _log.Send(new Command { SetName = new SetName { Name = "de.vpn.example.org" } });
+        _zones.Lost.Add("example.org");
+        Assert.That(_service.IsDue(Renewal), Is.True);
+
+        await _service.RenewAsync(_service.Account!, CancellationToken.None);
+        Assert.That(_ca.LastOrderedNames, Is.EqualTo(domains.Split(' ').SelectMany(name => new[] { name, $"*.{name}" })));
+    }
 
     [Test]
     public async Task A_short_lived_certificate_is_renewed_once_at_two_thirds_of_its_lifetime()

@@ -12,6 +12,8 @@ internal sealed class ScriptedAuthority(TimeProvider time) : ICertificateAuthori
 
     public ConcurrentQueue<(DateTimeOffset Time, string? Replaces)> Orders { get; } = new();
 
+    public IReadOnlyList<string> LastOrderedNames { get; private set; } = [];
+
     /// <summary>What the next orders fail with.</summary>
     public ConcurrentQueue<Exception> Failures { get; } = new();
 
@@ -39,6 +41,7 @@ internal sealed class ScriptedAuthority(TimeProvider time) : ICertificateAuthori
         CancellationToken cancellationToken
     )
     {
+        LastOrderedNames = order.Names;
         Orders.Enqueue((time.GetUtcNow(), order.Replaces));
         return Failures.TryDequeue(out Exception? failure) ? throw failure : Task.FromResult(Create(time.GetUtcNow()));
     }

@@ -28,7 +28,7 @@ internal sealed class NameAnnouncerTests
         await time.AdvanceSlowlyAsync(TimeSpan.FromSeconds(5));
         Assert.That(raft.Forwarded, Is.Zero, "older nodes would not understand it");
 
-        log.AgreeAndServe("go.example.com", 1);
+        log.ServeWithoutPrimary("go.example.com", 1);
         await time.AdvanceUntilAsync(() => log.State.View.Fleet.Names.Served.Contains(Name), "the name is served");
         await time.AdvanceSlowlyAsync(TimeSpan.FromSeconds(5));
         Assert.That(raft.Forwarded, Is.EqualTo(1));

@@ -48,6 +48,18 @@ internal sealed class ReconcilerHarness : IAsyncDisposable
         return raft;
     }
 
+    /// <summary>Also lets a node roll out names.</summary>
+    public void StartNameRollout(FakeRaft raft, FakeSecrets secrets) =>
+        _running.Add(RunningWork.Start(new NameRollout(
+            raft,
+            Log.State,
+            new FleetProposer(raft, Time),
+            new ScriptedDomains(_names, Name),
+            secrets,
+            new ReconcilerOptions { Cluster = Cluster },
+            Time,
+            NullLogger<NameRollout>.Instance)));
+
     /// <summary>Publishes nodes 1 to <paramref name="count"/>, written in term 1.</summary>
     public void Publish(int count)
     {

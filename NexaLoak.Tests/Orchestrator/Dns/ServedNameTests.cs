@@ -6,7 +6,7 @@ using Raft.Core.Consensus;
 
 namespace NexaLoak.Tests.Orchestrator.Dns;
 
-/// <summary>A fleet whose configured name changes.</summary>
+/// <summary>A fleet whose configured name changes before it has a primary name.</summary>
 [TestFixture]
 [Parallelizable(ParallelScope.All)]
 internal sealed class ServedNameTests
@@ -22,7 +22,7 @@ internal sealed class ServedNameTests
         FakeRaft second = harness.StartNode(2, Old);
         harness.Publish(3);
         harness.Log.AddHealthyNodes(3);
-        harness.Log.AgreeAndServe(Old, 3);
+        harness.Log.ServeWithoutPrimary(Old, 3);
         harness.Log.Serve(New, 1);
 
         first.Lead(1);
@@ -52,7 +52,7 @@ internal sealed class ServedNameTests
         harness.Publish(3);
         DomainRecord stranger = harness.Domain.Add("198.51.100.7", owner: null);
         harness.Log.AddHealthyNodes(3);
-        harness.Log.AgreeAndServe(Old, 3);
+        harness.Log.ServeWithoutPrimary(Old, 3);
         harness.Log.Serve(New, 1);
         harness.Log.Serve(New, 2);
         Assert.That(Retire(harness, Old).Reason, Does.Contain($"{Old} is the configured name of n3."));
@@ -78,7 +78,7 @@ internal sealed class ServedNameTests
         }
 
         harness.Log.AddHealthyNodes(3);
-        harness.Log.AgreeAndServe(Old, 3);
+        harness.Log.ServeWithoutPrimary(Old, 3);
         harness.Log.Serve(New, 1);
         harness.StartNode(1, New).Lead(1);
         await UntilAsync(harness, New, 3);
@@ -97,7 +97,7 @@ internal sealed class ServedNameTests
     {
         var log = new FakeLog();
         log.AddHealthyNodes(3);
-        log.AgreeAndServe(New, 3);
+        log.ServeWithoutPrimary(New, 3);
         log.Serve(Old, 3);
         log.Send(FleetBuilder.Judge(3, NodeHealth.Crashed, ControlState.Unreachable));
         Assert.That(log.Send(new Command { RetireName = new RetireName { Name = Old } }).Accepted, Is.True);

@@ -134,7 +134,7 @@ public sealed class ZoneStatusTests
         created.EnsureSuccessStatusCode();
 
         await Assert.ThatAsync(
-            () => new CdnNameCheck(Zones(cloud)).RequireAsync(new FakeLog().State.View.Fleet, name, default),
+            () => new NewNameCheck(Zones(cloud)).RequireAsync(new FakeLog().State.View.Fleet, name, default),
             refusal is null ? Is.Null : Throws.TypeOf<OperatorException>().With.Message.Contains(refusal)
         );
     }

@@ -12,6 +12,7 @@ using NUnit.Framework;
 using Raft.Core.Membership;
 using Raft.Core.Node;
 using Raft.Core.Replication;
+using AppliedState = NexaLoak.Orchestrator.Fleet.Health.AppliedState;
 
 namespace NexaLoak.Tests.Orchestrator.Health;
 
@@ -72,7 +73,7 @@ internal sealed class CheckDetectionTests
         var proposer = new FleetProposer(_raft, _time);
         _work.Add(
             RunningWork.Start(
-                new CheckDetection(_raft, _log.State, proposer, _contacts, new CheckOptions(), _time, NullLogger<CheckDetection>.Instance)
+                new CheckDetection(_raft, _log.State, proposer, new CheckOptions(), _time, NullLogger<CheckDetection>.Instance)
             )
         );
         _work.Add(
@@ -203,51 +204,101 @@ internal sealed class CheckDetectionTests
     }
 
     [Test]
-    public async Task A_voter_that_is_heard_but_misses_a_user_change_leaves_until_it_has_caught_up()
+    public async Task A_server_that_the_leader_does_not_hear_stays_while_it_reports_each_change_through_another_voter()
+    {
+        Confirm(1, 2, 3, 4);
+        Silence(4);
+        await AddUserAsync("anna");
+        Confirm(1, 2, 3, 4);
+        await AssertNobodyLeavesAsync();
+    }
+
+    [Test]
+    public async Task A_server_that_is_heard_but_does_not_apply_a_user_change_leaves_until_it_does([Values(1, 3, 4)] int stalled)
+    {
+        int[] others = [.. Enumerable.Range(1, 4).Where(node => node != stalled)];
+        Confirm(1, 2, 3, 4);
+        await AddUserAsync("anna");
+        Confirm(others);
+        await _time.AdvanceUntilAsync(() => Out.SequenceEqual([$"n{stalled}"]), "it leaves");
+        Assert.That(Alerts, Does.Contain($"n{stalled} fails a check: update: the node has not confirmed the latest user change."));
+
+        await AddUserAsync("bert");
+        Confirm(others);
+        _term++;
+        Lead();
+        await _time.AdvanceSlowlyAsync(TimeSpan.FromSeconds(5));
+        Assert.That(Fleet.ChecksOf($"n{stalled}").Fault, Is.Not.Null, "neither another change nor a new term clears the fault");
+
+        Confirm(stalled);
+        await _time.AdvanceUntilAsync(() => Fleet.ChecksOf($"n{stalled}").Fault is null, "it has caught up");
+    }
+
+    [Test]
+    public async Task A_new_leader_removes_a_voter_that_receives_nothing_only_if_it_has_missed_a_change([Values] bool hasMissed)
+    {
+        Confirm(3);
+        await AddUserAsync("anna");
+        Confirm(hasMissed ? [1, 2, 4] : [1, 2, 3, 4]);
+        _term++;
+        Lead(appliedByN3: 0);
+        await _time.AdvanceSlowlyAsync(LongEnough);
+        await _time.AdvanceUntilAsync(() => Fleet.ChecksOf("n3").Fault is not null == hasMissed, "it is judged by its report");
+    }
+
+    [Test]
+    public async Task A_silent_server_that_misses_a_new_config_leaves()
+    {
+        SetConfig("{}");
+        Confirm(1, 2, 3, 4);
+        Silence(4);
+        SetConfig("{ }");
+        Step(VpnRolloutAction.Begin);
+        await AssertNobodyLeavesAsync();
+
+        Step(VpnRolloutAction.Commit);
+        Confirm(1, 2, 3);
+        await _time.AdvanceUntilAsync(() => Out is ["n4"], "it leaves");
+        Assert.That(Fleet.ChecksOf("n4").Fault!.Detail, Is.EqualTo("the node has not confirmed the latest VPN config"));
+    }
+
+    [Test]
+    public async Task Without_a_leader_nobody_becomes_unhealthy()
+    {
+        Confirm(4);
+        await AddUserAsync("anna");
+        _raft.Show(Raft.Core.Consensus.Role.Follower, _term);
+        Report(4, Failed);
+        await AssertNobodyLeavesAsync();
+    }
+
+    [Test]
+    public async Task Before_servers_report_a_voter_that_misses_a_user_change_leaves_until_it_has_caught_up()
     {
         ulong stuck = _log.LastIndex;
         Lead(stuck);
         Report(1, Passed);
         await AssertNobodyLeavesAsync();
 
-        await AddUserAsync("anna", isExitHeard: true);
+        await AddUserAsync("anna");
         await _time.AdvanceUntilAsync(() => Out is ["n3"], "it leaves");
-        await AddUserAsync("bert", isExitHeard: true);
+        await AddUserAsync("bert");
         _term++;
         Lead(stuck);
-        await _time.AdvanceSlowlyAsync(TimeSpan.FromSeconds(5));
-        Assert.That(Fleet.ChecksOf("n3").Fault, Is.EqualTo(UserLag.Fault), "neither another change nor a new term clears the fault");
+        await _time.AdvanceSlowlyAsync(TimeSpan.FromSeconds(10));
+        Assert.That(UpdateLag.IsLag(Fleet.ChecksOf("n3").Fault), "neither another change nor a new term clears the fault");
 
         Lead();
         await _time.AdvanceUntilAsync(() => Fleet.ChecksOf("n3").Fault is null, "it has caught up");
     }
 
     [Test]
-    public async Task A_voter_that_is_heard_but_has_received_nothing_from_a_new_leader_leaves()
+    public async Task Before_servers_report_a_silent_exit_node_leaves_only_after_a_user_change()
     {
-        _term++;
-        Lead(appliedByN3: 0);
-        await _time.AdvanceUntilAsync(() => Out is ["n3"], "it leaves");
-
-        Lead();
-        await _time.AdvanceUntilAsync(() => Fleet.ChecksOf("n3").Fault is null, "it has caught up");
-    }
-
-    [Test]
-    public async Task A_silent_exit_node_leaves_only_after_a_user_change()
-    {
+        Silence(4);
         await AssertNobodyLeavesAsync();
-        await AddUserAsync("anna", isExitHeard: false);
+        await AddUserAsync("anna");
         await _time.AdvanceUntilAsync(() => Out is ["n4"], "it leaves");
-    }
-
-    [Test]
-    public async Task Without_a_leader_nobody_becomes_unhealthy()
-    {
-        await AddUserAsync("anna", isExitHeard: false);
-        _raft.Show(Raft.Core.Consensus.Role.Follower, _term);
-        Report(4, Failed);
-        await AssertNobodyLeavesAsync();
     }
 
     private async Task AssertNobodyLeavesAsync()
@@ -256,22 +307,57 @@ internal sealed class CheckDetectionTests
         Assert.That(Out, Is.Empty);
     }
 
-    private async Task AddUserAsync(string name, bool isExitHeard)
+    private async Task AddUserAsync(string name)
     {
         await _time.AdvanceSlowlyAsync(TimeSpan.FromSeconds(3));
         var user = new UserRecord { Name = name, Id = Guid.NewGuid().ToString() };
-        Assert.That(
-            _log.Send(
-                new Command
-                {
-                    SaveUsers = new SaveUsers { Users = { user }, AreNew = true },
-                }
-            ).Accepted
+        Send(
+            new Command
+            {
+                SaveUsers = new SaveUsers { Users = { user }, AreNew = true },
+            }
         );
-        for (int second = 0; second < 5; second++)
+    }
+
+    private void Send(Command command)
+    {
+        CommandReply reply = _log.Send(command, proposer: 1, _term);
+        Assert.That(reply.Accepted, reply.Reason);
+    }
+
+    private void Silence(int node) => Send(FleetBuilder.Judge(node, NodeHealth.Healthy, ControlState.Unreachable));
+
+    private void SetConfig(string text) =>
+        Send(
+            new Command
+            {
+                SetVpnConfiguration = new SetVpnConfiguration { Document = text, Replaces = Fleet.Vpn.Version },
+            }
+        );
+
+    private void Step(VpnRolloutAction action) =>
+        Send(
+            new Command
+            {
+                StepVpnRollout = new StepVpnRollout { Action = action, Number = Fleet.VpnRollout.Number },
+            }
+        );
+
+    // The servers report that they have applied the present state. The exit node's reports pass through the follower n2.
+    private void Confirm(params int[] nodes)
+    {
+        foreach (int node in nodes)
         {
-            await _time.AdvanceSlowlyAsync(TimeSpan.FromSeconds(1));
-            _contacts.Hear(isExitHeard ? 4UL : 0);
+            Command[] reports =
+            [
+                new() { ReportApplied = AppliedState.WantedOn(Fleet, $"n{node}").ToReport() },
+                new() { ReportDocument = new ReportDocument { Version = Fleet.Vpn.Version } },
+            ];
+            foreach (Command report in reports)
+            {
+                CommandReply reply = node == 4 ? _log.Send(CommandTable.Forward(Fleet, "n4", report)!, 2) : _log.Send(report, (ulong)node);
+                Assert.That(reply.Accepted, reply.Reason);
+            }
         }
     }
 

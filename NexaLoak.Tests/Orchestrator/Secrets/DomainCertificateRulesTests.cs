@@ -28,5 +28,17 @@ public sealed class DomainCertificateRulesTests
         Assert.That(key.Unseal(key.Seal([7], "c", "domain-tls"), "c", "domain-tls.candidate"), Is.EqualTo(new byte[] { 7 }));
     }
 
-    private static string Require(string pem) => DomainCertificateRules.Require(pem, TestCertificates.Domain, DateTimeOffset.UtcNow);
+    [Test]
+    public void A_certificate_must_cover_every_name_that_users_may_hold() =>
+        Assert.That(
+            () =>
+                DomainCertificateRules.Require(
+                    SelfSigned.Pem("site", "go.example.org"),
+                    ["go.example.org", "vpn.example.com"],
+                    DateTimeOffset.UtcNow
+                ),
+            Throws.TypeOf<OperatorException>().With.Message.Contains("does not cover vpn.example.com")
+        );
+
+    private static string Require(string pem) => DomainCertificateRules.Require(pem, [TestCertificates.Domain], DateTimeOffset.UtcNow);
 }

@@ -175,7 +175,7 @@ internal static class CommandGenerator
     ];
 
     private static Gen<Command> Names() =>
-        from kind in Gen.Choose(0, 5)
+        from kind in Gen.Choose(0, 7)
         from name in Gen.Elements("a.example", "b.example", "c.example", "a.example", "b.example", "", "A.example", "one")
         from ids in RecordId.ListOf(2)
         from addresses in Address.ListOf(2)
@@ -185,6 +185,8 @@ internal static class CommandGenerator
             0 => new Command { AgreeOnKinds = new AgreeOnKinds { Kinds = { CommandKinds.Known } } },
             1 or 2 => new Command { ServeName = new ServeName { Name = name } },
             3 => new Command { RetireName = new RetireName { Name = name, LeaveRecords = text.Length == 0 } },
+            5 => new Command { SetName = new SetName { Name = name, IsPrimary = text.Length == 0 } },
+            6 => new Command { UseNames = new UseNames { Names = { name } } },
             4 => new Command { AdoptRecords = new AdoptRecords { RecordIds = { ids } } },
             _ => new Command
             {
@@ -200,7 +202,7 @@ internal static class CommandGenerator
         };
 
     private static Gen<Command> Vpn() =>
-        from kind in Gen.Choose(0, 6)
+        from kind in Gen.Choose(0, 7)
         from version in Small
         from text in Text
         from server in Name
@@ -219,6 +221,7 @@ internal static class CommandGenerator
                 },
             },
             5 => new Command { ReportEngines = new ReportEngines { Names = { $"V{version}" }, Failed = server, Error = text } },
+            6 => new Command { ForceVpnConfiguration = new SetVpnConfiguration { Document = text, Replaces = version } },
             _ => new Command { PinEngine = new PinEngine { Name = $"V{version}", Tried = server.Length > 0 ? "V5" : "", Server = server } },
         };
 

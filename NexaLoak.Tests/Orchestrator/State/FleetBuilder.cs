@@ -97,6 +97,16 @@ internal static class FleetBuilder
         }
     }
 
+    /// <summary>The same for a fleet whose upgrade is not finished, and whose main name is still that in the leader's file.</summary>
+    public static void ServeWithoutPrimary(this FakeLog log, string name, int count)
+    {
+        log.Send(AgreeBefore(Command.KindOneofCase.SetName));
+        for (int node = 1; node <= count; node++)
+        {
+            log.Serve(name, node);
+        }
+    }
+
     /// <summary>Configures a node with a name.</summary>
     public static CommandReply Serve(this FakeLog log, string name, int node) =>
         log.Send(new Command { ServeName = new ServeName { Name = name } }, (ulong)node);

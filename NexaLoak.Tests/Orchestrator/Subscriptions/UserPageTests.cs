@@ -60,6 +60,18 @@ internal sealed class UserPageTests
         );
 
     [Test]
+    public void A_user_without_servers_sees_why_in_every_language()
+    {
+        foreach (PageText text in Translations.All)
+        {
+            Assert.That(
+                UserPage.Of(Page with { Servers = [] }, text.Code),
+                Does.Contain(text.NoServersAdvice).And.Not.Contain(text.Active).And.Not.Contain(text.AppAdvice)
+            );
+        }
+    }
+
+    [Test]
     public void A_user_on_hold_sees_the_duration_and_can_set_up_an_app() =>
         Assert.That(
             UserPage.Of(Page with { User = Anna with { HoldMs = 30 * TimeSpan.MillisecondsPerDay } }, "en"),

@@ -32,7 +32,8 @@ internal sealed class ImportFleet : IDisposable
         string file = Path.Combine(folder.Path, "upload");
         File.WriteAllBytes(file, content);
         using var updates = new FleetUpdates(Inner.Raft, Inner.State, Requests, Inner.Time);
-        return new UserImport(updates, Requests, Secrets, Inner.Time)
+        using var voter = new FuzzVoter(Inner);
+        return new UserImport(updates, Requests, Secrets, voter.Impact, Inner.Time)
             .RunAsync(file, options ?? new(), CancellationToken.None)
             .GetAwaiter()
             .GetResult();

@@ -28,7 +28,7 @@ public sealed class FirstTemplateTests
             }
         });
         VpnTemplateService service = fleet.Node.Services.GetRequiredService<VpnTemplateService>();
-        Task SetAsync() => service.SetAsync(KeyLog.Template(), "test", CancellationToken.None);
+        Task SetAsync() => service.SetAsync(new VpnTemplateRequest(KeyLog.Template()), "test", basedOn: null, CancellationToken.None);
 
         Assert.That((await Assert.ThrowsAsync<OperatorException>(SetAsync))!.Error, Is.EqualTo(ApiError.NoLeader));
         Assert.That(fleet.State.LatestDocument.Version, Is.Zero);

@@ -11,10 +11,12 @@ public sealed class InboundPortsTests
     [TestCase("\"80, 400-500\"", false)]
     [TestCase("8443", true)]
     [TestCase("null", true)]
+    [TestCase("""443, "streamSettings": { "network": "kcp" }""", true)]
+    [TestCase("""443, "streamSettings": { "network": "xhttp", "tlsSettings": { "alpn": ["h3"] } }""", true)]
     public void It_appears_when_no_inbound_has_the_port(string port, bool warns)
     {
         JsonObject root = JsonNode.Parse($$"""{ "inbounds": [{ "port": 1 }, { "port": {{port}} }] }""")!.AsObject();
 
-        Assert.That(InboundPorts.WarnUnlessServed(root, 443), warns ? Does.Contain("no inbound listens on port 443") : Is.Empty);
+        Assert.That(InboundPorts.WarnUnlessServed(root, 443), warns ? Does.Contain("no inbound listens on TCP port 443") : Is.Empty);
     }
 }

@@ -1,6 +1,6 @@
 namespace NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
 
-/// <summary>A further zone that the API shows, beside the one that the name server answers for.</summary>
+/// <summary>A further zone of the account.</summary>
 /// <param name="Name">Its domain name, in lower case; may be that of another zone.</param>
 /// <param name="Status"><c>active</c>, <c>pending</c>, <c>moved</c>, …</param>
 internal sealed record AdditionalZone(string Name, string Status);

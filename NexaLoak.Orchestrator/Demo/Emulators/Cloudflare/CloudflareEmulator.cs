@@ -31,9 +31,9 @@ internal sealed class CloudflareEmulator : IAsyncDisposable
         Token = options.Token;
         Journal = new RequestJournal(options.JournalCapacity);
         Faults = new FaultBoard<EmulatedRecord>(() => _zone.Records, options.TimeProvider);
-        _nameServer = new ZoneNameServer(_zone, options.DnsPort);
-        _app = CreateApp(options);
         EmulatedZone[] zones = [_zone, .. options.MoreZones.Select(more => new EmulatedZone(more.Name, options.TimeProvider, more.Status))];
+        _nameServer = new ZoneNameServer(_zone, options.DnsPort, zones[1..]);
+        _app = CreateApp(options);
         var api = new ApiEndpoint(zones, options, Journal, Faults, _stopping.Token);
         var control = new ControlEndpoint(Faults, Journal);
         _app.Run(context => HandleAsync(context, api, control));

@@ -13,7 +13,7 @@ internal sealed record CloudflareEmulatorOptions
     /// <summary>State of that zone.</summary>
     public string ZoneStatus { get; init; } = EmulatedZone.Active;
 
-    /// <summary>Zones that only the API shows.</summary>
+    /// <summary>Further zones of the account.</summary>
     public IReadOnlyList<AdditionalZone> MoreZones { get; init; } = [];
 
     /// <summary>The token that is let in; a random one unless it is set.</summary>

@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Dns;
+using NexaLoak.Orchestrator.Features.Vpn.Impact;
 
 namespace NexaLoak.Orchestrator.Compatibility.ApiV1;
 
@@ -25,10 +26,12 @@ internal static class DnsV1
             {
                 BodyField = "name",
             },
-            new V1Route<RetireDnsNameRequest, DnsNameResponse>(DnsOperations.Retire, "POST /dns/retire", (name, _) => Retired(name))
+            new V1Route<RetireDnsNameRequest, DnsNameResponse>(DnsOperations.Retire, "POST /dns/retire", (name, _) =>
+                Retired(name) + ImpactText.Describe(name.Impact)
+            )
             {
                 BodyField = "name",
-                DryRunText = (name, _) => $"{name.Name} would no longer be served. Nothing was changed.",
+                DryRunText = (name, _) => $"{name.Name} would no longer be served. Nothing was changed.{ImpactText.Describe(name.Impact)}",
             },
         ];
 

@@ -1,4 +1,6 @@
+using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Vpn.Impact;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
 
 namespace NexaLoak.Orchestrator.Compatibility.ApiV1;
@@ -12,15 +14,11 @@ internal static class RealityKeyV1
     public static V1Route[] Routes =>
         [
             new V1Route<EmptyRequest, RealityKeyResponse>(RealityKeyOperations.Get, "GET /vpn/key", (key, _) => Describe(key)),
-            new V1Route<RealityKeyRequest, RealityKeyUpdateResponse>(RealityKeyOperations.Import, "POST /vpn/key", (update, _) =>
-                Describe(update)
-            )
+            new V1Route<RealityKeyRequest, RealityKeyUpdateResponse>(RealityKeyOperations.Import, "POST /vpn/key", Describe)
             {
                 BodyField = "privateKey",
             },
-            new V1Route<EmptyRequest, RealityKeyUpdateResponse>(RealityKeyOperations.Rotate, "POST /vpn/key/rotate", (update, _) =>
-                Describe(update)
-            ),
+            new V1Route<ForceRequest, RealityKeyUpdateResponse>(RealityKeyOperations.Rotate, "POST /vpn/key/rotate", Describe),
         ];
 
     private static string Describe(RealityKeyResponse key) =>
@@ -31,7 +29,7 @@ internal static class RealityKeyV1
             key.Compromised ? "Warning: a compromised server may have had this key. Run 'nexaloak vpn key rotate'." : null
         );
 
-    private static string Describe(RealityKeyUpdateResponse update) =>
+    private static string Describe(RealityKeyUpdateResponse update, RequestContext context) =>
         Lines(
             update switch
             {
@@ -40,9 +38,10 @@ internal static class RealityKeyV1
                 { InUse: true } => "All servers switch to the new REALITY key at once.",
                 _ => $"The fleet has the new REALITY key. {Unused}",
             },
-            update.PublicKey is null ? null : $"Public key: {update.PublicKey}",
-            update.Warning is null ? null : $"Warning: {update.Warning}"
-        );
+            update.PublicKey is null ? null : $"Public key: {update.PublicKey}"
+        )
+        + ImpactText.Describe(update.Impact)
+        + VpnV1.WarnOfUnreached(context);
 
     private static string Lines(params string?[] lines) => string.Join('\n', lines.OfType<string>());
 }

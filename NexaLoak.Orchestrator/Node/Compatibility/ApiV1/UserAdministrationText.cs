@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Vpn.Impact;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 
 namespace NexaLoak.Orchestrator.Compatibility.ApiV1;
@@ -53,6 +54,7 @@ internal static class UserAdministrationText
         return $"{Plural.Of(result.Changed, "user")} {verb} {done}"
             + (result.Changed == 0 ? "" : $": {string.Join(", ", result.Names)}")
             + (unnamed == 0 ? "." : $" and {unnamed} more.")
-            + (unchanged == 0 ? "" : $" Skipped {Plural.Of(unchanged, "user")}: {reason}.");
+            + (unchanged == 0 ? "" : $" Skipped {Plural.Of(unchanged, "user")}: {reason}.")
+            + ImpactText.Describe(result.Impact);
     }
 }

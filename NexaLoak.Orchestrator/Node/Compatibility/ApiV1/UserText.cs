@@ -1,5 +1,6 @@
 using System.Globalization;
 using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Vpn.Impact;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 
 namespace NexaLoak.Orchestrator.Compatibility.ApiV1;
@@ -7,12 +8,6 @@ namespace NexaLoak.Orchestrator.Compatibility.ApiV1;
 /// <summary>Renders a user as v1 text.</summary>
 internal static class UserText
 {
-    /// <summary>Shown in place of the links while there are none.</summary>
-    public const string NoInbound =
-        "No inbound accepts the "
-        + "fleet's users yet: add the client { \"id\": \"${user}\" } to an inbound of the VPN config, and set it with 'nexaloak vpn "
-        + "set FILE'. If an inbound already has it, that command shows why there is no link.";
-
     /// <summary>Begins the line after a new user's links that says why there is no subscription.</summary>
     public const string NoSubscription = "There is no subscription. ";
 
@@ -23,15 +18,16 @@ internal static class UserText
     public static string WithWarning(UserResponse user, string answer) =>
         user.LinkWarning is { } warning ? $"{answer}\n{Warning}{warning}" : answer;
 
-    /// <summary>The links, one per line.</summary>
-    public static string Links(UserResponse user) => user.Links is { Count: > 0 } links ? string.Join('\n', links) : NoInbound;
+    /// <summary>The links, one per line, or why there are none.</summary>
+    public static string Links(UserResponse user) =>
+        user.Links is { Count: > 0 } links ? string.Join('\n', links) : user.LinkProblem ?? AccessOffer.NoInbound;
 
     /// <summary>The user on one line, and then the links.</summary>
     public static string Details(UserResponse user, long nowUnixMs) => $"{Describe(user, nowUnixMs, showsSeen: true)}\n{Links(user)}";
 
     /// <summary>A new user's links, and what is missing.</summary>
     public static string Added(UserResponse user) =>
-        user.Links is not { Count: > 0 } ? $"{user.Name} was added, but has no link. {NoInbound}"
+        user.Links is not { Count: > 0 } ? $"{user.Name} was added, but has no link. {Links(user)}"
         : user.SubscriptionProblem is { } problem ? $"{Links(user)}\n{NoSubscription}{problem}"
         : Links(user);
 

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Users.Transfer;
+using NexaLoak.Orchestrator.Features.Vpn.Impact;
 
 namespace NexaLoak.Orchestrator.Compatibility.ApiV1;
 
@@ -36,11 +37,11 @@ internal static class UsersV1
                 DryRunText = (user, _) => $"{user.Name} would be added. {Unchanged}",
             },
             new V1Route<UserRequest, UserResponse>(UserOperations.Update, "POST /users/edit", (user, context) =>
-                UserText.Describe(user, context.NowUnixMs)
+                UserText.Describe(user, context.NowUnixMs) + ImpactText.Describe(user.Impact)
             )
             {
                 Query = V1Query.Of(Json.V1UserQuery, query => query.ToRequest()),
-                DryRunText = (user, _) => $"{user.Name} would be updated. {Unchanged}",
+                DryRunText = (user, _) => $"{user.Name} would be updated. {Unchanged}{ImpactText.Describe(user.Impact)}",
             },
             new V1Route<ExtendUserRequest, UserResponse>(UserOperations.Extend, "POST /users/extend", (user, context) =>
                 UserAdministrationText.Extended(user, context.NowUnixMs)
@@ -68,11 +69,8 @@ internal static class UsersV1
                 UserText.WithWarning(user, UserText.Links(user))
             )
             {
-                Query = V1Query.Of(Json.V1RenewQuery, query => new RenewUserRequest(
-                    query.Name,
-                    Math.Min(query.Days, UserService.MaxGraceDays)
-                )),
-                DryRunText = (user, _) => $"{user.Name} would get new links. {Unchanged}",
+                Query = V1Query.Of(Json.V1RenewQuery, query => new RenewUserRequest(query.Name, query.Days)),
+                DryRunText = (user, _) => $"{user.Name} would get new links. {Unchanged}{ImpactText.Describe(user.Impact)}",
             },
             new V1Route<NameRequest, UserResponse>(UserOperations.ResetUsage, "POST /users/reset", (user, context) =>
                 UserText.Describe(user, context.NowUnixMs)
@@ -80,8 +78,8 @@ internal static class UsersV1
             {
                 DryRunText = (user, _) => $"The used traffic of {user.Name} would be reset. {Unchanged}",
             },
-            new V1Route<NameRequest, RemovedResponse>(UserOperations.Delete, "POST /users/remove", (user, _) =>
-                $"{user.Name} was removed, and open connections are closed."
+            new V1Route<NameRequest, RemovedResponse>(UserOperations.Delete, "POST /users/remove", (user, context) =>
+                $"{user.Name} was removed, and open connections are closed.{VpnV1.WarnOfUnreached(context)}"
             )
             {
                 DryRunText = (user, _) => $"{user.Name} would be removed and disconnected. {Unchanged}",

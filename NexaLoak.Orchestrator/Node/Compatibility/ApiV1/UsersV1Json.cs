@@ -21,7 +21,8 @@ internal sealed record V1UserQuery(
     [property: Limit("period"), Description("Days of a quota period.")] uint? Reset = null,
     [property: Description("Instead of expires, text such as '+30d'.")] string? ExpiresText = null,
     [property: Description("Instead of quota, text such as '+10GB'.")] string? QuotaText = null,
-    [property: Description("Instead of reset, text such as 'monthly:15'.")] string? ResetText = null
+    [property: Description("Instead of reset, text such as 'monthly:15'.")] string? ResetText = null,
+    [property: Description(ForceRequest.Meaning)] bool? Force = null
 )
 {
     /// <summary>The request with the same meaning.</summary>
@@ -50,6 +51,7 @@ internal sealed record V1UserQuery(
             ExpiresText = ExpiresText,
             QuotaText = QuotaText,
             ResetText = ResetText,
+            Force = Force,
             NullFields = Expires == 0 || (Expires is null && Hold == 0) ? [nameof(UserRequest.ExpiresAt)] : [],
         };
     }
@@ -118,7 +120,7 @@ internal sealed class V1UserDetails : V1User
         : base(user)
     {
         (SubscriptionToken, SubscriptionProblem) = (user.SubscriptionToken, user.SubscriptionProblem);
-        LinkWarning = user.LinkWarning;
+        (LinkWarning, LinkProblem) = (user.LinkWarning, user.LinkProblem);
         Links = UserText.Links(user).Split('\n');
         using QRCodeData? code = user.Links is [var first, ..] ? QRCodeGenerator.GenerateQrCode(first, QRCodeGenerator.ECCLevel.L) : null;
         Qr = code?.ModuleMatrix.ConvertAll(row => string.Concat(row.Cast<bool>().Select(dark => dark ? '1' : '0')));
@@ -142,6 +144,10 @@ internal sealed class V1UserDetails : V1User
     [JsonPropertyOrder(5)]
     [Description("Why the links are about to stop working.")]
     public string? LinkWarning { get; }
+
+    [JsonPropertyOrder(6)]
+    [Description("Why the user has no links.")]
+    public string? LinkProblem { get; }
 }
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]

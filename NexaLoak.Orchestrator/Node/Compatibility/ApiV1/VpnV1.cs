@@ -4,9 +4,11 @@ using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Features.Vpn.Impact;
 using NexaLoak.Orchestrator.Features.Vpn.Presets;
 using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
+using NexaLoak.Orchestrator.Fleet.Vpn;
 
 namespace NexaLoak.Orchestrator.Compatibility.ApiV1;
 
@@ -15,13 +17,12 @@ internal static class VpnV1
 {
     public static V1Route[] Routes =>
         [
-            new V1Route<ContentRequest, VpnTemplateUpdateResponse>(VpnOperations.SetTemplate, "POST /vpn", (update, _) =>
-                DescribeUpdate(update) + InboundReportText.Describe(update)
+            new V1Route<VpnTemplateRequest, VpnTemplateUpdateResponse>(VpnOperations.SetTemplate, "POST /vpn", (update, _) =>
+                Describe(update, isDryRun: false)
             )
             {
                 BodyField = "content",
-                DryRunText = (update, _) =>
-                    $"The VPN config is valid; nothing was changed. {DescribeTest(update)}{InboundReportText.Describe(update)}",
+                DryRunText = (update, _) => Describe(update, isDryRun: true),
             },
             new V1Route<EmptyRequest, VpnConfigResponse>(VpnOperations.GetConfig, "GET /vpn", (config, _) => config.Content)
             {
@@ -37,26 +38,20 @@ internal static class VpnV1
                 Json = (template, _) => Parse(template.Content),
             },
             new V1Route<EmptyRequest, EngineResponse>(EngineOperations.Get, "GET /engine/", (engine, _) => EngineText.Describe(engine)),
-            new V1Route<NameRequest, EngineResponse>(EngineOperations.Pin, "POST /engine/", (engine, _) =>
-                EngineText.DescribeRequest(engine)
-            ),
-            new V1Route<EngineFileRequest, EngineResponse>(EngineOperations.InstallFile, "POST /engine/file", (engine, _) =>
-                EngineText.DescribeRequest(engine)
-            ),
-            new V1Route<EngineReleaseRequest, EngineResponse>(EngineOperations.InstallRelease, "POST /engine/release", (engine, _) =>
-                EngineText.DescribeRequest(engine)
-            )
+            new V1Route<EnginePinRequest, EngineResponse>(EngineOperations.Pin, "POST /engine/", Describe),
+            new V1Route<EngineFileRequest, EngineResponse>(EngineOperations.InstallFile, "POST /engine/file", Describe),
+            new V1Route<EngineReleaseRequest, EngineResponse>(EngineOperations.InstallRelease, "POST /engine/release", Describe)
             {
-                DryRunText = (_, _) => "The request is valid. Nothing was downloaded or changed.",
+                DryRunText = (engine, _) => $"The request is valid. Nothing was downloaded or changed.{ImpactText.Describe(engine.Impact)}",
             },
             new V1Route<EmptyRequest, VpnRolloutResponse>(VpnRolloutOperations.Get, "GET /vpn/rollout", (rollout, _) =>
                 VpnRolloutText.Describe(rollout)
             ),
-            new V1Route<EmptyRequest, VpnRolloutResponse>(VpnRolloutOperations.Force, "POST /vpn/rollout/force", (_, _) =>
-                "All servers apply the change now, without checks."
+            new V1Route<EmptyRequest, VpnRolloutResponse>(VpnRolloutOperations.Force, "POST /vpn/rollout/force", (_, context) =>
+                $"The servers apply the change now, without checks.{WarnOfUnreached(context)}"
             ),
-            new V1Route<EmptyRequest, VpnRolloutResponse>(VpnRolloutOperations.Cancel, "POST /vpn/rollout/cancel", (_, _) =>
-                "All servers run the stable revision, and no change is pending."
+            new V1Route<EmptyRequest, VpnRolloutResponse>(VpnRolloutOperations.Cancel, "POST /vpn/rollout/cancel", (_, context) =>
+                $"The servers return to the stable revision, and no change is pending.{WarnOfUnreached(context)}"
             ),
             new V1Route<PresetRequest, PresetResponse>(PresetOperations.Get, "GET /vpn/presets/{name}", (preset, _) => preset.Content),
             new V1Route<PresetRequest, PresetUpdateResponse>(PresetOperations.Apply, "POST /vpn/presets/{name}", (update, _) =>
@@ -67,13 +62,24 @@ internal static class VpnV1
                     $"The preset can be used; nothing was changed. {DescribeTest(update.Template)}{DescribeDetails(update)}",
             },
             ServiceRoute(VpnServiceOperations.Restart, "restart", _ =>
-                "is restarted. If it has connections and other servers can take its users, it is drained for up to a minute first."
+                "will restart. If it has connections and other servers can take its users, it is drained for up to a minute first."
             ),
-            ServiceRoute(VpnServiceOperations.Start, "start", _ => "is started. Its address returns to DNS once it answers."),
+            ServiceRoute(VpnServiceOperations.Start, "start", _ => "will start. Its address returns to DNS once it answers."),
             ServiceRoute(VpnServiceOperations.Stop, "stop", name =>
-                $"is stopped, and its address is removed from DNS. Start it again with 'nexaloak vpn start {name}'."
+                $"will stop, and its address will be removed from DNS. Start it again with 'nexaloak vpn start {name}'."
             ),
         ];
+
+    /// <summary>The outcome of setting a template.</summary>
+    public static string Describe(VpnTemplateUpdateResponse update, bool isDryRun) =>
+        (isDryRun ? $"The VPN config is valid; nothing was changed. {DescribeTest(update)}" : DescribeUpdate(update))
+        + InboundReportText.Describe(update);
+
+    /// <summary>The last line of the outcome of a change that all servers must apply.</summary>
+    public static string WarnOfUnreached(RequestContext context) => UnreachedServers.Warning(UnreachedServers.In(context.Fleet));
+
+    private static string Describe(EngineResponse engine, RequestContext context) =>
+        EngineText.DescribeRequest(engine) + ImpactText.Describe(engine.Impact) + WarnOfUnreached(context);
 
     private static V1Route<NameRequest, VpnServiceResponse> ServiceRoute(
         ApiOperation<NameRequest, VpnServiceResponse> operation,

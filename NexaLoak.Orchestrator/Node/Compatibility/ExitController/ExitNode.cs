@@ -17,7 +17,7 @@ internal static class ExitNode
     /// <summary>The server. What the fleet does not know is <c>null</c>.</summary>
     public static JsonObject Of(FleetData fleet, FleetNode node, long nowUnixMs)
     {
-        ServerVitals? vitals = fleet.Vitals.GetValueOrDefault(node.Name);
+        var figures = ServerFigures.Own(fleet, node, nowUnixMs);
         ServerTraffic? traffic = fleet.Traffic.Servers.GetValueOrDefault(node.Name);
         long day = (nowUnixMs / TimeSpan.MillisecondsPerHour) - TimeSpan.HoursPerDay + 1;
         return new JsonObject
@@ -37,14 +37,14 @@ internal static class ExitNode
             ["health_status"] = node.Health == NodeHealth.Unknown ? "unknown" : NodeConditions.Serves(fleet, node) ? "healthy" : "unhealthy",
             ["metrics"] = new JsonObject
             {
-                ["cpu_percent"] = vitals?.Processor / PerPercent,
-                ["memory_percent"] = vitals?.Memory / PerPercent,
+                ["cpu_percent"] = figures.Vitals?.Processor / PerPercent,
+                ["memory_percent"] = figures.Vitals?.Memory / PerPercent,
                 ["memory_mb"] = null,
                 ["network_rx"] = traffic?.AsOf(nowUnixMs).Up.Since(day),
                 ["network_tx"] = traffic?.AsOf(nowUnixMs).Down.Since(day),
-                ["connected_clients"] = Chooser.Users(fleet, node.Name, nowUnixMs),
+                ["connected_clients"] = (figures.Users ?? 0) + fleet.Pools.Reserved.At(node.Name, nowUnixMs),
                 ["vpn_connected"] = NodeConditions.Serves(fleet, node),
-                ["last_health_check"] = Moment(vitals?.SeenUnixMs ?? 0),
+                ["last_health_check"] = Moment(fleet.Vitals.GetValueOrDefault(node.Name)?.SeenUnixMs ?? 0),
             },
         };
     }

@@ -22,7 +22,8 @@ internal sealed class MarzbanUserWriter
     public MarzbanUserWriter(IServiceProvider services, FleetData fleet)
     {
         (_services, _fleet, _configurator) = (services, fleet, services.GetRequiredService<VpnConfigurator>());
-        _config = fleet.Vpn.Version == 0 ? [] : _configurator.Fill(OperatorDocument.Parse(fleet.Vpn.Text, "the VPN config"), fleet);
+        string[] names = fleet.NamesInUse(services.GetRequiredService<NodeDescription>().Domain);
+        _config = fleet.Vpn.Version == 0 ? [] : _configurator.Fill(OperatorDocument.Parse(fleet.Vpn.Text, "the VPN config"), fleet, names);
         Inbounds = [.. MarzbanInbound.In(_config)];
     }
 
@@ -96,13 +97,14 @@ internal sealed class MarzbanUserWriter
         }
 
         NodeDescription self = _services.GetRequiredService<NodeDescription>();
+        string domain = _fleet.MainName(self.Domain);
         UserResponse current = _services.GetRequiredService<UserService>().WithCredentials(shown);
         access.Site = current.SubscriptionUrl is { } url ? url[..url.LastIndexOf('/')] : null;
         access.Servers =
         [
             .. ClientServer
-                .In(_config, user, _configurator.AddressIn(_fleet), self.Domain, self.Domain, _configurator.EngineOf(self.Name, _fleet))
-                .Select(server => server.HasFixedHost ? server : server with { Host = self.Domain }),
+                .In(_config, user, _configurator.AddressIn(_fleet), domain, domain, _configurator.EngineOf(self.Name, _fleet))
+                .Select(server => server.HasFixedHost ? server : server with { Host = domain }),
         ];
 
         // A user who was removed meanwhile has no URL, which says nothing about the others.

@@ -21,7 +21,7 @@ internal sealed partial class Messenger(NodeDescription self, FleetState state, 
     /// <summary>Sends a text to every channel, and logs each failure.</summary>
     public async Task<Delivery> TellAsync(AlertPlan plan, string text, CancellationToken cancellationToken)
     {
-        string named = $"{self.Domain}: {text}";
+        string named = $"{state.View.Fleet.MainName(self.Domain)}: {text}";
         IEnumerable<Task<Delivery>> webhooks = plan.Webhooks.Select(webhook =>
             TryAsync($"the webhook at {webhook.Host}", () => PostAsync(webhook, named, cancellationToken), cancellationToken));
         IEnumerable<Task<Delivery>> chats = plan.Chats.Select(chat => TryAsync(

@@ -85,7 +85,7 @@ internal static class ProbeOperations
         var token = new ProbeToken(
             admit.Name,
             key.ExportPkcs8PrivateKey(),
-            node.Domain,
+            fleet.MainName(node.Domain),
             other?.Port ?? fleet.Nodes[node.Name].ServicePort,
             fleet.Bans.Page,
             other?.IsTls ?? served.IsTls,

@@ -78,10 +78,11 @@ internal sealed partial class ReachRounds(
     private async Task LookAsync(IReachSource source, ulong term, CancellationToken lost)
     {
         string page = port.IsTls ? state.View.Fleet.Bans.Page : "";
+        string domain = state.View.Fleet.MainName(self.Domain);
         ReachTarget[] servers =
         [
             .. from node in BanMapping.TestedServers(state.View.Fleet)
-               select new ReachTarget(node.Name, node.Address, node.ServicePort) { Domain = self.Domain, Page = page },
+               select new ReachTarget(node.Name, node.Address, node.ServicePort) { Domain = domain, Page = page },
         ];
         if (servers.Length == 0 || await source.LookAsync(servers, lost).ConfigureAwait(false) is not { } result)
         {

@@ -27,7 +27,7 @@ internal sealed partial class CertificateController(
     private CertificateRenewal _local = CertificateRenewal.None;
 
     /// <inheritdoc/>
-    protected override Trigger Trigger => Trigger.NowAndEvery(Interval);
+    protected override Trigger Trigger => Trigger.OnChange(state, fleet => fleet.Names.Served, Interval);
 
     private bool IsReplicated => CommandKinds.IsAgreed(state.View.Fleet, Command.KindOneofCase.ReportDomainHealth);
 

@@ -5,6 +5,7 @@ using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Dns;
 using NexaLoak.Orchestrator.Fleet.Membership;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Providers.Certificates;
@@ -14,7 +15,7 @@ namespace NexaLoak.Orchestrator.Features.Certificates;
 
 /// <summary>Gets the certificate of the service's domain, and knows when another one is due.</summary>
 internal sealed class CertificateService(
-    ICertificateAuthority authority, ChallengeRecords records, IFleetSecrets secrets, FleetState state,
+    ICertificateAuthority authority, ChallengeRecords records, IDnsZones zones, IFleetSecrets secrets, FleetState state,
     NodeDescription self, TimeProvider time)
 {
     private const string Author = "the fleet";
@@ -25,18 +26,33 @@ internal sealed class CertificateService(
     /// <summary>Whom the fleet asks; <c>null</c> when the certificate is the operator's business, or this server can't read it.</summary>
     public CertificateAccount? Account => CertificateAccount.Parse(secrets.Read(SecretNames.Acme));
 
-    // An earlier name of the service goes on, and so do the subscriptions under it. In another zone nobody could prove that it is ours.
-    private string[] Names =>
-    [
-        .. state.View.Fleet.Names.Served.Where(name => name.EndsWith($".{self.Zone}", StringComparison.Ordinal) && name != self.Domain && !IsBelow(name, self.Domain)).Prepend(self.Domain).SelectMany(name => (string[])[name, $"*.{name}"]),
-    ];
+    private string MainName => state.View.Fleet.MainName(self.Domain);
+
+    // Each name comes with a wildcard, which covers the names directly below it.
+    private string[] Domains
+    {
+        get
+        {
+            List<string> domains = [MainName];
+            foreach (string name in state.View.Fleet.Names.Served.OrderBy(name => name.Length))
+            {
+                if (!domains.Exists(domain => name == domain || IsBelow(name, domain)))
+                {
+                    domains.Add(name);
+                }
+            }
+
+            return [.. domains];
+        }
+    }
 
     private bool WasJustRolledBack =>
         state.View.Fleet.VpnRollout.Rollback is { } rollback
         && rollback.Inputs.Contains(SecretNames.DomainTls)
         && (time.GetUtcNow() - Timestamp.Of(rollback.TimeUnixMs)).Duration() < DelayAfterRollback;
 
-    // The one with the asterisk covers it.
+    private static string[] WithWildcards(IEnumerable<string> domains) => [.. domains.SelectMany(name => (string[])[name, $"*.{name}"])];
+
     private static bool IsBelow(string name, string domain) => name[(name.IndexOf('.', StringComparison.Ordinal) + 1)..] == domain;
 
     /// <summary>The certificate that was set last; <c>null</c> if there is none that this server can read.</summary>
@@ -59,7 +75,7 @@ internal sealed class CertificateService(
         && !WasJustRolledBack
         && (IsKnownOutside(state.View.Fleet)
             || Current is not { } certificate
-            || !Names.All(certificate.Names.Contains)
+            || !WithWildcards(Domains).All(certificate.Names.Contains)
             || certificate.RenewsAt(TimeOf(renewal.SuggestedUnixMs)) <= time.GetUtcNow());
 
     /// <summary>Has a certificate made from now on, and a first one at once.</summary>
@@ -95,8 +111,9 @@ internal sealed class CertificateService(
         var proven = new HashSet<string>(StringComparer.Ordinal);
         try
         {
+            string[] names = WithWildcards(await ChooseDomainsAsync(cancellationToken).ConfigureAwait(false));
             string chain = await authority.IssueAsync(
-                new CertificateOrder(account.Authority, own, account.Email, Names, key) { Replaces = Current?.Id },
+                new CertificateOrder(account.Authority, own, account.Email, names, key) { Replaces = Current?.Id },
                 async (name, texts) =>
                 {
                     proven.Add(name);
@@ -108,7 +125,7 @@ internal sealed class CertificateService(
         }
         catch (Exception error) when (error is CertificateAuthorityException or DnsException)
         {
-            throw OperatorException.Unavailable($"Failed to get a certificate for {self.Domain}: {error.Message}", error);
+            throw OperatorException.Unavailable($"Failed to get a certificate for {Words.List(Domains)}: {error.Message}", error);
         }
         finally
         {
@@ -138,6 +155,39 @@ internal sealed class CertificateService(
             RenewalError = renewal.Error.NullIfEmpty(),
             FailingSince = TimeOf(renewal.FailingSinceUnixMs),
         };
+    }
+
+    // A lost zone fails the whole order, and raises an alert. Shortly before the expiry, the other names matter more.
+    private async Task<IEnumerable<string>> ChooseDomainsAsync(CancellationToken cancellationToken)
+    {
+        string[] all = Domains;
+        if (all.Length == 1 || Current is not { } current || time.GetUtcNow() < current.NotAfter - ((current.NotAfter - current.NotBefore) / 8))
+        {
+            return all;
+        }
+
+        List<string> usable = [];
+        foreach (string domain in all)
+        {
+            if (await IsZoneActiveAsync(domain, cancellationToken).ConfigureAwait(false))
+            {
+                usable.Add(domain);
+            }
+        }
+
+        return usable.Count > 0 ? usable : all;
+    }
+
+    private async Task<bool> IsZoneActiveAsync(string domain, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await zones.ReadZoneAsync(domain, cancellationToken).ConfigureAwait(false)).Inactive is null;
+        }
+        catch (DnsException error) when (error.Failure is DnsFailure.NotFound or DnsFailure.Unauthorized)
+        {
+            return false;
+        }
     }
 
     private static DateTimeOffset? TimeOf(long unixMs) => unixMs == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds(unixMs);

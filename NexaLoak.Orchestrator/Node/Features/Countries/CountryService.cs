@@ -24,7 +24,8 @@ internal sealed class CountryService(FleetRequests requests, FleetUpdates update
     public async Task<CountryResponse> UpdateAsync(CountryRequest request, CancellationToken cancellationToken)
     {
         string country = ParseCountry(request.Country);
-        var patch = new PatchPool { Country = country, DefaultName = country.Length == 0 ? "" : $"{country}.{self.Domain}" };
+        string domain = requests.Fleet.MainName(self.Domain);
+        var patch = new PatchPool { Country = country, DefaultName = country.Length == 0 ? "" : $"{country}.{domain}" };
         (request.Clears(nameof(request.Name)) ? patch.DefaultName : null).IfGiven(value => patch.Name = value);
         request.Name.IfGiven(value => patch.Name = ParseName(value));
         (request.Clears(nameof(request.MinServers)) ? 0 : request.MinServers).IfGiven(value => patch.Least = ParseCount(value));
@@ -58,11 +59,14 @@ internal sealed class CountryService(FleetRequests requests, FleetUpdates update
             ? (uint)count
             : throw OperatorException.Invalid($"The number of servers must be 0 to {FleetLimits.Nodes}.");
 
-    // The fleet's token reaches no other zone.
+    // The fleet's token may reach no other zone.
     private string ParseName(string text) =>
-        DomainName.TryParse(text, out string name) && DomainName.IsWithin(name, self.Zone)
+        DomainName.TryParse(text, out string name)
+        && requests.Fleet.CommonNames.Append(self.Zone).Any(parent => DomainName.IsWithin(name, parent))
             ? name
-            : throw OperatorException.Invalid($"{FleetRules.ToText(text)} is not a valid name in the zone {self.Zone}.");
+            : throw OperatorException.Invalid(
+                $"{FleetRules.ToText(text)} is not a valid name in the zone {self.Zone}, or below one of the fleet's names."
+            );
 
     private CountryResponse Get(string country) =>
         CountryMapping.ToResponse(requests.Fleet, country, time.GetUtcNow().ToUnixTimeMilliseconds());

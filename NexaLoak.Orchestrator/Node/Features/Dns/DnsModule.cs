@@ -1,5 +1,7 @@
 using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Dns;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Hosting;
 using NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
@@ -31,6 +33,8 @@ internal sealed class DnsModule : IFeatureModule
                 [.. fleet.Names.Found.Select(found => new FoundStatus(found.Name, found.Address, found.IsWanted))]
             )
             {
+                Primary = fleet.Names.Primary.NullIfEmpty(),
+                Pending = NameFindings.Pending(fleet),
                 ZoneError = fleet.DomainHealth.InactiveZone?.Describe(),
             },
         };

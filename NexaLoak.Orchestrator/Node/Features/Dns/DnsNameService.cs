@@ -1,12 +1,21 @@
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Dns;
+using NexaLoak.Orchestrator.Fleet.Secrets;
+using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.Dns;
 
 /// <summary>Changes which DNS names and records the fleet manages.</summary>
-internal sealed class DnsNameService(FleetRequests requests, CdnNameCheck check, CdnWarnings warnings)
+internal sealed class DnsNameService(
+    FleetRequests requests,
+    NewNameCheck check,
+    CdnWarnings warnings,
+    NameImpact impacts,
+    IFleetSecrets secrets
+)
 {
     // Together with the timeout of a command, this must stay below the CLI's timeout.
     private static readonly TimeSpan LeaderTimeout = TimeSpan.FromSeconds(12);
@@ -47,22 +56,41 @@ internal sealed class DnsNameService(FleetRequests requests, CdnNameCheck check,
         return new DnsAdoptionResponse(records, isDone);
     }
 
+    /// <summary>Adds a name, or makes it the primary one. <see cref="NameRollout"/> puts it into use.</summary>
+    public async Task<DnsNameResponse> SetAsync(SetDnsNameRequest request, CancellationToken cancellationToken)
+    {
+        string name = DomainName.TryParse(request.Name, out string parsed)
+            ? parsed
+            : throw OperatorException.Invalid("The name must be a fully qualified domain name, such as vpn.example.com.");
+        await requests.WaitForAgreementAsync(Command.KindOneofCase.SetName, cancellationToken).ConfigureAwait(false);
+
+        // The first name comes from a configuration file, a moment after the start.
+        await requests.WaitAsync(fleet => fleet.Names.Primary.Length > 0, LeaderTimeout, cancellationToken).ConfigureAwait(false);
+        string? unverified = await check.RequireAsync(requests.Fleet, name, cancellationToken).ConfigureAwait(false);
+        AccessImpact? impact = request.Primary ? impacts.RequirePrimary(requests.Fleet, name, request.Force) : null;
+        var set = new SetName { Name = name, IsPrimary = request.Primary };
+        await requests.SendAsync(new Command { SetName = set }, cancellationToken).ConfigureAwait(false);
+        string?[] notes = [unverified, WarnOfOwnCertificate(name)];
+        return new DnsNameResponse(name, requests.Fleet.Names.Primary == name ? "primary" : "standby", [.. notes.OfType<string>()], impact);
+    }
+
     /// <summary>Stops serving a name.</summary>
     public async Task<DnsNameResponse> RetireAsync(RetireDnsNameRequest request, CancellationToken cancellationToken)
     {
         // A node that has just started reports its configured name a moment later.
         await requests.WaitAsync(fleet => !fleet.Names.Served.IsEmpty, LeaderTimeout, cancellationToken).ConfigureAwait(false);
+        AccessImpact? impact = impacts.RequireRetirement(requests.Fleet, request.Name, request.Force);
         var retire = new RetireName { Name = request.Name, LeaveRecords = request.LeaveRecords };
         await requests.SendAsync(new Command { RetireName = retire }, cancellationToken).ConfigureAwait(false);
         if (request.LeaveRecords)
         {
-            return new DnsNameResponse(request.Name, "forgotten");
+            return new DnsNameResponse(request.Name, "forgotten", Impact: impact);
         }
 
         bool isDone = await requests
             .WaitAsync(fleet => !fleet.Names.IsKnown(request.Name), LeaderTimeout, cancellationToken)
             .ConfigureAwait(false);
-        return new DnsNameResponse(request.Name, isDone ? "retired" : "retiring");
+        return new DnsNameResponse(request.Name, isDone ? "retired" : "retiring", Impact: impact);
     }
 
     /// <summary>Serves a new name through the DNS provider's proxy.</summary>
@@ -73,4 +101,12 @@ internal sealed class DnsNameService(FleetRequests requests, CdnNameCheck check,
         IReadOnlyList<string> general = await warnings.ForAsync(name, cancellationToken).ConfigureAwait(false);
         return new DnsNameResponse(name, "proxied", unverified is null ? general : [.. general, unverified]);
     }
+
+    private string? WarnOfOwnCertificate(string name) =>
+        !requests.Fleet.Secrets.Secrets.ContainsKey(SecretNames.Acme)
+        && secrets.Read(RevisionSecrets.Latest(requests.Fleet, SecretNames.DomainTls)) is { } pem
+        && !DomainCertificates.Covers(pem, name)
+            ? $"Your certificate does not cover {name}, so the name is not used yet. Set one for all names with "
+                + $"'nexaloak secrets set {SecretNames.DomainTls} --file FILE', or run 'nexaloak certificate get --agree'."
+            : null;
 }

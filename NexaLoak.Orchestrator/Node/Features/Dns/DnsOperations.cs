@@ -36,6 +36,15 @@ internal static class DnsOperations
         (request, context) => context.Get<DnsNameService>().ProxyAsync(request.Name, context.Cancellation)
     );
 
+    public static readonly ApiOperation<SetDnsNameRequest, DnsNameResponse> SetName = new(
+        Json,
+        "setDnsName",
+        "PUT /dns/names/{name}",
+        Scopes.Admin,
+        "Serve users under another name, as the primary name or as a standby. The other names keep working.",
+        (request, context) => context.Get<DnsNameService>().SetAsync(request, context.Cancellation)
+    );
+
     public static readonly ApiOperation<RetireDnsNameRequest, DnsNameResponse> Retire = new(
         Json,
         "retireDnsName",
@@ -46,7 +55,8 @@ internal static class DnsOperations
     );
 
     /// <summary>Adds the routes.</summary>
-    public static void MapDomain(this IEndpointRouteBuilder routes) => routes.MapOperations(ListUnmanaged, Adopt, SetCdnName, Retire);
+    public static void MapDomain(this IEndpointRouteBuilder routes) =>
+        routes.MapOperations(ListUnmanaged, Adopt, SetCdnName, SetName, Retire);
 
     private static async Task<Page<DnsRecordResponse>> ListUnmanagedAsync(PageRequest request, RequestContext context) =>
         context.Page(request, await context.Get<DnsNameService>().ListUnmanagedAsync(context.Cancellation), one => one.Id, one => one);

@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership.Leadership;
 using NexaLoak.Orchestrator.Providers.Dns;
 using Raft.Core.Node;
@@ -5,7 +6,8 @@ using Raft.Core.Node;
 namespace NexaLoak.Orchestrator.Features.Dns;
 
 /// <summary>Checks that this voter can list the domain.</summary>
-internal sealed class DnsProbe(IServiceDomains domains, IRaft raft, ReconcilerOptions options, TimeProvider time) : IProviderProbe
+internal sealed class DnsProbe(IServiceDomains domains, IRaft raft, FleetState state, ReconcilerOptions options, TimeProvider time)
+    : IProviderProbe
 {
     /// <inheritdoc/>
     public IEnumerable<string> Providers => [ProviderCheck.Dns];
@@ -19,7 +21,8 @@ internal sealed class DnsProbe(IServiceDomains domains, IRaft raft, ReconcilerOp
     {
         try
         {
-            await new DomainClient(domains.Main, raft, options, time).ListAsync(cancellationToken);
+            IServiceDomain main = domains.Find(state.View.Fleet.MainName(domains.Main.Name));
+            await new DomainClient(main, raft, options, time).ListAsync(cancellationToken);
             return "";
         }
         catch (DnsException failure)

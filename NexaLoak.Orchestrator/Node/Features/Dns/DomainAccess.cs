@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Providers.Dns;
 using Raft.Core.Node;
 
@@ -10,7 +11,7 @@ namespace NexaLoak.Orchestrator.Features.Dns;
 /// it has caught up, since the fleet may hold a newer token than the file, and shows a refusal in its status.
 /// </summary>
 internal sealed partial class DomainAccess(
-    IServiceDomains domains, IProviderToken token, IRaft raft, DnsAccessReport report, TimeProvider time,
+    IServiceDomains domains, IProviderToken token, IRaft raft, FleetState state, DnsAccessReport report, TimeProvider time,
     ILogger<DomainAccess> logger)
     : Controller(time, logger)
 {
@@ -90,7 +91,7 @@ internal sealed partial class DomainAccess(
         timeout.CancelAfter(RequestTimeout);
         try
         {
-            await domains.Main.ListAsync(timeout.Token);
+            await domains.Find(state.View.Fleet.MainName(domains.Main.Name)).ListAsync(timeout.Token);
             return null;
         }
         catch (DnsException failure)

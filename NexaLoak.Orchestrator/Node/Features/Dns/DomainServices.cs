@@ -8,10 +8,12 @@ internal static class DomainServices
         .AddSingleton(new ReconcilerOptions { Cluster = cluster, MostPublished = mostPublished })
         .AddController<DomainAccess>()
         .AddSingleton<IProviderProbe, DnsProbe>()
-        .AddSingleton<CdnNameCheck>()
+        .AddSingleton<NewNameCheck>()
         .AddSingleton<CdnWarnings>()
+        .AddSingleton<NameImpact>()
         .AddSingleton<DnsNameService>()
         .AddController<NameAnnouncer>()
+        .AddController<NameRollout>()
         .AddController<Reconciler>()
         .AddController<ZoneStatusController>()
         .AddController<Ipv6Reconciler>();

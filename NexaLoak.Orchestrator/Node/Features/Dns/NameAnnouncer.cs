@@ -55,7 +55,8 @@ internal sealed partial class NameAnnouncer(
     }
 
     private static bool IsTold(FleetData fleet, FleetNode self, string name) =>
-        fleet.Names.Served.Contains(name) && fleet.Names.Configured.GetValueOrDefault(self.Name) == name;
+        (fleet.Names.Served.Contains(name) || fleet.Names.Retired.Contains(name))
+        && fleet.Names.Configured.GetValueOrDefault(self.Name) == name;
 
     [LoggerMessage(LogLevel.Error, "The fleet does not serve {Name}: {Reason}")]
     private partial void LogRefused(string name, string reason);

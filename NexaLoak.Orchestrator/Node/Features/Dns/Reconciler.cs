@@ -50,18 +50,21 @@ internal sealed partial class Reconciler : LeaderController
     /// <inheritdoc/>
     protected override TimeSpan InterruptionDelay => _options.RetryInterval;
 
+    private string MainName => _state.View.Fleet.MainName(_domains.Main.Name);
+
     /// <inheritdoc/>
     protected override async Task ReconcileAsync(ulong term, CancellationToken lost)
     {
-        IServiceDomain main = _domains.Main;
+        // Another main name ends the pass, and the next one starts with it.
+        IServiceDomain main = _domains.Find(MainName);
         List<NameTurn> names = [CreateTurn(main, isMain: true, term)];
-        while (true)
+        while (main.Name == MainName)
         {
             string[] served = Others(main.Name);
             names.RemoveAll(name => name.Name != main.Name && !served.Contains(name.Name));
             names.AddRange(served.Except(names.Select(name => name.Name)).Select(name => CreateTurn(name == _state.View.Fleet.Names.Proxied ? _domains.FindProxied(name) : _domains.Find(name), isMain: false, term)));
 
-            // The configured name goes first: no other one, which may lie in a zone that does not answer, shall hold it up.
+            // The main name goes first: no other one, which may lie in a zone that does not answer, shall hold it up.
             NameTurn? due = names.Find(name => name.IsDue);
             if (due is null)
             {
@@ -94,7 +97,7 @@ internal sealed partial class Reconciler : LeaderController
     }
 
     private bool HaveChanged(List<NameTurn> names, string main) =>
-        !Others(main).ToHashSet().SetEquals(names.Select(name => name.Name).Where(name => name != main));
+        main != MainName || !Others(main).ToHashSet().SetEquals(names.Select(name => name.Name).Where(name => name != main));
 
     private NameTurn CreateTurn(IServiceDomain domain, bool isMain, ulong term)
     {

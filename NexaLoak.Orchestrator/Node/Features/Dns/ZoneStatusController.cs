@@ -32,7 +32,8 @@ internal sealed partial class ZoneStatusController(
         InactiveZone? known = fleet.DomainHealth.InactiveZone;
         InactiveZone? found = null;
         List<string> errors = [];
-        foreach (string name in fleet.Names.Served.Where(name => !DomainName.IsWithin(name, self.Zone)).Prepend(self.Domain))
+        IEnumerable<string> names = fleet.Names.Served.Prepend(fleet.MainName(self.Domain));
+        foreach (string name in names.DistinctBy(name => DomainName.IsWithin(name, self.Zone) ? self.Zone : name))
         {
             try
             {

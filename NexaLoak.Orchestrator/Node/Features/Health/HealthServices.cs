@@ -1,4 +1,6 @@
 using NexaLoak.Orchestrator.Features.Health.Checks;
+using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
+using NexaLoak.Orchestrator.Fleet;
 
 namespace NexaLoak.Orchestrator.Features.Health;
 
@@ -13,12 +15,14 @@ internal static class HealthServices
 
     /// <summary>Registers the checks of a server that runs its own engine.</summary>
     public static IServiceCollection AddEngineChecks(this IServiceCollection services, CheckSite site) => services
-        .AddSingleton(site)
+        .AddSingleton(all => site with { MainName = () => all.GetRequiredService<FleetState>().View.Fleet.MainName(site.Domain) })
         .AddSingleton<RunningConfiguration>()
         .AddSingleton<CheckClient>()
         .AddSingleton<EndToEndCheck>()
         .AddSingleton<IEndToEndCheck>(all => all.GetRequiredService<EndToEndCheck>())
+        .AddSingleton<IHeldLinkCheck, HeldLinkCheck>()
         .AddSingleton<LocalChecks>()
+        .AddController<AppliedReporter>()
         .AddController<EngineWatchdog>();
 
     /// <summary>Registers what only the leader does: it judges.</summary>

@@ -11,9 +11,9 @@ internal static class DomainCertificateRules
     // The issuer's clock may be slightly ahead.
     private static readonly TimeSpan Tolerance = TimeSpan.FromMinutes(1);
 
-    /// <summary>Returns the PEM text if it holds a valid certificate for the domain, and its key.</summary>
+    /// <summary>Returns the PEM text if it holds a valid certificate for all the names, and its key.</summary>
     /// <exception cref="OperatorException">It does not.</exception>
-    public static string Require(string pem, string domain, DateTimeOffset now)
+    public static string Require(string pem, IReadOnlyList<string> names, DateTimeOffset now)
     {
         try
         {
@@ -22,12 +22,15 @@ internal static class DomainCertificateRules
             string? fault =
                 until <= now ? $"expired at {Words.Moment(until.ToUnixTimeMilliseconds())}"
                 : from > now + Tolerance ? $"is not valid before {Words.Moment(from.ToUnixTimeMilliseconds())}"
-                : !certificate.MatchesHostname(domain) ? "is for another name"
+                : names.All(name => !certificate.MatchesHostname(name)) ? "is for another name"
+                : names.FirstOrDefault(name => !certificate.MatchesHostname(name)) is { } missing
+                    ? $"does not cover {missing}, which users may hold until it is retired"
                 : null;
             return fault is null
                 ? pem
                 : throw OperatorException.Invalid(
-                    $"The certificate {fault}, so {SecretNames.DomainTls} was not changed. Set one that is valid for {domain} now."
+                    $"The certificate {fault}, so {SecretNames.DomainTls} was not changed. "
+                        + $"Set one that is valid for {Words.List(names)} now."
                 );
         }
         catch (Exception error) when (error is CryptographicException or ArgumentException or PlatformNotSupportedException)

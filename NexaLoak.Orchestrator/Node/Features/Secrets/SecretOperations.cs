@@ -58,7 +58,14 @@ internal static class SecretOperations
         }
 
         string value = Normalize(request.Name, request.Value, context);
-        string? warning = request.Name == SecretNames.Cloudflare && value.Length > 0 ? await VerifyTokenAsync(value, context) : null;
+        string? warning = request.Name switch
+        {
+            _ when value.Length == 0 => null,
+            SecretNames.Cloudflare => await VerifyTokenAsync(value, context),
+            SecretNames.DomainTls when context.Fleet.Secrets.Secrets.ContainsKey(SecretNames.Acme) =>
+                "Automatic renewal is on, and may replace this certificate at any time. To keep it, run 'nexaloak certificate stop'.",
+            _ => null,
+        };
         await context.Get<IFleetSecrets>().SetAsync(request.Name, value, context.Caller.Name, context.Cancellation);
         return Describe(request.Name, context) with { Warning = warning };
     }
@@ -67,7 +74,7 @@ internal static class SecretOperations
         DnsTokenRules.RequireAsync(
             context.Get<IDnsTokenCheck>(),
             token,
-            context.Get<NodeDescription>().Domain,
+            context.Fleet.MainName(context.Get<NodeDescription>().Domain),
             context.Fleet.Names.Served,
             context.Cancellation
         );
@@ -95,7 +102,7 @@ internal static class SecretOperations
                 ),
             SecretNames.DomainTls => DomainCertificateRules.Require(
                 text,
-                context.Get<NodeDescription>().Domain,
+                context.Fleet.NamesInUse(context.Get<NodeDescription>().Domain),
                 Timestamp.Of(context.NowUnixMs)
             ),
             _ => text,

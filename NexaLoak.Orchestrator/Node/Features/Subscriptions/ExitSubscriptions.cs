@@ -28,7 +28,7 @@ internal sealed class ExitSubscriptions(IVoterSubscriptions voters, Subscription
         // The network is not part of the key: a phone changes networks, and any order of the servers is better than none.
         SubscriptionForm? form = SubscriptionForms.For(query);
         string key = $"{query.Token}/{form}/{(form is SubscriptionForm.Page ? query.Language : "")}";
-        string origin = $"{query.Host}/{query.Network}/{query.Country}";
+        string origin = $"{query.Host}/{query.Network}/{query.Country}/{query.MayNeedIpv6}";
 
         // Read before the call, so that a change during the call invalidates the entry.
         FleetData before = state.View.Fleet;

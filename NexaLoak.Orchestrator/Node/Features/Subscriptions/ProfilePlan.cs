@@ -27,6 +27,8 @@ internal sealed record ProfilePlan(
     /// <summary>The most members of a group. Each is probed every few seconds, which costs the user's data and battery.</summary>
     public const int MaxMembers = 6;
 
+    private const int MaxMembersByName = 2;
+
     private static readonly string[] LocalDomains = ["localhost", "local", "lan", "home.arpa"];
 
     // Apps refuse a profile without a server. This one never answers, so no traffic leaves without the VPN.
@@ -64,8 +66,8 @@ internal sealed record ProfilePlan(
         return new ProfilePlan(
             usable,
             [
-                (Auto, Diverse(usable)),
-                .. countries.Where(_ => countries.Length > 1).Select(one => (Unique($"{Auto} {one.Key}"), Diverse(one))),
+                (Auto, WithNames(usable)),
+                .. countries.Where(_ => countries.Length > 1).Select(one => (Unique($"{Auto} {one.Key}"), Diverse(one, MaxMembers))),
             ],
             direct with
             {
@@ -85,12 +87,19 @@ internal sealed record ProfilePlan(
         }
     }
 
+    // However many servers there are, the group keeps a way to connect after all addresses have changed, or one name is blocked.
+    private static List<ClientServer> WithNames(ClientServer[] servers)
+    {
+        ClientServer[] byName = [.. servers.Where(server => server.IsByName).DistinctBy(server => server.Host).Take(MaxMembersByName)];
+        return [.. Diverse(servers.Where(server => !server.IsByName), MaxMembers - byName.Length), .. byName];
+    }
+
     // Prefers addresses and transports that the group does not have yet, so that one outage or block does not take all members.
-    private static List<ClientServer> Diverse(IEnumerable<ClientServer> servers)
+    private static List<ClientServer> Diverse(IEnumerable<ClientServer> servers, int max)
     {
         List<ClientServer> left = [.. servers];
         List<ClientServer> chosen = [];
-        while (chosen.Count < MaxMembers && left.MinBy(Likeness) is { } next)
+        while (chosen.Count < max && left.MinBy(Likeness) is { } next)
         {
             chosen.Add(next);
             left.Remove(next);

@@ -5,6 +5,7 @@ using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Fleet.Vpn;
 
 namespace NexaLoak.Orchestrator.Features.Subscriptions;
 
@@ -25,10 +26,7 @@ internal sealed class ServerTemplates(VpnConfigurator configurator, string domai
     /// <summary>A user's entries for a server's own address.</summary>
     public ClientServer[] For(FleetData fleet, FleetNode node, FleetUser user)
     {
-        string config =
-            fleet.VpnRollout is { IsActive: true, Document: { } next } && fleet.VpnRollout.RunsCandidate(node.Name)
-                ? next.Text
-                : fleet.Vpn.Text;
+        VpnDocument config = fleet.DocumentOn(node.Name);
         object[] inputs = [config, node, fleet.Secrets, fleet.Engine, fleet.VpnRollout];
         if (
             !_templates.TryGetValue((node.Name, user.Groups), out Template? template)
@@ -49,16 +47,17 @@ internal sealed class ServerTemplates(VpnConfigurator configurator, string domai
         return Array.ConvertAll(template.Entries, entry => entry with { Id = user.CredentialFor(entry.Protocol) });
     }
 
-    private ClientServer[] Derive(string config, FleetData fleet, FleetNode node, FleetUser user)
+    private ClientServer[] Derive(VpnDocument config, FleetData fleet, FleetNode node, FleetUser user)
     {
         // Apps remember a choice by the title, so it says nothing that changes.
         string country = node.Profile.Country.ToUpperInvariant();
         string title = $"{country} {node.Name}".Trim();
+        IReadOnlyList<string> names = config.NamesOr(domain);
         IReadOnlyList<ClientServer> entries = ClientServer.In(
-            configurator.Fill(OperatorDocument.Parse(config, "the VPN config"), node),
+            configurator.Fill(OperatorDocument.Parse(config.Text, "the VPN config"), node, names),
             user,
             node.Address,
-            domain,
+            names[0],
             title,
             configurator.EngineOf(node.Name, fleet)
         );

@@ -5,6 +5,7 @@ using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Relays;
 using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.Subscriptions;
 
@@ -26,6 +27,21 @@ internal sealed class ServerWays(VpnConfigurator configurator, NodeDescription s
                 .Select(same => same.DistinctBy(way => way.Country).Count() > 1 ? same.First() with { Country = "" } : same.First()),
         ];
     }
+
+    /// <summary>The entries for the IPv6 addresses of the servers, unless a block has already replaced their IPv4 address.</summary>
+    public IEnumerable<ClientServer> OverIpv6(IEnumerable<OrderedServer> servers, FleetData fleet, FleetUser user) =>
+        from server in servers
+        let address = fleet.Ipv6.GetValueOrDefault(server.Node.Name)
+        where address is not null && (server.Obstacle != ReachClass.Dark || server.Relays.Count > 0)
+        from entry in _templates.For(fleet, server.Node, user)
+        where !entry.HasFixedHost
+        select entry with { Host = address, Title = $"{entry.Title} IPv6" };
+
+    /// <summary>The entries for the fleet's names.</summary>
+    public IEnumerable<ClientServer> ByName(IEnumerable<OrderedServer> servers, FleetData fleet, FleetUser user) =>
+        NameEntries.For(
+            [.. servers.Where(server => !server.Node.IsBehindNat).Select(server => _templates.For(fleet, server.Node, user))],
+            [.. fleet.Vpn.Names.Except(fleet.Names.Retired)]);
 
     /// <summary>Those into one server: through others, by its own address, or both.</summary>
     /// <param name="server">The server.</param>

@@ -31,6 +31,8 @@ internal sealed class SubscriptionDesk(
     // Apps want a server in any case, and this one never answers.
     private const string Nowhere = "00000000-0000-0000-0000-000000000000";
 
+    private const string NoServer = "No server is set up for this account. Contact your provider";
+
     private static readonly JsonSerializerOptions Readable = new() { WriteIndented = true };
 
     private volatile ParsedConfig? _config;
@@ -53,12 +55,21 @@ internal sealed class SubscriptionDesk(
         ParsedConfig config = ConfigOf(fleet);
         (ulong up, ulong down) = Quota.Used(user, fleet.Traffic, now);
         IReadOnlyList<OrderedServer> order = ServerOrder.For(fleet, user, query.Network, query.Country, now);
-        IReadOnlyList<ClientServer> all = CdnWays.Add(ways.Into(order, fleet, user), order, fleet.Names.Proxied);
-        IReadOnlyList<ClientServer> servers = user.IsServed(now) ? all : [new ClientServer { Title = StateOf(user, fleet.Traffic, now), Protocol = "vless", Host = "127.0.0.1", Port = 1, Id = Nowhere }];
+        IReadOnlyList<ClientServer> direct =
+        [
+            .. ways.Into(order, fleet, user),
+            .. query.MayNeedIpv6 ? ways.OverIpv6(order, fleet, user) : [],
+            .. ways.ByName(order, fleet, user),
+        ];
+        IReadOnlyList<ClientServer> all = CdnWays.Add(direct, order, fleet.Names.Proxied);
+        bool hasAccess = user.IsServed(now) && all.Count > 0;
+        string WhyNot() => user.IsServed(now) ? NoServer : StateOf(user, fleet.Traffic, now);
+        IReadOnlyList<ClientServer> servers = hasAccess ? all : [new ClientServer { Title = WhyNot(), Protocol = "vless", Host = "127.0.0.1", Port = 1, Id = Nowhere }];
 
         // Where a name is blocked, another one that the fleet serves may not be.
         string host = query.Host.Split(':')[0].ToLowerInvariant();
-        string domain = fleet.Names.Served.Contains(host) ? host : self.Domain;
+        string main = fleet.MainName(self.Domain);
+        string domain = fleet.Names.Served.Contains(host) ? host : main;
         string address = config.Port.UrlOf(user, domain);
         string[] news = [.. fleet.Announcements.After(heard: 0, now).Select(one => one.Text)];
         (string type, string body) = form switch
@@ -73,8 +84,8 @@ internal sealed class SubscriptionDesk(
             SubscriptionForm.Xray => ("application/json; charset=utf-8", XrayProfile.Of(servers, config.Direct).ToJsonString(Readable)),
             _ => ("text/plain; charset=utf-8", Convert.ToBase64String(Encoding.UTF8.GetBytes(string.Join('\n', servers.Select(ClientLinks.Of))))),
         };
-        string title = Convert.ToBase64String(Encoding.UTF8.GetBytes(FleetRules.ToText(TitleOr(self.Domain), TitleLength)));
-        int hours = user.IsServed(now) ? HoursFor(fleet) : SoonHours;
+        string title = Convert.ToBase64String(Encoding.UTF8.GetBytes(FleetRules.ToText(TitleOr(main), TitleLength)));
+        int hours = hasAccess ? HoursFor(fleet) : SoonHours;
         var headers = new Dictionary<string, string>
         {
             ["profile-title"] = $"base64:{title}",
@@ -99,7 +110,7 @@ internal sealed class SubscriptionDesk(
             headers["announce"] = $"base64:{Convert.ToBase64String(Encoding.UTF8.GetBytes(FleetRules.ToText(news[^1], AnnouncementLength)))}";
         }
 
-        return new Subscription(type, headers, body) { ServedUser = user.IsServed(now) ? user.Number : 0 };
+        return new Subscription(type, headers, body) { ServedUser = hasAccess ? user.Number : 0 };
 
         string TitleOr(string name) => fleet.Branding.Title.Length > 0 ? fleet.Branding.Title : name;
     }

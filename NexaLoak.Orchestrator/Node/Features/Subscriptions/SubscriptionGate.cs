@@ -174,8 +174,10 @@ internal sealed partial class SubscriptionGate(
         try
         {
             IPAddress? source = line.IsFromSite && IPAddress.TryParse(request.ForwardedFor, out IPAddress? told) ? told : line.Source?.Address;
-            (string network, string country) = source is null ? ("", "") : networks.Find(source);
-            return await subscriptions.FindAsync(query with { Network = network, Country = country }, cancellationToken);
+            (string network, string country) = source is null || IsOwn(source) ? ("", "") : networks.Find(source);
+            bool mayNeedIpv6 = source is { AddressFamily: AddressFamily.InterNetworkV6, IsIPv4MappedToIPv6: false } || IsOwn(source);
+            query = query with { Network = network, Country = country, MayNeedIpv6 = mayNeedIpv6 };
+            return await subscriptions.FindAsync(query, cancellationToken);
         }
         catch (OperatorException error)
         {
@@ -188,6 +190,9 @@ internal sealed partial class SubscriptionGate(
             return Later;
         }
     }
+
+    // A request through the tunnel comes from this server.
+    private bool IsOwn(IPAddress? source) => IPAddress.Loopback.Equals(source) || site.Address.Equals(source);
 
     private async Task AnswerAsync(Socket visitor, SubscriptionRequest request, Subscription answer, CancellationToken cancellationToken)
     {

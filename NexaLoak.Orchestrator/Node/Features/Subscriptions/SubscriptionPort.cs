@@ -33,14 +33,6 @@ internal sealed record SubscriptionPort(int? Port, string? Problem)
             ? new SubscriptionPort(found.Port, null)
         : new SubscriptionPort(null, $"No public inbound has VLESS or Trojan over TCP with TLS, or REALITY with the node's site. {Remedy}");
 
-    /// <summary>A warning if the subscription URLs of one config stop working with the next; otherwise <c>null</c>.</summary>
-    public static string? WarnIfLost(JsonObject current, JsonObject next, VpnSettings settings, string address) =>
-        Of(current, settings, address).Port is { } port
-        && !WebPort.In(next, settings.Port, address).Any(one => one is { IsPublic: true, HasSubscriptions: true } && one.Port == port)
-            ? $"subscriptions are no longer served on port {port}, so the URLs that users have stop working. "
-                + "'nexaloak users show NAME' gives the new ones."
-            : null;
-
     /// <summary>A user's subscription URL at a domain; empty if there is none.</summary>
     public string UrlOf(FleetUser user, string domain) =>
         Port is null

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Net;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Subscriptions.Site;
 using NexaLoak.Orchestrator.Features.Users;
@@ -15,6 +16,9 @@ namespace NexaLoak.Orchestrator.Features.Subscriptions;
 internal sealed record WebPort(int Port, bool IsTls, bool IsPublic, bool HasSubscriptions)
 {
     private static readonly string[] ThisMachine = ["/", "@", "127.", "::1", "localhost"];
+
+    /// <summary>The address at which the server itself reaches the port.</summary>
+    public IPAddress Listener { get; init; } = IPAddress.Loopback;
 
     /// <summary>All of a config, port 443 first and then in ascending order: a pure function.</summary>
     /// <param name="document">The operator's config, with or without its placeholders filled in.</param>
@@ -34,7 +38,8 @@ internal sealed record WebPort(int Port, bool IsTls, bool IsPublic, bool HasSubs
 
         if (SiteOptions.PortIn(document) is > 0 and var own)
         {
-            ports.Add(new WebPort(own, IsTls: true, IsPublic: true, HasSubscriptions: true));
+            IPAddress listener = ListenerAt((FleetOptions.Find(document, "site") as JsonObject)?.Text("listen"));
+            ports.Add(new WebPort(own, IsTls: true, IsPublic: true, HasSubscriptions: true) { Listener = listener });
         }
 
         return [.. ports.OrderBy(one => one.Port == 443 ? 0 : one.Port)];
@@ -44,7 +49,10 @@ internal sealed record WebPort(int Port, bool IsTls, bool IsPublic, bool HasSubs
     {
         bool isTls = hasSite || PageFallback.IsTls(inbound);
         bool isPublic = inbound.Text("listen") is not { } listen || listen == address || !ThisMachine.Any(listen.StartsWith);
-        var own = new WebPort(PortOf(inbound, vpnPort), isTls, isPublic, hasSite || (isTls && HasUsers(inbound)));
+        var own = new WebPort(PortOf(inbound, vpnPort), isTls, isPublic, hasSite || (isTls && HasUsers(inbound)))
+        {
+            Listener = ListenerAt(inbound.Text("listen")),
+        };
 
         // A reverse proxy on this server passes the connections on. One with an address of its own is not where the domain leads.
         return FleetOptions.Find(inbound, "public") is JsonObject proxy && proxy["port"] is not null && proxy["address"] is null
@@ -52,10 +60,16 @@ internal sealed record WebPort(int Port, bool IsTls, bool IsPublic, bool HasSubs
             {
                 Port = PortOf(proxy, vpnPort),
                 IsPublic = true,
+                Listener = ListenerAt(address),
                 IsTls = isTls || proxy.Text("security") == "tls",
             }
             : own;
     }
+
+    private static IPAddress ListenerAt(string? listen) =>
+        IPAddress.TryParse(listen, out IPAddress? address) && !address.Equals(IPAddress.Any) && !address.Equals(IPAddress.IPv6Any)
+            ? address
+            : IPAddress.Loopback;
 
     // Of several ports, vpn.port if it is among them, or else the first. 0 for a Unix socket.
     private static int PortOf(JsonObject inbound, int vpnPort)

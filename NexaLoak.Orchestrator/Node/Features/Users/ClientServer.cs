@@ -23,6 +23,9 @@ internal sealed record ClientServer
     /// <summary>Whether the operator has set <see cref="Host"/>, so that no other address of the server may replace it.</summary>
     public bool HasFixedHost { get; init; }
 
+    /// <summary>Whether <see cref="Host"/> is a name of the fleet, which leads to any of its servers.</summary>
+    public bool IsByName { get; init; }
+
     /// <summary>The server's country in upper case; empty if it is unknown.</summary>
     public string Country { get; init; } = "";
 
@@ -87,6 +90,9 @@ internal sealed record ClientServer
 
     /// <summary>The name that TLS asks for.</summary>
     public string ServerName { get; init; } = "";
+
+    /// <summary>Of REALITY: every name that the server accepts.</summary>
+    public IReadOnlyList<string> AcceptedNames { get; init; } = [];
 
     /// <summary>What TLS offers to speak.</summary>
     public IReadOnlyList<string> Alpn { get; init; } = [];

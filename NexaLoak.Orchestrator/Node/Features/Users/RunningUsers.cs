@@ -24,6 +24,9 @@ internal sealed partial class RunningUsers(VpnSettings settings, VpnSite site, I
     private JsonObject _root = [];
     private string _told = "";
 
+    /// <summary>The users that the engine has; <c>null</c> after a failed update.</summary>
+    public FleetUsers? Applied => _done;
+
     /// <summary>The service runs by another configuration.</summary>
     public void LookAnew() => _done = null;
 

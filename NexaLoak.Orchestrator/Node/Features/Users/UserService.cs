@@ -5,12 +5,11 @@ using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Features.Users.Administration;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
+using NexaLoak.Orchestrator.Features.Vpn.Impact;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
-using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Fleet.Users.Input;
-using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.Users;
@@ -23,6 +22,7 @@ internal sealed class UserService(
     VpnSettings settings,
     VpnSite site,
     NodeDescription self,
+    ImpactCheck check,
     TimeProvider time
 )
 {
@@ -41,14 +41,6 @@ internal sealed class UserService(
             Links = [],
         };
 
-    /// <summary>A warning while the REALITY key in users' links is being replaced; otherwise <c>null</c>.</summary>
-    public static string? WarnOfKeyRotation(FleetData fleet) =>
-        RevisionSecrets.IsInUse(fleet, SecretNames.RealityKey)
-        && RevisionSecrets.Latest(fleet, SecretNames.RealityKey) != SecretNames.RealityKey
-            ? "The REALITY key is being rotated, so these links may stop working. Hand out the subscription URL, "
-                + "or get the links again when 'nexaloak vpn rollout' shows that the rollout has ended."
-            : null;
-
     /// <summary>The user with links.</summary>
     public UserResponse Get(string name) => WithCredentials(UserMapping.ToResponse(Find(name), requests.Fleet, NowUnixMs));
 
@@ -61,6 +53,7 @@ internal sealed class UserService(
             return response;
         }
 
+        string[] names = fleet.NamesInUse(self.Domain);
         ClientServer[] servers =
             fleet.Vpn.Version == 0
                 ? []
@@ -68,19 +61,18 @@ internal sealed class UserService(
                 [
                     .. ClientServer
                         .In(
-                            configurator.Fill(OperatorDocument.Parse(fleet.Vpn.Text, "the VPN config"), fleet),
+                            configurator.Fill(OperatorDocument.Parse(fleet.Vpn.Text, "the VPN config"), fleet, names),
                             user,
                             configurator.AddressIn(fleet),
-                            self.Domain,
-                            self.Domain,
+                            names[0],
+                            names[0],
                             configurator.EngineOf(site.Node, fleet)
                         )
-                        .Select(server => server.HasFixedHost ? server : server with { Host = self.Domain }),
+                        .Select(server => server.HasFixedHost ? server : server with { Host = names[0] }),
                 ];
 
         // Each served name has a subscription URL, so that a censor cannot block all at once.
         SubscriptionPort port = FindSubscriptionPort(fleet);
-        IEnumerable<string> names = fleet.CommonNames.Where(name => name != self.Domain).Prepend(self.Domain);
         string[] subscriptions = port.Port is null || servers.Length == 0 ? [] : [.. names.Select(name => port.UrlOf(user, name))];
         return response.WithProtocolCredentials(user) with
         {
@@ -88,7 +80,8 @@ internal sealed class UserService(
             SubscriptionToken = user.SubscriptionToken,
             SubscriptionProblem = port.Problem,
             SubscriptionUrl = subscriptions.FirstOrDefault(),
-            LinkWarning = WarnOfKeyRotation(fleet),
+            LinkWarning = check.WarnOfRollout(fleet, user),
+            LinkProblem = servers.Length > 0 ? null : AccessOffer.Of(check.Stable(fleet))?.WhyNoLink(user),
             Links = [.. subscriptions, .. servers.Select(ClientLinks.Of).Where(link => link.Length > 0)],
         };
     }
@@ -139,10 +132,21 @@ internal sealed class UserService(
     }
 
     /// <summary>Changes the given fields.</summary>
-    public Task<UserResponse> UpdateAsync(UserRequest request, CancellationToken cancellationToken)
+    public async Task<UserResponse> UpdateAsync(UserRequest request, CancellationToken cancellationToken)
     {
-        bool isOnHold = UserLookup.Find(requests.Fleet.Users, request.Name) is { HoldMs: > 0 };
-        return ChangeAsync(request.Name, ChangeMapping.ForUser(request, isOnHold, NowUnixMs), cancellationToken);
+        FleetUser user = await FindAsync(request.Name, cancellationToken);
+        ChangeUsers change = ChangeMapping.ForUser(request, user.HoldMs > 0, NowUnixMs);
+        bool affectsLinks =
+            change
+            is { Patch.HasGroups: true }
+                or { HasId: true }
+                or { HasVmessId: true }
+                or { HasTrojanPassword: true }
+                or { HasShadowsocksPassword: true };
+        AccessImpact? impact = affectsLinks
+            ? check.Require(requests.Fleet, [UserChanges.Apply(user, change, NowUnixMs)], request.Force)
+            : null;
+        return await ChangeAsync(request.Name, change, cancellationToken) with { Impact = impact };
     }
 
     /// <summary>Adds time or data to what the user has when the change commits.</summary>
@@ -157,30 +161,39 @@ internal sealed class UserService(
             throw OperatorException.Invalid($"'graceDays' (--days) must be 0 to {MaxGraceDays}.");
         }
 
-        request = request with { Name = (await FindAsync(request.Name, cancellationToken)).Name };
-        (string id, uint days) = (Guid.NewGuid().ToString(), (uint)request.GraceDays);
+        FleetUser user = await FindAsync(request.Name, cancellationToken);
+        var patch = new PatchUser
+        {
+            Name = user.Name,
+            NewId = Guid.NewGuid().ToString(),
+            GraceDays = (uint)request.GraceDays,
+        };
+
+        // To revoke links is the purpose of a renewal, so it is never refused.
+        FleetData fleet = requests.Fleet with { Users = FleetUsers.None.Set(user) };
+        AccessImpact? impact = check.Require(fleet, [FleetUser.From(Patches.Apply(user.ToRecord(), patch, NowUnixMs))], force: true);
+        return await RenewAsync(patch, cancellationToken) with
+        {
+            Impact = impact is null ? null : impact with { LocksOutEveryone = false },
+        };
+    }
+
+    private async Task<UserResponse> RenewAsync(PatchUser patch, CancellationToken cancellationToken)
+    {
         if (!CommandKinds.IsAgreed(requests.Fleet, Command.KindOneofCase.RenewUser))
         {
-            return await PatchAsync(
-                new PatchUser
-                {
-                    Name = request.Name,
-                    NewId = id,
-                    GraceDays = days,
-                },
-                cancellationToken
-            );
+            return await PatchAsync(patch, cancellationToken);
         }
 
         var renew = new RenewUser
         {
-            Name = request.Name,
-            NewId = id,
+            Name = patch.Name,
+            NewId = patch.NewId,
             NewToken = Guid.NewGuid().ToString(),
-            GraceDays = days,
+            GraceDays = patch.GraceDays,
         };
         await updates.SendAsync(new Command { RenewUser = renew }, cancellationToken);
-        return Get(request.Name);
+        return Get(patch.Name);
     }
 
     /// <summary>Starts a new quota period.</summary>

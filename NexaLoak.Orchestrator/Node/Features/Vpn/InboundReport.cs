@@ -25,12 +25,16 @@ internal sealed class InboundReport(JsonObject root, string address, string doma
     /// <exception cref="OperatorException">The engine would fail as soon as it gets a user.</exception>
     public IReadOnlyList<VpnInbound> Describe() => [.. CheckAccess.UserInbounds(root).Select(Describe)];
 
-    private VpnInbound Describe(JsonObject inbound)
-    {
-        string name = FleetRules.ToText(
+    /// <summary>An inbound's name in messages.</summary>
+    public static string NameOf(JsonObject inbound) =>
+        FleetRules.ToText(
             inbound.Text("tag") is { Length: > 0 } tag ? tag : $"{CheckAccess.ProtocolOf(inbound)}:{inbound["port"] ?? inbound["listen"]}",
             MaxNameLength
         );
+
+    private VpnInbound Describe(JsonObject inbound)
+    {
+        string name = NameOf(inbound);
         JsonObject[] seats = [.. InboundParser.SeatsOf(inbound)];
         if (seats.Length == 0)
         {

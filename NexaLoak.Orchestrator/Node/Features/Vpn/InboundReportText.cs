@@ -1,4 +1,6 @@
 using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Vpn.Impact;
+using NexaLoak.Orchestrator.Fleet.Vpn;
 
 namespace NexaLoak.Orchestrator.Features.Vpn;
 
@@ -13,7 +15,9 @@ internal static class InboundReportText
                 .Concat((update.EngineWarnings ?? []).Select(warning => $"Engine warning: {warning}"))
                 .Concat(update.Warning is null ? [] : [$"Warning: {update.Warning}"])
                 .Select(line => $"\n{line}")
-        );
+        )
+        + ImpactText.Describe(update.Impact)
+        + UnreachedServers.Warning(update.UnreachedServers);
 
     private static IEnumerable<string> Describe(VpnInbound inbound)
     {

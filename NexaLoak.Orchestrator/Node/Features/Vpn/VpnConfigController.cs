@@ -7,6 +7,7 @@ using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Fleet.Vpn.Keys;
+using NexaLoak.Orchestrator.Protos;
 using Raft.Core.Node;
 
 namespace NexaLoak.Orchestrator.Features.Vpn;
@@ -28,7 +29,10 @@ internal sealed partial class VpnConfigController(
 
     private readonly ServedUsersDigest _served = new();
     private WantedService _taken = new(0, []);
+    private WantedService _stable = new(0, []);
+    private IReadOnlyList<string>? _groups;
     private string _told = "";
+    private ulong _revertedRollout;
     private bool _hasStartedService;
     private bool _hasCaughtUp;
 
@@ -66,11 +70,28 @@ internal sealed partial class VpnConfigController(
         await users.FollowAsync(applied, cancellationToken);
         FleetData fleet = state.View.Fleet;
         WantedService wanted = Wanted(fleet);
+        reporter.Users = site.UsersSocket.Length > 0 ? users.Applied
+            : _taken.Version == 0 ? null
+            : (_taken.UsersAtStart == wanted.UsersAtStart ? wanted : _taken).Users;
+        ReportUsers(fleet);
 
         // A user change that arrived while the engine was being updated must end the wait at once.
         WantedService handled = wanted with { Users = applied };
+        if (await TryRevertAsync(fleet, wanted, cancellationToken))
+        {
+            return;
+        }
+
+        if (trial.Rejected.IsCompleted)
+        {
+            await WaitForOtherAsync(handled, cancellationToken);
+            return;
+        }
+
         if (wanted.Version == 0 || _taken.Covers(wanted))
         {
+            ConfirmUnlessOnTrial(wanted);
+
             // After a rollback, the failure of the candidate no longer matters.
             trial.ForgetFailure();
             reporter.OnRefused("");
@@ -90,6 +111,66 @@ internal sealed partial class VpnConfigController(
             await WaitForOtherAsync(handled, cancellationToken);
         }
     }
+
+    /// <returns>Whether it has just gone back from a candidate that failed its checks here.</returns>
+    private async Task<bool> TryRevertAsync(FleetData fleet, WantedService wanted, CancellationToken stopping)
+    {
+        if (!trial.Rejected.IsCompleted)
+        {
+            return false;
+        }
+
+        if (!wanted.IsOnTrial || await trial.Rejected != fleet.VpnRollout.Number)
+        {
+            trial.ForgetRejection();
+            return false;
+        }
+
+        if (_revertedRollout == fleet.VpnRollout.Number)
+        {
+            return false;
+        }
+
+        string engine = fleet.VpnRollout.Engine;
+        bool hasNewEngine = engine.Length > 0 && configurator.Engines.Running?.Name == engine;
+        if (hasNewEngine)
+        {
+            configurator.Engines.Avoid(engine, fleet.Engine.Name, $"{engine} failed the checks on {site.Node}.");
+        }
+
+        if (await trial.GoBackAsync(stopping))
+        {
+            (_taken, _groups) = (_stable, GroupsIn(UserLists.ReadFile(host.File)));
+            reporter.OnAccepted(fleet.Vpn.Version, hasNewEngine ? fleet.Engine.Name : reporter.Report.Engine);
+            reporter.Attempt = _stable.ToAttempt();
+            users.LookAnew();
+        }
+        else if (hasNewEngine)
+        {
+            service.Restart();
+        }
+
+        _revertedRollout = fleet.VpnRollout.Number;
+        LogReverted();
+        return true;
+    }
+
+    private void ConfirmUnlessOnTrial(WantedService wanted)
+    {
+        if (!wanted.IsOnTrial)
+        {
+            trial.Confirm();
+            _stable = _taken;
+        }
+    }
+
+    private void ReportUsers(FleetData fleet)
+    {
+        long now = Time.GetUtcNow().ToUnixTimeMilliseconds();
+        reporter.OnUsers(_groups ?? [], _groups is null ? [] : fleet.Users.Users.Values.Where(user => user.IsServed(now)));
+    }
+
+    private static string[] GroupsIn(string configuration) => [.. UserSeat.In(UserLists.Read(configuration)).Select(seat => seat.Group).Distinct()];
 
     private async Task StartServiceAsync(CancellationToken stopping)
     {
@@ -139,6 +220,7 @@ internal sealed partial class VpnConfigController(
         Engine = configurator.Engines.Kind,
         Stock = string.Join(',', fleet.Engine.StockOf(site.Node).Names),
         Users = fleet.Users,
+        IsOnTrial = fleet.VpnRollout.Steps.GetValueOrDefault(site.Node) is { Phase: VpnStepPhase.Testing },
         UsersAtStart = site.UsersSocket.Length > 0 ? 0 : _served.Of(fleet.Users, Time.GetUtcNow().ToUnixTimeMilliseconds()),
     };
 
@@ -153,11 +235,13 @@ internal sealed partial class VpnConfigController(
         using var round = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         Task again = Task.Delay(Again, Time, round.Token);
         FleetView view = state.View;
+        bool isReverted = known.IsOnTrial && _revertedRollout == view.Fleet.VpnRollout.Number;
+        Task woken = isReverted ? again : Task.WhenAny(again, trial.Rejected.WaitAsync(round.Token));
 
         // Being told to stop wakes this loop from within the cancellation, when the alarm is not told yet: without a look at it the loop would spin.
-        while (!again.IsCompleted && !stopping.IsCancellationRequested && Wanted(view.Fleet).IsSameAs(known))
+        while (!woken.IsCompleted && !stopping.IsCancellationRequested && Wanted(view.Fleet).IsSameAs(known))
         {
-            await Task.WhenAny(again, state.WaitForChangeAsync(view.AppliedIndex, round.Token));
+            await Task.WhenAny(woken, state.WaitForChangeAsync(view.AppliedIndex, round.Token));
             view = state.View;
         }
 
@@ -182,7 +266,9 @@ internal sealed partial class VpnConfigController(
 
             users.LookAnew();
             PrivateFile.Replace(InsideFile, string.Join('\n', inside));
-            _taken = wanted with { Inside = inside };
+            (_taken, _groups) = (wanted with { Inside = inside }, GroupsIn(configuration.WithoutUsers));
+            ConfirmUnlessOnTrial(wanted);
+            ReportUsers(fleet);
             reporter.OnAccepted(document.Version, engine);
             reporter.Attempt = wanted.ToAttempt();
             reporter.LocalKeys = LocalKeysIn(configuration.WithoutUsers, wanted);
@@ -227,6 +313,9 @@ internal sealed partial class VpnConfigController(
 
     [LoggerMessage(LogLevel.Error, "Failed to restore the VPN certificate; the next attempt is when there is a leader: {Reason}")]
     private partial void LogNoCertificate(string reason);
+
+    [LoggerMessage(LogLevel.Warning, "The change failed its checks, so this server returns to the stable revision.")]
+    private partial void LogReverted();
 
     [LoggerMessage(LogLevel.Information, "Applied version {Version} of the VPN config.")]
     private partial void LogTaken(ulong version);

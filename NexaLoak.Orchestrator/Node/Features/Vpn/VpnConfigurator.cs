@@ -15,6 +15,7 @@ using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Orchestrator.Features.Vpn;
@@ -85,12 +86,15 @@ internal sealed class VpnConfigurator(
     private string Build(OperatorDocument document, IReadOnlyList<string> inside, FleetData fleet, EngineKind kind)
     {
         JsonObject root = Fill(document, fleet);
-        SiteMerger.Add(root, site, fleet.Bans.Page, certificate);
+        VpnDocument current = fleet.DocumentOn(site.Node);
+        string address = AddressIn(fleet);
+        var subscriptions = new SubscriptionRoute(WebPort.In(root, settings.Port, address), current.Names, address);
+        SiteMerger.Add(root, site with { Domain = NamesIn(fleet)[0] }, fleet.Bans.Page, certificate);
         UserSeat.SetApart(root);
         string[] seats = [.. UserSeat.In(root).Select(seat => seat.Inbound).Distinct()];
         PageFallback.Add(root, fleet.Bans.Page, site.Page);
         settings.MarkEngine(root, kind);
-        ConfigurationMerger.Merge(root, inside, kind is EngineKind.Xray ? new FinalRulesGuard() : new SecondPassGuard(Site()));
+        ConfigurationMerger.Merge(root, inside, kind is EngineKind.Xray ? new FinalRulesGuard() : new SecondPassGuard(Site()), subscriptions);
         CheckAccess.Add(root, site.CheckUser());
         if (seats.Length > 0 && site.UsersSocket.Length > 0)
         {
@@ -110,23 +114,35 @@ internal sealed class VpnConfigurator(
 
     /// <summary>The fleet's document with this server's values in it. The users are still missing.</summary>
     /// <exception cref="OperatorException">A file that the document names can't be read.</exception>
-    public JsonObject Fill(OperatorDocument document, FleetData fleet)
+    public JsonObject Fill(OperatorDocument document, FleetData fleet) => Fill(document, fleet, NamesIn(fleet));
+
+    /// <summary>The same with other names than those that this server should accept now.</summary>
+    /// <exception cref="OperatorException">A file that the document names can't be read.</exception>
+    public JsonObject Fill(OperatorDocument document, FleetData fleet, IReadOnlyList<string> names)
     {
         JsonObject root = document.ToJson();
         string address = AddressIn(fleet);
-        Placeholders.Fill(root, name => name == "address" ? address : Value(name));
+        Placeholders.ExpandServerNames(root, names);
+        Placeholders.Fill(root, name => name switch
+        {
+            "address" => address,
+            Placeholders.Domain => names[0],
+            _ => Value(name),
+        });
         return root;
     }
 
     /// <summary>The same for another server, as far as it is known here: whatever lies in files is taken to be alike.</summary>
     /// <exception cref="OperatorException">A file that the document names can't be read.</exception>
-    public JsonObject Fill(OperatorDocument document, FleetNode server)
+    public JsonObject Fill(OperatorDocument document, FleetNode server, IReadOnlyList<string> names)
     {
         JsonObject root = document.ToJson();
+        Placeholders.ExpandServerNames(root, names);
         Placeholders.Fill(root, name => name switch
         {
             "address" => server.Address,
             "node" => server.Name,
+            Placeholders.Domain => names[0],
             Placeholders.Reality => RealityKeyOn(server.Name),
             "port" => server.ServicePort.ToString(CultureInfo.InvariantCulture),
             _ => Value(name),
@@ -190,12 +206,16 @@ internal sealed class VpnConfigurator(
         return $"{string.Join(": ", parts.Length > 1 ? parts[1..] : parts).TrimEnd('.')}.";
     }
 
-    private string Value(string name) => name switch
+    /// <summary>The names that this server should accept, the main one first.</summary>
+    public IReadOnlyList<string> NamesIn(FleetData fleet) => fleet.DocumentOn(site.Node).NamesOr(fleet.MainName(site.Domain));
+
+    /// <summary>This server's value of a placeholder other than <c>${address}</c> and <c>${domain}</c>.</summary>
+    /// <exception cref="OperatorException">The file, certificate or key is missing.</exception>
+    public string Value(string name) => name switch
     {
         "node" => site.Node,
         "port" => settings.Port.ToString(CultureInfo.InvariantCulture),
         "folder" => site.Folder,
-        Placeholders.Domain => site.Domain,
         Placeholders.Site => $"${{{name}}}",
         Placeholders.Tls => certificate.Provide(),
         Placeholders.Reality => RealityKeyOn(site.Node),

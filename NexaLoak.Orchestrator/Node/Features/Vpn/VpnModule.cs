@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Operator;
+using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Firewall;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
@@ -37,6 +38,7 @@ internal sealed class VpnModule : IFeatureModule
     public void MapVoterRoutes(IEndpointRouteBuilder routes)
     {
         routes.MapVpn();
+        routes.MapOperations(VpnOperations.RollBack);
         routes.MapEngines();
         routes.MapServices();
         routes.MapVpnRollout();

@@ -23,13 +23,22 @@ internal static class VpnOperations
         (_, context) => context.Get<VpnTemplateService>().Get()
     );
 
-    public static readonly ApiOperation<ContentRequest, VpnTemplateUpdateResponse> SetTemplate = new(
+    public static readonly ApiOperation<VpnTemplateRequest, VpnTemplateUpdateResponse> SetTemplate = new(
         Json,
         "setVpnTemplate",
         "PUT /vpn/template",
         Scopes.Admin,
         "Test a VPN config template, and roll it out to all servers.",
-        (request, context) => context.Get<VpnTemplateService>().SetAsync(request.Content, context.Caller.Name, context.Cancellation)
+        (request, context) => context.Get<VpnTemplateService>().SetAsync(request, context.Caller.Name, basedOn: null, context.Cancellation)
+    );
+
+    public static readonly ApiOperation<ForceRequest, VpnTemplateUpdateResponse> RollBack = new(
+        Json,
+        "rollBackVpnTemplate",
+        "POST /vpn/rollback",
+        Scopes.Admin,
+        "Roll out the VPN config template that was stable before the current one.",
+        (request, context) => context.Get<VpnTemplateService>().RollBackAsync(request.Force, context.Caller.Name, context.Cancellation)
     );
 
     public static readonly ApiOperation<EmptyRequest, VpnConfigResponse> GetConfig = new(

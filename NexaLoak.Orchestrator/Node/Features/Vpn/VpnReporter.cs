@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Fleet.Vpn.Keys;
 
@@ -14,6 +15,8 @@ internal sealed class VpnReporter(VpnSettings settings) : IVpnReporter
     private string _processError = "";
     private string _documentError = "";
     private ulong _version;
+    private bool? _acceptsUsers;
+    private string _groups = "";
 
     /// <inheritdoc/>
     public VpnReport Report
@@ -22,13 +25,24 @@ internal sealed class VpnReporter(VpnSettings settings) : IVpnReporter
         {
             lock (_gate)
             {
-                return new VpnReport(_state, _engine, _version, _processError, _documentError);
+                return new VpnReport(_state, _engine, _version, _processError, _documentError)
+                {
+                    AcceptsUsers = _acceptsUsers,
+                    Groups = _groups,
+                };
             }
         }
     }
 
     /// <summary>The last attempt to apply a template and certificate; <c>null</c> before the first.</summary>
     public ConfigAttempt? Attempt
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
+    /// <summary>The fleet's users as the engine has them; <c>null</c> while that is not known.</summary>
+    public FleetUsers? Users
     {
         get => Volatile.Read(ref field);
         set => Volatile.Write(ref field, value);
@@ -65,6 +79,16 @@ internal sealed class VpnReporter(VpnSettings settings) : IVpnReporter
         lock (_gate)
         {
             (_version, _engine, _documentError) = (version, engine, "");
+        }
+    }
+
+    /// <summary>Records whether the engine's inbounds, which accept these groups, accept any of the active users.</summary>
+    public void OnUsers(IReadOnlyList<string> groups, IEnumerable<FleetUser> active)
+    {
+        bool? accepts = active.Any(user => groups.Any(user.IsIn)) ? true : active.Any() ? false : null;
+        lock (_gate)
+        {
+            (_acceptsUsers, _groups) = (accepts, string.Join(" or ", groups));
         }
     }
 

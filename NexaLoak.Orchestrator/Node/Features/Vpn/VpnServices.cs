@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Features.Vpn.Impact;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
@@ -26,6 +27,7 @@ internal static class VpnServices
             .AddSingleton<VpnConfigurator>()
             .AddSingleton<VpnReporter>()
             .AddSingleton<IVpnReporter>(all => all.GetRequiredService<VpnReporter>())
+            .AddSingleton<ImpactCheck>()
             .AddSingleton<VpnTemplateService>()
             .AddSingleton<IServedPort, ServedPort>()
             .AddSingleton<ServedConfiguration>();

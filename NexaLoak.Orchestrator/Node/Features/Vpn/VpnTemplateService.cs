@@ -2,13 +2,15 @@ using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
-using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Features.Subscriptions.Site;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Features.Vpn.Impact;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
+using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Protos;
 
@@ -22,6 +24,7 @@ internal sealed class VpnTemplateService(
     FleetRequests requests,
     FleetUpdates updates,
     NodeDescription self,
+    ImpactCheck impact,
     RealityKeyService? keys = null
 )
 {
@@ -36,15 +39,38 @@ internal sealed class VpnTemplateService(
             ? new VpnTemplateResponse(template.Version, template.Text, template.Author, Timestamp.Of(template.SetUnixMs))
             : throw OperatorException.NotFound(VpnOperations.NoDocument);
 
-    /// <summary>Sets a template, once this node's engine has accepted it.</summary>
-    /// <exception cref="OperatorException">It is invalid, or the fleet refused it.</exception>
-    public Task<VpnTemplateUpdateResponse> SetAsync(string text, string author, CancellationToken cancellationToken) =>
-        SetAsync(text, author, basedOn: null, cancellationToken);
-
-    /// <summary>The same for a template that was derived from a version, and is refused if that is no longer the latest.</summary>
-    /// <exception cref="OperatorException">It is invalid, or the fleet refused it.</exception>
-    public async Task<VpnTemplateUpdateResponse> SetAsync(string text, string author, ulong? basedOn, CancellationToken cancellationToken)
+    /// <summary>Sets the template that was stable before the current one.</summary>
+    /// <exception cref="OperatorException">There is none, a later one is pending, or the fleet refused it.</exception>
+    public async Task<VpnTemplateUpdateResponse> RollBackAsync(bool? force, string author, CancellationToken cancellationToken)
     {
+        FleetData fleet = await updates.ReadAsync(cancellationToken);
+        if (fleet.LatestDocument != fleet.Vpn || fleet.VpnRollout.Rollback?.Inputs.Contains(VpnRevisions.ConfigInput) is true)
+        {
+            throw new OperatorException(
+                $"The last change of the VPN config has not become stable. To keep version {fleet.Vpn.Version}, "
+                    + "run 'nexaloak vpn rollout cancel'. After that, a rollback returns to the config before it."
+            );
+        }
+
+        string previous = fleet.VpnRollout.PreviousDocument?.Text
+            ?? throw new OperatorException("The fleet has no earlier VPN config. Set one with 'nexaloak vpn set FILE'.");
+        return await SetAsync(new VpnTemplateRequest(previous) { Force = force }, author, fleet.Vpn.Version, cancellationToken);
+    }
+
+    /// <summary>Sets a template, once this node's engine has accepted it.</summary>
+    /// <param name="request">The template.</param>
+    /// <param name="author">Who sets it.</param>
+    /// <param name="basedOn">The version that it was derived from, which must still be the latest; <c>null</c> for any.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <exception cref="OperatorException">It is invalid, it locks out all users, or the fleet refused it.</exception>
+    public async Task<VpnTemplateUpdateResponse> SetAsync(
+        VpnTemplateRequest request,
+        string author,
+        ulong? basedOn,
+        CancellationToken cancellationToken
+    )
+    {
+        string text = request.Content;
         OperatorDocument document = OperatorException.Validate(() => OperatorDocument.ParseNew(text, "the VPN config"));
         bool usesFleetKey = document.Uses(Placeholders.Reality);
 
@@ -52,6 +78,16 @@ internal sealed class VpnTemplateService(
         document = usesFleetKey ? document.With(Placeholders.Reality, RealityKey.Generate().PrivateKey) : document;
         VpnTemplateUpdateResponse result =
             settings.Run is VpnRun.Elsewhere ? DescribeUntested(document) : await TestAsync(document, cancellationToken);
+
+        // A voter that lags may not know the users yet.
+        FleetData fleet = FleetRequests.IsDryRun || self.IsExit ? requests.Fleet : await updates.ReadAsync(cancellationToken);
+        if (fleet.LatestDocument.Text != text)
+        {
+            result = result with
+            {
+                Impact = impact.Require(impact.Stable(fleet), impact.Latest(fleet) with { Template = text }, request.Force),
+            };
+        }
 
         // The command is not simulated, so that an exit node, which accepts no commands, can test a template with its engine.
         if (FleetRequests.IsDryRun)
@@ -85,10 +121,9 @@ internal sealed class VpnTemplateService(
 
         await WaitForProbePageAsync(cancellationToken);
 
-        // A voter that lags may still hold this text when the fleet has another.
-        bool isCurrent =
-            requests.Fleet.LatestDocument.Text == text && (await updates.ReadAsync(cancellationToken)).LatestDocument.Text == text;
-        ulong version = isCurrent ? requests.Fleet.LatestDocument.Version : await ProposeAsync(text, author, basedOn, cancellationToken);
+        bool isCurrent = fleet.LatestDocument.Text == text;
+        ulong version = isCurrent ? fleet.LatestDocument.Version : await ProposeAsync(request, author, basedOn, cancellationToken);
+        result = result with { UnreachedServers = UnreachedServers.In(fleet) };
         return result with { Version = version, Changed = !isCurrent, RollingOut = version > requests.Fleet.Vpn.Version };
     }
 
@@ -109,29 +144,9 @@ internal sealed class VpnTemplateService(
         [
             InboundPorts.WarnUnlessServed(root, settings.Port).NullIfEmpty(),
             site.RunsEdgeProxy && inbounds.Any(inbound => inbound.HasUsers) ? InboundLimits.BehindEdgeProxy : null,
-            WarnOfLostSubscriptions(root, fleet),
         ];
         string? warning = string.Join(" Also, ", cautions.OfType<string>()).NullIfEmpty();
         return new VpnTemplateUpdateResponse(Version: 0, Changed: false, engine, warning, RollingOut: false, inbounds, warnings);
-    }
-
-    private string? WarnOfLostSubscriptions(JsonObject next, FleetData fleet)
-    {
-        if (fleet.Vpn.Version == 0 || fleet.Users.Users.IsEmpty)
-        {
-            return null;
-        }
-
-        try
-        {
-            JsonObject current = OperatorDocument.Parse(fleet.Vpn.Text, "the VPN config").ToJson();
-            return SubscriptionPort.WarnIfLost(current, next, settings, configurator.AddressIn(fleet));
-        }
-        catch (OperatorException)
-        {
-            // This version refuses the current config, so it serves no subscriptions with it. That must not block the correction.
-            return null;
-        }
     }
 
     // The operator runs the engine, so this node need not have the files that the config names.
@@ -152,7 +167,7 @@ internal sealed class VpnTemplateService(
         new InboundReport(
             root,
             configurator.AddressIn(requests.Fleet),
-            self.Domain,
+            requests.Fleet.MainName(self.Domain),
             configurator.EngineNamed(requests.Fleet.Engine.Latest),
             settings
         ).Describe();
@@ -168,7 +183,7 @@ internal sealed class VpnTemplateService(
     }
 
     // This node may not know the newest version when it is asked. Once the fleet has refused, it does.
-    private async Task<ulong> ProposeAsync(string text, string author, ulong? basedOn, CancellationToken cancellationToken)
+    private async Task<ulong> ProposeAsync(VpnTemplateRequest request, string author, ulong? basedOn, CancellationToken cancellationToken)
     {
         for (int tries = 1; ; tries++)
         {
@@ -177,11 +192,16 @@ internal sealed class VpnTemplateService(
             {
                 var set = new SetVpnConfiguration
                 {
-                    Document = text,
+                    Document = request.Content,
                     Author = FleetRules.ToText(author),
                     Replaces = known,
+                    Domain = self.Domain,
                 };
-                await requests.SendAsync(new Command { SetVpnConfiguration = set }, cancellationToken);
+                bool isForced = request.Force is true && CommandKinds.IsAgreed(requests.Fleet, Command.KindOneofCase.ForceVpnConfiguration);
+                await requests.SendAsync(
+                    isForced ? new Command { ForceVpnConfiguration = set } : new Command { SetVpnConfiguration = set },
+                    cancellationToken
+                );
                 return requests.Fleet.LatestDocument.Version;
             }
             catch (OperatorException) when (basedOn is null && tries < Tries && requests.Fleet.LatestDocument.Version != known)

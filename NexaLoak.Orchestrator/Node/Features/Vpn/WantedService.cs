@@ -27,6 +27,9 @@ internal sealed record WantedService(ulong Version, IReadOnlyList<string> Inside
     /// <summary>A digest of those for whom the service has to be started again; 0 where it takes them while it runs.</summary>
     public ulong UsersAtStart { get; init; }
 
+    /// <summary>Whether this is a candidate that has yet to pass its checks on this server.</summary>
+    public bool IsOnTrial { get; init; }
+
     /// <summary>
     /// True when a service that runs by this one does for <paramref name="other"/> as well. An address that has gone may stay blocked: a restart would cut the users'
     /// connections, and another one once it is back.
@@ -43,5 +46,5 @@ internal sealed record WantedService(ulong Version, IReadOnlyList<string> Inside
 
     /// <summary>True when nothing differs.</summary>
     public bool IsSameAs(WantedService other) => Covers(other) && other.Covers(this) && ReferenceEquals(Users, other.Users)
-        && Stock == other.Stock;
+        && Stock == other.Stock && IsOnTrial == other.IsOnTrial;
 }

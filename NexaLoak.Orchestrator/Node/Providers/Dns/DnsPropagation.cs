@@ -1,7 +1,9 @@
+using NexaLoak.Orchestrator.Fleet.Dns;
+
 namespace NexaLoak.Orchestrator.Providers.Dns;
 
 /// <summary>Waits until the zone's authoritative name servers return new TXT records.</summary>
-internal sealed partial class DnsPropagation(NameServerLookup lookup, TimeProvider time, ILogger<DnsPropagation> logger)
+internal sealed partial class DnsPropagation(NameServerLookup lookup, IDnsZones zones, TimeProvider time, ILogger<DnsPropagation> logger)
 {
     // An address that has never answered is given up after this many rounds. IPv6 addresses are often unreachable.
     private const int SilentRounds = 3;
@@ -17,22 +19,30 @@ internal sealed partial class DnsPropagation(NameServerLookup lookup, TimeProvid
     /// <exception cref="DnsException">A name server still lacks a text after three minutes.</exception>
     public async Task WaitAsync(string name, IReadOnlyCollection<string> texts, CancellationToken cancellationToken)
     {
-        string? unreachable = await PollAsync(name, texts, cancellationToken);
+        NameServerLookup zone = DomainName.IsWithin(name, lookup.Zone)
+            ? lookup
+            : lookup.For((await zones.ReadZoneAsync(name, cancellationToken)).Name);
+        string? unreachable = await PollAsync(zone, name, texts, cancellationToken);
         if (unreachable is not null)
         {
-            LogFallback(lookup.Zone, FallbackDelay.TotalSeconds, unreachable);
+            LogFallback(zone.Zone, FallbackDelay.TotalSeconds, unreachable);
         }
 
         await Task.Delay(unreachable is null ? AnycastDelay : FallbackDelay, time, cancellationToken);
     }
 
     /// <returns>Why no name server could be queried; <c>null</c> if the texts are visible.</returns>
-    private async Task<string?> PollAsync(string name, IReadOnlyCollection<string> texts, CancellationToken cancellationToken)
+    private async Task<string?> PollAsync(
+        NameServerLookup zone,
+        string name,
+        IReadOnlyCollection<string> texts,
+        CancellationToken cancellationToken
+    )
     {
         Probe[] probes;
         try
         {
-            probes = [.. (await lookup.FindAsync(cancellationToken)).Select(server => new Probe(server))];
+            probes = [.. (await zone.FindAsync(cancellationToken)).Select(server => new Probe(server))];
         }
         catch (DnsException error)
         {
@@ -55,7 +65,7 @@ internal sealed partial class DnsPropagation(NameServerLookup lookup, TimeProvid
                 throw new DnsException(
                     DnsFailure.Transient,
                     $"After {Limit.TotalMinutes:0} minutes, the TXT record of {name} is still missing at {Hosts(waiting)}. "
-                        + $"Check that the registrar of {lookup.Zone} lists only the DNS provider's name servers."
+                        + $"Check that the registrar of {zone.Zone} lists only the DNS provider's name servers."
                 );
             }
 

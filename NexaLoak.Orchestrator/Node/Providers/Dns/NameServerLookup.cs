@@ -20,6 +20,15 @@ internal sealed class NameServerLookup(string zone, IPEndPoint? resolver)
     /// <summary>The timeout of one query.</summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(2);
 
+    /// <summary>The same lookup for another zone.</summary>
+    public NameServerLookup For(string other) =>
+        new(other, resolver)
+        {
+            IsEmulated = IsEmulated,
+            Port = Port,
+            Timeout = Timeout,
+        };
+
     /// <summary>Every address of every name server; at least one.</summary>
     /// <exception cref="DnsException">The resolver returns none.</exception>
     public async Task<IReadOnlyList<NameServer>> FindAsync(CancellationToken cancellationToken)

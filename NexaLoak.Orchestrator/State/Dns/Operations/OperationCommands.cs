@@ -163,8 +163,9 @@ internal static class OperationCommands
     {
         (OperationKind kind, string node, string address, _) = done.Subject;
 
-        // What is published is what the configured name shows; and without a duplicate the address is still there.
-        if (!fleet.Names.IsMain(done.Subject.Domain, fleet.NodeByRaftId(origin.Proposer)) || done.Reason == UnassignReason.Duplicate)
+        // What is published is what the main name shows; and without a duplicate the address is still there.
+        string main = fleet.MainName(fleet.Names.Configured.GetValueOrDefault(fleet.NodeByRaftId(origin.Proposer)?.Name ?? "", ""));
+        if ((done.Subject.Domain.Length > 0 && done.Subject.Domain != main) || done.Reason == UnassignReason.Duplicate)
         {
             return fleet;
         }

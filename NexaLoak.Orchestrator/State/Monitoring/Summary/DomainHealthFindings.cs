@@ -2,7 +2,7 @@ using NexaLoak.Orchestrator.Fleet.Dns;
 
 namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 
-/// <summary>Finds an inactive DNS zone, and a certificate that is not renewed.</summary>
+/// <summary>Finds an inactive DNS zone, a name that is not in use, and a certificate that is not renewed.</summary>
 internal static class DomainHealthFindings
 {
     private const long LastingMs = 3_600_000;
@@ -14,6 +14,11 @@ internal static class DomainHealthFindings
         if (fleet.DomainHealth.InactiveZone is { } zone)
         {
             yield return new Verdict(VerdictLevel.NeedsYou, zone.Headline, 0, "Users may not see the fleet's DNS records.", zone.Remedy);
+        }
+
+        foreach (Verdict finding in NameFindings.Of(fleet, nowUnixMs))
+        {
+            yield return finding;
         }
 
         if (fleet.DomainHealth.Renewal.IfCurrent(fleet) is { Error.Length: > 0 } renewal)

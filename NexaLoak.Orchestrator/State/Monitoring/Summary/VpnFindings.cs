@@ -35,6 +35,16 @@ internal static class VpnFindings
                 $"Provide what {names} {(refusals.Count == 1 ? "lacks" : "lack")}, or set another VPN config with 'nexaloak vpn set'.");
         }
 
+        if (view.Vpn is { AcceptsUsers: false, Groups.Length: > 0 })
+        {
+            yield return new Verdict(
+                VerdictLevel.NeedsYou,
+                "No active user can connect",
+                0,
+                $"The VPN config accepts only users in {view.Vpn.Groups}.",
+                "Give users such a group with 'nexaloak users bulk edit', or go back with 'nexaloak vpn rollback'.");
+        }
+
         if (fleet.Engine is { Tried.Length: > 0 } engine)
         {
             yield return new Verdict(

@@ -25,13 +25,15 @@ internal static class RevisionSecrets
         (SecretNames.RealityKey, "${reality}"),
     ];
 
+    private static readonly string[] SiteMarks = ["${site}", "\"site\""];
+
     /// <summary>Whether the secret has a value that the stable or a pending template uses.</summary>
     public static bool IsInUse(FleetData fleet, string name) =>
         fleet.Secrets.Secrets.ContainsKey(name)
         && Inputs.Any(input =>
             input.Name == name
             && new[] { fleet.Vpn, fleet.VpnRollout.IsActive ? fleet.VpnRollout.Document : null, fleet.VpnRollout.QueuedDocument }.Any(
-                document => document?.Text.Contains(input.Placeholder, StringComparison.Ordinal) is true
+                document => document is not null && Uses(document, input)
             )
         );
 
@@ -65,4 +67,13 @@ internal static class RevisionSecrets
 
         return fleet;
     }
+
+    // The node's site needs the certificate too. That counts only for a config with names, because old entries must replay unchanged.
+    private static bool Uses(VpnDocument document, (string Name, string Placeholder) input) =>
+        document.Text.Contains(input.Placeholder, StringComparison.Ordinal)
+        || (
+            input.Name == SecretNames.DomainTls
+            && document.Names.Count > 0
+            && SiteMarks.Any(mark => document.Text.Contains(mark, StringComparison.Ordinal))
+        );
 }

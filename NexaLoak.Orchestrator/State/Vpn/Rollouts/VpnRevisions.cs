@@ -12,6 +12,9 @@ internal static class VpnRevisions
     /// <summary>The name of the engine version among the inputs.</summary>
     public const string EngineInput = "VPN engine";
 
+    /// <summary>The name of the fleet's names among the inputs.</summary>
+    public const string NamesInput = "DNS names";
+
     /// <summary>Whether changes are rolled out. They apply at once until the kinds are agreed and a server has run a template.</summary>
     public static bool NeedRollout(FleetData fleet) =>
         CommandKinds.IsAgreed(fleet, Command.KindOneofCase.StepVpnRollout)
@@ -33,7 +36,9 @@ internal static class VpnRevisions
         Name(
             fleet,
             RevisionSecrets.Candidate,
-            fleet.VpnRollout.Document is null ? "" : ConfigInput,
+            fleet.VpnRollout.Document is not { } document ? ""
+                : ChangesOnlyNames(fleet, document) ? NamesInput
+                : ConfigInput,
             fleet.VpnRollout.Engine.Length == 0 ? "" : EngineInput
         );
 
@@ -104,10 +109,18 @@ internal static class VpnRevisions
 
     private static FleetEngine Settled(FleetData fleet) => fleet.Engine with { Requested = QueuedEngine(fleet) };
 
+    private static bool ChangesOnlyNames(FleetData fleet, VpnDocument document) =>
+        document.Text == fleet.Vpn.Text && !document.Names.SequenceEqual(fleet.Vpn.Names);
+
+    private static string Describe(FleetData fleet, VpnDocument? document) =>
+        document is null ? ""
+        : ChangesOnlyNames(fleet, document) ? "the new list of DNS names"
+        : $"version {document.Version} of the VPN config";
+
     private static string Describe(FleetData fleet, string suffix, VpnDocument? document, string engine) =>
         string.Join(
             " and ",
-            Name(fleet, suffix, document is null ? "" : $"version {document.Version} of the VPN config", engine)
+            Name(fleet, suffix, Describe(fleet, document), engine)
                 .Select(name => fleet.Secrets.Secrets.ContainsKey(name + suffix) ? $"the new secret {name}" : name)
         );
 

@@ -34,6 +34,9 @@ internal sealed record VpnRollout
     /// <summary>The template for the next rollout.</summary>
     public VpnDocument? QueuedDocument { get; init; }
 
+    /// <summary>The template that was stable before the current one.</summary>
+    public VpnDocument? PreviousDocument { get; init; }
+
     /// <summary>The version of the last template that was queued.</summary>
     public ulong LastVersion { get; init; }
 
@@ -63,7 +66,7 @@ internal sealed record VpnRollout
 
     /// <summary>The snapshot record; <c>null</c> while there is nothing to store.</summary>
     public VpnRolloutRecord? ToRecord() =>
-        Number == 0 && LastVersion == 0
+        Number == 0 && LastVersion == 0 && PreviousDocument is null
             ? null
             : new VpnRolloutRecord
             {
@@ -74,6 +77,7 @@ internal sealed record VpnRollout
                 Engine = Engine,
                 Steps = { Steps.Select(step => step.Value.ToRecord(step.Key)) },
                 QueuedDocument = QueuedDocument?.ToRecord(),
+                PreviousDocument = PreviousDocument?.ToRecord(),
                 LastVersion = LastVersion,
                 Rollback = Rollback?.ToRecord(),
             };
@@ -91,6 +95,7 @@ internal sealed record VpnRollout
                 Engine = record.Engine,
                 Steps = None.Steps.AddRange(record.Steps.Select(step => KeyValuePair.Create(step.Server, VpnStep.From(step)))),
                 QueuedDocument = record.QueuedDocument is null ? null : VpnDocument.From(record.QueuedDocument),
+                PreviousDocument = record.PreviousDocument is null ? null : VpnDocument.From(record.PreviousDocument),
                 LastVersion = record.LastVersion,
                 Rollback = record.Rollback is null ? null : VpnRollback.From(record.Rollback),
             };

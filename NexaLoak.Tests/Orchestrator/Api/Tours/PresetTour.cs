@@ -42,7 +42,8 @@ internal sealed class PresetTour : ITour
             Contains = "public key",
         };
         yield return new(RealityKeyOperations.Rotate) { IsDryRunOnly = true, Contains = "\"publicKey\":null" };
-        yield return new(RealityKeyOperations.Rotate) { Contains = "All REALITY links change" };
+        yield return new(RealityKeyOperations.Rotate) { Contains = "\"changed\":true,\"inUse\":true" };
+        yield return new(VpnOperations.RollBack) { Contains = "\"version\":3,\"changed\":true" };
 
         var audit = new TourStep(AccessOperations.ListAuditEntries) { Contains = "importRealityKey" };
         yield return audit;

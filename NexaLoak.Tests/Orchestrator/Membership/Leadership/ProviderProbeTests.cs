@@ -27,7 +27,7 @@ internal sealed class ProviderProbeTests
 
         var domain = new ScriptedDomain(ReconcilerHarness.Name);
         var domains = new ScriptedDomains(new([KeyValuePair.Create(domain.Name, domain)]), domain.Name);
-        var probe = new DnsProbe(domains, raft, new ReconcilerOptions { Cluster = "c1" }, harness.Time);
+        var probe = new DnsProbe(domains, raft, harness.Log.State, new ReconcilerOptions { Cluster = "c1" }, harness.Time);
         domain.ListFaults.Enqueue(fault);
         Assert.That(await probe.CheckAsync(ProviderCheck.Dns, default), Is.EqualTo(counts ? "refused" : ""));
         Assert.That(await probe.CheckAsync(ProviderCheck.Dns, default), Is.Empty);

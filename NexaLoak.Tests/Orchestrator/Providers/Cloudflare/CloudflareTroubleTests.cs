@@ -75,8 +75,8 @@ public sealed class CloudflareTroubleTests
 
     private DomainAccess Access(Uri api) => new(
         new CloudflareServiceDomains(Client(api), new CloudflareSettings(api, "example.com", null, "vpn.example.com", TimeSpan.FromSeconds(60), _token)),
-        new CloudflareTokenFile(_token), new FakeRaft(new FakeLog()), new DnsAccessReport(), TimeProvider.System,
-        NullLogger<DomainAccess>.Instance);
+        new CloudflareTokenFile(_token), new FakeRaft(new FakeLog()), new FakeLog().State, new DnsAccessReport(),
+        TimeProvider.System, NullLogger<DomainAccess>.Instance);
 
     private CloudflareClient Client(Uri api) => new(new CloudflareOptions { BaseAddress = api, Token = new CloudflareTokenFile(_token), ReadRetries = 0 });
 

@@ -37,7 +37,9 @@ public sealed class ClientMatrixTests
         await node.WaitAsync();
         IReadOnlyList<string> report = await node.RunAsync("vpn", "set", node.Document);
         IReadOnlyList<string> printed = await node.RunAsync("users", "add", "anna");
-        Handout handout = await node.SubscribeAsync(printed[0]);
+        Handout whole = await node.SubscribeAsync(printed[0]);
+        Handout handout = whole.WithoutEntriesAt(SiteCertificate.Domain);
+        Assert.That(whole.Links, Has.Count.GreaterThan(handout.Links.Count), "there are entries by name");
         string[] links = [.. printed.Where(line => line.Split("://") is [not "https", _])];
 
         int inbounds = JsonNode.Parse(MatrixNode.Template(engine))!["inbounds"]!.AsArray().Count;

@@ -22,6 +22,26 @@ internal sealed record Handout(IReadOnlyList<string> Links, JsonArray Xray, Json
     public IEnumerable<JsonObject> SingBoxOutbounds =>
         SingBox["outbounds"]!.AsArray().OfType<JsonObject>().Where(outbound => outbound["server"] is not null);
 
+    /// <summary>The same without the entries that connect to a name, which no resolver here knows. Their titles begin with it.</summary>
+    public Handout WithoutEntriesAt(string name)
+    {
+        var singBox = (JsonObject)SingBox.DeepClone();
+        JsonArray outbounds = singBox["outbounds"]!.AsArray();
+        outbounds.RemoveAll(outbound => IsAtName(outbound!["tag"]));
+        foreach (JsonArray members in outbounds.Select(outbound => outbound!["outbounds"]).OfType<JsonArray>())
+        {
+            members.RemoveAll(IsAtName);
+        }
+
+        return new Handout(
+            [.. Links.Where(link => !IsAtName(LinkImporter.Import(link)["tag"]))],
+            [.. Xray.Where(config => !IsAtName(config!["remarks"])).Select(config => config!.DeepClone())],
+            singBox
+        );
+
+        bool IsAtName(JsonNode? title) => ((string)title!).StartsWith(name, StringComparison.Ordinal);
+    }
+
     /// <summary>One line for each entry.</summary>
     public string Record() =>
         string.Concat(

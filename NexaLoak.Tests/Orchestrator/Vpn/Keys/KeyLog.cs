@@ -10,7 +10,7 @@ using NexaLoak.Tests.Orchestrator.State;
 namespace NexaLoak.Tests.Orchestrator.Vpn.Keys;
 
 /// <summary>Sets and reads the REALITY key of a fake log, in which it is stored in clear.</summary>
-internal sealed class KeyLog(FakeLog log) : IRealityKey
+internal sealed class KeyLog(FakeLog log) : IRealityKey, IFleetSecrets
 {
     public static Command Set(RealityKey key, bool onlyIfAbsent = false) =>
         new()
@@ -40,10 +40,12 @@ internal sealed class KeyLog(FakeLog log) : IRealityKey
             }] }
             """;
 
-    public string KeyOn(string server)
-    {
-        FleetData fleet = log.State.View.Fleet;
-        return fleet.Secrets.Secrets.GetValueOrDefault(RevisionSecrets.On(fleet, SecretNames.RealityKey, server))?.Sealed.ToStringUtf8()
-            ?? "";
-    }
+    public string KeyOn(string server) => Read(RevisionSecrets.On(log.State.View.Fleet, SecretNames.RealityKey, server)) ?? "";
+
+    public string? Read(string name) => log.State.View.Fleet.Secrets.Secrets.GetValueOrDefault(name)?.Sealed.ToStringUtf8();
+
+    public Task SetAsync(string name, string text, string author, CancellationToken cancellationToken) => throw new NotSupportedException();
+
+    public Task ReplaceAsync(FleetData basis, string name, string text, string author, CancellationToken cancellationToken) =>
+        throw new NotSupportedException();
 }

@@ -1,14 +1,15 @@
 using System.Net;
 using System.Runtime.Versioning;
 using NexaLoak.Orchestrator.Features.ControlChannel.Voter;
-using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Features.Vpn.Impact;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Secrets;
+using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Fleet.Vpn.Keys;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Processes;
@@ -64,12 +65,31 @@ public sealed class KeyRotationTests
     [Test]
     public void Links_come_with_a_warning_until_a_rotation_has_ended()
     {
-        Assert.That(UserService.WarnOfKeyRotation(Fleet), Is.Null);
+        using var launcher = new ChildLauncher();
+        var settings = new VpnSettings(443) { Engine = EngineKind.Xray };
+        var site = new VpnSite("n2", IPAddress.Loopback, "", "", []) { Domain = "vpn.test" };
+        var engines = new EngineShelf(settings, site, launcher, _log.State);
+        var configurator = new VpnConfigurator(
+            settings,
+            site,
+            launcher,
+            engines,
+            new CertificateFile(site, new FakeCertificate()),
+            TimeProvider.System
+        );
+        var check = new ImpactCheck(settings, site, configurator, TimeProvider.System, new KeyLog(_log));
+        var anna = new FleetUser
+        {
+            Name = "anna",
+            Number = 1,
+            Id = "id",
+        };
+        Assert.That(check.WarnOfRollout(Fleet, anna), Is.Null);
 
         RotateOnCanary();
 
-        Assert.That(UserService.WarnOfKeyRotation(Fleet), Does.Contain("being rotated"));
-        Assert.That(UserService.WarnOfKeyRotation(VpnRevisions.Commit(Fleet, nowUnixMs: 1)), Is.Null);
+        Assert.That(check.WarnOfRollout(Fleet, anna), Does.Contain("REALITY key changes"));
+        Assert.That(check.WarnOfRollout(VpnRevisions.Commit(Fleet, nowUnixMs: 1), anna), Is.Null);
     }
 
     [Test]
@@ -101,7 +121,7 @@ public sealed class KeyRotationTests
         OperatorDocument template = OperatorDocument.Parse(Fleet.Vpn.Text, "test");
         string[] expected = [Second.PrivateKey, First.PrivateKey, First.PrivateKey];
         Assert.That(
-            Fleet.Nodes.Values.Select(node => RealityKey.In(configurator.Fill(template, node)).Single().PrivateKey),
+            Fleet.Nodes.Values.Select(node => RealityKey.In(configurator.Fill(template, node, ["vpn.example.com"])).Single().PrivateKey),
             Is.EqualTo(expected)
         );
         Assert.That(Fleet.Nodes.Keys.Select(SentTo), Is.EqualTo(expected));

@@ -19,11 +19,11 @@ public sealed class ConcurrentPresetTests
         await using EmbeddedFleet fleet = await EmbeddedFleet.StartAsync();
         VpnTemplateService templates = fleet.Node.Services.GetRequiredService<VpnTemplateService>();
         string first = KeyLog.Template();
-        await templates.SetAsync(first, "test", CancellationToken.None);
-        await templates.SetAsync(first + " ", "test", basedOn: 1, CancellationToken.None);
+        await templates.SetAsync(new(first), "test", basedOn: null, CancellationToken.None);
+        await templates.SetAsync(new(first + " "), "test", basedOn: 1, CancellationToken.None);
 
         await Assert.ThatAsync(
-            () => templates.SetAsync(first + "  ", "test", basedOn: 1, CancellationToken.None),
+            () => templates.SetAsync(new(first + "  "), "test", basedOn: 1, CancellationToken.None),
             Throws.TypeOf<OperatorException>()
         );
         Assert.That(fleet.State.LatestDocument.Text, Is.EqualTo(first + " "));

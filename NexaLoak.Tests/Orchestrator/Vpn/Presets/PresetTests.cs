@@ -1,7 +1,5 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator;
-using NexaLoak.Orchestrator.Features.Subscriptions;
-using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Presets;
 using NexaLoak.Tests.Orchestrator.Vpn.Keys;
@@ -35,10 +33,6 @@ public sealed class PresetTests
         Assert.That(Describe(third), Is.EqualTo("www.example.org:443 www.example.org 2053"));
         Assert.That(Describe(back), Is.EqualTo("${site} ${domain} 2053"));
         Assert.That(RealityOptions.From(Parse(back)).ShortIds, Is.EqualTo(RealityOptions.From(Parse(own)).ShortIds));
-        Assert.That(PresetNotes.Of(Parse(own), Parse(third)), Has.One.Contains("links may stop working"));
-        var settings = new VpnSettings(443) { Run = VpnRun.Child };
-        Assert.That(SubscriptionPort.WarnIfLost(Parse(own), Parse(third), settings, "203.0.113.1"), Does.Contain("on port 443"));
-        Assert.That(SubscriptionPort.WarnIfLost(Parse(third), Parse(back), settings, "203.0.113.1"), Is.Null);
 
         static string Describe(string text) =>
             RealityOptions.From(Parse(text)) is var options
@@ -65,10 +59,6 @@ public sealed class PresetTests
         Assert.That((options.Target, options.ShortIds.Single()), Is.EqualTo(("site.test:443", "ab")));
         Assert.That(PresetNotes.Of(Parse(current), Parse(Reality(current))), Has.One.Contains("vpn key import"));
     }
-
-    [Test]
-    public void The_tls_preset_keeps_the_links_of_the_example() =>
-        Assert.That(PresetNotes.Of(Parse(ExampleDocument.Text), Parse(PresetTemplates.Tls([]))), Is.Empty);
 
     [Test]
     public void The_reality_preset_has_the_rules_of_the_tls_preset_on_every_inbound()

@@ -9,6 +9,7 @@ using NexaLoak.Orchestrator.Features.Monitoring.Reporting;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Tests.Orchestrator.State;
@@ -18,8 +19,9 @@ using Raft.Core.Node;
 namespace NexaLoak.Tests.Orchestrator.Vpn.Rollouts;
 
 /// <summary>A server's VPN controllers around a fake engine, whose end-to-end check fails while its config has the word "broken".</summary>
+/// <remarks>The word "strict" makes it reject only the links that users hold.</remarks>
 [UnsupportedOSPlatform("windows")]
-internal sealed class RolloutServer : IEndToEndCheck, IDomainCertificate, IAsyncDisposable
+internal sealed class RolloutServer : IEndToEndCheck, IHeldLinkCheck, IDomainCertificate, IAsyncDisposable
 {
     private readonly Script _engine;
     private readonly EngineKind _kind;
@@ -40,6 +42,11 @@ internal sealed class RolloutServer : IEndToEndCheck, IDomainCertificate, IAsync
 
     public FakeHost Host { get; }
 
+    /// <summary>Whether the end-to-end check fails with a config.</summary>
+    public Predicate<string> IsBroken { get; set; } = configuration => configuration.Contains("broken", StringComparison.Ordinal);
+
+    public FakeRaft Raft { get; private set; } = null!;
+
     /// <summary>Whether user changes are applied to the running config, instead of building a new one.</summary>
     public bool UpdatesUsersLive { get; init; }
 
@@ -57,8 +64,14 @@ internal sealed class RolloutServer : IEndToEndCheck, IDomainCertificate, IAsync
 
     public Task<IReadOnlyList<EndToEndResult>> RunAsync(CancellationToken cancellationToken)
     {
-        string failure = Host.Starts[^1].Contains("broken", StringComparison.Ordinal) ? "egress: no answer" : "";
+        string failure = IsBroken(Host.Starts[^1]) ? "egress: no answer" : "";
         return Task.FromResult<IReadOnlyList<EndToEndResult>>([new("users", "http://site.test/", failure)]);
+    }
+
+    public Task<IReadOnlyList<EndToEndResult>> RunAsync(IReadOnlyList<ClientServer> links, CancellationToken cancellationToken)
+    {
+        string failure = Host.Starts[^1].Contains("strict", StringComparison.Ordinal) ? "old link: rejected" : "";
+        return Task.FromResult<IReadOnlyList<EndToEndResult>>([.. links.Select(link => new EndToEndResult(link.Title, "link", failure))]);
     }
 
     public Task<IDisposable> PauseAsync(CancellationToken cancellationToken)
@@ -71,7 +84,7 @@ internal sealed class RolloutServer : IEndToEndCheck, IDomainCertificate, IAsync
     public async Task StartAsync()
     {
         await StopAsync();
-        var raft = new FakeRaft(_log, (ulong)_id) { ReadsAsFollower = true };
+        FakeRaft raft = Raft = new FakeRaft(_log, (ulong)_id) { ReadsAsFollower = true };
         raft.Alter(status => status with { IsReady = true, Leader = raft.Id });
         _node = new ServiceCollection()
             .AddLogging()
@@ -91,6 +104,7 @@ internal sealed class RolloutServer : IEndToEndCheck, IDomainCertificate, IAsync
             .AddController<DocumentAnnouncer>()
             .AddSingleton<IServiceHost>(Host)
             .AddSingleton<IEndToEndCheck>(this)
+            .AddSingleton<IHeldLinkCheck>(this)
             .AddSingleton<IDomainCertificate>(this)
             .AddSingleton<IRealityKey>(new KeyLog(_log))
             .AddSingleton<IRaft>(raft)

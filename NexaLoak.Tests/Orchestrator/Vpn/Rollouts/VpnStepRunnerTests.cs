@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Vpn.Keys;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Protos;
@@ -51,6 +52,79 @@ public sealed class VpnStepRunnerTests : IDisposable
         _log.SetDocument(Document("good"));
         await UntilAsync(() => IsSettled(3), "all servers run the good one");
         Assert.That(Starts, Is.EqualTo("422"[..servers]));
+    }
+
+    [Test]
+    public async Task A_canary_that_cannot_report_its_failure_returns_to_the_stable_revision([Values] bool isCertificate)
+    {
+        await ServeAsync(2);
+        RolloutServer canary = _servers[0];
+        canary.Host.OnStart = _ => Task.FromResult(canary.Raft.LosesForwarded = true);
+        if (isCertificate)
+        {
+            canary.IsBroken = configuration => configuration != canary.Host.Starts[0];
+            _log.Require(RolloutLog.SetCertificate("new"));
+        }
+        else
+        {
+            _log.SetDocument(Document("broken"));
+        }
+
+        await UntilAsync(() => Starts == "31" && canary.Reporter.Report.DocumentVersion == 1, "the canary goes back");
+        Assert.That(canary.Host.Starts[^1], Is.EqualTo(canary.Host.Starts[0]));
+        Assert.That(Fleet.VpnRollout.RunsCandidate("n1"), "the fleet has heard nothing");
+
+        canary.Host.OnStart = _ => Task.CompletedTask;
+        canary.Raft.LosesForwarded = false;
+        await UntilAsync(() => Fleet.VpnRollout.Rollback is not null && IsSettled(1), "the fleet follows");
+        canary.IsBroken = _ => false;
+        _log.SetDocument(Document("good"));
+        await UntilAsync(() => IsSettled(Fleet.LatestDocument.Version), "the next change passes");
+        Assert.That(Starts, Is.EqualTo("42"));
+    }
+
+    [Test]
+    public async Task The_canary_is_tested_with_the_links_that_should_keep_working([Values] bool keepsLinks)
+    {
+        await ServeAsync(1);
+        _log.SetDocument(ForUsers("first", "${user}"));
+        await UntilAsync(() => IsSettled(2), "users have links");
+
+        _log.SetDocument(ForUsers("strict", "${user}").Replace("vless", keepsLinks ? "vless" : "vmess", StringComparison.Ordinal));
+
+        await UntilAsync(() => IsSettled(keepsLinks ? 2ul : 3), "the rollout ends");
+        Assert.That(Fleet.VpnRollout.Rollback?.Cause, keepsLinks ? Does.EndWith("old link: rejected") : Is.Null);
+    }
+
+    [Test]
+    public async Task A_config_that_accepts_no_user_is_rolled_back_or_if_forced_is_reported([Values] bool isForced)
+    {
+        await ServeAsync(1);
+        _log.Require(
+            new Command
+            {
+                SaveUsers = new SaveUsers
+                {
+                    Users =
+                    {
+                        new UserRecord { Name = "anna", Id = V2Ray.User },
+                    },
+                },
+            }
+        );
+        _log.SetDocument(ForUsers("first", "${user}"));
+        await UntilAsync(() => IsSettled(2), "anna is served");
+
+        var typo = new SetVpnConfiguration { Document = ForUsers("typo", "${user:premuim}"), Replaces = 2 };
+        _log.Require(isForced ? new Command { ForceVpnConfiguration = typo } : new Command { SetVpnConfiguration = typo });
+
+        await UntilAsync(() => IsSettled(isForced ? 3ul : 2) && _servers[0].Reporter.Report.AcceptsUsers != isForced, "the rollout ends");
+        Assert.That(Fleet.VpnRollout.Rollback?.Cause, isForced ? Is.Null : Does.EndWith("any active user"));
+        Assert.That(Fleet.VpnRollout.PreviousDocument?.Version, Is.EqualTo(isForced ? 2 : 1));
+        Assert.That(
+            VpnFindings.Of(Fleet, RolloutLog.LeaderView with { Vpn = _servers[0].Reporter.Report }).Select(finding => finding.Doing),
+            isForced ? Has.One.Contains("only users in premuim") : Is.Empty
+        );
     }
 
     [Test]
@@ -167,6 +241,8 @@ public sealed class VpnStepRunnerTests : IDisposable
         document["note"] = $"{mark} ${{tls}}";
         return document.ToString();
     }
+
+    private static string ForUsers(string mark, string id) => Document(mark).Replace(V2Ray.User, id, StringComparison.Ordinal);
 
     private bool HasAskedForDrain(int node) =>
         Enumerable

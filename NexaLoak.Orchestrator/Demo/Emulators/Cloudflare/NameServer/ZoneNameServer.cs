@@ -15,7 +15,7 @@ internal sealed class ZoneNameServer : IAsyncDisposable
 
     private readonly CancellationTokenSource _stopping = new();
     private readonly SemaphoreSlim _connections = new(MaxConnections);
-    private readonly ZoneResolver _resolver;
+    private readonly ZoneResolver[] _resolvers;
     private readonly Socket _udp;
     private readonly Socket _tcp;
     private readonly Task _udpLoop;
@@ -24,10 +24,11 @@ internal sealed class ZoneNameServer : IAsyncDisposable
     /// <summary>Starts a name server.</summary>
     /// <param name="zone">The zone it answers for.</param>
     /// <param name="port">The port; 0 takes one that is free for both protocols.</param>
+    /// <param name="others">Further zones that it answers for.</param>
     /// <exception cref="IOException">The port is taken.</exception>
-    public ZoneNameServer(EmulatedZone zone, int port)
+    public ZoneNameServer(EmulatedZone zone, int port, params IEnumerable<EmulatedZone> others)
     {
-        _resolver = new ZoneResolver(zone);
+        _resolvers = [.. others.Prepend(zone).Select(one => new ZoneResolver(one))];
         (_udp, _tcp) = Bind(port);
         EndPoint = (IPEndPoint)_udp.LocalEndPoint!;
         _udpLoop = AnswerDatagramsAsync();
@@ -76,6 +77,9 @@ internal sealed class ZoneNameServer : IAsyncDisposable
         }
     }
 
+    private DnsAnswer Resolve(DnsQuery query) =>
+        (Array.Find(_resolvers, resolver => resolver.IsInZone(query.Name)) ?? _resolvers[0]).Resolve(query);
+
     private async Task AnswerDatagramsAsync()
     {
         byte[] buffer = new byte[MaxQueryLength];
@@ -87,7 +91,7 @@ internal sealed class ZoneNameServer : IAsyncDisposable
                 SocketReceiveFromResult received = await _udp.ReceiveFromAsync(buffer, SocketFlags.None, anyone, _stopping.Token);
                 if (DnsQueryParser.Parse(buffer.AsMemory(0, received.ReceivedBytes)) is { } query)
                 {
-                    byte[] answer = DnsAnswerWriter.Write(query, _resolver.Resolve(query), DnsAnswerWriter.UdpLimit(query));
+                    byte[] answer = DnsAnswerWriter.Write(query, Resolve(query), DnsAnswerWriter.UdpLimit(query));
                     await _udp.SendToAsync(answer, SocketFlags.None, received.RemoteEndPoint, _stopping.Token);
                 }
             }
@@ -182,7 +186,7 @@ internal sealed class ZoneNameServer : IAsyncDisposable
                 return;
             }
 
-            byte[] answer = DnsAnswerWriter.Write(query, _resolver.Resolve(query), DnsAnswerWriter.MaxLength);
+            byte[] answer = DnsAnswerWriter.Write(query, Resolve(query), DnsAnswerWriter.MaxLength);
             byte[] frame = [(byte)(answer.Length >> 8), (byte)answer.Length, .. answer];
             for (int sent = 0; sent < frame.Length;)
             {

@@ -41,7 +41,8 @@ internal sealed class ZoneResolver(EmulatedZone zone)
         };
     }
 
-    private bool IsInZone(string name) => name == zone.Name || name.EndsWith($".{zone.Name}", StringComparison.Ordinal);
+    /// <summary>Whether a name belongs to the zone.</summary>
+    public bool IsInZone(string name) => name == zone.Name || name.EndsWith($".{zone.Name}", StringComparison.Ordinal);
 
     /// <summary>Whether the name or one below it has a record.</summary>
     private bool Exists(string name, ImmutableArray<EmulatedRecord> records)

@@ -19,7 +19,7 @@ internal sealed class WayCheck(FleetState state, IServedPort service, NodeDescri
     /// <inheritdoc/>
     public async Task<bool> GetsThroughAsync(IPEndPoint place, CancellationToken cancellationToken)
     {
-        var page = new PageAddress(self.Domain, state.View.Fleet.Bans.Page, service.IsTls, []);
+        var page = new PageAddress(state.View.Fleet.MainName(self.Domain), state.View.Fleet.Bans.Page, service.IsTls, []);
         if (await PageConnection.ConnectAsync(place, cancellationToken).ConfigureAwait(false) is not { } socket)
         {
             return false;

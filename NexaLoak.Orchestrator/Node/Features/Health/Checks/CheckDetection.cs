@@ -11,7 +11,6 @@ internal sealed partial class CheckDetection(
     IRaft raft,
     FleetState state,
     FleetProposer proposer,
-    Contacts contacts,
     CheckOptions options,
     TimeProvider time,
     ILogger<CheckDetection> logger
@@ -22,8 +21,8 @@ internal sealed partial class CheckDetection(
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    private readonly Queue<ulong> _indexes = new();
-    private UserLag _lag = new(contacts, options.Confirmation, time);
+    private readonly Queue<FleetView> _views = new();
+    private UpdateLag _lag = new(time);
     private FailureClock _failing = NewClock(options, time);
     private ulong _term;
 
@@ -35,29 +34,28 @@ internal sealed partial class CheckDetection(
     {
         if (term != _term)
         {
-            (_lag, _failing, _term) = (new UserLag(contacts, options.Confirmation, Time), NewClock(options, Time), term);
+            (_lag, _failing, _term) = (new UpdateLag(Time), NewClock(options, Time), term);
+            _views.Clear();
         }
 
         FleetView view = state.View;
         FleetData fleet = view.Fleet;
-        RaftStatus status = Raft.Status;
-        IReadOnlySet<string> lagging = _lag.Observe(view, status);
-        HashSet<FleetNode> current = Current(view, status);
+        _views.Enqueue(view);
+        FleetView earlier = _views.Count > PassesBehind ? _views.Dequeue() : _views.Peek();
+        HashSet<FleetNode> current = Current(fleet, earlier.AppliedIndex);
+        IReadOnlyDictionary<string, CheckFault> lagging = _lag.Observe(fleet, earlier.Fleet, current);
         foreach (FleetNode node in fleet.Nodes.Values)
         {
             CheckFault? known = fleet.ChecksOf(node.Name).Fault;
             CheckFault? failed = CheckJudge.Judge(fleet, node, current, proposer.NowUnixMs, out bool hasEvidence);
-            failed = failed == UserLag.Fault ? null : failed;
+            failed = UpdateLag.IsLag(failed) ? null : failed;
             if (!hasEvidence)
             {
                 _failing.Pause(node.Name);
             }
 
             bool hasLasted = hasEvidence && _failing.Observe(node.Name, failed is not null) >= options.Confirmation;
-            CheckFault? fault =
-                failed is not null && (hasLasted || known is not null) ? failed
-                : lagging.Contains(node.Name) ? UserLag.Fault
-                : null;
+            CheckFault? fault = failed is not null && (hasLasted || known is not null) ? failed : lagging.GetValueOrDefault(node.Name);
             if (fault != known && node.Health != NodeHealth.Crashed)
             {
                 var verdict = new JudgeChecks
@@ -75,12 +73,10 @@ internal sealed partial class CheckDetection(
     private static FailureClock NewClock(CheckOptions checks, TimeProvider clock) => new(2 * checks.Confirmation, clock);
 
     // A voter that is heard but receives nothing knows no leader to report to.
-    private HashSet<FleetNode> Current(FleetView view, RaftStatus status)
+    private HashSet<FleetNode> Current(FleetData fleet, ulong oldest)
     {
-        _indexes.Enqueue(view.AppliedIndex);
-        ulong oldest = _indexes.Count > PassesBehind ? _indexes.Dequeue() : 0;
-        HashSet<ulong> behind = [.. status.Peers.Where(peer => (peer.Applied ?? peer.Match) < oldest).Select(peer => peer.Id.Value)];
-        return [.. view.Fleet.Nodes.Values.Where(node => node.Control == ControlState.Reachable && !behind.Contains(node.RaftId))];
+        HashSet<ulong> behind = [.. Raft.Status.Peers.Where(peer => (peer.Applied ?? peer.Match) < oldest).Select(peer => peer.Id.Value)];
+        return [.. fleet.Nodes.Values.Where(node => node.Control == ControlState.Reachable && !behind.Contains(node.RaftId))];
     }
 
     [LoggerMessage(LogLevel.Information, "Checks of {Name}: {Verdict}.")]

@@ -7,6 +7,9 @@ namespace NexaLoak.Orchestrator.Features.Health.Checks;
 /// <param name="Targets">The URLs to request. Without any, no inbound is checked.</param>
 internal sealed record CheckSite(string Domain, IReadOnlyList<Uri> Targets)
 {
+    /// <summary>Returns the fleet's main name, which takes the place of <see cref="Domain"/>.</summary>
+    public Func<string?> MainName { get; init; } = () => null;
+
     /// <summary>The system's resolver.</summary>
     public Func<string, Task<IPAddress[]>> Resolve { get; init; } = System.Net.Dns.GetHostAddressesAsync;
 }

@@ -77,7 +77,8 @@ internal sealed class EndToEndCheck(
             }
 
             bool isXray = settings.EngineOf(root) is EngineKind.Xray;
-            (List<CheckedInbound> inbounds, List<CheckResult> skipped) = InboundReader.Read(root, vpn.CheckUser(), site.Domain, isXray);
+            string domain = site.MainName() ?? site.Domain;
+            (List<CheckedInbound> inbounds, List<CheckResult> skipped) = InboundReader.Read(root, vpn.CheckUser(), domain, isXray);
             CheckRound round =
                 inbounds.Count == 0
                     ? new CheckRound([])

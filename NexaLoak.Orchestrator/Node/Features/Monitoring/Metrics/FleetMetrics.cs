@@ -17,6 +17,7 @@ internal sealed class FleetMetrics : IDisposable
     public const string MeterName = "NexaLoak";
 
     private const double Whole = 1_000;
+    private const double BytesPerKilobit = 125;
 
     private readonly Meter _meter = new(MeterName);
     private readonly StatusReader _reader;
@@ -55,19 +56,19 @@ internal sealed class FleetMetrics : IDisposable
             PerServer(server => server.IsPublished || server.IsByHand ? 1 : 0)
         );
         Gauge("nexaloak_server_response_seconds", "Time that other servers take to connect to the server's VPN port.", () =>
-            ServerVitals.Answers(Fleet, Now).Select(answer => Of(answer.Key, answer.Value / Whole))
+            Current(server => server.ResponseMs / Whole)
         );
-        Gauge("nexaloak_server_processor_ratio", "CPU usage of the server, 0 to 1.", () => PerVitals(vitals => vitals.Processor / Whole));
-        Gauge("nexaloak_server_memory_ratio", "Memory usage of the server, 0 to 1.", () => PerVitals(vitals => vitals.Memory / Whole));
-        Gauge("nexaloak_server_users", "Number of users connected to the server.", () =>
-            Fleet
-                .Traffic.Servers.Where(server => server.Key.Length > 0)
-                .Select(server => Of(server.Key, Figures.Of(server.Value, Now).Online))
+        Gauge("nexaloak_server_processor_ratio", "CPU usage of the server, 0 to 1.", () =>
+            Current(server => server.Vitals?.Processor / Whole)
         );
+        Gauge("nexaloak_server_memory_ratio", "Memory usage of the server, 0 to 1.", () =>
+            Current(server => server.Vitals?.Memory / Whole)
+        );
+        Gauge("nexaloak_server_users", "Number of users connected to the server.", () => Current(server => server.Users));
         Gauge(
             "nexaloak_server_throughput_bytes_per_second",
             "Throughput of the server's network interfaces, in the busier direction.",
-            () => Fleet.Machines.Loads.Where(load => load.Value.IsFresh(Now)).Select(load => Of(load.Key, BytesOf(load.Value)))
+            () => Current(server => server.Load?.KilobitsPerSecond * BytesPerKilobit)
         );
         Gauge("nexaloak_server_relays", "Number of open relays to a server that is blocked or behind NAT.", () =>
             Fleet
@@ -113,17 +114,15 @@ internal sealed class FleetMetrics : IDisposable
 
     private static Measurement<double> Of(string server, double value) => new(value, Label("server", server));
 
-    private static double BytesOf(ServerLoad load)
-    {
-        const double BytesPerKilobit = 125;
-        return load.KilobitsPerSecond * BytesPerKilobit;
-    }
-
     private void Gauge(string name, string description, Func<IEnumerable<Measurement<double>>> read) => _meter.CreateObservableGauge(name, read, description: description);
 
     private IEnumerable<Measurement<double>> PerServer(Func<ServerSummary, double> read) => Servers.Select(server => Of(server.Name, read(server)));
 
-    private IEnumerable<Measurement<double>> PerVitals(Func<ServerVitals, double> read) => Fleet.Vitals.Where(server => server.Value.IsFresh(Now)).Select(server => Of(server.Key, read(server.Value)));
+    private IEnumerable<Measurement<double>> Current(Func<ServerFigures, double?> read) =>
+        from server in _reader.FiguresOf(Fleet, _raft.Status)
+        let value = read(server.Value)
+        where value is not null
+        select Of(server.Key, value.Value);
 
     private IEnumerable<Measurement<double>> Verdicts()
     {

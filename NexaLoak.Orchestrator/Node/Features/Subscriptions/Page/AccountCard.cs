@@ -18,6 +18,7 @@ internal static class AccountCard
             user.IsOff ? (text.Disabled, $"<p>{text.DisabledAdvice} {text.ThenUpdate}</p>")
             : user.IsExpired(now) ? (text.Expired, $"<p>{text.RenewAdvice} {text.ThenUpdate}</p>")
             : user.IsUsedUp(now) ? (text.OverQuota, $"<p>{text.QuotaAdvice} {text.ThenUpdate}</p>")
+            : page.Servers.Count == 0 ? (text.NoServers, $"<p>{text.NoServersAdvice} {text.ThenUpdate}</p>")
             : user.HoldMs > 0 ? (text.OnHold, $"<p>{text.HoldAdvice}</p>")
             : (text.Active, "");
         string facts = string.Concat(Facts(page, text).Select(fact => $"<div><dt>{fact.Label}</dt><dd>{fact.Value}</dd></div>"));
@@ -29,7 +30,7 @@ internal static class AccountCard
             page.SupportUrl.Length == 0
                 ? ""
                 : $"""<a class="button" rel="noreferrer" href="{WebUtility.HtmlEncode(page.SupportUrl)}">{text.Support}</a>""";
-        string style = user.IsServed(now) ? "active" : "inactive";
+        string style = page.HasAccess ? "active" : "inactive";
         return $"""<section class="card {style}"><h2>{state}</h2>{advice}<dl>{facts}</dl>{bar}{support}</section>""";
     }
 

@@ -21,4 +21,8 @@ internal sealed record PageContent(
     FleetUser User,
     ulong UsedBytes,
     long NowUnixMs
-);
+)
+{
+    /// <summary>Whether the account works, and has a server.</summary>
+    public bool HasAccess => User.IsServed(NowUnixMs) && Servers.Count > 0;
+}

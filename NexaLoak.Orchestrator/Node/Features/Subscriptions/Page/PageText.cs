@@ -11,6 +11,8 @@ internal sealed record PageText(
     string Expired,
     string OverQuota,
     string Disabled,
+    string NoServers,
+    string NoServersAdvice,
     string HoldAdvice,
     string RenewAdvice,
     string QuotaAdvice,

@@ -30,7 +30,7 @@ internal static class UserPage
             <main><h1 dir="{TextDirection.Of(page.Title)}">{Encode(page.Title)}</h1>
             {string.Concat(page.Announcements.Select(Announcement))}
             {AccountCard.Of(page, text)}
-            {(page.User.IsServed(page.NowUnixMs) ? Setup(page, text) : LinkOnly(page, text))}
+            {(page.HasAccess ? Setup(page, text) : LinkOnly(page, text))}
             <p id="toast" role="status" data-copied="{text.Copied}" data-failed="{text.CopyByHand}"></p>
             </main><script type="module">{Script}</script></body></html>
             """;

@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Vpn.Impact;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
@@ -18,9 +19,13 @@ internal static class BulkChanges
         long now = context.NowUnixMs;
         ChangeUsers change = ToChange(request, now);
         await context.Get<FleetRequests>().WaitForAgreementAsync(Command.KindOneofCase.ChangeUsers, context.Cancellation);
-        FleetUser[] matched = Select(request, await context.Get<FleetUpdates>().ReadAsync(context.Cancellation), context);
+        FleetData fleet = await context.Get<FleetUpdates>().ReadAsync(context.Cancellation);
+        FleetUser[] matched = Select(request, fleet, context);
         FleetUser[] changed = Array.FindAll(matched, user => change.Removes || UserChanges.Apply(user, change, now) != user);
         change.Selection = UserSelections.Of(changed);
+        AccessImpact? impact = change.Patch is { HasGroups: true }
+            ? context.Get<ImpactCheck>().Require(fleet, changed.Select(user => UserChanges.Apply(user, change, now)), request.Force)
+            : null;
         if (!context.IsDryRun)
         {
             await context.SendAsync(new Command { ChangeUsers = change });
@@ -28,7 +33,7 @@ internal static class BulkChanges
 
         string[] names = [.. changed.Take(MaxNamesShown).Select(user => user.Name)];
         string? selection = context.IsDryRun ? SelectionToken.Write(change.Selection) : null;
-        return new BulkUsersResponse(request.Action, matched.Length, changed.Length, names, selection);
+        return new BulkUsersResponse(request.Action, matched.Length, changed.Length, names, selection, impact);
     }
 
     private static ChangeUsers ToChange(BulkUsersRequest request, long nowUnixMs)

@@ -32,6 +32,7 @@ internal static class SecurityReader
             {
                 Security = "reality",
                 ServerName = settings.List("serverNames")?.FirstOrDefault(name => name.Length > 0) ?? "",
+                AcceptedNames = settings.List("serverNames") ?? [],
                 ShortId = settings.List("shortIds") is [var id, ..] ? id : "",
                 PublicKey = ClientServer.PublicKeyOf(settings.Text("privateKey") ?? ""),
                 MinClientVersion = VersionOf(settings.Text("minClientVer"))

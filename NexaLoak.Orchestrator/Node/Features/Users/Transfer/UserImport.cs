@@ -1,6 +1,7 @@
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Compatibility.Panels;
 using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Vpn.Impact;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
@@ -8,7 +9,7 @@ using NexaLoak.Orchestrator.Protos;
 namespace NexaLoak.Orchestrator.Features.Users.Transfer;
 
 /// <summary>Imports a file's users in batches. Running it again completes an interrupted import.</summary>
-internal sealed class UserImport(FleetUpdates updates, FleetRequests requests, IFleetSecrets secrets, TimeProvider time)
+internal sealed class UserImport(FleetUpdates updates, FleetRequests requests, IFleetSecrets secrets, ImpactCheck check, TimeProvider time)
 {
     private const int MaxCommandBytes = 768 << 10;
     private const int Attempts = 5;
@@ -25,6 +26,7 @@ internal sealed class UserImport(FleetUpdates updates, FleetRequests requests, I
             cancellationToken
         );
         await SaveKeysAsync(file, cancellationToken);
+        AccessSetup before = check.Latest(requests.Fleet);
         var report = new ImportReport(listsAll: FleetRequests.IsDryRun);
         bool hasKey = file.Keys.Count > 0 || secrets.Read(SecretNames.Marzban) is not null;
         foreach (PanelUser[] batch in file.Users.Chunk(UserCommands.MostAtOnce))
@@ -34,7 +36,14 @@ internal sealed class UserImport(FleetUpdates updates, FleetRequests requests, I
             Array.ForEach(await SaveAsync(batch, options, cancellationToken), report.Add);
         }
 
-        return report.ToResponse(file);
+        // The file is read and applied in batches, so the impact is known only now. A dry run shows it in advance.
+        UserImportResponse response = report.ToResponse(file);
+        return ImpactCalculator.Compare(before, before with { Users = requests.Fleet.Users }, NowUnixMs) is { } impact
+            ? response with
+            {
+                Warnings = [.. response.Warnings, ImpactText.Summary(impact)],
+            }
+            : response;
     }
 
     private async Task SaveKeysAsync(PanelFile file, CancellationToken cancellationToken)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Vpn.Firewall;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Documents;
@@ -12,14 +13,17 @@ internal static class InboundPorts
     /// <param name="port">The value of <c>vpn.port</c>.</param>
     public static string WarnUnlessServed(JsonObject root, int port) => In(root)(port)
         ? ""
-        : $"no inbound listens on port {port} (vpn.port). Unless another program does, every server will count as down. "
-            + "Give one inbound \"port\": \"${port}\".";
+        : $"no inbound listens on TCP port {port} (vpn.port). Unless another program does, every server will count as down. "
+            + "Give one TCP inbound \"port\": \"${port}\".";
 
-    /// <summary>Tells whether an inbound of the config listens on a port.</summary>
+    /// <summary>Tells whether an inbound of the config listens on a TCP port.</summary>
     public static Func<int, bool> In(JsonObject root)
     {
         string[][] ranges =
-            [.. root.Items("inbounds").SelectMany(inbound => $"{inbound?["port"]}".Split(',')).Select(range => range.Split('-'))];
+        [
+            .. root.Items("inbounds").OfType<JsonObject>().Where(inbound => PublicPorts.NetworksOf(inbound).Contains("tcp"))
+                .SelectMany(inbound => $"{inbound["port"]}".Split(',')).Select(range => range.Split('-')),
+        ];
         return port => ranges.Any(ends => Parse(ends[0]) <= port && port <= Parse(ends[^1]));
     }
 

@@ -1,6 +1,8 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using NexaLoak.Orchestrator.Features.Vpn.Keys;
+using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Documents;
@@ -22,7 +24,7 @@ internal static partial class Placeholders
     /// <summary>The node's own site, as the target of REALITY or of a fallback: <c>${site}</c>.</summary>
     public const string Site = "site";
 
-    /// <summary>The service's domain: <c>${domain}</c>.</summary>
+    /// <summary>The fleet's main name, and all of its names as an item of REALITY's <c>serverNames</c>: <c>${domain}</c>.</summary>
     public const string Domain = "domain";
 
     /// <summary>The names that can be used, for messages.</summary>
@@ -30,6 +32,7 @@ internal static partial class Placeholders
         "Use ${node}, ${address}, ${port}, ${domain}, ${folder}, ${tls}, ${reality}, ${site}, ${user}, ${user:GROUP} or ${file:NAME}.";
 
     private const int MaxFilledLength = 4 << 20;
+    private const string DomainItem = "${" + Domain + "}";
     private const string User = "user";
 
     private const string UserPrefix = "user:";
@@ -65,6 +68,18 @@ internal static partial class Placeholders
             ? text
             : throw new OperatorException(
                 $"The placeholders of the VPN config expand to more than {MaxFilledLength >> 20} MiB. Include fewer or smaller files."));
+    }
+
+    /// <summary>Replaces <c>${domain}</c> in REALITY's <c>serverNames</c> with all names, so that links with any of them work.</summary>
+    public static void ExpandServerNames(JsonObject root, IReadOnlyList<string> names)
+    {
+        foreach (JsonObject reality in root.Items("inbounds").OfType<JsonObject>().Select(RealityKey.SettingsOf).OfType<JsonObject>())
+        {
+            if (reality.List("serverNames") is { } listed && listed.Contains(DomainItem))
+            {
+                reality["serverNames"] = listed.SelectMany(name => name == DomainItem ? names : [name]).ToJson();
+            }
+        }
     }
 
     private static void FillChildren(JsonNode node, Func<string, string> value)

@@ -1,6 +1,7 @@
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Vpn.Impact;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Processes;
@@ -9,7 +10,14 @@ using NexaLoak.Orchestrator.Protos;
 namespace NexaLoak.Orchestrator.Features.Vpn.Engines;
 
 /// <summary>Receives an engine on this voter, checks it, and has the fleet distribute it.</summary>
-internal sealed class EngineInstaller(VpnSettings settings, VpnSite site, EngineFiles files, ChildLauncher launcher, FleetRequests requests)
+internal sealed class EngineInstaller(
+    VpnSettings settings,
+    VpnSite site,
+    EngineFiles files,
+    ChildLauncher launcher,
+    FleetRequests requests,
+    ImpactCheck check
+)
 {
     /// <summary>How long the downloads of a release may take together.</summary>
     public static readonly TimeSpan DownloadTimeout = TimeSpan.FromMinutes(10);
@@ -17,7 +25,7 @@ internal sealed class EngineInstaller(VpnSettings settings, VpnSite site, Engine
     private static readonly TimeSpan UnpackTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Installs an uploaded program or zip.</summary>
-    public Task InstallFileAsync(EngineFileRequest request, Stream content, CancellationToken cancellationToken)
+    public Task<AccessImpact?> InstallFileAsync(EngineFileRequest request, Stream content, CancellationToken cancellationToken)
     {
         string? declared = request.Version is null ? null : NameOf(KindOf(request.Engine), request.Version);
         return InstallAsync(
@@ -26,20 +34,24 @@ internal sealed class EngineInstaller(VpnSettings settings, VpnSite site, Engine
                 string file = Path.Combine(scratch, "upload");
                 return [await InspectAsync(file, await StoreAsync(content, file, cancellationToken), declared, cancellationToken)];
             },
+            request.Force,
             cancellationToken
         );
     }
 
-    /// <summary>Installs a release for all architectures of the fleet. A dry run only validates the request.</summary>
-    public async Task InstallReleaseAsync(EngineReleaseRequest request, CancellationToken cancellationToken)
+    /// <summary>Installs a release for all architectures of the fleet. A dry run downloads nothing.</summary>
+    public async Task<AccessImpact?> InstallReleaseAsync(EngineReleaseRequest request, CancellationToken cancellationToken)
     {
         EngineKind kind = KindOf(request.Engine);
         string? name = request.Version == EngineRelease.Latest ? null : NameOf(kind, request.Version);
         using var release = new EngineRelease(kind, request.BaseUrl);
-        if (!FleetRequests.IsDryRun)
-        {
-            await InstallAsync(scratch => DownloadAsync(release, kind, name, scratch, cancellationToken), cancellationToken);
-        }
+        return FleetRequests.IsDryRun
+            ? check.Require(requests.Fleet, name ?? kind.ToString(), request.Force)
+            : await InstallAsync(
+                scratch => DownloadAsync(release, kind, name, scratch, cancellationToken),
+                request.Force,
+                cancellationToken
+            );
     }
 
     private static EngineKind KindOf(string? engine) => engine == "v2ray" ? EngineKind.V2Ray : EngineKind.Xray;
@@ -128,11 +140,16 @@ internal sealed class EngineInstaller(VpnSettings settings, VpnSite site, Engine
                 "The program does not identify itself as V2Ray or Xray. Check that the file is the right one, and complete."
             );
 
-    private async Task InstallAsync(Func<string, Task<List<Received>>> receive, CancellationToken cancellationToken)
+    private async Task<AccessImpact?> InstallAsync(
+        Func<string, Task<List<Received>>> receive,
+        bool? force,
+        CancellationToken cancellationToken
+    )
     {
         await requests.WaitForAgreementAsync(Command.KindOneofCase.RequestEngine, cancellationToken);
         List<Received> received = await ReceiveAsync(receive);
         var request = new RequestEngine { Name = received[0].Build.Name, Builds = { received.Select(one => one.Build.ToRecord()) } };
+        AccessImpact? impact = check.Require(requests.Fleet, request.Name, force);
         await requests.SendAsync(new Command { RequestEngine = request }, cancellationToken);
 
         // The operator's next command may be a config that only this engine accepts. The response shows it if the wait was in vain.
@@ -145,6 +162,8 @@ internal sealed class EngineInstaller(VpnSettings settings, VpnSite site, Engine
                 cancellationToken
             );
         }
+
+        return impact;
     }
 
     private async Task<List<Received>> ReceiveAsync(Func<string, Task<List<Received>>> receive)

@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Vpn.Impact;
 using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
@@ -22,7 +23,7 @@ internal static class EngineOperations
         (_, context) => ToResponse(context.Fleet)
     );
 
-    public static readonly ApiOperation<NameRequest, EngineResponse> Pin = new(
+    public static readonly ApiOperation<EnginePinRequest, EngineResponse> Pin = new(
         VpnOperations.Json,
         "pinEngine",
         "PUT /vpn/engine",
@@ -39,8 +40,10 @@ internal static class EngineOperations
         "Upload the engine's program or the zip of a release, distribute it, and roll it out.",
         async (request, context) =>
         {
-            await context.Get<EngineInstaller>().InstallFileAsync(request, context.Http.Request.Body, context.Cancellation);
-            return ToResponse(context.Fleet);
+            AccessImpact? impact = await context
+                .Get<EngineInstaller>()
+                .InstallFileAsync(request, context.Http.Request.Body, context.Cancellation);
+            return ToResponse(context.Fleet) with { Impact = impact };
         }
     )
     {
@@ -56,8 +59,8 @@ internal static class EngineOperations
         "Download an official release of the engine, verify its checksum, distribute it, and roll it out.",
         async (request, context) =>
         {
-            await context.Get<EngineInstaller>().InstallReleaseAsync(request, context.Cancellation);
-            return ToResponse(context.Fleet);
+            AccessImpact? impact = await context.Get<EngineInstaller>().InstallReleaseAsync(request, context.Cancellation);
+            return ToResponse(context.Fleet) with { Impact = impact };
         }
     )
     {
@@ -75,7 +78,7 @@ internal static class EngineOperations
     /// <summary>Adds the routes.</summary>
     public static void MapEngines(this IEndpointRouteBuilder routes) => routes.MapOperations(Get, Pin, InstallFile, InstallRelease);
 
-    private static async Task<EngineResponse> PinAsync(NameRequest request, RequestContext context)
+    private static async Task<EngineResponse> PinAsync(EnginePinRequest request, RequestContext context)
     {
         (FleetEngine engine, string name) = (context.Fleet.Engine, request.Name);
         string version = engine
@@ -89,12 +92,13 @@ internal static class EngineOperations
             ?? throw OperatorException.NotFound(
                 $"No server has {FleetRules.ToText(name)}. Install it first. {EngineText.Describe(ToResponse(context.Fleet))}"
             );
+        AccessImpact? impact = context.Get<ImpactCheck>().Require(context.Fleet, version, request.Force);
         await context.SendAsync(
             CommandKinds.IsAgreed(context.Fleet, Command.KindOneofCase.RequestEngine)
                 ? new Command { RequestEngine = new RequestEngine { Name = version } }
                 : new Command { PinEngine = new PinEngine { Name = version } }
         );
-        return ToResponse(context.Fleet);
+        return ToResponse(context.Fleet) with { Impact = impact };
     }
 
     private static EngineResponse ToResponse(FleetData fleet)

@@ -67,9 +67,10 @@ internal sealed partial class FirewallController(
             return relays;
         }
 
-        // The engine serves the previous config until it has accepted the new one.
+        // The engine serves the previous config until it has accepted the new one, and returns to it if a candidate fails its checks.
         IEnumerable<PortRange> wanted = relays.Concat(PortsOf(document, configurator.AddressIn(fleet)));
-        return reporter.Report.DocumentVersion == document.Version ? wanted : wanted.Concat(last);
+        bool isOnTrial = fleet.VpnRollout.Steps.GetValueOrDefault(site.Node) is { IsOpen: true };
+        return reporter.Report.DocumentVersion == document.Version && !isOnTrial ? wanted : wanted.Concat(last);
     }
 
     private PortRange[] PortsOf(VpnDocument document, string address)

@@ -39,7 +39,8 @@ internal static class PublicPorts
             || (IPAddress.TryParse(listen, out IPAddress? ip) && !IPAddress.IsLoopback(ip))
         );
 
-    private static IEnumerable<string> NetworksOf(JsonObject inbound)
+    /// <summary>Whether an inbound listens on <c>tcp</c>, <c>udp</c> or both.</summary>
+    public static IEnumerable<string> NetworksOf(JsonObject inbound)
     {
         JsonObject stream = Section(inbound, "streamSettings");
         string? protocol = inbound.Text("protocol")?.ToLowerInvariant();

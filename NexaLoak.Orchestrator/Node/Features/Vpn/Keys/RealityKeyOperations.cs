@@ -25,10 +25,10 @@ internal static class RealityKeyOperations
         Scopes.Admin,
         "Make an existing REALITY private key the fleet's, so that its links stay valid.",
         (request, context) =>
-            context.Get<RealityKeyService>().SetAsync(Parse(request.PrivateKey), context.Caller.Name, context.Cancellation)
+            context.Get<RealityKeyService>().SetAsync(Parse(request.PrivateKey), request.Force, context.Caller.Name, context.Cancellation)
     );
 
-    public static readonly ApiOperation<EmptyRequest, RealityKeyUpdateResponse> Rotate = new(
+    public static readonly ApiOperation<ForceRequest, RealityKeyUpdateResponse> Rotate = new(
         Json,
         "rotateRealityKey",
         "POST /vpn/key/rotate",
@@ -40,11 +40,11 @@ internal static class RealityKeyOperations
     /// <summary>Adds the routes.</summary>
     public static void MapRealityKey(this IEndpointRouteBuilder routes) => routes.MapOperations(Get, Import, Rotate);
 
-    private static async Task<RealityKeyUpdateResponse> RotateAsync(EmptyRequest request, RequestContext context)
+    private static async Task<RealityKeyUpdateResponse> RotateAsync(ForceRequest request, RequestContext context)
     {
         RealityKeyUpdateResponse update = await context
             .Get<RealityKeyService>()
-            .SetAsync(RealityKey.Generate(), context.Caller.Name, context.Cancellation);
+            .SetAsync(RealityKey.Generate(), request.Force, context.Caller.Name, context.Cancellation);
         return context.IsDryRun ? update with { PublicKey = null } : update;
     }
 

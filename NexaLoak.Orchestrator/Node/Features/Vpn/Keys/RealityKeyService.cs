@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Vpn.Impact;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Fleet.Vpn.Keys;
@@ -9,13 +10,15 @@ using NexaLoak.Orchestrator.Protos;
 namespace NexaLoak.Orchestrator.Features.Vpn.Keys;
 
 /// <summary>Shows, creates and replaces the fleet's REALITY key, on a voter.</summary>
-internal sealed class RealityKeyService(IFleetSecrets secrets, ISecretSealer sealer, FleetRequests requests, FleetUpdates updates)
+internal sealed class RealityKeyService(
+    IFleetSecrets secrets,
+    ISecretSealer sealer,
+    FleetRequests requests,
+    FleetUpdates updates,
+    ImpactCheck check
+)
 {
     private const string Name = SecretNames.RealityKey;
-
-    private const string LinksChange =
-        "All REALITY links change, and the old ones stop working. Apps with a subscription reconnect after they update it, "
-        + "which can take 12 hours unless the user does it. All other users need a new link.";
 
     // After a voter's seizure the leader replaces the state key within seconds.
     private static readonly TimeSpan StateKeyTimeout = TimeSpan.FromSeconds(10);
@@ -52,25 +55,27 @@ internal sealed class RealityKeyService(IFleetSecrets secrets, ISecretSealer sea
     }
 
     /// <summary>Makes a key the fleet's.</summary>
-    /// <exception cref="OperatorException">It is compromised, or the fleet refuses it.</exception>
-    public async Task<RealityKeyUpdateResponse> SetAsync(RealityKey key, string author, CancellationToken cancellationToken)
+    /// <exception cref="OperatorException">It is compromised, it locks out all users, or the fleet refuses it.</exception>
+    public async Task<RealityKeyUpdateResponse> SetAsync(RealityKey key, bool? force, string author, CancellationToken cancellationToken)
     {
-        // A voter that lags must not leave out the warning.
+        // A voter that lags must not miss the impact.
         FleetData before = await updates.ReadAsync(cancellationToken);
         if (before.RealityKeys.History.Contains(RealityKey.FingerprintOf(key.PrivateKey)))
         {
             throw OperatorException.Invalid("This is the fleet's public key, which every user knows. Import a private key.");
         }
 
-        await SendAsync(key, author, onlyIfAbsent: false, cancellationToken);
         bool isChanged = before.Secrets.Secrets.GetValueOrDefault(RevisionSecrets.Latest(before, Name))?.Fingerprint != key.Fingerprint;
-        bool isInUse = RevisionSecrets.IsInUse(before, Name);
+        AccessSetup after = check.Latest(before) with { RealityKey = key.PrivateKey };
+        AccessImpact? impact = isChanged ? check.Require(check.Stable(before), after, force) : null;
+        await SendAsync(key, author, onlyIfAbsent: false, cancellationToken);
         return new RealityKeyUpdateResponse(
             key.PublicKey,
             isChanged,
-            isInUse,
+            RevisionSecrets.IsInUse(before, Name),
             RollingOut: RevisionSecrets.Latest(requests.Fleet, Name) != Name,
-            isChanged && isInUse ? LinksChange : null
+            impact is null ? null : ImpactText.Summary(impact),
+            impact
         );
     }
 

@@ -25,9 +25,10 @@ internal sealed class ConfigurationMerger
     }
 
     /// <summary>Changes a configuration in place.</summary>
-    public static void Merge(JsonObject root, IReadOnlyList<string> inside, IExitGuard guard) => new ConfigurationMerger(root, inside, guard).Merge();
+    public static void Merge(JsonObject root, IReadOnlyList<string> inside, IExitGuard guard, SubscriptionRoute? subscriptions = null) =>
+        new ConfigurationMerger(root, inside, guard).Merge(subscriptions);
 
-    private void Merge()
+    private void Merge(SubscriptionRoute? subscriptions)
     {
         JsonArray inbounds = _root.Items("inbounds");
         JsonArray outbounds = _root.Items("outbounds");
@@ -38,6 +39,7 @@ internal sealed class ConfigurationMerger
 
         (List<string> users, List<string> trusted) = SortInbounds(inbounds);
         string? openDefault = GuardOutbounds(outbounds);
+        subscriptions?.AddTo(_added, users, _guard);
         JsonArray rules = _root.Part("routing").Items("rules");
         LetTrustedThrough(rules, trusted, openDefault);
         int place = 0;

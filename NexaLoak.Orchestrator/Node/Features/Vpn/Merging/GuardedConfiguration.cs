@@ -18,6 +18,9 @@ internal sealed class GuardedConfiguration(IReadOnlyList<string> inside)
     /// <summary>Rules to add before the operator's.</summary>
     public List<JsonObject> Rules { get; } = [];
 
+    /// <summary>The public addresses of this machine and of the servers that it knows.</summary>
+    public IEnumerable<string> FleetAddresses => InsideAddresses.SingleAddresses(inside);
+
     /// <summary>The inside networks as JSON.</summary>
     public JsonArray Inside() => inside.ToJson();
 

@@ -52,6 +52,12 @@ internal static class InsideAddresses
         return [.. all4.Concat(all4.Select(ThroughNat64)).Concat(Inside6).Concat(single.Except(all4)).Select(network => network.ToString())];
     }
 
+    /// <summary>The addresses that <see cref="With"/> was given, as far as its result names them.</summary>
+    public static IEnumerable<string> SingleAddresses(IEnumerable<string> inside) =>
+        inside.Select(IPNetwork.Parse)
+            .Where(network => network.PrefixLength == 8 * network.BaseAddress.GetAddressBytes().Length)
+            .Select(network => network.BaseAddress.ToString());
+
     // 64:ff9b::/96 with the IPv4 address at its end, which a NAT64 gateway turns back.
     private static IPNetwork ThroughNat64(IPNetwork network) =>
         new(new IPAddress([0, 0x64, 0xFF, 0x9B, 0, 0, 0, 0, 0, 0, 0, 0, .. network.BaseAddress.GetAddressBytes()]), 96 + network.PrefixLength);

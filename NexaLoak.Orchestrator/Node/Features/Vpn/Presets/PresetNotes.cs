@@ -10,13 +10,6 @@ internal static class PresetNotes
     /// <summary>The notes for replacing one template, which is empty in a new fleet, with another.</summary>
     public static IEnumerable<string> Of(JsonObject current, JsonObject next)
     {
-        string[] lost = [.. Inbounds(current).Select(LinkParameters).Except(Inbounds(next).Select(LinkParameters))];
-        if (lost.Length > 0)
-        {
-            yield return "The preset replaces inbounds of the current VPN config, so their links may stop working. "
-                + "'nexaloak users show NAME' gives the new ones.";
-        }
-
         if (Inbounds(next).Select(RealityKey.SettingsOf).FirstOrDefault() is not { } reality)
         {
             yield break;
@@ -34,21 +27,4 @@ internal static class PresetNotes
     }
 
     private static IEnumerable<JsonObject> Inbounds(JsonObject template) => template.Items("inbounds").OfType<JsonObject>();
-
-    // What a client of the inbound must agree with. The preset keeps short IDs and paths itself.
-    private static string LinkParameters(JsonObject inbound)
-    {
-        var stream = inbound["streamSettings"] as JsonObject;
-        string? network = stream?.Text("network");
-        JsonNode? client = ((inbound["settings"] as JsonObject)?["clients"] as JsonArray)?.FirstOrDefault();
-        return string.Join(
-            ' ',
-            inbound["port"],
-            inbound["protocol"],
-            network is null or "tcp" ? "raw" : network,
-            stream?["security"],
-            client?.ToJsonString(),
-            RealityKey.SettingsOf(inbound)?["serverNames"]?.ToJsonString()
-        );
-    }
 }

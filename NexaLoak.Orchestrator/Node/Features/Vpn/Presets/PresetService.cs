@@ -36,7 +36,7 @@ internal sealed class PresetService(
 
         RealityOptions options = RealityOptions
             .From(current)
-            .WithTarget(request.Target, fleet.Names.Served.Append(self.Domain))
+            .WithTarget(request.Target, fleet.Names.Served.Append(fleet.MainName(self.Domain)))
             .WithOlderClients(request.OlderClients);
         return PresetTemplates.Reality(current, options, settings.Port);
     }
@@ -74,7 +74,8 @@ internal sealed class PresetService(
         }
 
         string[] notes = [.. PresetNotes.Of(Parse(fleet.LatestDocument.Text), Parse(text))];
-        return new PresetUpdateResponse(await templates.SetAsync(text, author, fleet.LatestDocument.Version, cancellationToken), notes);
+        var template = new VpnTemplateRequest(text) { Force = request.Force };
+        return new PresetUpdateResponse(await templates.SetAsync(template, author, fleet.LatestDocument.Version, cancellationToken), notes);
     }
 
     private static JsonObject Parse(string template) =>

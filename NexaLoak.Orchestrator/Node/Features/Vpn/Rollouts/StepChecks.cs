@@ -1,33 +1,103 @@
 using System.Net;
 using System.Net.Sockets;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Subscriptions;
+using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Impact;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
+using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 
 /// <summary>
 /// Checks this server before and after a change. The end-to-end check follows the config to any port, so <c>vpn.port</c>, which the
-/// other servers probe, is checked separately.
+/// other servers probe, is checked separately. So are the links and the subscription URL that users hold.
 /// </summary>
 internal sealed class StepChecks(
     VpnSettings settings,
     VpnSite site,
     VpnConfigurator configurator,
+    ImpactCheck impact,
+    VpnReporter reporter,
     FleetState state,
-    IEndToEndCheck? endToEnd = null
+    IEndToEndCheck? endToEnd = null,
+    IHeldLinkCheck? heldLinks = null
 )
 {
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Runs all checks once.</summary>
-    public async Task<CheckResults> RunAsync(CancellationToken cancellationToken) =>
-        new(await CheckPortAsync(cancellationToken), endToEnd is null ? [] : await endToEnd.RunAsync(cancellationToken));
-
-    private async Task<string> CheckPortAsync(CancellationToken cancellationToken)
+    public async Task<CheckResults> RunAsync(CancellationToken cancellationToken)
     {
         // A server behind a cloud's NAT may not reach its own public address.
-        var address = IPAddress.Parse(configurator.AddressIn(state.View.Fleet));
-        bool isLocal = IPAddress.IsLoopback(address) || site.Machine().Contains(address);
-        var endpoint = new IPEndPoint(isLocal ? address : IPAddress.Loopback, settings.Port);
+        FleetData fleet = state.View.Fleet;
+        var address = IPAddress.Parse(configurator.AddressIn(fleet));
+        address = IPAddress.IsLoopback(address) || site.Machine().Contains(address) ? address : IPAddress.Loopback;
+        string port = await CheckPortAsync(new IPEndPoint(address, settings.Port), cancellationToken);
+        Task<IReadOnlyList<EndToEndResult>> held = CheckHeldAsync(fleet, address, cancellationToken);
+        IReadOnlyList<EndToEndResult> own = endToEnd is null ? [] : await endToEnd.RunAsync(cancellationToken);
+        return new CheckResults(port, [.. CheckUsers(fleet), .. await held, .. own]);
+    }
+
+    // The check user is in every inbound, whichever groups it accepts. Until the kind is agreed, no template is known to be forced.
+    private IEnumerable<EndToEndResult> CheckUsers(FleetData fleet) =>
+        reporter.Report.AcceptsUsers is { } accepts
+        && fleet.VpnRollout.Document is { IsForced: false }
+        && CommandKinds.IsAgreed(fleet, Command.KindOneofCase.ForceVpnConfiguration)
+            ? [new EndToEndResult("", "users", accepts ? "" : "no inbound accepts the groups of any active user")]
+            : [];
+
+    // Only what the impact check expects to keep working. The check user's credential keeps this out of the users' traffic and devices.
+    private async Task<IReadOnlyList<EndToEndResult>> CheckHeldAsync(
+        FleetData fleet,
+        IPAddress address,
+        CancellationToken cancellationToken
+    )
+    {
+        // An exit node knows only the key that it should run now, so both sides get this server's.
+        (AccessSetup stable, AccessSetup candidate) = (impact.Stable(fleet), impact.Candidate(fleet));
+        string key = configurator.RealityKey.NullIfEmpty() ?? stable.RealityKey;
+        if (
+            AccessOffer.Of(stable with { RealityKey = key }) is not { } held
+            || AccessOffer.Of(candidate with { RealityKey = key }) is not { } next
+        )
+        {
+            return [];
+        }
+
+        // The check user has the settings of each inbound's first client.
+        ClientServer[] links =
+        [
+            .. from link in held.Inbounds.Select(inbound => inbound[0]).DistinctBy(link => link.Inbound)
+            where
+                link.Server is { HasFixedHost: false }
+                && next.Inbounds.Any(inbound => inbound[0].WhyRejected(link.Server, candidate.Names) is null)
+            select link.Server! with
+            {
+                Title = link.Inbound,
+                Host = address.ToString(),
+                Id = site.CheckUser(),
+            },
+        ];
+        EndToEndResult[] subscription =
+            held.SubscriptionPorts is [var port, ..]
+            && next.SubscriptionPorts.Contains(port)
+            && candidate.Names.Contains(stable.Names[0])
+            && fleet.Users.Users.Values.FirstOrDefault() is { } user
+                ? await SubscriptionCheck.RunAsync(
+                    new Uri(new SubscriptionPort(port, null).UrlOf(user, stable.Names[0])),
+                    address,
+                    RequestTimeout,
+                    cancellationToken
+                )
+                : [];
+        return [.. subscription, .. heldLinks is null ? [] : await heldLinks.RunAsync(links, cancellationToken)];
+    }
+
+    private async Task<string> CheckPortAsync(IPEndPoint endpoint, CancellationToken cancellationToken)
+    {
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         timeout.CancelAfter(ConnectTimeout);
         using var socket = new Socket(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);

@@ -2,6 +2,7 @@ using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
+using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Protos;
@@ -17,7 +18,7 @@ internal static class VpnRolloutOperations
         "GET /vpn/rollout",
         Scopes.Read,
         "Show the rollout of a VPN config, certificate or engine version.",
-        (_, context) => ToResponse(context.Fleet)
+        (_, context) => ToResponse(context.Fleet) with { Stale = context.Http.Response.Headers.ContainsKey(RequestPipeline.StaleHeader) }
     );
 
     public static readonly ApiOperation<EmptyRequest, VpnRolloutResponse> Force = End(
@@ -51,7 +52,11 @@ internal static class VpnRolloutOperations
                 : fleet.Engine.Requested.Length > 0 ? EngineFindings.Waiting(fleet)
                 : null,
             rollout.Rollback?.Change,
-            rollout.Rollback?.Cause
+            rollout.Rollback?.Cause,
+            string.Join(' ', fleet.Vpn.Version, SetAt(SecretNames.DomainTls), SetAt(SecretNames.RealityKey), fleet.Engine.Name),
+            UnreachedServers.In(fleet)
         );
+
+        long? SetAt(string secret) => fleet.Secrets.Secrets.GetValueOrDefault(secret)?.SetUnixMs;
     }
 }

@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Protos;
@@ -14,6 +15,7 @@ internal sealed class VpnStepRunner(
     VpnSite site,
     StepChecks checks,
     RestartDrain drain,
+    ConfigurationTrial trial,
     VpnReporter reporter,
     CertificateFile certificate,
     VpnConfigurator configurator,
@@ -85,7 +87,19 @@ internal sealed class VpnStepRunner(
         {
             if (await JudgeAsync(fleet, cancellationToken) is { } verdict)
             {
+                bool hasFailed = verdict.Phase is VpnStepPhase.Failed;
+                if (hasFailed)
+                {
+                    trial.Reject(number);
+                }
+
                 await ReportAsync(number, VpnStepPhase.Testing, verdict, cancellationToken);
+                if (hasFailed && fleet.RestartDrains.Contains(site.Node))
+                {
+                    // The drain ends when this returns, so wait until the stable revision serves again.
+                    await CompareAsync(fleet.VpnRollout, cancellationToken);
+                }
+
                 return;
             }
 

@@ -5,7 +5,7 @@ namespace NexaLoak.Orchestrator.Features.Vpn.Running;
 
 /// <summary>
 /// Gives the service another configuration. The last one stays on the disk until the service has stayed up with the new one: a node that ends before goes back to it
-/// at its next start.
+/// at its next start. A candidate's trial lasts until the fleet knows that it has passed its checks.
 /// </summary>
 internal sealed class ConfigurationTrial(VpnSite site, IServiceHost host, EngineSupervisor service)
 {
@@ -17,13 +17,33 @@ internal sealed class ConfigurationTrial(VpnSite site, IServiceHost host, Engine
     // It is not tried again: that would cut the users' connections each time.
     private (string Configuration, string Why) _failed = ("", "");
 
+    private volatile TaskCompletionSource<ulong> _rejected = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Completes with the number of a rollout whose candidate has failed its checks here.</summary>
+    public Task<ulong> Rejected => _rejected.Task;
+
+    /// <summary>Asks for a return to the stable revision. It needs no contact with the fleet.</summary>
+    public void Reject(ulong rollout) => _rejected.TrySetResult(rollout);
+
+    /// <summary>Forgets a rejection, once the fleet no longer wants that candidate here.</summary>
+    public void ForgetRejection() => _rejected = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    /// <summary>Ends the trial: the service keeps its configuration.</summary>
+    public void Confirm()
+    {
+        if (File.Exists(_last))
+        {
+            File.Delete(_last);
+        }
+    }
+
     /// <summary>Whether the service has this configuration, apart from what it takes without a restart.</summary>
     public bool IsCurrent(EngineConfiguration configuration) => Read(host.File) is { } current && Core(current) == Core(configuration);
 
     /// <summary>Allows another trial of the configuration that failed.</summary>
     public void ForgetFailure() => _failed = ("", "");
 
-    /// <summary>Lets the service run by a configuration, and restarts it unless it does already.</summary>
+    /// <summary>Lets the service run by a configuration, and restarts it unless it does already. <see cref="Confirm"/> must follow.</summary>
     /// <param name="configuration">The configuration.</param>
     /// <param name="startupTime">How long the engine may need until it listens. It extends the trial.</param>
     /// <param name="stopping">Ends the wait.</param>
@@ -63,26 +83,28 @@ internal sealed class ConfigurationTrial(VpnSite site, IServiceHost host, Engine
             return wasStarted ? _failed.Why : throw new OperatorException(end);
         }
 
-        File.Delete(_last);
         ForgetFailure();
         return null;
     }
 
     /// <summary>Goes back to the last configuration if a trial has not come to a good end.</summary>
-    public async Task GoBackAsync(CancellationToken stopping)
+    /// <returns>Whether the service restarts.</returns>
+    public async Task<bool> GoBackAsync(CancellationToken stopping)
     {
         if (Read(_last) is not { } last)
         {
-            return;
+            return false;
         }
 
-        if (Read(host.File) is not { } current || Hash(current) != Hash(last))
+        bool differs = Read(host.File) is not { } current || Hash(current) != Hash(last);
+        if (differs)
         {
             await host.ConfigureAsync(last.WriteTo, stopping);
             service.Restart();
         }
 
         File.Delete(_last);
+        return differs;
     }
 
     // What the service has to be started again for.

@@ -1,6 +1,8 @@
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
+using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Running;
@@ -8,6 +10,9 @@ namespace NexaLoak.Orchestrator.Features.Vpn.Running;
 /// <summary>The API for stopping and starting the VPN service of any server.</summary>
 internal static class VpnServiceOperations
 {
+    // How long a server may need to report that it runs a new config.
+    private const long ReportDelayMs = 60_000;
+
     public static readonly ApiOperation<NameRequest, VpnServiceResponse> Restart = Declare("restart", "Restart a server's VPN service.");
 
     public static readonly ApiOperation<NameRequest, VpnServiceResponse> Start = Declare("start", "Start a server's VPN service.");
@@ -30,16 +35,46 @@ internal static class VpnServiceOperations
             summary,
             async (request, context) =>
             {
+                RequireEngine(context.Fleet, request.Name, verb, context.NowUnixMs);
                 await context.SendAsync(
                     new Command
                     {
                         SteerService = new SteerService { Name = request.Name, IsStopped = isStopped },
                     }
                 );
-                return new VpnServiceResponse(request.Name, isStopped);
+                return Confirm(context.Fleet, request.Name, verb);
             }
         )
         {
-            Recover = (request, _) => new VpnServiceResponse(request.Name, isStopped),
+            Recover = (request, context) => Confirm(context.Fleet, request.Name, verb),
         };
+
+    // A start is always recorded, because it lifts a stop. A restart is not, because a node that starts later ignores it.
+    private static void RequireEngine(FleetData fleet, string server, string verb, long nowUnixMs)
+    {
+        if (verb == "restart" && UnreachedServers.In(fleet).Contains(server))
+        {
+            throw OperatorException.Unavailable(
+                $"The fleet cannot reach {server}, so its VPN service was not restarted. Check that the server and its node are running."
+            );
+        }
+
+        bool isOverdue = fleet.Vpn.Version > 0 && nowUnixMs - fleet.Vpn.SetUnixMs > ReportDelayMs;
+        if (verb != "start" && isOverdue && fleet.Nodes.ContainsKey(server) && !fleet.DocumentUses.ContainsKey(server))
+        {
+            throw new OperatorException(
+                $"The node of {server} runs no VPN service from the fleet's config, so nothing was done. "
+                    + $"Check vpn.run in its nexaloak.json, or {verb} the service on the server."
+            );
+        }
+    }
+
+    private static VpnServiceResponse Confirm(FleetData fleet, string server, string verb) =>
+        !UnreachedServers.In(fleet).Contains(server)
+            ? new VpnServiceResponse(server, Stopped: verb == "stop")
+            : throw OperatorException.Unavailable(
+                $"The fleet cannot reach {server}, so its VPN service did not {verb}. "
+                    + (FleetRequests.IsDryRun ? "The request would apply" : "The request is recorded, and applies")
+                    + " when contact returns."
+            );
 }

@@ -15,6 +15,7 @@ internal static class CloudflareServices
         .AddSingleton<IDnsZones>(provider => provider.GetRequiredService<CloudflareServiceDomains>())
         .AddSingleton(provider => new DnsPropagation(
             new NameServerLookup(settings.Zone, settings.Resolver) { IsEmulated = settings.Api.IsLoopback },
+            provider.GetRequiredService<IDnsZones>(),
             provider.GetRequiredService<TimeProvider>(),
             provider.GetRequiredService<ILogger<DnsPropagation>>()));
 }

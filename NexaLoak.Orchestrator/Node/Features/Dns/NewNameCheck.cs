@@ -4,8 +4,8 @@ using NexaLoak.Orchestrator.Providers.Dns;
 
 namespace NexaLoak.Orchestrator.Features.Dns;
 
-/// <summary>Refuses a new CDN name that another service uses, or that is in no zone of the account.</summary>
-internal sealed class CdnNameCheck(IServiceDomains domains)
+/// <summary>Refuses a new name that another service uses, or that is in no zone of the account.</summary>
+internal sealed class NewNameCheck(IServiceDomains domains)
 {
     /// <summary>Lists the name's records. The state machine checks the name's form, and whether the fleet already uses it.</summary>
     /// <returns>A warning if the provider cannot be asked; otherwise <c>null</c>.</returns>

@@ -1,0 +1,57 @@
+using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Features.Vpn.Keys;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Protos;
+using Raft.Core.Node;
+
+namespace NexaLoak.Orchestrator.Features.Health.Checks;
+
+/// <summary>Reports the users and the key that this server's engine runs with, until the state has them.</summary>
+internal sealed class AppliedReporter(
+    VpnReporter vpn,
+    IRaft raft,
+    FleetState state,
+    FleetProposer proposer,
+    TimeProvider time,
+    ILogger<AppliedReporter> logger
+) : Controller(time, logger)
+{
+    /// <summary>The pause after a report, so that a stream of user changes does not cost a log entry per server and change.</summary>
+    public static readonly TimeSpan MinPause = TimeSpan.FromSeconds(12);
+
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
+
+    private (AppliedState? State, long Since) _stored;
+    private (string PrivateKey, string Fingerprint)? _key;
+
+    /// <inheritdoc/>
+    protected override Trigger Trigger => Trigger.Every(Interval).WhenAgreed(state, Command.KindOneofCase.ReportApplied);
+
+    /// <inheritdoc/>
+    protected override Task ReconcileAsync(CancellationToken cancellationToken)
+    {
+        if (vpn.Attempt is { Error: "", RealityKey: var key } && key != _key?.PrivateKey)
+        {
+            _key = (key, RealityKey.Parse(key)?.Fingerprint ?? "");
+        }
+
+        FleetData fleet = state.View.Fleet;
+        if (!raft.Status.IsReady || vpn.Users is not { } users || fleet.NodeByRaftId(raft.Id.Value) is not { Name: var self })
+        {
+            return Task.CompletedTask;
+        }
+
+        AppliedState? stored = fleet.ChecksOf(self).Applied;
+        _stored = stored == _stored.State ? _stored : (stored, Time.GetTimestamp());
+
+        // Until the node has applied a config since its start, the engine keeps the key that it had.
+        var applied = new AppliedState(users.AccessDigest, _key?.Fingerprint ?? stored?.RealityKey ?? "");
+        if (applied != stored && (stored is null || Time.GetElapsedTime(_stored.Since) >= MinPause))
+        {
+            proposer.TryForward(new Command { ReportApplied = applied.ToReport() });
+        }
+
+        return Task.CompletedTask;
+    }
+}

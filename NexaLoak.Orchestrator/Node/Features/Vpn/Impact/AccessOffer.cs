@@ -1,0 +1,88 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Subscriptions;
+using NexaLoak.Orchestrator.Features.Users.Links;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
+using NexaLoak.Orchestrator.Features.Vpn.Merging;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Fleet.Users;
+
+namespace NexaLoak.Orchestrator.Features.Vpn.Impact;
+
+/// <summary>The links and subscription ports of a setup.</summary>
+/// <param name="Inbounds">For each inbound that has the fleet's users, its links in the order in which they match a user.</param>
+/// <param name="SubscriptionPorts">The ports that serve subscriptions. URLs have the first.</param>
+internal sealed record AccessOffer(IReadOnlyList<OfferedLink[]> Inbounds, IReadOnlyList<int> SubscriptionPorts)
+{
+    /// <summary>Why nobody has a link if no inbound has the fleet's users.</summary>
+    public const string NoInbound =
+        "No inbound accepts the fleet's users yet: add the client { \"id\": \"${user}\" } to an inbound of the VPN config, and set it "
+        + "with 'nexaloak vpn set FILE'. If an inbound already has it, that command shows why there is no link.";
+
+    /// <summary>Derives it; <c>null</c> if this node cannot read the template, or a file that it names.</summary>
+    public static AccessOffer? Of(AccessSetup setup)
+    {
+        try
+        {
+            JsonObject root = setup.Template.Length == 0 ? [] : Fill(setup);
+            var parser = new InboundParser(root, setup.Address, setup.Names[0], setup.Engine);
+            IEnumerable<WebPort> ports = setup.ServesSubscriptions ? WebPort.In(root, setup.Port, setup.Address) : [];
+            return new AccessOffer(
+                [.. CheckAccess.UserInbounds(root).Select(inbound => OfferedLink.In(inbound, parser)).Where(links => links.Length > 0)],
+                [.. ports.Where(port => port is { Port: > 0, IsPublic: true, HasSubscriptions: true }).Select(port => port.Port)]
+            );
+        }
+        catch (OperatorException)
+        {
+            return null;
+        }
+    }
+
+    /// <summary>The links that a user is given.</summary>
+    public OfferedLink[] For(FleetUser user) => [.. Matching(user).Where(link => link.Server is not null)];
+
+    /// <summary>Why a user is given no link.</summary>
+    public string WhyNoLink(FleetUser user) =>
+        Inbounds.Count == 0 ? NoInbound
+        : Matching(user).FirstOrDefault() is { } link ? $"The inbound {link.Inbound} has no link: {link.Refusal}."
+        : $"No inbound accepts users {(user.Groups.Length == 0 ? "without a group" : $"in {Words.List(user.Groups.Split(','))}")}. "
+            + $"The VPN config accepts {OnlyGroups(Inbounds.SelectMany(links => links))}.";
+
+    /// <summary>Why no inbound accepts a link that a user holds; <c>null</c> if one does.</summary>
+    public string? WhyRejected(OfferedLink held, FleetUser user, IReadOnlyList<string> names)
+    {
+        if (For(user).Any(link => link.WhyRejected(held.Server!, names) is null))
+        {
+            return null;
+        }
+
+        OfferedLink[]? inbound = Inbounds.FirstOrDefault(links => links[0].Inbound == held.Inbound);
+        return inbound is null ? "it is removed or replaced"
+            : Array.Find(inbound, link => user.IsIn(link.Group)) is { } successor ? successor.WhyRejected(held.Server!, names)
+            : $"it accepts {OnlyGroups(inbound)}";
+    }
+
+    private static string OnlyGroups(IEnumerable<OfferedLink> links) =>
+        $"only users in {string.Join(" or ", links.Select(link => link.Group).Distinct())}";
+
+    private static JsonObject Fill(AccessSetup setup)
+    {
+        JsonObject root = OperatorDocument.Parse(setup.Template, "the VPN config").ToJson();
+        Placeholders.ExpandServerNames(root, setup.Names);
+        Placeholders.Fill(root, name => name switch
+            {
+                "address" => setup.Address,
+                "port" => setup.Port.ToString(CultureInfo.InvariantCulture),
+                Placeholders.Domain => setup.Names[0],
+                Placeholders.Reality => setup.RealityKey,
+
+                // No link depends on the certificate's file.
+                Placeholders.Tls => name,
+                _ => setup.Value(name),
+            });
+        return root;
+    }
+
+    private IEnumerable<OfferedLink> Matching(FleetUser user) =>
+        Inbounds.Select(links => Array.Find(links, link => user.IsIn(link.Group))).OfType<OfferedLink>();
+}

@@ -1,0 +1,28 @@
+using NexaLoak.Orchestrator.Features.Users.Links;
+using NexaLoak.Orchestrator.Fleet.Users;
+
+namespace NexaLoak.Orchestrator.Features.Vpn.Impact;
+
+/// <summary>Everything that decides which links and subscription URL users are given, and which ones work.</summary>
+/// <param name="Template">The VPN config template; empty for none.</param>
+/// <param name="Names">The fleet's names, the primary one first.</param>
+/// <param name="RealityKey">The value of <c>${reality}</c>.</param>
+/// <param name="Engine">The engine.</param>
+/// <param name="Users">The users.</param>
+internal sealed record AccessSetup(string Template, IReadOnlyList<string> Names, string RealityKey, ServerEngine Engine, FleetUsers Users)
+{
+    /// <summary>A name that was the primary one until a time. Users who were added before that still hold it.</summary>
+    public (string Name, long UntilUnixMs) FormerName { get; init; } = ("", 0);
+
+    /// <summary>The address of the server that stands for all.</summary>
+    public required string Address { get; init; }
+
+    /// <summary>Its <c>vpn.port</c>.</summary>
+    public required int Port { get; init; }
+
+    /// <summary>Whether its node can serve subscriptions.</summary>
+    public required bool ServesSubscriptions { get; init; }
+
+    /// <summary>Gives the values of the other placeholders, such as <c>${file:NAME}</c>.</summary>
+    public required Func<string, string> Value { get; init; }
+}

@@ -1,0 +1,171 @@
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Users.Links;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Fleet.Users;
+
+namespace NexaLoak.Orchestrator.Features.Vpn.Impact;
+
+/// <summary>Compares what users hold before a change with what works after it.</summary>
+internal sealed class ImpactCalculator(AccessSetup before, AccessOffer held, AccessSetup after, AccessOffer offered, long nowUnixMs)
+{
+    private const int MaxReasons = 10;
+
+    private readonly List<string> _reasons = [];
+
+    private enum Outcome
+    {
+        Unaffected,
+        LosesSomeLinks,
+        LosesSubscription,
+        MustUpdate,
+        LosesAccess,
+    }
+
+    /// <summary>A pure function. Users who are inactive before or after the change are not counted.</summary>
+    /// <returns><c>null</c> if nobody is affected, or if this node cannot read a template.</returns>
+    public static AccessImpact? Compare(AccessSetup before, AccessSetup after, long nowUnixMs) =>
+        AccessOffer.Of(before) is { } held && AccessOffer.Of(after) is { } offered
+            ? new ImpactCalculator(before, held, after, offered, nowUnixMs).Count()
+            : null;
+
+    private AccessImpact? Count()
+    {
+        int[] counts = new int[(int)Outcome.LosesAccess + 1];
+        int atRisk = 0;
+        foreach ((FleetUser old, FleetUser next, int users) in Cohorts())
+        {
+            if (held.For(old) is { Length: > 0 } links)
+            {
+                Outcome outcome = Evaluate(links, old, next);
+                counts[(int)outcome] += users;
+                atRisk += outcome is not Outcome.LosesAccess && Explain(Risks(links, old, next)) > 0 ? users : 0;
+            }
+        }
+
+        (int all, int lost) = (counts.Sum(), counts[(int)Outcome.LosesAccess]);
+        return all == counts[(int)Outcome.Unaffected] && atRisk == 0
+            ? null
+            : new AccessImpact(
+                all,
+                lost,
+                counts[(int)Outcome.MustUpdate],
+                counts[(int)Outcome.LosesSubscription],
+                counts[(int)Outcome.LosesSomeLinks],
+                atRisk,
+                LocksOutEveryone: lost == all,
+                _reasons
+            );
+    }
+
+    // Users with the same groups and unchanged credentials fare alike, so one stands for all. Any other user is a cohort of one.
+    private IEnumerable<(FleetUser Old, FleetUser Next, int Users)> Cohorts()
+    {
+        Dictionary<(string, string, bool, ulong), (FleetUser Old, FleetUser Next, int Users)> cohorts = [];
+        foreach (FleetUser old in before.Users.Users.Values.Where(user => user.IsServed(nowUnixMs)))
+        {
+            FleetUser? next = ReferenceEquals(before.Users, after.Users) ? old : after.Users.ByNumber.GetValueOrDefault(old.Number);
+            if (next is not null && next.IsServed(nowUnixMs))
+            {
+                var key = (old.Groups, next.Groups, HoldsFormerName(old), CredentialsOf(old) == CredentialsOf(next) ? 0 : old.Number);
+                cohorts[key] = (old, next, cohorts.GetValueOrDefault(key).Users + 1);
+            }
+        }
+
+        return cohorts.Values;
+
+        static (string, string, string, string, string) CredentialsOf(FleetUser user) =>
+            (user.Id, user.Token, user.VmessId, user.TrojanPassword, user.ShadowsocksPassword);
+    }
+
+    private Outcome Evaluate(OfferedLink[] links, FleetUser old, FleetUser next)
+    {
+        if (offered.For(next).Length == 0)
+        {
+            Explain([offered.WhyNoLink(next)]);
+            return Outcome.LosesAccess;
+        }
+
+        if (HoldsFormerName(old) && before.FormerName is var (former, until) && !after.Names.Contains(former))
+        {
+            Explain([$"Users who were added before {Words.Moment(until)} were given {former}. First send them their new URLs."]);
+            return Outcome.LosesAccess;
+        }
+
+        bool hasGrace = next.LastId == old.Id && nowUnixMs < next.LastIdUntilUnixMs;
+        int broken = Explain(links.Select(WhyBroken));
+        bool hasUrl = held.SubscriptionPorts.Count > 0;
+        bool losesUrl = hasUrl && Explain([WhyUrlIsLost()]) > 0;
+        return broken == links.Length ? (hasUrl && !losesUrl ? Outcome.MustUpdate : Outcome.LosesAccess)
+            : losesUrl ? Outcome.LosesSubscription
+            : broken > 0 ? Outcome.LosesSomeLinks
+            : Outcome.Unaffected;
+
+        // Only subscriptions have links with a server's address. All others have the primary name.
+        string? WhyBroken(OfferedLink link) =>
+            !hasGrace && old.CredentialFor(link.Server!.Protocol) != next.CredentialFor(link.Server.Protocol) ? "The credentials change."
+            : held.SubscriptionPorts.Count == 0 && !link.Server!.HasFixedHost && WhyNameIsLost() is { } retired ? retired
+            : offered.WhyRejected(link, next, after.Names) is { } why ? $"The links of the inbound {link.Inbound} stop working: {why}."
+            : null;
+
+        string? WhyUrlIsLost() =>
+            !hasGrace && old.SubscriptionToken != next.SubscriptionToken ? "The subscription URL changes."
+            : offered.SubscriptionPorts.Count == 0 ? "The VPN config no longer serves subscriptions."
+            : !offered.SubscriptionPorts.Contains(held.SubscriptionPorts[0])
+                ? $"Subscriptions move from port {held.SubscriptionPorts[0]} to {offered.SubscriptionPorts[0]}, so users need new URLs."
+            : WhyNameIsLost();
+    }
+
+    private bool HoldsFormerName(FleetUser user) => user.AddedUnixMs < before.FormerName.UntilUnixMs;
+
+    private string? WhyNameIsLost() => after.Names.Contains(before.Names[0]) ? null : $"The name {before.Names[0]} is no longer served.";
+
+    // The fleet does not know which app a user has, nor which of the URLs and links that it has given out.
+    private IEnumerable<string> Risks(OfferedLink[] links, FleetUser old, FleetUser next)
+    {
+        foreach (string name in before.Names.Skip(1).Except(after.Names))
+        {
+            yield return $"Subscription URLs and links with the name {name} stop working.";
+        }
+
+        foreach (int port in held.SubscriptionPorts.Skip(1).Except(offered.SubscriptionPorts))
+        {
+            yield return $"Subscription URLs with port {port} stop working.";
+        }
+
+        foreach (OfferedLink link in links.Where(link => offered.WhyRejected(link, next, after.Names) is null))
+        {
+            foreach (
+                string why in link.Alternatives(before.Names)
+                    .Select(older => offered.WhyRejected(older, next, after.Names))
+                    .OfType<string>()
+            )
+            {
+                yield return $"Links from an earlier config of the inbound {link.Inbound} may stop working: {why}.";
+            }
+        }
+
+        if (nowUnixMs < old.LastIdUntilUnixMs && next.LastId != old.LastId)
+        {
+            yield return $"The links from before the last renewal stop working now, instead of {Words.Moment(old.LastIdUntilUnixMs)}.";
+        }
+
+        foreach (
+            (ClientApp app, string name) in new[] { (ClientApp.Xray, "Xray"), (ClientApp.SingBox, "sing-box"), (ClientApp.Clash, "Clash") }
+        )
+        {
+            string?[] obstacles = [.. offered.For(next).Select(link => AppSupport.WhyNot(app, link.Server!))];
+            if (!obstacles.Contains(null) && links.Any(link => AppSupport.WhyNot(app, link.Server!) is null))
+            {
+                yield return $"Apps based on {name} can no longer connect: {obstacles[0]}.";
+            }
+        }
+    }
+
+    /// <returns>How many of the reasons are not <c>null</c>.</returns>
+    private int Explain(IEnumerable<string?> reasons)
+    {
+        string[] given = [.. reasons.OfType<string>()];
+        _reasons.AddRange([.. given.Except(_reasons).Take(MaxReasons - _reasons.Count)]);
+        return given.Length;
+    }
+}

@@ -1,0 +1,87 @@
+using NexaLoak.Orchestrator.Api.Pipeline;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Vpn.Keys;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Secrets;
+using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Fleet.Vpn;
+using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
+
+namespace NexaLoak.Orchestrator.Features.Vpn.Impact;
+
+/// <summary>Applies <see cref="ImpactCalculator"/> to the fleet's state. Every operation that affects access calls it first.</summary>
+internal sealed class ImpactCheck(
+    VpnSettings settings,
+    VpnSite site,
+    VpnConfigurator configurator,
+    TimeProvider time,
+    IFleetSecrets? secrets = null
+)
+{
+    // Stands in for a key that the fleet has yet to create, or that this node cannot read.
+    private static readonly string UnknownKey = RealityKey.Generate().PrivateKey;
+
+    /// <summary>The stable revision, whose links users hold.</summary>
+    public AccessSetup Stable(FleetData fleet) => SetupOf(fleet, fleet.Vpn, SecretNames.RealityKey, fleet.Engine.Name);
+
+    /// <summary>The revision after all pending rollouts.</summary>
+    public AccessSetup Latest(FleetData fleet) =>
+        SetupOf(fleet, fleet.LatestDocument, RevisionSecrets.Latest(fleet, SecretNames.RealityKey), fleet.Engine.Latest);
+
+    /// <summary>The revision that is being rolled out.</summary>
+    public AccessSetup Candidate(FleetData fleet) =>
+        SetupOf(
+            fleet,
+            fleet.VpnRollout.Document ?? fleet.Vpn,
+            SecretNames.RealityKey,
+            fleet.VpnRollout.Engine.NullIfEmpty() ?? fleet.Engine.Name
+        );
+
+    /// <summary>The impact of a change; <c>null</c> if nobody is affected.</summary>
+    /// <exception cref="OperatorException">It locks out every active user, and is neither forced nor a dry run.</exception>
+    public AccessImpact? Require(AccessSetup before, AccessSetup after, bool? force)
+    {
+        AccessImpact? impact = Compare(before, after);
+        return impact is { LocksOutEveryone: true } && force is not true && !FleetRequests.IsDryRun
+            ? throw new OperatorException(ImpactText.Refusal(impact))
+            : impact;
+    }
+
+    /// <summary>The same for a change of some users.</summary>
+    public AccessImpact? Require(FleetData fleet, IEnumerable<FleetUser> changed, bool? force)
+    {
+        AccessSetup setup = Latest(fleet);
+        return Require(setup, setup with { Users = fleet.Users.Set(changed) }, force);
+    }
+
+    /// <summary>The same for a change of the engine.</summary>
+    public AccessImpact? Require(FleetData fleet, string engine, bool? force) =>
+        Require(Stable(fleet), Latest(fleet) with { Engine = configurator.EngineNamed(engine) }, force);
+
+    /// <summary>A warning if a pending rollout breaks the links that a user is given now; otherwise <c>null</c>.</summary>
+    public string? WarnOfRollout(FleetData fleet, FleetUser user)
+    {
+        FleetData one = fleet with { Users = FleetUsers.None.Set(user) };
+        return (fleet.VpnRollout.IsActive || VpnRevisions.HasQueued(fleet)) && Compare(Stable(one), Latest(one)) is { } impact
+            ? $"A change is being rolled out. {string.Join(' ', impact.Reasons)} Get the links again after 'nexaloak vpn rollout --wait'."
+            : null;
+    }
+
+    private AccessImpact? Compare(AccessSetup before, AccessSetup after) =>
+        ImpactCalculator.Compare(before, after, time.GetUtcNow().ToUnixTimeMilliseconds());
+
+    private AccessSetup SetupOf(FleetData fleet, VpnDocument document, string keyName, string engine) =>
+        new(
+            document.Text,
+            (fleet with { Vpn = document }).NamesInUse(site.Domain),
+            secrets?.Read(keyName) ?? configurator.RealityKey.NullIfEmpty() ?? UnknownKey,
+            configurator.EngineNamed(engine),
+            fleet.Users
+        )
+        {
+            Address = configurator.AddressIn(fleet),
+            Port = settings.Port,
+            ServesSubscriptions = site.GateSocket.Length > 0,
+            Value = configurator.Value,
+        };
+}

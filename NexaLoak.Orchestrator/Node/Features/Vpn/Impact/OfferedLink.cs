@@ -1,0 +1,82 @@
+using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Users.Links;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
+using NexaLoak.Orchestrator.Features.Vpn.Firewall;
+using NexaLoak.Orchestrator.Features.Vpn.Keys;
+using NexaLoak.Orchestrator.Features.Vpn.Merging;
+
+namespace NexaLoak.Orchestrator.Features.Vpn.Impact;
+
+/// <summary>The link that an inbound gives to a group. The inbound may accept more ports, SNIs and short IDs than the link has.</summary>
+/// <param name="Inbound">The inbound's name.</param>
+/// <param name="Group">The group; empty for all users.</param>
+/// <param name="Server">The link, without a credential; <c>null</c> if there is none.</param>
+/// <param name="Refusal">Why there is none.</param>
+internal sealed record OfferedLink(string Inbound, string Group, ClientServer? Server, string? Refusal)
+{
+    private PortRange[] Ports { get; init; } = [];
+
+    private IReadOnlyList<string> ServerNames { get; init; } = [];
+
+    private IReadOnlyList<string> ShortIds { get; init; } = [];
+
+    /// <summary>One for each client of an inbound that stands for the fleet's users.</summary>
+    public static OfferedLink[] In(JsonObject inbound, InboundParser parser) =>
+        [.. InboundParser.SeatsOf(inbound).Select(seat => Of(inbound, seat, parser))];
+
+    /// <summary>The link with each other port, SNI and short ID that the inbound accepts, except for the fleet's names.</summary>
+    public IEnumerable<OfferedLink> Alternatives(IReadOnlyList<string> names) =>
+        Ports
+            .SelectMany(range => (ClientServer[])[Server! with { Port = range.First }, Server with { Port = range.Last }])
+            .Concat(ServerNames.Except(names).Select(name => Server! with { ServerName = name }))
+            .Concat(ShortIds.Select(id => Server! with { ShortId = id }))
+            .Select(server => this with { Server = server });
+
+    /// <summary>Why the inbound rejects a client with another link; <c>null</c> if it accepts it. The text quotes no secret.</summary>
+    /// <param name="held">That link.</param>
+    /// <param name="names">The fleet's names, which all lead to the servers and are in their certificate.</param>
+    public string? WhyRejected(ClientServer held, IReadOnlyList<string> names)
+    {
+        if (Server is not { } own)
+        {
+            return $"it has no link, because {Refusal}";
+        }
+
+        bool isXhttp = own.Network == "xhttp";
+        bool acceptsAnyMode = own.Network == "grpc" || (isXhttp && own.Mode is "" or "auto");
+        string? changed =
+            (held.Protocol, held.Cipher, held.AlterId) != (own.Protocol, own.Cipher, own.AlterId) ? "protocol"
+            : held.HasFixedHost != own.HasFixedHost || !IsSameName(held.Host, own.Host) ? "address"
+            : held.Port != own.Port && !Ports.Any(range => range.First <= held.Port && held.Port <= range.Last) ? "port"
+            : (held.Network, held.IsDatagram, held.HeaderType) != (own.Network, own.IsDatagram, own.HeaderType) ? "transport"
+            : (held.Security, held.Encryption) != (own.Security, own.Encryption) ? "security"
+            : held.Flow != own.Flow ? "flow"
+            : !(own.Security == "reality" ? ServerNames.Contains(held.ServerName) : IsSameName(held.ServerName, own.ServerName)) ? "SNI"
+            : held.PublicKey != own.PublicKey ? "REALITY key"
+            : held.ShortId != own.ShortId && !ShortIds.Contains(held.ShortId) ? "short ID"
+            : PathOf(held) != PathOf(own) || held.ServiceName != own.ServiceName ? "path"
+            : own.RequestHost.Length > 0 && held.RequestHost != own.RequestHost ? "Host header"
+            : held.Alpn.Count > 0 && own.Alpn.Count > 0 && !held.Alpn.Intersect(own.Alpn).Any() ? "ALPN"
+            : held.Mode != own.Mode && !acceptsAnyMode ? "mode"
+            : (held.Seed, held.FinalMask, held.Extra) != (own.Seed, own.FinalMask, own.Extra) ? "transport configuration"
+            : null;
+        return changed is null ? null : $"its {changed} changes";
+
+        bool IsSameName(string one, string other) => one == other || (names.Contains(one) && names.Contains(other));
+        string PathOf(ClientServer link) => isXhttp ? link.BarePath.Trim('/') : link.BarePath.TrimStart('/');
+    }
+
+    private static OfferedLink Of(JsonObject inbound, JsonObject seat, InboundParser parser)
+    {
+        (ClientServer? server, string? refusal) = parser.ForApp(inbound, seat, id: "");
+        JsonObject listener = server is null ? inbound : parser.Route(inbound, seat, id: "").Listener;
+        JsonObject? reality = RealityKey.SettingsOf(inbound) ?? RealityKey.SettingsOf(listener);
+        return new OfferedLink(InboundReport.NameOf(inbound), UserSeat.GroupOf(seat)!, server, refusal)
+        {
+            Ports = FleetOptions.Find(listener, "public") is null ? [.. PortRange.Parse("tcp", $"{listener["port"]}")] : [],
+            ServerNames = reality?.List("serverNames") ?? [],
+            ShortIds = reality?.List("shortIds") ?? [],
+        };
+    }
+}

@@ -1,0 +1,42 @@
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Fleet.Secrets;
+
+namespace NexaLoak.Orchestrator.Fleet.Dns;
+
+/// <summary>Finds names that the fleet was given, and that its servers do not accept yet.</summary>
+internal static class NameFindings
+{
+    // The longest wait for name servers, a request to the CA, and the rollout of its certificate.
+    private const long WithRenewalMs = 15 * 60_000;
+    private const long WithOwnCertificateMs = 60_000;
+
+    /// <summary>The served names that wait for their records or their certificate. A rollout has a finding of its own.</summary>
+    public static string[] Pending(FleetData fleet) =>
+        fleet.LatestDocument.Names is { Count: > 0 } names ? [.. fleet.CommonNames.Except(names)] : [];
+
+    /// <summary>The findings.</summary>
+    public static IEnumerable<Verdict> Of(FleetData fleet, long nowUnixMs)
+    {
+        if (Pending(fleet) is not [_, ..] pending)
+        {
+            yield break;
+        }
+
+        bool hasOwnCertificate =
+            fleet.Secrets.Secrets.ContainsKey(SecretNames.DomainTls) && !fleet.Secrets.Secrets.ContainsKey(SecretNames.Acme);
+        long since = fleet.Names.ChangedUnixMs;
+        bool isLate = !fleet.VpnRollout.IsActive && nowUnixMs - since > (hasOwnCertificate ? WithOwnCertificateMs : WithRenewalMs);
+        string remedy =
+            hasOwnCertificate
+                ? $"Set a certificate for {Words.List([.. fleet.CommonNames])} with 'nexaloak secrets set {SecretNames.DomainTls}'."
+            : isLate ? "Check 'nexaloak certificate' and the DNS errors in 'nexaloak status'. 'nexaloak dns retire' removes a wrong name."
+            : Findings.NothingToDo;
+        yield return new Verdict(
+            isLate ? VerdictLevel.NeedsYou : VerdictLevel.Handled,
+            $"{Words.List(pending)} {(pending.Length == 1 ? "is" : "are")} not in use yet",
+            since,
+            $"A name is used once DNS shows it and the certificate covers it. Users are served at {fleet.LatestDocument.Names[0]}.",
+            remedy
+        );
+    }
+}

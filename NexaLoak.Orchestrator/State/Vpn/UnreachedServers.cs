@@ -1,0 +1,22 @@
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Fleet.Vpn;
+
+/// <summary>The servers that a committed change does not reach for now.</summary>
+internal static class UnreachedServers
+{
+    /// <summary>Their names.</summary>
+    public static string[] In(FleetData fleet) =>
+        [
+            .. fleet
+                .Nodes.Values.Where(node => node is { Control: ControlState.Unreachable } or { Health: NodeHealth.Crashed })
+                .Select(node => node.Name),
+        ];
+
+    /// <summary>A line that follows the outcome of a change; empty if there are none.</summary>
+    public static string Warning(IReadOnlyList<string>? servers) =>
+        servers is not { Count: > 0 }
+            ? ""
+            : $"\nWarning: the fleet cannot reach {Words.List(servers)}, where changes apply only when contact returns.";
+}

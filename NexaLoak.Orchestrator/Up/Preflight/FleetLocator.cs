@@ -1,0 +1,38 @@
+using NexaLoak.Orchestrator.Remote;
+
+namespace NexaLoak.Orchestrator.Up.Preflight;
+
+/// <summary>Finds a fleet's files on this machine. They are named after its first domain, but the cluster ID identifies it.</summary>
+internal static class FleetLocator
+{
+    /// <summary>The directory that <c>--out</c> names, or else that of the domain, or else that of a cluster.</summary>
+    /// <param name="request">The operator's request.</param>
+    /// <param name="clusters">The IDs that servers or DNS records have shown.</param>
+    /// <exception cref="OperatorException">A profile or a directory is invalid.</exception>
+    public static (FleetDirectory Directory, FleetProfile? Profile) Find(UpRequest request, IEnumerable<string?> clusters)
+    {
+        FleetProfile? named = FleetProfile.Load(request.Domain);
+        var directory = new FleetDirectory(
+            request.Directory ?? named?.FleetDirectory ?? Path.Combine(FleetProfile.ConfigDirectory, "fleets", request.Domain)
+        );
+        if (named is not null)
+        {
+            return (directory, named);
+        }
+
+        string[] shown = request.Directory is null && directory.Read() is null ? [.. clusters.OfType<string>()] : [];
+        foreach (FleetProfile? profile in FleetProfile.ListNames().Select(FleetProfile.Load))
+        {
+            if (profile?.FleetDirectory is { } location)
+            {
+                var other = new FleetDirectory(location);
+                if (other.Location == directory.Location || (shown.Length > 0 && shown.Contains(other.Read()?.Cluster)))
+                {
+                    return (other, profile);
+                }
+            }
+        }
+
+        return (directory, null);
+    }
+}

@@ -1,0 +1,203 @@
+using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Users.Links;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
+using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Features.Vpn.Impact;
+using NexaLoak.Orchestrator.Features.Vpn.Keys;
+using NexaLoak.Orchestrator.Features.Vpn.Presets;
+using NexaLoak.Orchestrator.Fleet.Users;
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Orchestrator.Vpn.Impact;
+
+/// <summary>Whom a change affects. Anna is in the group premium, Ben in none, and Carl is disabled.</summary>
+[Parallelizable(ParallelScope.All)]
+internal sealed class ImpactCalculatorTests
+{
+    private const long Now = 1_900_000_000_000;
+
+    private const string Template = """
+        { "nexaloak": { "site": { "port": 2053 } }, "inbounds": [{
+          "tag": "main", "port": 443, "protocol": "vless", "settings": { "clients": [{ "id": "${user}" }], "decryption": "none" },
+          "streamSettings": { "network": "xhttp", "xhttpSettings": { "path": "/a" }, "security": "reality", "realitySettings": {
+            "target": "site.test:443", "serverNames": ["site.test"], "shortIds": ["ab"], "privateKey": "${reality}"
+          } }
+        }] }
+        """;
+
+    private static readonly FleetUser Anna = User(1) with { Groups = "premium" };
+    private static readonly string Reality = PresetTemplates.Reality([], RealityOptions.From([]), 443);
+
+    private static readonly AccessSetup Setup = new(
+        Template,
+        ["vpn.test"],
+        RealityKey.Generate().PrivateKey,
+        ServerEngine.LatestXray,
+        FleetUsers.None.Set(Anna, User(2), User(3) with { IsOff = true })
+    )
+    {
+        Address = "203.0.113.1",
+        Port = 443,
+        ServesSubscriptions = true,
+        Value = name => $"${{{name}}}",
+    };
+
+    [TestCase("${user}", "${user:premuim}", "2 lose all, refused", "only users in premuim")]
+    [TestCase("${user}", "${user:premium}", "1 lose all", "No inbound accepts users without a group")]
+    [TestCase("${user}", "own", "2 lose all, refused", "No inbound accepts the fleet's users")]
+    [TestCase("\"port\": 443", "\"port\": 443, \"listen\": \"127.0.0.1\"", "2 lose all, refused", "listens only on this machine")]
+    [TestCase("\"port\": 443", "\"port\": 8443", "2 update", "main stop working: its port")]
+    [TestCase("[\"site.test\"]", "[\"other.test\"]", "2 update", "SNI")]
+    [TestCase("\"ab\"", "\"cd\"", "2 update", "short ID")]
+    [TestCase("\"/a\"", "\"/b\"", "2 update", "path")]
+    [TestCase("\"/a\"", "\"/a\", \"host\": \"h.test\"", "2 update", "Host header")]
+    [TestCase("\"/a\"", "\"/a\", \"mode\": \"stream-one\"", "2 update", "mode")]
+    [TestCase("\"xhttp\"", "\"grpc\"", "2 update", "transport")]
+    [TestCase("2053", "2083", "2 lose URL", "from port 2053 to 2083")]
+    [TestCase("\"site\": { \"port\": 2053 }", "", "2 lose URL", "no longer serves subscriptions")]
+    public void A_changed_setting_is_counted_and_named(string old, string next, string counts, string reason) =>
+        Expect(Setup, Edited(Setup, old, next), counts, reason);
+
+    [TestCase("\"main\"", "\"renamed\"")]
+    [TestCase("\"port\": 443", "\"port\": \"8443,440-450\"")]
+    [TestCase("[\"site.test\"]", "[\"other.test\", \"site.test\"]")]
+    [TestCase("\"ab\"", "\"cd\", \"ab\"")]
+    [TestCase("\"/a\"", "\"a/\"")]
+    public void A_link_that_the_server_still_accepts_is_no_impact(string old, string next) =>
+        Assert.That(ImpactCalculator.Compare(Setup, Edited(Setup, old, next), Now), Is.Null);
+
+    [TestCase("\"port\": 443", "\"port\": \"8443,443\"", "\"port\": 8443", "port")]
+    [TestCase("[\"site.test\"]", "[\"other.test\", \"site.test\"]", "[\"other.test\"]", "SNI")]
+    [TestCase("\"ab\"", "\"cd\", \"ab\"", "\"cd\"", "short ID")]
+    public void A_change_in_two_steps_puts_the_holders_of_the_first_links_at_risk(string first, string both, string last, string setting) =>
+        Expect(Edited(Setup, first, both), Edited(Setup, first, last), "2 at risk", $"may stop working: its {setting}");
+
+    [Test]
+    public void A_subscription_port_that_earlier_URLs_have_is_missed()
+    {
+        AccessSetup own = Setup with { Template = Reality };
+        JsonObject both = OperatorDocument.Parse(Reality, "test").ToJson();
+        both["nexaloak"] = JsonNode.Parse("""{ "site": { "port": 2053 } }""");
+
+        Expect(own with { Template = both.ToJsonString() }, own, "2 at risk", "URLs with port 2053");
+    }
+
+    [Test]
+    public void A_new_key_needs_an_update_and_locks_out_users_who_have_no_subscription()
+    {
+        string key = RealityKey.Generate().PrivateKey;
+        AccessSetup linksOnly = Setup with { ServesSubscriptions = false };
+
+        Expect(Setup, Setup with { RealityKey = key }, "2 update", "REALITY key");
+        Expect(linksOnly, linksOnly with { RealityKey = key }, "2 lose all, refused", "REALITY key");
+    }
+
+    [Test]
+    public void Presets_are_judged_by_their_links_and_their_subscription_port()
+    {
+        AccessSetup tls = Setup with { Template = PresetTemplates.Tls([]) };
+        AccessSetup own = Setup with { Template = Reality };
+        AccessSetup third = Retarget(own, "www.example.org");
+
+        Assert.That(ImpactCalculator.Compare(Setup with { Template = ExampleDocument.Text }, tls, Now), Is.Null);
+        Assert.That(ImpactCalculator.Compare(Setup with { Template = "" }, own, Now), Is.Null);
+        Expect(tls, own, "2 update, 2 at risk", "sing-box");
+        Expect(own, third, "2 lose all, refused", "from port 443 to 2053");
+        Expect(third, Retarget(third, "own"), "2 update", "SNI");
+        Expect(own, Edited(own, "xtls-rprx-vision", ""), "2 lose some", "vision stop working: its flow");
+
+        static AccessSetup Retarget(AccessSetup setup, string target)
+        {
+            var current = OperatorDocument.Parse(setup.Template, "test").ToJson();
+            return setup with { Template = PresetTemplates.Reality(current, RealityOptions.From(current).WithTarget(target, []), 443) };
+        }
+    }
+
+    [Test]
+    public void An_old_name_works_until_it_is_retired([Values] bool isReality)
+    {
+        AccessSetup first = Setup with { Template = isReality ? Reality : PresetTemplates.Tls([]) };
+        AccessSetup both = first with { Names = ["new.test", "vpn.test"] };
+        AccessSetup second = first with { Names = ["new.test"] };
+
+        Assert.That(ImpactCalculator.Compare(first, both, Now), Is.Null);
+        Expect(both, second, "2 at risk", "vpn.test");
+        Expect(first, second, "2 lose all, refused", "vpn.test is no longer served");
+    }
+
+    [Test]
+    public void An_engine_that_refuses_some_apps_puts_users_at_risk()
+    {
+        AccessSetup next = Setup with { Template = Reality };
+
+        Expect(next with { Engine = ServerEngine.Of(EngineKind.Xray, "Xray 26.3.27") }, next, "2 at risk", "sing-box can no longer");
+    }
+
+    [Test]
+    public void Changes_of_a_user_are_judged_alike()
+    {
+        AccessSetup premium = Edited(Setup, "${user}", "${user:premium}");
+        FleetUser renewed = Anna with { Id = "new", Token = "t", LastId = Anna.Id, LastIdUntilUnixMs = Now + 1 };
+
+        Expect(premium, With(premium, Anna with { Groups = "premuim" }), "1 lose all, refused", "No inbound accepts users in premuim");
+        Expect(Setup, With(Setup, Anna with { Id = "new" }), "1 update", "credentials");
+        Expect(With(Setup, renewed), With(Setup, renewed with { Id = "third", LastId = "new" }), "1 at risk", "before the last renewal");
+        foreach (FleetUser harmless in (FleetUser[])[renewed, Anna with { TrojanPassword = "unused" }, Anna with { IsOff = true }])
+        {
+            Assert.That(ImpactCalculator.Compare(Setup, With(Setup, harmless), Now), Is.Null);
+        }
+
+        static AccessSetup With(AccessSetup setup, FleetUser user) => setup with { Users = setup.Users.Set(user) };
+    }
+
+    [Test]
+    public void The_work_for_each_user_is_a_count()
+    {
+        const int Users = 5_000;
+        AccessSetup many = Setup with { Users = FleetUsers.None.Set(Enumerable.Range(1, Users).Select(User)) };
+        AccessSetup next = Edited(many, "\"ab\"", "\"cd\"");
+        Expect(many, next, $"{Users} update", "short ID");
+
+        Assert.That(Allocated(many) - Allocated(Setup), Is.LessThan(Users * 16));
+
+        static long Allocated(AccessSetup setup)
+        {
+            long before = GC.GetAllocatedBytesForCurrentThread();
+            ImpactCalculator.Compare(setup, Edited(setup, "\"ab\"", "\"cd\""), Now);
+            return GC.GetAllocatedBytesForCurrentThread() - before;
+        }
+    }
+
+    private static FleetUser User(int number) =>
+        new()
+        {
+            Name = $"user{number}",
+            Number = (ulong)number,
+            Id = $"id{number}",
+            Token = $"token{number}",
+        };
+
+    private static AccessSetup Edited(AccessSetup setup, string old, string next)
+    {
+        Assert.That(setup.Template, Does.Contain(old));
+        return setup with { Template = setup.Template.Replace(old, next, StringComparison.Ordinal) };
+    }
+
+    private static void Expect(AccessSetup before, AccessSetup after, string counts, string reason)
+    {
+        AccessImpact impact = ImpactCalculator.Compare(before, after, Now)!;
+        Assert.That(impact, Is.Not.Null, counts);
+        string[] parts =
+        [
+            $"{impact.LoseAccess} lose all",
+            $"{impact.MustUpdate} update",
+            $"{impact.LoseSubscription} lose URL",
+            $"{impact.LoseSomeLinks} lose some",
+            $"{impact.AtRisk} at risk",
+            impact.LocksOutEveryone ? "refused" : "0",
+        ];
+        Assert.That(string.Join(", ", parts.Where(part => part[0] != '0')), Is.EqualTo(counts));
+        Assert.That(impact.Reasons, Has.Some.Contains(reason));
+    }
+}
