@@ -69,10 +69,12 @@ commands.editUser = () => {
     submit: async (values, key) => {
       const body = changedSettings(values, before);
       if (!Object.keys(body).length) return say("Nothing was changed.");
-      const save = async force => changed(savedText(await request(userPath(user.name), { method: "PATCH", key, body: { ...body, force } })));
+      const save = async force =>
+        changed(savedText(await request(userPath(user.name), { method: "PATCH", key, body: { ...body, force } })));
       const { impact } = body.groups ? await request(`${userPath(user.name)}?dryRun=true`, { method: "PATCH", body }) : {};
       if (!impact) return save();
-      return openForm({ title: "Change the groups?", content: impactText(impact), confirm: "Save", danger: true, submit: () => save(true) });
+      const content = impactText(impact);
+      return openForm({ title: "Change the groups?", content, confirm: "Save", danger: true, submit: () => save(true) });
     },
   }));
 };

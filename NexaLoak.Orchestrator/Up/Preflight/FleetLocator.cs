@@ -8,8 +8,9 @@ internal static class FleetLocator
     /// <summary>The directory that <c>--out</c> names, or else that of the domain, or else that of a cluster.</summary>
     /// <param name="request">The operator's request.</param>
     /// <param name="clusters">The IDs that servers or DNS records have shown.</param>
+    /// <param name="profiles">This machine's profiles; <c>null</c> for the saved ones.</param>
     /// <exception cref="OperatorException">A profile or a directory is invalid.</exception>
-    public static (FleetDirectory Directory, FleetProfile? Profile) Find(UpRequest request, IEnumerable<string?> clusters)
+    public static (FleetDirectory Directory, FleetProfile? Profile) Find(UpRequest request, IEnumerable<string?> clusters, IEnumerable<FleetProfile?>? profiles = null)
     {
         FleetProfile? named = FleetProfile.Load(request.Domain);
         var directory = new FleetDirectory(
@@ -21,7 +22,7 @@ internal static class FleetLocator
         }
 
         string[] shown = request.Directory is null && directory.Read() is null ? [.. clusters.OfType<string>()] : [];
-        foreach (FleetProfile? profile in FleetProfile.ListNames().Select(FleetProfile.Load))
+        foreach (FleetProfile? profile in profiles ?? FleetProfile.ListNames().Select(FleetProfile.Load))
         {
             if (profile?.FleetDirectory is { } location)
             {

@@ -104,7 +104,7 @@ internal sealed class TrafficCollapseTests
         Assert.That(users.Fleet.Traffic.Activity, Is.EqualTo(UserActivity.None));
     }
 
-    /// <summary>Three usual weeks, and then an outage that spares 2 % of the users, at a random time of a Tuesday's working hours.</summary>
+    /// <summary>Three usual weeks, then an outage that spares 2 % of the users, at a random time of a Tuesday's working day.</summary>
     [Nightly]
     [TestCase(3, 10, false)]
     [TestCase(30, 10, false)]

@@ -32,7 +32,8 @@ public sealed class FollowerTokenTests
             self, raft, log.State, new OwnSightings(), new VpnReporter(new VpnSettings(443)), disk, report,
             new ControllerRegistry(), new AuxiliaryFiles(NullLogger<AuxiliaryFiles>.Instance), [], TimeProvider.System);
         using var access = new DomainAccess(
-            new CloudflareServiceDomains(client, dns), token, raft, log.State, report, TimeProvider.System, NullLogger<DomainAccess>.Instance);
+            new CloudflareServiceDomains(client, dns), token, raft, log.State, report, TimeProvider.System,
+            NullLogger<DomainAccess>.Instance);
 
         await access.CheckAsync(isFirstStart: false);
         await access.StartAsync(CancellationToken.None);

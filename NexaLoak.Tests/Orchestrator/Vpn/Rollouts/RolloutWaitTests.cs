@@ -38,6 +38,11 @@ public sealed class RolloutWaitTests
         Assert.That(result.ExitCode, Is.EqualTo(exitCode));
 
         static string Response(string change, string revision, string isStale) =>
-            $$"""{ "change": {{change}}, "progress": null, "rolledBack": null, "cause": null, "stableRevision": "{{revision}}", "stale": {{isStale}} }""";
+            $$"""
+                {
+                  "change": {{change}}, "progress": null, "rolledBack": null, "cause": null,
+                  "stableRevision": "{{revision}}", "stale": {{isStale}}
+                }
+                """;
     }
 }
