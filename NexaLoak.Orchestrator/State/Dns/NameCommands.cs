@@ -34,15 +34,12 @@ internal static class NameCommands
     public static string? WhyNotServe(FleetData fleet, string name, ulong raftId) =>
         fleet.NodeByRaftId(raftId) is null ? "The node is not registered."
         : !DomainName.IsValid(name) ? "The name must be a domain name in lower case."
-        : !fleet.Names.IsKnown(name) && fleet.CommonNames.Count() + fleet.Names.Retiring.Count >= FleetLimits.ServedNames
-            ? $"The fleet serves {FleetLimits.ServedNames} names, which is the limit. Remove an unused one with 'nexaloak dns retire'."
-        : null;
+        : WhyFull(fleet, name);
 
     /// <summary>An operator adds a name, or makes it the primary one.</summary>
     public static Transition Set(FleetData fleet, SetName set, CommandOrigin origin) =>
         !DomainName.IsValid(set.Name) ? Transition.Invalid(fleet, "The name must be a domain name in lower case.")
-        : (WhyNotServe(fleet, set.Name, origin.Proposer) ?? WhyReserved(fleet, set.Name)) is { } refusal
-            ? Transition.Refused(fleet, refusal)
+        : (WhyFull(fleet, set.Name) ?? WhyReserved(fleet, set.Name)) is { } refusal ? Transition.Refused(fleet, refusal)
         : Transition.Accepted(fleet with { Names = Add(fleet.Names, set.Name, set.IsPrimary, origin) });
 
     /// <summary>An operator gives up a name: its records are deleted, and then it is forgotten.</summary>
@@ -158,6 +155,11 @@ internal static class NameCommands
             },
         });
     }
+
+    private static string? WhyFull(FleetData fleet, string name) =>
+        !fleet.Names.IsKnown(name) && fleet.CommonNames.Count() + fleet.Names.Retiring.Count >= FleetLimits.ServedNames
+            ? $"The fleet serves {FleetLimits.ServedNames} names, which is the limit. Remove an unused one with 'nexaloak dns retire'."
+            : null;
 
     private static string? WhyReserved(FleetData fleet, string name) =>
         name == fleet.Names.Proxied ? $"{name} is the CDN name. Choose a name that is not in use."

@@ -10,7 +10,11 @@ internal static class FleetLocator
     /// <param name="clusters">The IDs that servers or DNS records have shown.</param>
     /// <param name="profiles">This machine's profiles; <c>null</c> for the saved ones.</param>
     /// <exception cref="OperatorException">A profile or a directory is invalid.</exception>
-    public static (FleetDirectory Directory, FleetProfile? Profile) Find(UpRequest request, IEnumerable<string?> clusters, IEnumerable<FleetProfile?>? profiles = null)
+    public static (FleetDirectory Directory, FleetProfile? Profile) Find(
+        UpRequest request,
+        IEnumerable<string?> clusters,
+        IEnumerable<FleetProfile?>? profiles = null
+    )
     {
         FleetProfile? named = FleetProfile.Load(request.Domain);
         var directory = new FleetDirectory(

@@ -18,7 +18,8 @@ internal sealed class EntryKindTests : IDisposable
     private const string Reality = """
         { "inbounds": [{ "port": 443, "protocol": "vless", "settings": { "clients": [{ "id": "${user}" }], "decryption": "none" },
           "streamSettings": { "security": "reality",
-            "realitySettings": { "target": "${site}", "serverNames": ["${domain}"], "privateKey": "${reality}", "shortIds": [""] } } }] }
+            "realitySettings": { "target": "${site}", "serverNames": ["${domain}"], "privateKey": "${reality}", "shortIds": [""],
+              "minClientVer": "1.0.0" } } }] }
         """;
 
     private readonly FuzzFleet _fleet = new();
@@ -65,7 +66,9 @@ internal sealed class EntryKindTests : IDisposable
             _voter.Subscribe(new SubscriptionQuery(FuzzFleet.Token) { Form = "sing-box", MayNeedIpv6 = true })!.Body
         )!;
         JsonNode auto = profile["outbounds"]!.AsArray().Single(outbound => (string?)outbound!["tag"] == "auto")!;
-        Assert.That(auto["outbounds"]!.AsArray().Select(tag => (string?)tag), Has.Exactly(6).Items.And.SupersetOf(new[] { Main, Standby }));
+        string?[] tags = [.. auto["outbounds"]!.AsArray().Select(tag => (string?)tag)];
+        Assert.That(tags, Has.Length.EqualTo(6));
+        Assert.That(tags, Is.SupersetOf(new[] { Main, Standby }));
     }
 
     [Test]

@@ -18,6 +18,20 @@ public sealed class UserAdministrationTests
     [OneTimeTearDown]
     public async Task StopAsync() => await _fleet.DisposeAsync();
 
+    [TestCase("quotaBytes", "5")]
+    [TestCase("maxDevices", "5")]
+    [TestCase("expiresAt", "\"2099-01-01T00:00:00Z\"")]
+    [TestCase("note", "\"paid\"")]
+    public async Task A_bulk_edit_can_clear_a_setting(string setting, string value)
+    {
+        string name = $"cleared-{setting.ToLowerInvariant()}";
+        await SendAsync("POST", "users", $$"""{ "name": "{{name}}", "{{setting}}": {{value}} }""");
+
+        await SendAsync("POST", "user-changes", $$"""{ "action": "edit", "names": ["{{name}}"], "{{setting}}": null }""");
+
+        Assert.That((await SendAsync("GET", $"users/{name}"))[setting]?.ToString(), Is.Null.Or.Empty);
+    }
+
     [Test]
     public async Task Concurrent_extensions_add_up_and_retries_count_once()
     {

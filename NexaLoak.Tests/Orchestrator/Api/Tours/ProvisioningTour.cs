@@ -8,6 +8,7 @@ using NexaLoak.Orchestrator.Features.Dns;
 using NexaLoak.Orchestrator.Features.Edge;
 using NexaLoak.Orchestrator.Features.Monitoring.Speed;
 using NexaLoak.Orchestrator.Features.Provisioning;
+using NexaLoak.Orchestrator.Features.Secrets;
 using NexaLoak.Orchestrator.Features.Traffic;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
@@ -15,6 +16,7 @@ using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Tests.Orchestrator.Secrets;
 using NexaLoak.Tests.Orchestrator.Vpn.Engines;
 
 namespace NexaLoak.Tests.Orchestrator.Api.Tours;
@@ -95,7 +97,14 @@ internal sealed class ProvisioningTour : ITour
         var authority = new Uri($"https://{fleet.Cloudflare.ApiBaseAddress.Authority}/");
         IFleetSecrets secrets = fleet.Node.Services.GetRequiredService<IFleetSecrets>();
         Task set = secrets.SetAsync(SecretNames.Acme, CertificateAccount.Create(authority, "").ToString(), "test", default);
-        yield return new(CertificateOperations.StopRenewal) { After = () => set.IsCompletedSuccessfully, Contains = "\"renewedBy\":null" };
+        var certificate = new JsonObject { ["name"] = SecretNames.DomainTls, ["value"] = TestCertificates.Create("*.example.com") };
+        yield return new(SecretOperations.Set, certificate.ToJsonString())
+        {
+            After = () => set.IsCompletedSuccessfully,
+            IsDryRunOnly = true,
+            Contains = "nexaloak certificate stop",
+        };
+        yield return new(CertificateOperations.StopRenewal) { Contains = "\"renewedBy\":null" };
     }
 
     private static IEnumerable<TourStep> Vpn(EmbeddedFleet fleet)

@@ -43,7 +43,9 @@ internal static class BulkChanges
             "To end the on-hold period of several users, set their expiry."
         );
         ChangeUsers edit = ChangeMapping.ForSettings(request, isOnHold: false, nowUnixMs);
-        bool hasSettings = !edit.Equals(new ChangeUsers { Patch = new PatchUser() });
+
+        // Equals cannot tell a setting that is cleared, such as a quota of 0, from one that is absent.
+        bool hasSettings = edit.CalculateSize() > new ChangeUsers { Patch = new PatchUser() }.CalculateSize();
         Require(hasSettings || request.Action != "edit", "There is nothing to change. Give a setting, such as the quota.");
         Require(!hasSettings || request.Action == "edit", "Settings such as the quota need the action 'edit'.");
         Require(
