@@ -77,7 +77,8 @@ internal sealed class HostileMessagesTests
     public void The_noise_is_made_of_messages_of_every_type()
     {
         IEnumerable<MessageType> sent = Enum.GetValues<Moment>().SelectMany(moment => Begin(moment).Sent).Select(message => message.Type);
-        Assert.That(Enum.GetValues<MessageType>().Except(sent), Is.EqualTo(new[] { MessageType.None, MessageType.ProposalResponse }), "the core sends all but those");
+        MessageType[] others = [MessageType.None, MessageType.ProposalResponse, MessageType.ChecksumRequest, MessageType.ChecksumResponse];
+        Assert.That(Enum.GetValues<MessageType>().Except(sent), Is.EqualTo(others), "the core sends all but those");
     }
 
     /// <summary>Nobody may make a candidate remember votes that never count.</summary>

@@ -50,4 +50,10 @@ public enum MessageType : byte
 
     /// <summary>Tells what became of a <see cref="ForwardedProposal"/>. Between nodes; the core passes over it.</summary>
     ProposalResponse = 15,
+
+    /// <summary>A leader asks for the checksum of the state at an index, and tells the majority's. The core ignores it.</summary>
+    ChecksumRequest = 16,
+
+    /// <summary>Answers <see cref="ChecksumRequest"/>.</summary>
+    ChecksumResponse = 17,
 }

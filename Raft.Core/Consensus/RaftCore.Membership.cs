@@ -195,10 +195,11 @@ public sealed partial class RaftCore
     }
 
     /// <summary>A node that the newest configurations have no full vote for can't lead, unless only such a node has the newest entries (thesis, section 4.2.2).</summary>
-    private bool MayCampaign => !IsWithdrawn && !IsRejoining && !_isSuperseded && !_toldRemoved && _configurations.MayStillBeFullVoter(Id);
+    private bool MayCampaign
+        => !IsWithdrawn && !IsRejoining && !IsStateDiverged && !_isSuperseded && !_toldRemoved && _configurations.MayStillBeFullVoter(Id);
 
     /// <summary>True for a voter that stays and may lead.</summary>
-    private bool IsEligible(NodeId id) => Configuration.IsIncomingVoter(id) && !Configuration.IsWitness(id);
+    private bool IsEligible(NodeId id) => Configuration.IsIncomingVoter(id) && !Configuration.IsWitness(id) && !IsDivergedPeer(id);
 
     /// <summary>
     /// Highest index that a full voter of each half holds durably. A witness helps to commit what it does not store, so nothing beyond is committed. Nor is

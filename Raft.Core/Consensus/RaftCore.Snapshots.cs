@@ -202,9 +202,14 @@ public sealed partial class RaftCore
     /// <summary>A member that needs entries which are gone gets the newest snapshot, once it shows a sign of life.</summary>
     private void FeedSnapshot(NodeId peer, Progress progress)
     {
+        if (IsStateDiverged)
+        {
+            return;
+        }
+
         if (progress.State != ProgressState.Snapshot)
         {
-            if (!progress.RecentlyActive)
+            if (!progress.RecentlyActive || !MayBeginSnapshot(progress))
             {
                 return;
             }
@@ -216,6 +221,7 @@ public sealed partial class RaftCore
                 return;
             }
 
+            progress.MayGetSnapshot = false;
             progress.BecomeSnapshot(new SnapshotTransfer(snapshot, _options.SnapshotChunkBytes, _options.MaxInflightSnapshotChunks));
         }
 

@@ -36,6 +36,7 @@ public sealed partial class RaftCore
 
         Progress progress = _progress[voter];
         return !progress.Counts ? "lost data and is not readmitted yet"
+            : progress.IsDiverged ? "has diverged and must be rebuilt"
             : !IsResponsive(progress) ? "does not respond"
             : progress.Match < needed ? "has not caught up"
             : null;

@@ -181,6 +181,7 @@ public sealed partial class RaftCore
         ArgumentNullException.ThrowIfNull(ready);
         ready.Clear();
         ready.Number = ++_log.HandedOut;
+        StepDownIfDiverged();
         if (Role == Role.Leader)
         {
             ReplicateToAll();

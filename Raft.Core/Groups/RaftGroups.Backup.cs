@@ -16,7 +16,9 @@ public sealed partial class RaftGroups
     /// </summary>
     /// <param name="destination">Takes the file, in order; stays open. After an exception, what was written cannot be restored.</param>
     /// <param name="cancellationToken">Ends the backup.</param>
-    /// <exception cref="NotLeaderException">The catalog or a group was not ready within <see cref="RaftGroupOptions.Timeout"/>.</exception>
+    /// <exception cref="NotLeaderException">
+    /// The catalog or a group was not ready within <see cref="RaftGroupOptions.Timeout"/>, or one of this node's replicas has diverged.
+    /// </exception>
     /// <exception cref="NotSupportedException">This node is a witness, or a state machine cannot be saved.</exception>
     /// <exception cref="RaftStoppedException">This node has stopped, or one of its replicas has failed.</exception>
     /// <exception cref="Exception">What a state machine or the storage failed with.</exception>

@@ -48,7 +48,9 @@ public sealed partial class RaftGroups : IAsyncDisposable
     }
 
     /// <summary>Looks a group up with a linearizable read, and waits until it is ready here; <c>null</c> if there is none.</summary>
-    /// <exception cref="NotLeaderException">There was no leader within <see cref="RaftGroupOptions.Timeout"/>.</exception>
+    /// <exception cref="NotLeaderException">
+    /// There was no leader within <see cref="RaftGroupOptions.Timeout"/>, or this node's replica of the group has diverged.
+    /// </exception>
     /// <exception cref="RaftStoppedException">This node has stopped, or its replica of the group has failed.</exception>
     public Task<RaftGroup?> GetAsync(string name, CancellationToken cancellationToken = default)
     {
@@ -71,6 +73,7 @@ public sealed partial class RaftGroups : IAsyncDisposable
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <exception cref="ArgumentException">The name is not valid.</exception>
     /// <exception cref="InvalidOperationException">The cluster has <see cref="RaftGroupOptions.MaxGroups"/> groups.</exception>
+    /// <exception cref="NotLeaderException">The group exists, and this node's replica has diverged.</exception>
     /// <exception cref="OutcomeUnknownException"><see cref="RaftGroupOptions.Timeout"/> has passed. It is safe to call again.</exception>
     /// <exception cref="RaftStoppedException">This node has stopped, or its replica of the group has failed.</exception>
     public Task<RaftGroup> CreateAsync(string name, CancellationToken cancellationToken = default)
@@ -195,6 +198,11 @@ public sealed partial class RaftGroups : IAsyncDisposable
         if (Running(Current(group)) is not { } running)
         {
             return IsRemoved(group) ? null : throw new RaftStoppedException(Failure());
+        }
+
+        if (running.Raft.Status is { IsStateDiverged: true } diverged)
+        {
+            throw NotLeaderException.Diverged(diverged, $"Group {group.Name}");
         }
 
         try

@@ -37,6 +37,10 @@ internal abstract class ApplyLoop
         Handed = Recovered.Snapshot?.Id.Index ?? 0;
     }
 
+    /// <param name="isExact">False if the state is not that after the requested entry, but an older or a newer one.</param>
+    /// <param name="cancellationToken">Cancelled when the node stops.</param>
+    public delegate Task Inspection(bool isExact, CancellationToken cancellationToken);
+
     /// <inheritdoc cref="StateMachineHost.CanSave"/>
     public abstract bool CanSave { get; }
 
@@ -82,6 +86,9 @@ internal abstract class ApplyLoop
 
     /// <summary>Hands over a snapshot that takes the place of whatever was applied.</summary>
     public bool TryHand(SnapshotMetadata snapshot) => TryHand(new Batch(default, snapshot.Id.Index, snapshot), snapshot.Id.Index);
+
+    /// <summary>Has the state inspected after the entry <see cref="Handed"/>, before anything later is applied.</summary>
+    public bool TryHand(Inspection inspect) => TryHand(new Batch(default, Handed, null, inspect), Handed);
 
     /// <summary>Whether the next snapshot is due whatever the policy says. <see cref="LookForSnapshot"/> has it taken at once.</summary>
     public bool IsSnapshotWanted
@@ -172,5 +179,6 @@ internal abstract class ApplyLoop
         return true;
     }
 
-    protected readonly record struct Batch(ReadOnlyMemory<Entry> Entries, ulong UpTo, SnapshotMetadata? Snapshot);
+    protected readonly record struct Batch(
+        ReadOnlyMemory<Entry> Entries, ulong UpTo, SnapshotMetadata? Snapshot, Inspection? Inspect = null);
 }

@@ -101,6 +101,13 @@ internal sealed class AsyncApplyLoop(
             await GatherAsync(batch.Entries, cancellationToken).ConfigureAwait(false);
         }
 
+        if (batch.Inspect is { } inspect)
+        {
+            await EndBatchAsync(cancellationToken).ConfigureAwait(false);
+            await inspect(Applied == batch.UpTo && Applied >= _resumeAfter.Index && !IsWitness, cancellationToken).ConfigureAwait(false);
+            EndStep();
+        }
+
         if (Batches.Count == 0)
         {
             await EndBatchAsync(cancellationToken).ConfigureAwait(false);

@@ -17,4 +17,9 @@ public sealed class NotLeaderException : Exception
 
     /// <summary>Who leads as far as this node knows, or <see cref="NodeId.None"/>.</summary>
     public NodeId Leader { get; }
+
+    /// <summary>The refusal of a replica whose state has diverged. It sends the caller to the leader, which has the majority's.</summary>
+    internal static NotLeaderException Diverged(RaftStatus status, string replica) => new(
+        status.Leader == status.Id ? NodeId.None : status.Leader,
+        $"{replica} has diverged: its state on node {status.Id} differs from the majority's. Ask another node.");
 }

@@ -5,6 +5,8 @@ namespace Raft.Core.Node;
 /// <param name="Reason">What is wrong, in words; empty when all is well.</param>
 public sealed record RaftHealth(RaftHealthState State, string Reason)
 {
+    private const string RebuildRemedy = "Stop that node, delete the replica's Raft storage and state, and let it rejoin.";
+
     private const string NoMajorityRemedy
         = "If no majority of the voters is intact, run QuorumRecovery (with groups, GroupRecovery) on an intact node, or restore a backup.";
 
@@ -22,6 +24,9 @@ public sealed record RaftHealth(RaftHealthState State, string Reason)
             { Failure: { } failure } => new(RaftHealthState.Unhealthy, $"The node has stopped: {failure.Message}"),
             { IsRemoved: true } => new(RaftHealthState.Unhealthy, $"The cluster has removed this node; its members are {status.Configuration}."),
             { IsStopped: true } => new(RaftHealthState.Unhealthy, "The node has stopped."),
+            { IsStateDiverged: true } => new(
+                RaftHealthState.Unhealthy,
+                $"This replica's state differs from the majority's, so it serves no reads and does not lead. {RebuildRemedy}"),
             { IsRejoining: true } => new(
                 RaftHealthState.Unhealthy,
                 $"This node lost data. It votes again once it has caught up. {NoMajorityRemedy}"),
@@ -40,6 +45,12 @@ public sealed record RaftHealth(RaftHealthState State, string Reason)
             { SinceLeaderContact: null } => new(RaftHealthState.Unhealthy, "The node has not heard of a leader since its start."),
             { SinceLeaderContact: { } age } when age > limits.MaxLeaderSilence
                 => new(RaftHealthState.Unhealthy, $"The node has heard of no leader for {age.TotalSeconds:F1} s."),
+            { IsStateDisputed: true } => new(
+                RaftHealthState.Degraded,
+                "The replicas' states differ, and no checksum has a majority. Find the cause, transfer leadership to the replica that you "
+                    + "trust, and rebuild the others one at a time."),
+            { DivergedMembers: [var member, ..] } => new(
+                RaftHealthState.Degraded, $"The state of node {member} differs from the majority's. {RebuildRemedy}"),
             { IsStorageStalled: true } => new(RaftHealthState.Degraded, "The storage does not answer."),
             { IsStateMachineStalled: true } => new(
                 RaftHealthState.Degraded, $"The state machine does not return; it has applied everything up to index {status.AppliedIndex}."),

@@ -38,6 +38,7 @@ public sealed partial class RaftNode
     /// <param name="destination">Takes the file, in order; stays open.</param>
     /// <param name="cancellationToken">Ends it; what was written is of no use then.</param>
     /// <returns>What the file holds.</returns>
+    /// <exception cref="NotLeaderException">This replica has diverged (<see cref="RaftStatus.IsStateDiverged"/>).</exception>
     /// <inheritdoc cref="TakeSnapshotAsync"/>
     public async Task<SnapshotMetadata> BackupAsync(Stream destination, CancellationToken cancellationToken = default)
     {
@@ -56,6 +57,11 @@ public sealed partial class RaftNode
         while (true)
         {
             SnapshotMetadata snapshot = await TakeSnapshotAsync(cancellationToken).ConfigureAwait(false);
+            if (_view.IsStateDiverged)
+            {
+                throw RefuseAsDiverged();
+            }
+
             if (snapshot.Size == 0)
             {
                 throw new NotSupportedException($"Node {Id} is a witness, which has no state: ask another member.");

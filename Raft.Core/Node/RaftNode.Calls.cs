@@ -52,6 +52,11 @@ public sealed partial class RaftNode
             return ValueTask.FromException(new RaftStoppedException(StopReason));
         }
 
+        if (_view.IsStateDiverged)
+        {
+            return ValueTask.FromException(RefuseAsDiverged());
+        }
+
         if (consistency == ReadConsistency.Stale)
         {
             _metrics.OnReadServed(consistency, 0);

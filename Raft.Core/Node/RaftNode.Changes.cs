@@ -133,6 +133,11 @@ public sealed partial class RaftNode
             return StepDownReason.HigherTerm;
         }
 
+        if (_core.IsStateDiverged)
+        {
+            return StepDownReason.StateDiverged;
+        }
+
         if (_core.IsWithdrawn)
         {
             return StepDownReason.StorageStalled;

@@ -87,6 +87,7 @@ public sealed partial class RaftNode
         bool more = TakeInputs();
         WatchStalls();
         FollowIdentity();
+        FollowDivergence();
         NoticeChange();
         SendForwarded();
         EndTransfers();
@@ -136,6 +137,7 @@ public sealed partial class RaftNode
         TickIdentity();
         TickDeadlines();
         AskStrangers();
+        TickChecksums();
         WatchReplication();
     }
 
@@ -206,6 +208,7 @@ public sealed partial class RaftNode
         }
 
         _clock?.Observe(message);
+        TakeChecksum(message);
         if (!TakeForwarded(message))
         {
             _core.Step(message);
@@ -351,10 +354,11 @@ public sealed partial class RaftNode
 
     private void HandToApply()
     {
-        while (HandRestore() && _apply.Handed < _ready.ApplicableIndex)
+        while (HandRestore() && _checksums?.Replica.TryHand() != false && _apply.Handed < _ready.ApplicableIndex)
         {
-            ReadOnlyMemory<Entry> entries = _core.CachedEntries(_apply.Handed + 1, _ready.ApplicableIndex);
-            if (!(entries.IsEmpty ? _apply.TryHand(_ready.ApplicableIndex) : _apply.TryHand(entries)))
+            ulong upTo = Math.Min(_ready.ApplicableIndex, _checksums?.Replica.DueAt ?? ulong.MaxValue);
+            ReadOnlyMemory<Entry> entries = _core.CachedEntries(_apply.Handed + 1, upTo);
+            if (!(entries.IsEmpty ? _apply.TryHand(upTo) : _apply.TryHand(entries)))
             {
                 return;
             }

@@ -40,7 +40,7 @@ public sealed partial class RaftNode
                 AppliedIndex = applied,
                 IsReady = applied >= tail && !isStopped && _failure is null
                     && view is { IsStateMachineStalled: false, IsStorageStalled: false, IsReplicationStalled: false }
-                    && view is { IsRemoved: false, IsRejoining: false },
+                    && view is { IsRemoved: false, IsRejoining: false, IsStateDiverged: false },
                 AwaitedFounders = _identity?.Poll.Awaited ?? [],
                 Failure = _failure,
                 IsStopped = isStopped,
@@ -108,6 +108,8 @@ public sealed partial class RaftNode
             && view.BaseIndex == _core.LogBase.Index && view.SnapshotIndex == (_core.Snapshot?.Id.Index ?? 0)
             && view.ClusterIdentity == (_identity?.Own.Cluster.Id ?? 0) && view.IsRejoining == _core.IsRejoining
             && view.IsReplicationStalled == IsReplicationStalled
+            && view.IsStateDiverged == _core.IsStateDiverged && view.IsStateDisputed == IsStateDisputed
+            && ReferenceEquals(view.DivergedMembers, _divergedMembers)
             && view.IsOverloaded == IsOverloaded && view.HasDiverged != _core.DivergentLeader.IsNone
             && ReferenceEquals(view.RejoiningMembers, _rejoiningMembers) && ReferenceEquals(view.IdentityConflict, IdentityConflict)
             && view.SnapshotFailures == _snapshotFailures && ReferenceEquals(view.SnapshotFailure, _snapshotFailure);
@@ -129,6 +131,9 @@ public sealed partial class RaftNode
             IsRejoining = _core.IsRejoining,
             RejoiningMembers = _rejoiningMembers,
             IdentityConflict = IdentityConflict,
+            IsStateDiverged = _core.IsStateDiverged,
+            IsStateDisputed = IsStateDisputed,
+            DivergedMembers = _divergedMembers,
             HasDiverged = !_core.DivergentLeader.IsNone,
             LastIndex = _core.LastLogId.Index,
             CommitIndex = _core.CommitIndex,

@@ -131,6 +131,7 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
             ? new ClusterClock(_core, timed, _time, _electionTimeout * ForwardPatience)
             : null;
         _identity = CreateIdentityGuard();
+        _checksums = CreateChecksums(stateMachine);
         _seen = Look();
         _peerTable = new PeerTable(_time);
         _view = CreateView();

@@ -45,6 +45,12 @@ public sealed record RaftNodeOptions
     /// <summary>Greatest age of what a read with <see cref="ReadConsistency.BoundedStale"/> sees.</summary>
     public TimeSpan MaxStaleness { get; init; } = TimeSpan.FromSeconds(1);
 
+    /// <summary>
+    /// Pause between comparisons of the replicas, if the state machine is an <see cref="StateMachine.IStateChecksum"/>. Greater than zero;
+    /// a value below the election timeout counts as that timeout.
+    /// </summary>
+    public TimeSpan ChecksumInterval { get; init; } = TimeSpan.FromSeconds(10);
+
     /// <summary>A name for the cluster in metrics and traces; <c>null</c> for none.</summary>
     public string? ClusterId { get; init; }
 
@@ -115,6 +121,7 @@ public sealed record RaftNodeOptions
         }
 
         Require(MaxStaleness > TimeSpan.Zero, nameof(MaxStaleness), "greater than zero");
+        Require(ChecksumInterval > TimeSpan.Zero, nameof(ChecksumInterval), "greater than zero");
         Require(MailboxCapacity >= 1, nameof(MailboxCapacity), "at least 1");
         Require(MailboxBytes >= Raft.MaxEntryBytes, nameof(MailboxBytes), $"at least {nameof(RaftOptions)}.{nameof(RaftOptions.MaxEntryBytes)}");
         Require(EventCapacity >= 1, nameof(EventCapacity), "at least 1");

@@ -74,6 +74,18 @@ public sealed record RaftStatus
     /// <summary>Names a node that this one refuses for its different history, and says what to do; <c>null</c> if there is none.</summary>
     public string? IdentityConflict { get; init; }
 
+    /// <summary>
+    /// This replica's <see cref="StateMachine.IStateChecksum"/> differs from the majority's. It is not ready, serves no reads and does not
+    /// lead, also after a restart, until a later comparison agrees.
+    /// </summary>
+    public bool IsStateDiverged { get; init; }
+
+    /// <summary>The replicas' checksums differ, and none has a majority. No replica stops because of it.</summary>
+    public bool IsStateDisputed { get; init; }
+
+    /// <summary>On a leader, the other members whose checksum differs from the majority's, in ascending order.</summary>
+    public IReadOnlyList<NodeId> DivergedMembers { get; init; } = [];
+
     /// <summary>The <see cref="IdentityConflict"/> is with the leader that this node follows.</summary>
     internal bool HasDiverged { get; init; }
 

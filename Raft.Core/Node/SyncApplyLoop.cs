@@ -55,6 +55,12 @@ internal sealed class SyncApplyLoop(
 
         metrics.OnBatchApplied(startedAt);
         onProgress();
+        if (batch.Inspect is { } inspect)
+        {
+            inspect(Applied == batch.UpTo && !IsWitness, cancellationToken).GetAwaiter().GetResult();
+            EndStep();
+        }
+
         SaveSnapshotIfDue(cancellationToken);
         IsBusy = false;
     }

@@ -60,6 +60,12 @@ internal sealed class Progress(ulong next, Inflights inflights)
     /// <summary>The node has found that the member lost data, and has not readmitted it yet.</summary>
     public bool IsSuspended { get; set; }
 
+    /// <summary>The member's state machine differs from the majority's.</summary>
+    public bool IsDiverged { get; set; }
+
+    /// <summary>The leader's state was compared for the snapshot that the member waits for.</summary>
+    public bool MayGetSnapshot { get; set; }
+
     /// <summary>The member's responses count toward a quorum.</summary>
     public bool Counts => !IsSuspended && _rejoinMarker == 0;
 

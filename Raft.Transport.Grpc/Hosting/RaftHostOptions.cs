@@ -75,6 +75,9 @@ public sealed class RaftHostOptions
     /// <inheritdoc cref="RaftNodeOptions.MaxStaleness"/>
     public TimeSpan MaxStaleness { get; set; } = TimeSpan.FromSeconds(1);
 
+    /// <inheritdoc cref="RaftNodeOptions.ChecksumInterval"/>
+    public TimeSpan ChecksumInterval { get; set; } = TimeSpan.FromSeconds(10);
+
     /// <inheritdoc cref="RaftNodeOptions.MaxWriteStallTicks"/>
     public int MaxWriteStallTicks { get; set; } = 50;
 

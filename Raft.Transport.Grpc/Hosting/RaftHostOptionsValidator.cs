@@ -140,6 +140,7 @@ internal sealed class RaftHostOptionsValidator(string section) : IValidateOption
         [
             ("TickInterval", options.TickInterval > TimeSpan.Zero && options.TickInterval <= RaftNodeOptions.MaxTickInterval, "greater than zero, such as 00:00:00.1, and at most a minute"),
             ("MaxStaleness", options.MaxStaleness > TimeSpan.Zero, "greater than zero, such as 00:00:01"),
+            ("ChecksumInterval", options.ChecksumInterval > TimeSpan.Zero, "greater than zero, such as 00:00:10"),
             ("StopTimeout", options.StopTimeout > TimeSpan.Zero, "greater than zero, such as 00:00:00.9"),
             ("MailboxCapacity", options.MailboxCapacity >= 1, "at least 1"),
             ("EventCapacity", options.EventCapacity >= 1, "at least 1"),

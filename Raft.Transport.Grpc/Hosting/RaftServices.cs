@@ -88,6 +88,7 @@ public static class RaftServices
         Raft = options.Consensus,
         Snapshots = options.Snapshots,
         MaxStaleness = options.MaxStaleness,
+        ChecksumInterval = options.ChecksumInterval,
         ClusterId = options.ClusterId,
         MailboxCapacity = options.MailboxCapacity,
         MailboxBytes = options.MailboxBytes,

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Raft.Core.Node;
 using Raft.Core.Sessions;
 using Raft.Core.StateMachine;
+using Raft.Core.Transport;
 using Raft.Jepsen.Simulation.Nodes;
 
 namespace NexaLoak.Tests.Node.Durable;
@@ -23,6 +24,9 @@ internal sealed class DurableHost(NodeWorld world, NodeNetwork network, RaftNode
 
     /// <summary>Runs in the middle of each call of the state machine.</summary>
     public Func<DiskMachine.Step, CancellationToken, Task> OnStep { get; set; } = static (_, _) => Task.CompletedTask;
+
+    /// <summary>Makes the state machine that the node runs, synchronous or not, from this process's <see cref="Machine"/>.</summary>
+    public Func<DurableHost, object>? Substitute { get; set; }
 
     public DiskMachine Machine { get; private set; } = null!;
 
@@ -58,14 +62,21 @@ internal sealed class DurableHost(NodeWorld world, NodeNetwork network, RaftNode
         }
 
         Machine = new DiskMachine(Store, (step, stop) => StepAsync(clock, step, stop));
-        IAsyncStateMachine machine = IsDurable ? Machine : new VolatileMachine(Machine);
-        machine = UsesSessions ? AsyncSessionStateMachine.Over(machine) : machine;
         Storage = new WatchedStorage(Disk);
-        var node = new RaftNode(_options, Storage, _network.CreateTransport(Id, clock), machine, clock, logger: null, scheduler);
+        IRaftTransport transport = _network.CreateTransport(Id, clock);
+        RaftNode node = (Substitute?.Invoke(this) ?? (IsDurable ? Machine : new VolatileMachine(Machine))) switch
+        {
+            IStateMachine plain => new(_options, Storage, transport, WithSessions(plain), clock, logger: null, scheduler),
+            var other => new(_options, Storage, transport, WithSessions((IAsyncStateMachine)other), clock, logger: null, scheduler),
+        };
         var retries = new RaftSessionOptions { RetryFor = TimeSpan.FromSeconds(5), KeepAlive = Timeout.InfiniteTimeSpan };
         Client = new RaftClient(node, retries, clock);
         return new HostedProcess(node, clock, scheduler);
     }
+
+    private IStateMachine WithSessions(IStateMachine machine) => UsesSessions ? SessionStateMachine.Over(machine) : machine;
+
+    private IAsyncStateMachine WithSessions(IAsyncStateMachine machine) => UsesSessions ? AsyncSessionStateMachine.Over(machine) : machine;
 
     private async Task StepAsync(NodeProcessClock clock, DiskMachine.Step step, CancellationToken stop)
     {

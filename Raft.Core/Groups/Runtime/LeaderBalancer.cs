@@ -72,7 +72,8 @@ internal sealed class LeaderBalancer(GroupEnvironment shared, GroupSupervisor su
         && peer.Match > 0
         && (peer.Applied ?? peer.Match) + shared.NodeOptions.Raft.PromotionLag >= group.CommitIndex
         && group.Configuration.IsFullVoter(peer.Id)
-        && !group.RejoiningMembers.Contains(peer.Id);
+        && !group.RejoiningMembers.Contains(peer.Id)
+        && !group.DivergedMembers.Contains(peer.Id);
 
     private static async Task TransferAsync(GroupReplica replica, NodeId target, CancellationToken stop)
     {

@@ -17,4 +17,7 @@ public enum StepDownReason
 
     /// <summary>It is a voter no more.</summary>
     Removed = 4,
+
+    /// <summary>Its state differs from the majority's, and no other node took over (<see cref="RaftStatus.IsStateDiverged"/>).</summary>
+    StateDiverged = 5,
 }

@@ -5,7 +5,7 @@ namespace Raft.Core.Node.Identity;
 /// <summary>What a node stores about identities, and sends with every message.</summary>
 /// <remarks>
 /// A version byte, 1; then as LEB128 the cluster ID, its first term, the storage ID and the roster's digest. The roster may follow: a
-/// count, then member, generation and storage ID of each admission. Readers ignore further bytes.
+/// count, then member, generation and storage ID of each admission; then a 1 if the replica has diverged. Readers ignore further bytes.
 /// </remarks>
 /// <param name="Cluster">The node's history.</param>
 /// <param name="Storage">The ID of its storage.</param>
@@ -20,9 +20,12 @@ internal readonly record struct IdentityRecord(ClusterIdentity Cluster, ulong St
     {
     }
 
+    /// <summary>The replica's state differs from the majority's. Stored behind the roster, and never sent.</summary>
+    public bool IsDiverged { get; init; }
+
     public byte[] Encode()
     {
-        byte[] bytes = new byte[1 + (Leb128.MaxBytes * (5 + (3 * (Roster?.Admissions.Count ?? 0))))];
+        byte[] bytes = new byte[2 + (Leb128.MaxBytes * (5 + (3 * (Roster?.Admissions.Count ?? 0))))];
         bytes[0] = Version;
         Span<byte> rest = bytes.AsSpan(1);
         Write(ref rest, Cluster.Id, Cluster.FirstTerm, Storage, RosterDigest);
@@ -32,6 +35,11 @@ internal readonly record struct IdentityRecord(ClusterIdentity Cluster, ulong St
             foreach ((NodeId member, ulong generation, ulong storage) in Roster.Admissions)
             {
                 Write(ref rest, member.Value, generation, storage);
+            }
+
+            if (IsDiverged)
+            {
+                Write(ref rest, 1);
             }
         }
 
@@ -48,10 +56,12 @@ internal readonly record struct IdentityRecord(ClusterIdentity Cluster, ulong St
         }
 
         var record = new IdentityRecord(new ClusterIdentity(cluster, term), storage, digest, Roster: null);
-        return rest.IsEmpty ? record : DecodeRoster(rest) is { } roster ? record with { Roster = roster } : null;
+        return rest.IsEmpty ? record
+            : DecodeRoster(ref rest) is { } roster ? record with { Roster = roster, IsDiverged = rest is [1, ..] }
+            : null;
     }
 
-    private static StorageRoster? DecodeRoster(ReadOnlySpan<byte> rest)
+    private static StorageRoster? DecodeRoster(ref ReadOnlySpan<byte> rest)
     {
         if (!Leb128.TryRead(ref rest, out ulong count))
         {

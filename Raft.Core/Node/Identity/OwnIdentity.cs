@@ -22,7 +22,7 @@ internal sealed class OwnIdentity
         {
             IdentityRecord record = IdentityRecord.Decode(stored)
                 ?? throw new StorageCorruptedException("The storage's identity record is damaged, or a newer version wrote it.");
-            Cluster = record.Cluster;
+            (Cluster, IsDiverged) = (record.Cluster, record.IsDiverged);
             SetRoster(Normalize(record.Roster ?? StorageRoster.Empty));
         }
     }
@@ -35,6 +35,9 @@ internal sealed class OwnIdentity
     public ClusterIdentity Cluster { get; private set; }
 
     public StorageRoster Roster { get; private set; } = StorageRoster.Empty;
+
+    /// <inheritdoc cref="IdentityRecord.IsDiverged"/>
+    public bool IsDiverged { get; private set; }
 
     /// <summary>Grows with every change.</summary>
     public long Version { get; private set; }
@@ -62,6 +65,15 @@ internal sealed class OwnIdentity
     {
         Cluster = cluster;
         Store();
+    }
+
+    public void SetDiverged(bool isDiverged)
+    {
+        if (IsDiverged != isDiverged)
+        {
+            IsDiverged = isDiverged;
+            Store();
+        }
     }
 
     /// <summary>Merges admissions into the roster, and drops those of former members.</summary>
@@ -103,6 +115,6 @@ internal sealed class OwnIdentity
     {
         (_short, _full) = (null, null);
         Version++;
-        return _core.WriteIdentity(new IdentityRecord(Cluster, Storage, Roster).Encode());
+        return _core.WriteIdentity(new IdentityRecord(Cluster, Storage, Roster) { IsDiverged = IsDiverged }.Encode());
     }
 }

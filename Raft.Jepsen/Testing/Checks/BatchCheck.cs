@@ -75,12 +75,12 @@ internal sealed class BatchCheck(Subject subject, RandomStream random)
         {
             int retries = single.Replica.Retries + batched.Replica.Retries;
             byte[][] replies = batched.ApplyBatch(Math.Min(size, log.Commands.Count - batched.Position));
-            string state = batched.Replica.Query();
+            Observation last = batched.Replica.Observe();
             foreach (byte[] reply in replies)
             {
                 Observation expected = single.ObserveNext();
                 _sawSingleAttempt |= single.Replica is { HadCommands: true, WasRetried: false };
-                var seen = new Observation(reply, single.Position == batched.Position ? state : expected.State);
+                Observation seen = (single.Position == batched.Position ? last : expected) with { Reply = reply };
                 if (expected.Difference("with single commands", seen, $"with a batch of {replies.Length}") is { } evidence)
                 {
                     bool wasRetried = single.Replica.Retries + batched.Replica.Retries > retries;

@@ -35,7 +35,7 @@ internal sealed class ReopenCheck(Subject subject, IReadOnlyList<Observation> ba
                     instance,
                     "The position of a batch is lost in a restart. Store it in ApplyAsync, and sync it in FlushAsync."
                 );
-                defect ??= Compare(instance, new Observation(null, instance.Replica.Query()), LostState);
+                defect ??= Compare(instance, instance.Replica.Observe(), LostState);
             }
 
             if (defect is not null)

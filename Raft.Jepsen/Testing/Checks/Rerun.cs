@@ -35,14 +35,14 @@ internal sealed class Rerun : IDisposable
     /// <summary>Observes the current state, and then each remaining command.</summary>
     public IEnumerable<Observation> Observe()
     {
-        yield return new Observation(null, Replica.Query());
+        yield return Replica.Observe();
         while (Position < _subject.Commands.Count)
         {
             yield return ObserveNext();
         }
     }
 
-    public Observation ObserveNext() => new(ApplyBatch(1)[0], Replica.Query());
+    public Observation ObserveNext() => Replica.Observe(ApplyBatch(1)[0]);
 
     /// <summary>Applies the next commands together, and returns their replies.</summary>
     public byte[][] ApplyBatch(int count)

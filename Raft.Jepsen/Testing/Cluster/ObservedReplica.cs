@@ -139,8 +139,7 @@ internal sealed class ObservedReplica(NodeId id, Replica replica, ReplicaLedger 
 
     /// <param name="seen"><c>null</c> to run the query.</param>
     private string? Difference(Observation? seen) =>
-        ledger.Expected(Position).Difference("without faults", seen ?? new Observation(null, replica.Query()), $"on node {id}")
-            is { } difference
+        ledger.Expected(Position).Difference("without faults", seen ?? replica.Observe(), $"on node {id}") is { } difference
             ? Subject.Describe(ledger.Commands, Position) + difference + _origin
             : null;
 

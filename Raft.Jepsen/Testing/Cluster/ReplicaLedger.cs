@@ -40,7 +40,7 @@ internal sealed class ReplicaLedger : IDisposable
     public void Start()
     {
         _reference = new Rerun(_subject);
-        _expected.Add(new Observation(null, _reference.Replica.Query()));
+        _expected.Add(_reference.Replica.Observe());
     }
 
     /// <summary>The number of commands up to and including a log index.</summary>

@@ -110,7 +110,15 @@ internal sealed class Replica : IDisposable
         return [.. replies];
     }
 
-    public string Query() => Guard("The query", () => _definition.Query(Machine)) ?? "(null)";
+    /// <param name="reply">The reply to the last command, if it is to be compared.</param>
+    public Observation Observe(byte[]? reply = null) =>
+        new(
+            reply,
+            Guard("The query", () => _definition.Query(Machine)) ?? "(null)",
+            Machine is IStateChecksum state
+                ? Guard(nameof(state.ComputeChecksumAsync), () => Wait(state.ComputeChecksumAsync(default)))
+                : null
+        );
 
     public IStateMachineSnapshot Capture()
     {

@@ -1,4 +1,6 @@
+using System.Buffers.Binary;
 using System.Collections.Immutable;
+using System.Security.Cryptography;
 using System.Text.Json;
 using Raft.Core.Log;
 using Raft.Core.Sessions;
@@ -7,7 +9,7 @@ using Raft.Core.StateMachine;
 namespace JobQueue;
 
 /// <summary>The replicated queue: every node carries out the same orders in the same sequence, at the same time by the log's clock.</summary>
-internal sealed class Jobs(LogClock clock) : ISnapshotStateMachine
+internal sealed class Jobs(LogClock clock) : ISnapshotStateMachine, IStateChecksum
 {
     // Immutable: readers need no lock, and a snapshot is a reference to it.
     private volatile Queue _queue = new(0, ImmutableSortedDictionary<long, Job>.Empty);
@@ -31,4 +33,8 @@ internal sealed class Jobs(LogClock clock) : ISnapshotStateMachine
     }
 
     public void Restore(Stream content) => _queue = JsonSerializer.Deserialize<Queue>(content)!;
+
+    // The queue is small and sorted, so equal queues serialize alike.
+    public ValueTask<ulong> ComputeChecksumAsync(CancellationToken cancellationToken) =>
+        new(BinaryPrimitives.ReadUInt64LittleEndian(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(_queue))));
 }

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Security.Cryptography;
 using System.Text;
 using Microsoft.Data.Sqlite;
 using Raft.Core.Log;
@@ -7,11 +8,12 @@ using Raft.Core.StateMachine;
 namespace SqliteJournal;
 
 /// <summary>Numbered lines of text in SQLite. A command is a line to append, so applying one twice would show.</summary>
-internal sealed class Journal(Database database) : IDurableStateMachine, IDisposable
+internal sealed class Journal(Database database) : IDurableStateMachine, IStateChecksum, IDisposable
 {
     private const string Insert = "INSERT INTO lines (text) VALUES ($text) RETURNING number";
 
     private readonly SqliteConnection _writer = database.Open();
+    private (long Number, ulong Checksum) _hashed;
 
     public static long NumberOf(ReadOnlyMemory<byte> reply) => BinaryPrimitives.ReadInt64LittleEndian(reply.Span);
 
@@ -85,6 +87,7 @@ internal sealed class Journal(Database database) : IDurableStateMachine, IDispos
     {
         using SqliteTransaction transaction = _writer.BeginTransaction();
         _writer.Execute("DELETE FROM lines");
+        _hashed = default;
         using SqliteCommand insert = _writer.Command(Insert, ("$text", ""));
         foreach (string text in JournalSnapshot.ReadLines(content))
         {
@@ -94,6 +97,22 @@ internal sealed class Journal(Database database) : IDurableStateMachine, IDispos
 
         Store(position);
         await transaction.CommitAsync(cancellationToken);
+    }
+
+    /// <summary>Lines never change, so only the first call after a start or a restore reads all of them.</summary>
+    public ValueTask<ulong> ComputeChecksumAsync(CancellationToken cancellationToken)
+    {
+        while (Read(after: _hashed.Number, count: 100) is { Count: > 0 } lines)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            foreach ((long number, string text) in lines)
+            {
+                byte[] hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{number} {text}"));
+                _hashed = (number, _hashed.Checksum ^ BinaryPrimitives.ReadUInt64LittleEndian(hash));
+            }
+        }
+
+        return ValueTask.FromResult(_hashed.Checksum);
     }
 
     public void Dispose() => _writer.Dispose();

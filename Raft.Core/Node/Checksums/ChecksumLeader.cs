@@ -1,0 +1,117 @@
+using Raft.Core.Consensus;
+using Raft.Core.Membership;
+
+namespace Raft.Core.Node.Checksums;
+
+/// <summary>
+/// The leader's part in a comparison: names an index that no replica has passed, collects the checksums, and tells the verdict. It
+/// compares after its election, at each interval, and before it sends a snapshot. Used by the node's loop only.
+/// </summary>
+/// <param name="core">The node's core.</param>
+/// <param name="own">This node's replica.</param>
+/// <param name="send">Sends a message.</param>
+/// <param name="intervalTicks">From the end of a comparison to the next; at least an election timeout.</param>
+/// <param name="electionTicks">The election timeout.</param>
+internal sealed class ChecksumLeader(RaftCore core, ChecksumReplica own, Action<Message> send, long intervalTicks, int electionTicks)
+{
+    /// <summary>Election timeouts for which missing answers are awaited, apart from the time that the own checksum takes.</summary>
+    private const int AnswerElections = 2;
+
+    private long _ticks;
+    private long _waitedTicks;
+    private long? _closedAt;
+
+    private ChecksumRound? Round => core.Role == Role.Leader && own.Round?.Term == core.Term ? own.Round : null;
+
+    public void Tick()
+    {
+        _ticks++;
+        if (core.Role == Role.Leader && !core.IsStateDiverged && !own.IsComputing && IsRoundDue())
+        {
+            (_waitedTicks, _closedAt) = (0, null);
+            own.Begin(new ChecksumRound(core.Term, (ulong)_ticks, core.LastLogId.Index));
+            Announce(own.Round!);
+        }
+        else if (Round is { } round && _ticks % electionTicks == 0)
+        {
+            Announce(round);
+        }
+
+        core.IsSnapshotHeld = false;
+        _waitedTicks += own.IsComputing ? 0 : 1;
+        if (Round is { } open && _closedAt is null)
+        {
+            Decide(open);
+        }
+
+        core.HoldsSnapshots = Round is null || !(_ticks - _closedAt <= electionTicks);
+    }
+
+    public void OnResponse(in Message response)
+    {
+        if (Round is not { } round || response.Term != round.Term || response.ReadContext != round.Number || !HasState(response.From))
+        {
+            return;
+        }
+
+        core.SetDiverged(response.From, response.Reject);
+        if (response.RejectHint == 1)
+        {
+            round.Checksums[response.From] = response.Commit;
+        }
+
+        Decide(round);
+    }
+
+    private bool IsRoundDue() =>
+        Round is null || _ticks - _closedAt >= intervalTicks || (core.IsSnapshotHeld && _ticks - _closedAt > electionTicks);
+
+    private bool HasState(NodeId member) => core.Configuration.Contains(member) && !core.Configuration.IsWitness(member);
+
+    private void Decide(ChecksumRound round)
+    {
+        bool isOver = _waitedTicks > AnswerElections * electionTicks;
+        if (round.Decide(core.Configuration, isOver))
+        {
+            Announce(round);
+        }
+
+        if (round.Verdict == ChecksumVerdict.Agreed)
+        {
+            // The others first, so that a leader that has diverged hands over to none of them.
+            foreach ((NodeId member, ulong checksum) in round.Checksums.Where(known => known.Key != core.Id))
+            {
+                core.SetDiverged(member, checksum != round.Majority);
+            }
+
+            isOver |= round.Checksums.ContainsKey(core.Id);
+        }
+
+        own.JudgeSelf();
+        _closedAt ??= isOver ? _ticks : null;
+    }
+
+    /// <summary>Repeated each election timeout, for lost messages and restarted members. Older versions ignore it.</summary>
+    private void Announce(ChecksumRound round)
+    {
+        foreach (NodeId member in core.Configuration.MemberSpan)
+        {
+            if (member != core.Id && HasState(member))
+            {
+                send(
+                    new Message
+                    {
+                        Type = MessageType.ChecksumRequest,
+                        From = core.Id,
+                        To = member,
+                        Term = round.Term,
+                        ReadContext = round.Number,
+                        LogIndex = round.Index,
+                        RejectHint = (ulong)round.Verdict,
+                        Commit = round.Majority,
+                    }
+                );
+            }
+        }
+    }
+}

@@ -1,0 +1,75 @@
+using Raft.Core.Consensus;
+using Raft.Core.Membership;
+using Raft.Core.Node.Checksums;
+using Raft.Core.StateMachine;
+
+namespace Raft.Core.Node;
+
+// What the node does about replicas whose states differ. The comparison adds nothing to the log, so older versions are not affected.
+public sealed partial class RaftNode
+{
+    /// <summary><c>null</c> unless the state machine supplies a checksum.</summary>
+    private readonly (ChecksumReplica Replica, ChecksumLeader Leader)? _checksums;
+    private NodeId[] _divergedMembers = [];
+
+    private bool IsStateDisputed => _checksums?.Replica.IsDisputed == true;
+
+    private static IStateChecksum? FindChecksum(object stateMachine) =>
+        stateMachine as IStateChecksum ?? (stateMachine is IStateMachineWrapper wrapper ? FindChecksum(wrapper.Inner) : null);
+
+    private (ChecksumReplica, ChecksumLeader)? CreateChecksums(object stateMachine)
+    {
+        if (FindChecksum(stateMachine) is not { } machine)
+        {
+            return null;
+        }
+
+        _core.SetDiverged(Id, _identity?.Own.IsDiverged ?? false);
+        _core.HoldsSnapshots = true;
+        var replica = new ChecksumReplica(_core, machine, _apply, _mailbox.PostNotice, Send, _logger);
+        long intervalTicks = Math.Max(_options.ChecksumInterval.Ticks / _tick.Ticks, _options.Raft.ElectionTicks);
+        return (replica, new ChecksumLeader(_core, replica, Send, intervalTicks, _options.Raft.ElectionTicks));
+    }
+
+    private void TickChecksums()
+    {
+        if (_checksums is not { Leader: var leader })
+        {
+            return;
+        }
+
+        leader.Tick();
+        NodeId[] diverged = _core.FindDivergedPeers();
+        _divergedMembers = diverged.AsSpan().SequenceEqual(_divergedMembers) ? _divergedMembers : diverged;
+    }
+
+    private void TakeChecksum(in Message message)
+    {
+        if (message.Type == MessageType.ChecksumRequest && message.To == Id)
+        {
+            _checksums?.Replica.OnRequest(message);
+        }
+        else if (message.Type == MessageType.ChecksumResponse && message.To == Id)
+        {
+            _checksums?.Leader.OnResponse(message);
+        }
+    }
+
+    /// <summary>Stores the verdict, so that a restart does not undo it, and ends the calls that this state would answer.</summary>
+    private void FollowDivergence()
+    {
+        _identity?.Own.SetDiverged(_core.IsStateDiverged);
+        if (_view.IsStateDiverged != _core.IsStateDiverged)
+        {
+            PublishView();
+        }
+
+        if (_core.IsStateDiverged)
+        {
+            _reads.FailAll(RefuseAsDiverged);
+            _proposals.Abandon(after: 0, upTo: ulong.MaxValue, leadingTerm: 0, "This replica has diverged, so its reply is unreliable.");
+        }
+    }
+
+    private NotLeaderException RefuseAsDiverged() => NotLeaderException.Diverged(_view, "This replica");
+}
