@@ -56,6 +56,21 @@ internal sealed class SafeMembershipTests
     }
 
     [Test]
+    public void A_change_does_not_rely_on_a_leader_whose_disk_hangs()
+    {
+        using DurableCluster cluster = Running(out DurableHost leader, out _, out DurableHost other);
+        ClusterConfiguration before = leader.Node.Status.Configuration;
+        leader.Disk.HungUntil = cluster.World.Now + (100 * NodeWorld.Second);
+
+        Task<ClusterConfiguration> change = Change(leader, $"r{other.Id}");
+        cluster.Pass(seconds: 20);
+
+        Assert.That(cluster.Hosts.Select(host => host.Node.Status.Configuration), Is.All.EqualTo(before));
+        Assert.That(change.IsFaulted, Is.True);
+        cluster.Propose(1);
+    }
+
+    [Test]
     public void A_witness_that_the_majority_needs_must_run()
     {
         using DurableCluster cluster = new DurableCluster(1).Start();

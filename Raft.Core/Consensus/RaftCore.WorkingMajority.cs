@@ -23,12 +23,12 @@ public sealed partial class RaftCore
     /// <param name="marker">An entry that it must have stored. Without one, it may lag as much as a learner at its promotion.</param>
     internal string? WhyNotWorking(NodeId voter, ulong? marker)
     {
+        ulong needed = marker ?? (_log.CommitIndex - Math.Min(_options.PromotionLag, _log.CommitIndex - 1));
         if (voter == Id)
         {
-            return null;
+            return _log.StableIndex < needed ? "waits for its disk" : null;
         }
 
-        ulong needed = marker ?? (_log.CommitIndex - Math.Min(_options.PromotionLag, _log.CommitIndex - 1));
         if (!Configuration.Contains(voter))
         {
             return _strangers.GetValueOrDefault(voter) >= needed ? null : "does not respond";
