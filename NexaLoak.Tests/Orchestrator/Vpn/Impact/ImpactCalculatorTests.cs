@@ -74,6 +74,22 @@ internal sealed class ImpactCalculatorTests
         Expect(Edited(Setup, first, both), Edited(Setup, first, last), "2 at risk", $"may stop working: its {setting}");
 
     [Test]
+    public void Losing_some_links_is_a_risk_while_apps_may_lack_the_others()
+    {
+        AccessSetup settled = Setup with { Template = Reality, ChangedUnixMs = Now - (2 * TimeSpan.MillisecondsPerDay) };
+        AccessSetup recent = settled with { ChangedUnixMs = Now - TimeSpan.MillisecondsPerHour };
+        JsonObject root = OperatorDocument.Parse(Reality, "test").ToJson();
+        root["inbounds"]![1]!["settings"]!["clients"]![0]!["id"] = "${user:premium}";
+        AccessSetup grouped = settled with { Template = root.ToJsonString() };
+
+        Expect(settled, WithoutFlow(settled), "2 lose some", "its flow");
+        Expect(recent, WithoutFlow(recent), "2 lose some, 2 at risk", "no link left");
+        Expect(grouped, WithoutFlow(grouped), "1 update, 1 lose some, 1 at risk", "no link left");
+
+        static AccessSetup WithoutFlow(AccessSetup setup) => Edited(setup, "xtls-rprx-vision", "");
+    }
+
+    [Test]
     public void A_subscription_port_that_earlier_URLs_have_is_missed()
     {
         AccessSetup own = Setup with { Template = Reality };

@@ -14,6 +14,9 @@ internal sealed record AccessSetup(string Template, IReadOnlyList<string> Names,
     /// <summary>A name that was the primary one until a time. Users who were added before that still hold it.</summary>
     public (string Name, long UntilUnixMs) FormerName { get; init; } = ("", 0);
 
+    /// <summary>When the template or the key was last set.</summary>
+    public long ChangedUnixMs { get; init; }
+
     /// <summary>The address of the server that stands for all.</summary>
     public required string Address { get; init; }
 

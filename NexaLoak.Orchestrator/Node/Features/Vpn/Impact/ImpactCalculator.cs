@@ -10,6 +10,9 @@ internal sealed class ImpactCalculator(AccessSetup before, AccessOffer held, Acc
 {
     private const int MaxReasons = 10;
 
+    // Apps update every 12 hours, and a rollout takes time too.
+    private const long UpdateWindowMs = 24 * TimeSpan.MillisecondsPerHour;
+
     private readonly List<string> _reasons = [];
 
     private enum Outcome
@@ -132,7 +135,13 @@ internal sealed class ImpactCalculator(AccessSetup before, AccessOffer held, Acc
             yield return $"Subscription URLs with port {port} stop working.";
         }
 
-        foreach (OfferedLink link in links.Where(link => offered.WhyRejected(link, next, after.Names) is null))
+        OfferedLink[] kept = Array.FindAll(links, link => offered.WhyRejected(link, next, after.Names) is null);
+        if (kept.Length > 0 && links.Except(kept).Any(lost => kept.All(link => MayBeNewer(link, lost))))
+        {
+            yield return "Apps that have not updated since the last change of the config, the key or the groups may have no link left.";
+        }
+
+        foreach (OfferedLink link in kept)
         {
             foreach (
                 string why in link.Alternatives(before.Names)
@@ -160,6 +169,10 @@ internal sealed class ImpactCalculator(AccessSetup before, AccessOffer held, Acc
             }
         }
     }
+
+    // The state does not say when a user joined a group.
+    private bool MayBeNewer(OfferedLink link, OfferedLink other) =>
+        nowUnixMs - before.ChangedUnixMs < UpdateWindowMs || (link.Group.Length > 0 && link.Group != other.Group);
 
     /// <returns>How many of the reasons are not <c>null</c>.</returns>
     private int Explain(IEnumerable<string?> reasons)

@@ -79,6 +79,7 @@ internal sealed class ImpactCheck(
             fleet.Users
         )
         {
+            ChangedUnixMs = Math.Max(document.SetUnixMs, fleet.Secrets.Secrets.GetValueOrDefault(keyName)?.SetUnixMs ?? 0),
             Address = configurator.AddressIn(fleet),
             Port = settings.Port,
             ServesSubscriptions = site.GateSocket.Length > 0,
