@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Access;
 using NexaLoak.Orchestrator.Features.Secrets;
 using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Features.Vpn.Presets;
 using NexaLoak.Tests.Orchestrator.Secrets;
@@ -43,7 +44,18 @@ internal sealed class PresetTour : ITour
         };
         yield return new(RealityKeyOperations.Rotate) { IsDryRunOnly = true, Contains = "\"publicKey\":null" };
         yield return new(RealityKeyOperations.Rotate) { Contains = "\"changed\":true,\"inUse\":true" };
+
+        var v2Ray = new JsonObject
+        {
+            ["version"] = "5.1.0",
+            ["engine"] = "v2ray",
+            ["baseUrl"] = "http://127.0.0.1:9",
+        };
+        yield return new(EngineOperations.InstallRelease, v2Ray.ToJsonString(), Conflict) { IsDryRunOnly = true, Contains = "no REALITY" };
+
+        // The tls preset in between must not cost the short ID and the path.
         yield return new(VpnOperations.RollBack) { Contains = "\"version\":3,\"changed\":true" };
+        yield return new(PresetOperations.Get, Reality) { Contains = preset.Reply.Body };
 
         var audit = new TourStep(AccessOperations.ListAuditEntries) { Contains = "importRealityKey" };
         yield return audit;

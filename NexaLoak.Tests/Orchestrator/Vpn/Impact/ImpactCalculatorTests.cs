@@ -167,6 +167,21 @@ internal sealed class ImpactCalculatorTests
         static AccessSetup With(AccessSetup setup, FleetUser user) => setup with { Users = setup.Users.Set(user) };
     }
 
+    [TestCase(""" "user": ["regexp:.+"], "outboundTag": "block" """, "2 lose all, refused", "blocks all users")]
+    [TestCase(""" "user": ["regexp:^nexa"], "outboundTag": "block", "network": "tcp" """, "2 at risk", "by \"user\"")]
+    [TestCase(""" "user": ["regexp:.+"], "outboundTag": "elsewhere" """, "2 at risk", "by \"user\"")]
+    [TestCase(""" "source": ["geoip:ir"], "outboundTag": "block" """, "2 at risk", "by \"source\"")]
+    public void A_new_routing_rule_that_the_check_user_would_pass_is_counted(string rule, string counts, string reason)
+    {
+        Expect(Setup, WithRule(rule), counts, reason);
+        Assert.That(ImpactCalculator.Compare(WithRule(rule), WithRule(rule), Now), Is.Null);
+    }
+
+    [TestCase(""" "user": ["own@example.com", "regexp:^own"], "outboundTag": "block" """)]
+    [TestCase(""" "user": ["regexp:.+"], "domain": ["ads.test"], "outboundTag": "block" """)]
+    public void A_routing_rule_for_other_clients_or_some_sites_is_no_impact(string rule) =>
+        Assert.That(ImpactCalculator.Compare(Setup, WithRule(rule), Now), Is.Null);
+
     [Test]
     public void The_work_for_each_user_is_a_count()
     {
@@ -193,6 +208,13 @@ internal sealed class ImpactCalculatorTests
             Id = $"id{number}",
             Token = $"token{number}",
         };
+
+    private static AccessSetup WithRule(string rule) =>
+        Edited(
+            Setup,
+            "\"inbounds\"",
+            $$""" "outbounds": [{ "tag": "block", "protocol": "blackhole" }], "routing": { "rules": [{ {{rule}} }] }, "inbounds" """
+        );
 
     private static AccessSetup Edited(AccessSetup setup, string old, string next)
     {

@@ -19,6 +19,11 @@ internal sealed record AccessOffer(IReadOnlyList<OfferedLink[]> Inbounds, IReadO
         "No inbound accepts the fleet's users yet: add the client { \"id\": \"${user}\" } to an inbound of the VPN config, and set it "
         + "with 'nexaloak vpn set FILE'. If an inbound already has it, that command shows why there is no link.";
 
+    /// <summary>The routing rules that health checks cannot test.</summary>
+    public IReadOnlyList<ClientRule> ClientRules { get; private init; } = [];
+
+    private bool IsBlocked => ClientRules.Any(rule => rule.BlocksEveryone);
+
     /// <summary>Derives it; <c>null</c> if this node cannot read the template, or a file that it names.</summary>
     public static AccessOffer? Of(AccessSetup setup)
     {
@@ -30,7 +35,10 @@ internal sealed record AccessOffer(IReadOnlyList<OfferedLink[]> Inbounds, IReadO
             return new AccessOffer(
                 [.. CheckAccess.UserInbounds(root).Select(inbound => OfferedLink.In(inbound, parser)).Where(links => links.Length > 0)],
                 [.. ports.Where(port => port is { Port: > 0, IsPublic: true, HasSubscriptions: true }).Select(port => port.Port)]
-            );
+            )
+            {
+                ClientRules = [.. ClientRule.In(root)],
+            };
         }
         catch (OperatorException)
         {
@@ -39,11 +47,12 @@ internal sealed record AccessOffer(IReadOnlyList<OfferedLink[]> Inbounds, IReadO
     }
 
     /// <summary>The links that a user is given.</summary>
-    public OfferedLink[] For(FleetUser user) => [.. Matching(user).Where(link => link.Server is not null)];
+    public OfferedLink[] For(FleetUser user) => IsBlocked ? [] : [.. Matching(user).Where(link => link.Server is not null)];
 
     /// <summary>Why a user is given no link.</summary>
     public string WhyNoLink(FleetUser user) =>
         Inbounds.Count == 0 ? NoInbound
+        : IsBlocked ? "A routing rule blocks all users of the fleet, because a pattern in its \"user\" matches them."
         : Matching(user).FirstOrDefault() is { } link ? $"The inbound {link.Inbound} has no link: {link.Refusal}."
         : $"No inbound accepts users {(user.Groups.Length == 0 ? "without a group" : $"in {Words.List(user.Groups.Split(','))}")}. "
             + $"The VPN config accepts {OnlyGroups(Inbounds.SelectMany(links => links))}.";

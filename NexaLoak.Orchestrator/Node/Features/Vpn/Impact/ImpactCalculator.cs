@@ -125,6 +125,11 @@ internal sealed class ImpactCalculator(AccessSetup before, AccessOffer held, Acc
     // The fleet does not know which app a user has, nor which of the URLs and links that it has given out.
     private IEnumerable<string> Risks(OfferedLink[] links, FleetUser old, FleetUser next)
     {
+        foreach (ClientRule rule in offered.ClientRules.Except(held.ClientRules))
+        {
+            yield return $"A routing rule selects all traffic by \"{rule.Condition}\", which health checks cannot test. Try a user's link.";
+        }
+
         foreach (string name in before.Names.Skip(1).Except(after.Names))
         {
             yield return $"Subscription URLs and links with the name {name} stop working.";

@@ -55,8 +55,15 @@ internal sealed class ImpactCheck(
     }
 
     /// <summary>The same for a change of the engine.</summary>
-    public AccessImpact? Require(FleetData fleet, string engine, bool? force) =>
-        Require(Stable(fleet), Latest(fleet) with { Engine = configurator.EngineNamed(engine) }, force);
+    /// <exception cref="OperatorException">The engine cannot run the VPN config.</exception>
+    public AccessImpact? Require(FleetData fleet, string engine, bool? force)
+    {
+        AccessSetup after = Latest(fleet) with { Engine = configurator.EngineNamed(engine) };
+        IEnumerable<OfferedLink> links = AccessOffer.Of(after)?.Inbounds.SelectMany(inbound => inbound) ?? [];
+        return !after.Engine.IsXray && links.Any(link => link.Server?.Security == "reality")
+            ? throw new OperatorException("V2Ray has no REALITY, which the VPN config uses. First run 'nexaloak vpn preset tls'.")
+            : Require(Stable(fleet), after, force);
+    }
 
     /// <summary>A warning if a pending rollout breaks the links that a user is given now; otherwise <c>null</c>.</summary>
     public string? WarnOfRollout(FleetData fleet, FleetUser user)

@@ -4,8 +4,11 @@ using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Features.Vpn.Keys;
+using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Secrets;
+using NexaLoak.Orchestrator.Fleet.Vpn;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Presets;
 
@@ -34,8 +37,11 @@ internal sealed class PresetService(
                 : throw OperatorException.Invalid("The preset tls has no target and no client limit. Leave out these options.");
         }
 
+        // After a config without REALITY, the values of the one before it make users' earlier links work again.
+        bool hasReality = current.Items("inbounds").OfType<JsonObject>().Any(inbound => RealityKey.SettingsOf(inbound) is not null);
+        VpnDocument? before = fleet.LatestDocument == fleet.Vpn ? fleet.VpnRollout.PreviousDocument : fleet.Vpn;
         RealityOptions options = RealityOptions
-            .From(current)
+            .From(hasReality ? current : Parse(before?.Text ?? ""))
             .WithTarget(request.Target, fleet.Names.Served.Append(fleet.MainName(self.Domain)))
             .WithOlderClients(request.OlderClients);
         return PresetTemplates.Reality(current, options, settings.Port);
