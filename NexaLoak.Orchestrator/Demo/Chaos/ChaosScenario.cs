@@ -150,6 +150,8 @@ internal sealed class ChaosScenario(int seed, IReadOnlyList<string> program, Cha
             ChangeCheck.Judge(history),
             HealthCheck.Judge(history),
             FailoverCheck.Judge(history),
+            AccessCheck.Judge(history, seconds),
+            DnsCheck.Judge(history),
             AccountingCheck.JudgeBill(final),
             AccountingCheck.JudgeTraffic(history, final),
             new("recovers", "servers, DNS, voters and users' access after the last fault", final.Unrecovered),

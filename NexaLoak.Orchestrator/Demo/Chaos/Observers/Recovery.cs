@@ -12,9 +12,6 @@ internal sealed class Recovery(ChaosFleet fleet, FleetMonitor monitor, UserWorkl
 
     private const int MaxSeconds = 180;
 
-    // A server reads its counters every 5 s, and reports them every 30 s.
-    private const int ReportSeconds = 40;
-
     /// <summary>Waits up to three minutes for the fleet to recover.</summary>
     /// <returns>What has not recovered; <c>null</c> if everything has.</returns>
     public async Task<string?> AwaitServiceAsync(CancellationToken cancellationToken)
@@ -54,7 +51,7 @@ internal sealed class Recovery(ChaosFleet fleet, FleetMonitor monitor, UserWorkl
             );
             bool isSettled =
                 isRead && final.BilledServers == final.ManagedServers && final.CountedBytes >= AccountingCheck.MinBytes(fleet.History);
-            if (fleet.Now - began > (isSettled ? ReportSeconds : MaxSeconds))
+            if (fleet.Now - began > (isSettled ? AccountingCheck.ReportSeconds : MaxSeconds))
             {
                 return final;
             }

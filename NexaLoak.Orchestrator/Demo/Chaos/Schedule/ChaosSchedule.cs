@@ -3,6 +3,9 @@ namespace NexaLoak.Orchestrator.Demo.Chaos.Schedule;
 /// <summary>Derives the faults of a run from its seed. A pure function.</summary>
 internal static class ChaosSchedule
 {
+    /// <summary>The limit of a short fault. A DPI stall is always short, because the apps wait for its end.</summary>
+    public const int ShortSeconds = 35;
+
     private const int MinSeconds = 8;
 
     private static readonly string[] ServerFaults =
@@ -20,7 +23,15 @@ internal static class ChaosSchedule
     ];
 
     // These end by themselves.
-    private static readonly string[] Commands = [Faults.Restart, Faults.Rollout, Faults.BadConfig, Faults.Replace, Faults.Remove];
+    private static readonly string[] Commands =
+    [
+        Faults.Restart,
+        Faults.Rollout,
+        Faults.BadConfig,
+        Faults.MistypedGroup,
+        Faults.Replace,
+        Faults.Remove,
+    ];
 
     /// <summary>The lanes of a run. Lanes run concurrently, and the faults of one lane never overlap.</summary>
     public static IReadOnlyList<IReadOnlyList<PlannedFault>> Create(int seed, int seconds)
@@ -34,6 +45,7 @@ internal static class ChaosSchedule
             Lane([Faults.ClockJump], FaultTarget.Public, maxPause: 120),
             Lane([Faults.DnsApi, Faults.CloudApi, Faults.ChatApi], FaultTarget.None, maxPause: 60),
             Lane([Faults.Drain, .. Commands], FaultTarget.Public, maxPause: 60),
+            Lane([Faults.PacketLoss, Faults.Delay, Faults.CutLeader], FaultTarget.Public, maxPause: 40),
         ];
 
         // Each lane has its own generator, so a longer run of a seed begins like a shorter one.
@@ -63,12 +75,12 @@ internal static class ChaosSchedule
     // Some faults outlast the 60 s for which a status may be wrong, and the minute after which the fleet replaces a server.
     private static int DurationOf(string kind, Random random) =>
         Commands.Contains(kind) ? MinSeconds
-        : kind != Faults.LoseQuorum && random.Next(3) == 0 ? random.Next(75, 110)
-        : random.Next(MinSeconds, 35);
+        : kind is not (Faults.LoseQuorum or Faults.DpiStall) && random.Next(3) == 0 ? random.Next(75, 110)
+        : random.Next(MinSeconds, ShortSeconds);
 
     private static FaultTarget TargetOf(string kind, FaultTarget usual, Random random) =>
-        kind is Faults.Rollout or Faults.BadConfig ? FaultTarget.None
-        : kind is Faults.Replace or Faults.Remove or Faults.Destroy ? FaultTarget.Provisioned
+        kind is Faults.Rollout or Faults.BadConfig or Faults.MistypedGroup ? FaultTarget.None
+        : kind is Faults.Replace or Faults.Remove or Faults.Destroy or Faults.CutLeader ? FaultTarget.Provisioned
         : kind == Faults.LoseQuorum || (usual != FaultTarget.Exit && usual != FaultTarget.None && random.Next(3) == 0) ? FaultTarget.Leader
         : usual;
 }

@@ -30,6 +30,15 @@ internal static class Faults
     /// <summary>The others cannot connect to the server, which can connect to them.</summary>
     public const string CutInbound = "cut-inbound";
 
+    /// <summary>No packet passes between an exit node and the current leader.</summary>
+    public const string CutLeader = "cut-leader";
+
+    /// <summary>Random packets between a server and the others are dropped.</summary>
+    public const string PacketLoss = "packet-loss";
+
+    /// <summary>All packets between a server and the others are delayed.</summary>
+    public const string Delay = "delay";
+
     /// <summary>The server cannot reach the website.</summary>
     public const string CutEgress = "cut-egress";
 
@@ -65,6 +74,9 @@ internal static class Faults
 
     /// <summary>The operator rolls out a VPN config that the engine accepts, and that loads no page.</summary>
     public const string BadConfig = "bad-config";
+
+    /// <summary>The operator sets a VPN config for a group that has no users, and does not force it.</summary>
+    public const string MistypedGroup = "mistyped-group";
 
     /// <summary>The operator removes a provisioned server, which the fleet then deletes.</summary>
     public const string Remove = "remove";

@@ -7,6 +7,9 @@ namespace NexaLoak.Orchestrator.Demo.Chaos.Verdicts;
 /// <summary>Compares the fleet's books with the provider's bill, and with the bytes that passed.</summary>
 internal static class AccountingCheck
 {
+    /// <summary>A server reads its counters every 5 s, and reports them every 30 s.</summary>
+    public const int ReportSeconds = 40;
+
     private const int MaxHeaderBytes = 300;
 
     // The documented loss is 5 s of traffic. A probe may have begun some seconds before it was counted.
@@ -56,17 +59,28 @@ internal static class AccountingCheck
     {
         FaultPeriod[] kills = [.. history.Faults.Where(fault => fault.Kind is Faults.Kill or Faults.LoseQuorum or Faults.HangEngine)];
 
-        // A server that leaves the fleet takes its unsent reports with it.
-        HashSet<string> gone =
-        [
-            .. history.Deletions.Select(deletion => deletion.Server),
-            .. history.Faults.Where(fault => fault.Kind is Faults.Destroy or Faults.Remove).Select(fault => fault.Server),
-        ];
+        // A server that leaves the fleet takes its unsent reports with it. A fault may have held them back.
+        Dictionary<string, double> lostFrom = history
+            .Probes.Where(probe => probe.IsLoaded)
+            .GroupBy(probe => probe.Server)
+            .Where(server =>
+                history.Deletions.Any(deletion => deletion.Server == server.Key)
+                || history.Faults.Any(fault => fault.Server == server.Key && fault.Kind is Faults.Destroy or Faults.Remove)
+            )
+            .ToDictionary(
+                server => server.Key,
+                server =>
+                    Timeline.Before(
+                        server.Max(probe => probe.At),
+                        ReportSeconds,
+                        history.Faults.Where(fault => fault.Server == server.Key || fault.Kind == Faults.LoseQuorum)
+                    )
+            );
         return ChaosHistory.PageBytes
             * (long)
                 history.Probes.Count(probe =>
                     probe.IsLoaded
-                    && !gone.Contains(probe.Server)
+                    && probe.At < lostFrom.GetValueOrDefault(probe.Server, double.MaxValue)
                     && !Array.Exists(kills, kill =>
                         kill.Server == probe.Server && probe.At >= kill.Period.From - UnsavedSeconds && probe.At <= kill.Period.From + 1
                     )

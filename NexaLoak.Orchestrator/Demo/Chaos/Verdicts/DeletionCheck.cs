@@ -10,6 +10,9 @@ internal static class DeletionCheck
     // A deletion that was decided before a server recovered may arrive this much later.
     private const double HealthySeconds = 30;
 
+    // The run's cloud config replaces a server after one minute.
+    private const double ReplaceAfterSeconds = 60;
+
     /// <summary>A server is healthy if DNS ever had it, and it has served and been in contact with the fleet for 30 s.</summary>
     public static ChaosVerdict Judge(ChaosHistory history) =>
         new(
@@ -33,11 +36,12 @@ internal static class DeletionCheck
         return history.Dns.Any(answer => answer.At < deletion.At && answer.Endpoints.Any(endpoints.Contains))
             && Timeline.While(loaded, _ => true).Exists(served => served.From <= since && served.To >= deletion.At - 10)
             && !history.Faults.Any(fault =>
-                fault.Server == deletion.Server && fault.Period.Touches(since, deletion.At) && JustifiesReplacement(fault.Kind)
+                fault.Server == deletion.Server && fault.Period.Touches(since, deletion.At) && JustifiesReplacement(fault, deletion)
             );
     }
 
     // A server without contact still loads pages, but no longer applies changes to the users.
-    private static bool JustifiesReplacement(string kind) =>
-        kind is Faults.Kill or Faults.PauseServer or Faults.Partition or Faults.CutOutbound or Faults.Ban or Faults.DpiStall;
+    private static bool JustifiesReplacement(FaultPeriod fault, Deletion deletion) =>
+        fault.Kind is Faults.Partition or Faults.CutOutbound
+        && Math.Min(fault.Period.To, deletion.At) - fault.Period.From >= ReplaceAfterSeconds;
 }

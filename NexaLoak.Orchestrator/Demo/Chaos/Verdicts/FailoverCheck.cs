@@ -62,7 +62,7 @@ internal static class FailoverCheck
     // Each limit excuses only the seconds that it explains.
     private static string? FindKnownLimit(ChaosHistory history, ClientHistory client, IReadOnlyList<string> profile, Period wait)
     {
-        double stalled = SecondsOnStalledServer(history, client, wait);
+        double stalled = Math.Min(ChaosSchedule.ShortSeconds, SecondsOnStalledServer(history, client, wait));
         string dpi = FormattableString.Invariant($"for {stalled:0} s it kept a server whose DPI stall its probes do not detect");
         if (wait.Seconds - stalled <= MaxSeconds)
         {

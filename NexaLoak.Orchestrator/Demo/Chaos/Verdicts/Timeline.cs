@@ -46,6 +46,14 @@ internal static class Timeline
     /// <summary>The periods in which none of the probes loaded a page.</summary>
     public static List<Period> Outages(IEnumerable<PageProbe> probes) => While(probes, probe => !probe.IsLoaded);
 
+    /// <summary>The time that is some seconds earlier. Each fault that reaches into them moves it as far before that fault.</summary>
+    public static double Before(double at, double seconds, IEnumerable<FaultPeriod> faults) =>
+        faults
+            .OrderByDescending(fault => fault.Period.To)
+            .Aggregate(at - seconds, (since, fault) =>
+                fault.Period.Touches(since, at) ? Math.Min(since, fault.Period.From - seconds) : since
+            );
+
     /// <summary>The periods that lie in both lists.</summary>
     public static List<Period> Intersect(IEnumerable<Period> some, IReadOnlyList<Period> others) =>
         [

@@ -17,6 +17,8 @@ internal sealed class FaultInjector(ChaosFleet fleet, OperatorActions actions)
     private const int Day = 86_400;
 
     private static readonly int[] ClockOffsets = [45, -45, 3_600, -3_600, 3 * Day, -3 * Day, 400 * Day];
+    private static readonly int[] LossPercents = [2, 5, 10];
+    private static readonly int[] DelaysMs = [25, 75, 150];
     private static readonly FaultRule[] ApiFaults =
     [
         new() { Kind = FaultKind.ServerError, Count = null },
@@ -33,25 +35,50 @@ internal sealed class FaultInjector(ChaosFleet fleet, OperatorActions actions)
         new() { Kind = FaultKind.StaleList, Count = null },
     ];
 
+    // The servers that a fault takes from users, once for each such fault.
+    private readonly List<ChaosServer?> _stopped = [];
     private int _tables;
     private int _injected;
 
     /// <summary>How many faults have started.</summary>
     public int Injected => _injected;
 
-    /// <summary>Runs the faults of one lane. A fault that has no target at its time is skipped.</summary>
+    /// <summary>Runs the faults of one lane. One that has no target, or would stop the last voter that serves, is skipped.</summary>
     public async Task RunAsync(IReadOnlyList<PlannedFault> lane, CancellationToken cancellationToken)
     {
         foreach (PlannedFault fault in lane.Where(fault => fault.Kind != Faults.ClockJump || ChaosFleet.FakeTime is not null))
         {
             await WaitUntilAsync(fault.From, cancellationToken);
-            if (await PickAsync(fault, cancellationToken) is { Length: > 0 } servers)
+            ChaosServer?[] servers = await PickAsync(fault, cancellationToken);
+            ChaosServer?[] stopping = StopsService(fault.Kind) ? servers : [];
+            lock (_stopped)
             {
-                Interlocked.Increment(ref _injected);
-                await Task.WhenAll(servers.Select(server => InjectAsync(fault, server, cancellationToken)));
+                if (servers.Length == 0 || !fleet.Voters.Except(_stopped.Concat(stopping)).Any())
+                {
+                    continue;
+                }
+
+                _stopped.AddRange(stopping);
+                _injected++;
+            }
+
+            await Task.WhenAll(servers.Select(server => InjectAsync(fault, server, cancellationToken)));
+            lock (_stopped)
+            {
+                Array.ForEach(stopping, server => _stopped.Remove(server));
             }
         }
     }
+
+    private static bool StopsService(string kind) =>
+        kind
+            is Faults.Kill
+                or Faults.LoseQuorum
+                or Faults.PauseServer
+                or Faults.HangEngine
+                or Faults.CutEgress
+                or Faults.Ban
+                or Faults.DpiStall;
 
     private static string SetOf(IEnumerable<IPAddress> addresses) => $"{{ {string.Join(", ", addresses)} }}";
 
@@ -121,7 +148,7 @@ internal sealed class FaultInjector(ChaosFleet fleet, OperatorActions actions)
             Faults.DnsApi => Fail(fleet.Network.Cloud.Faults.Add(rule), fleet.Network.Cloud.Faults.Clear),
             Faults.CloudApi => Fail(fleet.Services.Clouds.Faults.Add(rule), fleet.Services.Clouds.Faults.Clear),
             Faults.ChatApi => await DropAsync([$"tcp dport {fleet.Services.Chats.Address.Port}"], cancellationToken),
-            _ => await actions.RollOutAsync(isBroken: fault.Kind == Faults.BadConfig, cancellationToken),
+            _ => await actions.RollOutAsync(fault.Kind, cancellationToken),
         };
 
         static StartedFault Fail(ActiveFault active, Action clear) => new(active.Rule.Kind.ToString(), () => Task.Run(clear));
@@ -149,6 +176,16 @@ internal sealed class FaultInjector(ChaosFleet fleet, OperatorActions actions)
                 return await DropAsync([outbound, inbound], cancellationToken);
             case Faults.CutOutbound or Faults.CutInbound:
                 return await DropAsync([fault.Kind == Faults.CutOutbound ? outbound : inbound], cancellationToken);
+            case Faults.CutLeader:
+                ChaosServer leader = await fleet.FindLeaderAsync(cancellationToken) ?? fleet.Voters[0];
+                string[] link = [$"ip saddr {own} ip daddr {leader.PublicAddress}", $"ip saddr {leader.PublicAddress} ip daddr {own}"];
+                return await DropAsync(link, cancellationToken) with { Detail = leader.Name };
+            case Faults.PacketLoss:
+                int percent = LossPercents[fault.Draw / 7 % LossPercents.Length];
+                string lose = $"numgen random mod 100 < {percent} drop";
+                return await FilterAsync([outbound, inbound], lose, cancellationToken) with { Detail = $"{percent} %" };
+            case Faults.Delay:
+                return await DelayAsync([outbound, inbound], DelaysMs[fault.Draw / 7 % DelaysMs.Length], cancellationToken);
             case Faults.CutEgress:
                 return await DropAsync([$"ip saddr {own} ip daddr {Website.Place.Address}"], cancellationToken);
             case Faults.DpiStall:
@@ -208,11 +245,32 @@ internal sealed class FaultInjector(ChaosFleet fleet, OperatorActions actions)
             Array.ForEach(addresses, address => fleet.Services.Censor.Block(address.ToString(), CensorEmulator.Networks, isBlocked));
     }
 
+    // The border routes marked packets through the device. Only one lane has delays, so its name and the mark are free.
+    private async Task<StartedFault> DelayAsync(string[] matches, int delayMs, CancellationToken cancellationToken)
+    {
+        Task line = DelayLine.RunAsync("delay", TimeSpan.FromMilliseconds(delayMs));
+        StartedFault route = await RunAsync(
+            """
+            sysctl -qw net.ipv4.conf.all.rp_filter=0 net.ipv4.conf.delay.rp_filter=0
+            ip link set delay up
+            ip route add default dev delay table 1
+            ip rule add fwmark 1 table 1
+            """,
+            "ip rule delete fwmark 1; ip link delete delay",
+            cancellationToken
+        );
+        StartedFault mark = await FilterAsync(matches, "iifname != delay meta mark set 1", cancellationToken);
+        return new StartedFault($"{delayMs} ms", () => Task.WhenAll(mark.End!(), route.End!(), line));
+    }
+
+    private Task<StartedFault> DropAsync(string[] matches, CancellationToken cancellationToken) =>
+        FilterAsync(matches, "drop", cancellationToken);
+
     // Each fault has its own table, so faults that overlap end independently.
-    private Task<StartedFault> DropAsync(string[] matches, CancellationToken cancellationToken)
+    private Task<StartedFault> FilterAsync(string[] matches, string action, CancellationToken cancellationToken)
     {
         string table = $"ip fault{Interlocked.Increment(ref _tables)}";
-        string rules = string.Concat(matches.Select(match => $"{match} drop; "));
+        string rules = string.Concat(matches.Select(match => $"{match} {action}; "));
         return RunAsync(
             $"nft 'table {table} {{ chain arrive {{ type filter hook prerouting priority 0; {rules}}}; }}'",
             $"nft delete table {table}",

@@ -31,18 +31,19 @@ internal sealed class OperatorActions(ChaosFleet fleet)
     }
 
     /// <summary>Sets a new revision of the VPN config. A broken one sends all traffic to a closed port.</summary>
-    public async Task<StartedFault> RollOutAsync(bool isBroken, CancellationToken cancellationToken)
+    public async Task<StartedFault> RollOutAsync(string kind, CancellationToken cancellationToken)
     {
         string file = Path.Combine(Path.GetDirectoryName(fleet.Voters[0].Node.Configuration)!, UserDocument.TemplateFile);
         JsonNode template = JsonNode.Parse(await File.ReadAllTextAsync(file, cancellationToken))!;
         JsonNode outbound = template["outbounds"]![0]!;
         outbound["tag"] = $"website-{++_revision}";
-        if (isBroken)
+        if (kind == Faults.BadConfig)
         {
             outbound["settings"]!["redirect"] = $"{NetworkWorld.Border}:9";
         }
 
-        var body = new JsonObject { ["content"] = template.ToJsonString() };
+        string users = kind == Faults.MistypedGroup ? "${user:premuim}" : "${user}";
+        var body = new JsonObject { ["content"] = template.ToJsonString().Replace("${user}", users, StringComparison.Ordinal) };
         return new StartedFault((await fleet.OperateAsync(HttpMethod.Put, "vpn/template", body, cancellationToken)).ToString());
     }
 

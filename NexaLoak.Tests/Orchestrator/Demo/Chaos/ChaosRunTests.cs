@@ -39,7 +39,7 @@ public sealed class ChaosRunTests
             .Single(one => one.GetProperty("event").ValueEquals("chaos"));
         Assert.That(
             report.GetProperty("verdicts").EnumerateArray().Count(verdict => verdict.GetProperty("ok").GetBoolean()),
-            Is.EqualTo(7)
+            Is.EqualTo(9)
         );
         Assert.That(XDocument.Load(report.GetProperty("chart").GetString()!).Root!.Value, Does.Contain("full-disk"));
 

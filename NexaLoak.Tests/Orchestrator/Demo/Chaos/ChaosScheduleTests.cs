@@ -47,5 +47,14 @@ public sealed class ChaosScheduleTests
         );
     }
 
+    [Test]
+    public void No_DPI_stall_outlasts_the_time_that_the_judge_excuses()
+    {
+        Assert.That(
+            FaultsOf(1, 21_600).Where(fault => fault.Kind == Faults.DpiStall).Select(fault => fault.To - fault.From),
+            Is.Not.Empty.And.All.LessThan(ChaosSchedule.ShortSeconds)
+        );
+    }
+
     private static PlannedFault[] FaultsOf(int seed, int seconds) => [.. ChaosSchedule.Create(seed, seconds).SelectMany(lane => lane)];
 }

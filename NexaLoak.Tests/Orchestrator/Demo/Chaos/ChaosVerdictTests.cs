@@ -36,6 +36,21 @@ public sealed class ChaosVerdictTests
         Assert.That(DeletionCheck.Judge(history).Ok, Is.EqualTo(ok));
     }
 
+    [TestCase(Faults.Partition, 100, 165, true)]
+    [TestCase(Faults.Partition, 100, 155, false)]
+    [TestCase(Faults.Partition, 170, 178, false)]
+    [TestCase(Faults.Partition, 140, 250, false)]
+    [TestCase(Faults.CutLeader, 100, 195, false)]
+    [TestCase(Faults.DpiStall, 100, 195, false)]
+    public void A_server_that_serves_may_be_deleted_only_after_a_minute_without_contact(string fault, int from, int to, bool ok)
+    {
+        ChaosHistory history = WithOutage(Seconds, Seconds);
+        history.Deletions.Enqueue(new Deletion(190, "n1", WasRequested: false));
+        history.Faults.Enqueue(new FaultPeriod(fault, "n1", "", new Period(from, to)));
+
+        Assert.That(DeletionCheck.Judge(history).Ok, Is.EqualTo(ok));
+    }
+
     [TestCase(150, false)]
     [TestCase(175, true)]
     public void A_server_that_has_recovered_is_healthy_after_30_s(int recovers, bool ok)
@@ -54,6 +69,120 @@ public sealed class ChaosVerdictTests
         Every(5, at => history.Claims.Enqueue(new HealthClaim(at, "n2", IsFleetHealthy: false, at <= shownUntil ? ["n1", "n2"] : ["n2"])));
 
         Assert.That(HealthCheck.Judge(history).Ok, Is.EqualTo(ok));
+    }
+
+    [TestCase(1, false)]
+    [TestCase(2, false)]
+    [TestCase(3, true)]
+    public void Only_three_pages_in_a_row_from_the_same_network_end_an_outage(int pages, bool ok)
+    {
+        var history = new ChaosHistory();
+        Every(2, at => history.Probes.Enqueue(new PageProbe(at, "c1", "n1", "n1:443", IsLoaded: true)));
+        Every(2, at => history.Probes.Enqueue(new PageProbe(at, "c2", "n1", "n1:443", at % 50 < 2 * pages)));
+        Every(5, at => history.Claims.Enqueue(new HealthClaim(at, "n2", IsFleetHealthy: false, ["n1"])));
+
+        Assert.That(HealthCheck.Judge(history).Ok, Is.EqualTo(ok));
+    }
+
+    [Test]
+    public void A_server_behind_NAT_is_healthy_while_one_of_its_relays_loads_pages()
+    {
+        var history = new ChaosHistory();
+        Every(2, at => history.Probes.Enqueue(new PageProbe(at, "c1", "n4", "n1:20001", IsLoaded: false)));
+        Every(2, at => history.Probes.Enqueue(new PageProbe(at + 0.01, "c1", "n4", "n2:20001", IsLoaded: true)));
+        Every(5, at => history.Claims.Enqueue(new HealthClaim(at, "n2", IsFleetHealthy: false, ["n4"])));
+
+        Assert.That(HealthCheck.Judge(history).Ok, Is.True);
+    }
+
+    [TestCase(14, true)]
+    [TestCase(20, false)]
+    public void An_outage_of_all_servers_in_one_network_fails_after_15_s(int seconds, bool ok)
+    {
+        ChaosHistory history = WithOutage(50, 150);
+        Every(2, at => history.Probes.Enqueue(new PageProbe(at, "c1", "n1", "n1:443", at < 50 || at >= 150)));
+        Every(2, at => history.Probes.Enqueue(new PageProbe(at, "c1", "n2", "n2:443", at < 60 || at >= 60 + seconds)));
+
+        Assert.That(AccessCheck.Judge(history, Seconds).Ok, Is.EqualTo(ok));
+    }
+
+    [TestCase(55, true)]
+    [TestCase(65, false)]
+    public void A_client_whose_profile_has_only_dead_servers_fails_after_a_minute(int wait, bool ok)
+    {
+        ChaosHistory history = WithOutage(50, 150);
+        AddClient(history, ClientHistory.Xray, wait, "n1:443");
+
+        Assert.That(AccessCheck.Judge(history, Seconds).Ok, Is.EqualTo(ok));
+    }
+
+    [TestCase(10, true)]
+    [TestCase(12, false)]
+    public void Short_waits_may_add_up_to_a_minute_and_a_quarter_of_the_run(int waitOf20Seconds, bool ok)
+    {
+        ChaosHistory history = WithOutage(Seconds, Seconds);
+        var client = new ClientHistory(ClientHistory.Xray, "c1");
+        Every(1, at => client.Pages.Enqueue(new ClientPage(at, at, at % 20 >= waitOf20Seconds, ["n1:443"])));
+        history.Clients.Enqueue(client);
+
+        Assert.That(AccessCheck.Judge(history, Seconds).Ok, Is.EqualTo(ok));
+    }
+
+    [TestCase("", "", 0, false)]
+    [TestCase(Faults.CutLeader, "n1", 140, false)]
+    [TestCase(Faults.PacketLoss, "n1", 140, false)]
+    [TestCase(Faults.Delay, "n1", 140, false)]
+    [TestCase(Faults.Partition, "n2", 140, false)]
+    [TestCase(Faults.Partition, "n1", 140, true)]
+    [TestCase(Faults.Partition, "n1", 50, false)]
+    [TestCase(Faults.Partition, "n1", 160, false)]
+    [TestCase(Faults.Drain, "n1", 140, true)]
+    [TestCase(Faults.Rollout, "", 50, true)]
+    [TestCase(Faults.MistypedGroup, "", 140, false)]
+    public void A_server_that_loads_every_page_leaves_DNS_only_for_a_recent_cause(string fault, string server, int from, bool ok)
+    {
+        ChaosHistory history = WithOutage(Seconds, Seconds, publishedUntil: 150);
+        history.Faults.Enqueue(new FaultPeriod(fault, server, "", new Period(from, from + 20)));
+
+        Assert.That(DnsCheck.Judge(history).Violations, ok ? Is.Empty : Has.One.EqualTo("n1 left DNS at second 151 while it served"));
+    }
+
+    [TestCase(100, Faults.ChatApi, true)]
+    [TestCase(50, Faults.ChatApi, false)]
+    [TestCase(50, Faults.DnsApi, true)]
+    public void An_outage_explains_a_removal_for_a_minute_or_until_the_DNS_provider_is_back(int outageEnds, string fault, bool ok)
+    {
+        ChaosHistory history = WithOutage(30, outageEnds, publishedUntil: 150);
+        history.Faults.Enqueue(new FaultPeriod(fault, "", "", new Period(40, 140)));
+
+        Assert.That(DnsCheck.Judge(history).Ok, Is.EqualTo(ok));
+    }
+
+    [TestCase(34, true)]
+    [TestCase(60, false)]
+    public void DPI_excuses_35_s_at_most(int seconds, bool ok)
+    {
+        ChaosHistory history = WithOutage(50, 50 + seconds);
+        history.Faults.Enqueue(new FaultPeriod(Faults.DpiStall, "n1", "", new Period(50, 50 + seconds)) { Addresses = ["n1"] });
+        AddClient(history, ClientHistory.Xray, seconds, "n1:443 n2:443");
+        Every(1, at => history.Clients.Single().Routes.Enqueue(new ClientRoute(at, "n1:443")));
+
+        Assert.That(FailoverCheck.Judge(history).Ok, Is.EqualTo(ok));
+    }
+
+    // n2 loads 100 pages. n1 loads its 75th and last page at second 148.
+    [TestCase(154, Faults.ChatApi, true)]
+    [TestCase(153, Faults.ChatApi, false)]
+    [TestCase(125, Faults.Partition, true)]
+    [TestCase(124, Faults.Partition, false)]
+    public void A_server_that_leaves_loses_only_the_traffic_that_it_could_not_report(int countedPages, string fault, bool ok)
+    {
+        ChaosHistory history = WithOutage(150, Seconds);
+        history.Deletions.Enqueue(new Deletion(190, "n1", WasRequested: true));
+        history.Faults.Enqueue(new FaultPeriod(fault, fault == Faults.Partition ? "n1" : "", "", new Period(90, 130)));
+        var final = new FinalState([], (long)countedPages * ChaosHistory.PageBytes, 0, 0, 0, 0);
+
+        Assert.That(AccountingCheck.JudgeTraffic(history, final).Ok, Is.EqualTo(ok));
     }
 
     [TestCase(Faults.CutEgress)]
