@@ -1,17 +1,23 @@
+using NexaLoak.Orchestrator.Features.Dns;
 using NexaLoak.Orchestrator.Providers.Dns;
 
 namespace NexaLoak.Tests.Simulation.Fleet;
 
-/// <summary>The DNS provider as one server reaches it.</summary>
-internal sealed class DnsProvider(World world, Server caller) : IServiceDomains, IServiceDomain
+/// <summary>The DNS provider as one server reaches it, for one name.</summary>
+internal sealed class DnsProvider(World world, Server caller, string domain) : IServiceDomains, IServiceDomain
 {
+    // The fleet may learn late of a failure, or be unable to act on it, while a provider or its observers are down.
+    private static readonly TimeSpan TroubleMemory = TimeSpan.FromHours(12);
+
     public IServiceDomain Main => this;
 
-    public string Name => NodeProcess.Domain;
+    public string Name => domain;
 
     public int TtlSeconds => 60;
 
-    public IServiceDomain Find(string name) => throw new NotSupportedException();
+    private List<DomainRecord> Records => world.RecordsOf(domain);
+
+    public IServiceDomain Find(string name) => new DnsProvider(world, caller, name);
 
     public IServiceDomain FindProxied(string name) => throw new NotSupportedException();
 
@@ -20,27 +26,45 @@ internal sealed class DnsProvider(World world, Server caller) : IServiceDomains,
     public Task<IReadOnlyList<DomainRecord>> ListAsync(CancellationToken cancellationToken)
     {
         Connect();
-        return Task.FromResult<IReadOnlyList<DomainRecord>>([.. world.Records]);
+        return Task.FromResult<IReadOnlyList<DomainRecord>>([.. Records]);
     }
 
     public Task AssignAsync(string address, RecordOwner owner, CancellationToken cancellationToken) =>
         Write(() =>
         {
-            world.Records.Add(new DomainRecord($"r{world.Changes}", address, owner, TtlSeconds));
+            Records.Add(new DomainRecord($"r{world.Changes}", address, owner, TtlSeconds));
             world.At(address)?.WasPublished = true;
         });
 
     public Task AmendAsync(DomainRecord record, RecordOwner owner, CancellationToken cancellationToken) =>
-        Write(() => world.Records[world.Records.IndexOf(record)] = record with { Owner = owner });
+        Write(() => Records[Records.IndexOf(record)] = record with { Owner = owner });
 
     public Task UnassignAsync(DomainRecord record, ulong term, CancellationToken cancellationToken) =>
         Write(() =>
         {
-            if (world.Records.RemoveAll(other => other.Id == record.Id) > 0 && world.Records.Count == 0)
+            if (Records.RemoveAll(other => other.Id == record.Id) == 0 || world.Fleet.Names.Retiring.Contains(domain))
+            {
+                return;
+            }
+
+            if (Records.Count == 0)
             {
                 world.Fail(Invariant.DnsNeverEmptied, $"The fleet has deleted the last record, {record.Address}.");
             }
+
+            if (world.At(record.Address) is { ServesLatest: true } server && !MayLeave(server, record))
+            {
+                world.Fail(
+                    Invariant.WorkingServerStaysInDns,
+                    $"{server.Name} has served with the latest users and config, and leaves DNS."
+                );
+            }
         });
+
+    private bool MayLeave(Server server, DomainRecord record) =>
+        world.Now - server.TroubledAt < TroubleMemory
+        || server.Member!.Address != record.Address
+        || Records.Count + 1 >= ReconcilerOptions.UsualMostPublished;
 
     private void Connect()
     {

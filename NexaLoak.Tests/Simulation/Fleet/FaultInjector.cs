@@ -33,6 +33,7 @@ internal sealed class FaultInjector(World world, UserModel users, OperatorModel 
         List<Server> group = running.FindAll(server =>
             fault.Target switch
             {
+                _ when fault.Kind is FaultKind.LeaderLinkCut or FaultKind.UpdatesStall => !world.Log.Voters.Contains(server),
                 FaultTarget.Leader => server == world.Log.Leader,
                 FaultTarget.Voter => world.Log.Voters.Contains(server),
                 FaultTarget.Own => server.Account is null,
@@ -70,6 +71,7 @@ internal sealed class FaultInjector(World world, UserModel users, OperatorModel 
                 FaultKind.Crash => () => Reboot(fault, server),
                 FaultKind.ServerVanishes when server.Account is { } account => Once(fault, server.Name, () => account.Destroy(server)),
                 FaultKind.Partition or FaultKind.OneWayPartition or FaultKind.DnsBlocked => () => Begin(fault, server.Faults, server.Name),
+                FaultKind.LeaderLinkCut or FaultKind.UpdatesStall => () => Begin(fault, server.Faults, server.Name),
                 FaultKind.Ban => () => Ban(fault, server, server.Member!.Address),
 
                 // The fleet takes a check that fails on several servers for a fault of its settings, and leaves it to the operator.
@@ -104,10 +106,14 @@ internal sealed class FaultInjector(World world, UserModel users, OperatorModel 
                 admin.Configs.ObserverInterval = TimeSpan.FromSeconds(fault.Variant(30, 60, 120, 300))
             ),
             FaultKind.BadCloudConfig => () => Misconfigure(fault),
-            FaultKind.GoodVpnConfig => Once(fault, "", () => admin.SetVpnConfig("good")),
-            FaultKind.BadVpnConfig => Once(fault, "", () => admin.SetVpnConfig(Server.BadConfig)),
+            FaultKind.GoodVpnConfig => Once(fault, "", () => admin.ReviseVpnConfig(isBroken: false)),
+            FaultKind.BadVpnConfig => Once(fault, "", () => admin.ReviseVpnConfig(isBroken: true)),
             FaultKind.EditUsers => Once(fault, "", () =>
                 users.Edit(world.Log.Voters.Where(voter => voter.IsConnected).Select(voter => voter.Process!))
+            ),
+            FaultKind.Operation => () => admin.Operate(fault.Pick),
+            FaultKind.ChangeDomain => Once(fault, $"to {fault.Variant(World.Domains)}", () =>
+                admin.ChangeDomain(fault.Variant(World.Domains))
             ),
             FaultKind.DryRun => Once(fault, "", () => users.DryRun(leader)),
             FaultKind.JoinByHand when world.Servers.Count(other => other is { Account: null, IsGone: false }) <= FleetScenario.Founders =>

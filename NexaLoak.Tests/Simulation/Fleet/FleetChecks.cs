@@ -10,7 +10,7 @@ using NexaLoak.Orchestrator.Providers.Dns;
 namespace NexaLoak.Tests.Simulation.Fleet;
 
 /// <summary>Compares the fleet with the world after each step. Some invariants may be false for a limited time.</summary>
-internal sealed class FleetChecks(World world, UserModel users, OperatorModel admin)
+internal sealed class FleetChecks(World world, UserModel users, UserApps apps, OperatorModel admin, AccessCheck access)
 {
     private const int MaxChangesWithoutCause = 20_000;
     private const int PassesPerLimit = 12;
@@ -39,6 +39,9 @@ internal sealed class FleetChecks(World world, UserModel users, OperatorModel ad
     public string? Unsettled { get; private set; }
 
     private TimeSpan BanDelay => BanRounds * admin.Configs.ObserverInterval;
+
+    private TimeSpan PublishingLimit =>
+        DnsLimit + BanDelay + (world.Servers.Exists(server => server.Faults.Has(FaultKind.DnsBlocked)) ? TransferLimit : TimeSpan.Zero);
 
     private bool CanChangeDns =>
         !world.Faults.Has(FaultKind.DnsOutage)
@@ -80,6 +83,7 @@ internal sealed class FleetChecks(World world, UserModel users, OperatorModel ad
         }
 
         CheckDns();
+        CheckAccess();
         if (CanProvision)
         {
             CheckRepairs();
@@ -120,6 +124,7 @@ internal sealed class FleetChecks(World world, UserModel users, OperatorModel ad
                     ? world.Faults.Has(FaultKind.ObserverOutage) ? null
                         : "is banned"
                 : users.FindWrongAccess(server) is { } user ? $"has the wrong access for {user}"
+                : apps.FindRefusedLinks(server) is { } reason ? $"refuses the current links ({reason})"
                 : null;
             if (problem is null)
             {
@@ -153,8 +158,7 @@ internal sealed class FleetChecks(World world, UserModel users, OperatorModel ad
     {
         FleetData fleet = world.Fleet;
         bool isLeaderBlocked = world.Log.Leader!.Faults.Has(FaultKind.DnsBlocked);
-        TimeSpan limit =
-            DnsLimit + BanDelay + (world.Servers.Exists(server => server.Faults.Has(FaultKind.DnsBlocked)) ? TransferLimit : TimeSpan.Zero);
+        TimeSpan limit = PublishingLimit;
 
         // The fleet holds removals back while too few servers would be left, so these wait for the successors.
         bool isHeld = fleet.Domain.Frozen.Length > 0 || fleet.Bans.Bans.Values.Any(ban => ban.State == BanState.Held);
@@ -174,6 +178,7 @@ internal sealed class FleetChecks(World world, UserModel users, OperatorModel ad
         {
             if (
                 Serves(server) is { } node
+                && server.HasLatestAccess
                 && !world.Records.Exists(record => record.Address == node.Address)
                 && !fleet.Machines.IsTested(node.Name)
             )
@@ -190,6 +195,21 @@ internal sealed class FleetChecks(World world, UserModel users, OperatorModel ad
 
         // A transfer takes several passes that commit nothing.
         MaxStep = isLeaderBlocked && _open.Count > 0 ? TimeSpan.FromTicks(Math.Min(MaxStep.Ticks, TimeSpan.TicksPerMinute)) : MaxStep;
+    }
+
+    /// <summary>Links and URLs with a name depend on its records, so they get as much time as DNS.</summary>
+    private void CheckAccess()
+    {
+        if (
+            world.Log.Leader!.IsConnected
+            && world.Records.Exists(record => world.At(record.Address) is { ServesLatest: true } && world.GivesPages(record.Address))
+        )
+        {
+            foreach ((string subject, string problem) in access.FindUnannounced())
+            {
+                Watch(Invariant.UsersKeepAccess, subject, PublishingLimit, problem);
+            }
+        }
     }
 
     /// <summary>During a partition the fleet can only probe a server's port. The status must show the partition meanwhile.</summary>

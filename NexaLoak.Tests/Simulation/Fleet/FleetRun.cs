@@ -15,6 +15,7 @@ internal sealed class FleetRun
 
     private readonly World _world;
     private readonly UserModel _users;
+    private readonly UserApps _apps;
     private readonly OperatorModel _operator;
     private readonly FaultInjector _injector;
     private readonly ServerAgents _agents;
@@ -27,10 +28,12 @@ internal sealed class FleetRun
     {
         _world = world;
         _users = new UserModel(world);
-        _operator = new OperatorModel(world, _users);
+        _apps = new UserApps(world, _users);
+        var api = new OperatorApi(world);
+        _operator = new OperatorModel(world, _users, _apps, api);
         _injector = new FaultInjector(world, _users, _operator);
         _agents = new ServerAgents(world);
-        _checks = new FleetChecks(world, _users, _operator);
+        _checks = new FleetChecks(world, _users, _apps, _operator, new AccessCheck(world, _apps, api));
         world.Log.OnAccepted = new RemovalCheck(world).OnAccepted;
     }
 
@@ -39,7 +42,7 @@ internal sealed class FleetRun
     /// <summary>Lets a test schedule events of its own first.</summary>
     public static FleetResult Run(FleetScenario scenario, Action<World> prepare)
     {
-        var world = new World(scenario);
+        using var world = new World(scenario);
         var run = new FleetRun(world);
         prepare(world);
         try
@@ -109,6 +112,8 @@ internal sealed class FleetRun
 
         ReplicatedLog log = _world.Log;
         log.Exchange();
+        _world.Servers.FindAll(server => !server.ServesLatest).ForEach(server => server.TroubledAt = _world.Now);
+        _apps.Update();
         long changes = _world.Changes;
         _world.RunDueEvents();
         log.Elect();
@@ -158,7 +163,7 @@ internal sealed class FleetRun
 
         foreach (Server voter in log.Voters.Where(voter => voter.IsConnected))
         {
-            voter.Process!.Voter.CheckProviders();
+            voter.Process!.Voter.Follow();
         }
     }
 }

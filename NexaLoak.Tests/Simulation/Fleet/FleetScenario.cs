@@ -62,6 +62,13 @@ internal sealed record FleetScenario(int Seed, int Days, int Servers)
                     at += Between(random, TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1));
                     faults.Add(fault with { At = at, Kind = FaultKind.EditUsers });
                 }
+
+                // Commands come in series, so some meet the rollout of the previous one.
+                while (random.Next(3) == 0)
+                {
+                    at += Between(random, TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(10));
+                    faults.Add(fault with { At = at, Kind = FaultKind.Operation, Pick = random.Next() });
+                }
             }
         }
 

@@ -35,6 +35,7 @@ internal sealed class FleetSimulationTests
         nameof(ReportClock),
         nameof(ReportAddresses),
         nameof(LeadershipTransfer),
+        AccessCheck.OldLinksWork,
     ];
 
     [Test]
@@ -75,7 +76,11 @@ internal sealed class FleetSimulationTests
         Assert.That(failures, Has.Count.Zero, $"To repeat a seed, set FLEET_SEEDS=1 and FLEET_START.\n{string.Join("\n\n", failures)}");
         if ((seeds ?? start ?? days ?? servers) is null)
         {
-            IEnumerable<string> expected = Enum.GetValues<FaultKind>().Select(kind => $"fault {kind}").Concat(Reactions);
+            IEnumerable<string> expected = Enum.GetValues<FaultKind>()
+                .Select(kind => $"fault {kind}")
+                .Concat(Reactions)
+                .Concat(DrawnOperations.All.Select(operation => operation.Id))
+                .Concat(Enum.GetValues<AccessLoss>().Select(loss => $"announced loss of {loss}"));
             Assert.That(expected.Except(seen), Is.Empty, "The fixed seeds must cover every kind of fault and reaction.");
         }
     }

@@ -43,13 +43,13 @@ internal static class Internals
         CancellationToken cancellationToken
     );
 
-    /// <summary>A request that <see cref="DryRunGuard"/> has marked as a dry run.</summary>
-    public static RequestContext DryRunRequest()
+    /// <summary>An API request, which <see cref="DryRunGuard"/> may have marked as a dry run.</summary>
+    public static RequestContext Request(IServiceProvider services, bool isDryRun, CancellationToken hangUp)
     {
-        var http = new DefaultHttpContext();
+        var http = new DefaultHttpContext { RequestServices = services, RequestAborted = hangUp };
         Type mark = typeof(DryRunGuard).GetNestedType("DryRun", BindingFlags.NonPublic)!;
-        http.Features[mark] = Activator.CreateInstance(mark, nonPublic: true);
-        return new RequestContext(http, "dry run");
+        http.Features[mark] = isDryRun ? Activator.CreateInstance(mark, nonPublic: true) : null;
+        return new RequestContext(http, "simulated") { IsCompatibility = false };
     }
 
     /// <summary>Rethrows the task's failure. A task that waits would continue on another thread and end the determinism.</summary>

@@ -3,6 +3,8 @@ namespace NexaLoak.Tests.Simulation.Fleet;
 /// <summary>The properties that the simulation checks. docs/development/fleet-simulation.md defines them.</summary>
 internal enum Invariant
 {
+    UsersKeepAccess,
+    WorkingServerStaysInDns,
     NoServingServerDeleted,
     StatusIsTrue,
     OneConfigStopsOneServer,

@@ -17,7 +17,6 @@ namespace NexaLoak.Tests.Simulation.Fleet;
 internal sealed class NodeProcess : IVoterClocks
 {
     public const string Cluster = "simulated";
-    public const string Domain = "vpn.example.com";
 
     private readonly World _world;
     private readonly Server _server;
@@ -28,7 +27,8 @@ internal sealed class NodeProcess : IVoterClocks
         Clock = new FleetClock(new SystemClock(world, server));
         Node = new SimulatedRaft(world, server);
         Proposer = new FleetProposer(Node, Clock);
-        Description = new NodeDescription(Cluster, server.Name, Domain, "example.com", "", "", new Dictionary<NodeId, string>())
+        string zone = server.Domain.Split('.', 2)[1];
+        Description = new NodeDescription(Cluster, server.Name, server.Domain, zone, "", "", new Dictionary<NodeId, string>())
         {
             MostPublished = ReconcilerOptions.UsualMostPublished,
         };
@@ -55,6 +55,8 @@ internal sealed class NodeProcess : IVoterClocks
     public TrafficBook Book { get; }
 
     public VoterServices Voter => field ??= new VoterServices(_world, _server, this);
+
+    public EngineModel Engine => field ??= new EngineModel(_world, _server, Clock);
 
     private ClockSynchronizer Synchronizer { get; }
 

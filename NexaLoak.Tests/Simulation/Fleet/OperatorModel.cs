@@ -1,7 +1,12 @@
+using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator;
+using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features;
+using NexaLoak.Orchestrator.Features.Membership.Leaving;
 using NexaLoak.Orchestrator.Features.Provisioning;
+using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
@@ -13,11 +18,12 @@ using NexaLoak.Orchestrator.Protos;
 namespace NexaLoak.Tests.Simulation.Fleet;
 
 /// <summary>The operator's commands. Every two hours the operator also does the chores that the fleet cannot do itself.</summary>
-internal sealed class OperatorModel(World world, UserModel users)
+internal sealed class OperatorModel(World world, UserModel users, UserApps apps, OperatorApi api)
 {
     private const int KeptBackups = 7;
 
     private static readonly TimeSpan VisitInterval = TimeSpan.FromHours(2);
+    private static readonly TimeSpan RestartInterval = TimeSpan.FromSeconds(30);
 
     private readonly List<(FleetData Fleet, ulong Term, TimeSpan At)> _backups = [];
     private TimeSpan _visitAt = TimeSpan.FromMinutes(1);
@@ -41,21 +47,50 @@ internal sealed class OperatorModel(World world, UserModel users)
         world.Log.Exchange();
         Array.ForEach(founders, Register);
 
-        // The fleet would draw these two at random.
+        // The fleet would draw these at random.
         Leader.Request(new Command { OpenPage = new OpenPage { Path = new string('a', 32) } });
-        Leader.Voter.Get<IFleetSecrets>().SetAsync(SecretNames.SetUp, "secret", "operator", CancellationToken.None).Finish();
-        SetVpnConfig("good");
+        SetSecret(SecretNames.SetUp, "secret");
+        SetSecret(SecretNames.Acme, CertificateAuthority.Account);
+        SetSecret(SecretNames.DomainTls, CertificateAuthority.FirstCertificate);
+        api.Call(RealityKeyOperations.Import, new() { ["privateKey"] = DrawnOperations.FirstRealityKey });
+
+        api.Call(VpnOperations.SetTemplate, new() { ["content"] = VpnTemplates.First });
         Configs.Upload(Leader);
         users.AddAll(Leader);
     }
 
-    public void SetVpnConfig(string text) =>
-        Leader.Request(
-            new Command
-            {
-                SetVpnConfiguration = new() { Document = $"{text} {++_serial}", Replaces = world.Fleet.LatestDocument.Version },
-            }
+    public void ReviseVpnConfig(bool isBroken) =>
+        api.Call(
+            VpnOperations.SetTemplate,
+            new() { ["content"] = VpnTemplates.Revise(world.Fleet.LatestDocument.Text, isBroken, ++_serial) }
         );
+
+    public void Operate(int seed)
+    {
+        var input = new OperatorInput(seed);
+        if (DrawnOperations.Draw(world.Fleet, input) is (ApiOperation operation, JsonObject request))
+        {
+            world.Disturb($"{operation.Id} {input}".TrimEnd());
+            api.Call(operation, request, insists: input.Pick([true, false]));
+        }
+    }
+
+    /// <summary>Edits the domain in each server's file and restarts its node, one server at a time.</summary>
+    public void ChangeDomain(string domain)
+    {
+        world.Domain = domain;
+        foreach ((int index, Server server) in world.Servers.Index())
+        {
+            world.After(index * RestartInterval, () =>
+            {
+                world.Disturb($"the operator restarts {server.Name} with the domain {world.Domain}");
+                server.Domain = world.Domain;
+                server.Stop(isFinal: false);
+                world.Log.Elect();
+                server.Start();
+            });
+        }
+    }
 
     public void JoinByHand()
     {
@@ -110,6 +145,7 @@ internal sealed class OperatorModel(World world, UserModel users)
     public void Restore(int age)
     {
         (FleetData fleet, ulong term, TimeSpan at) = _backups[^(1 + (age % _backups.Count))];
+        IEnumerable<string> names = world.Fleet.Names.Served;
         foreach (Server lost in world.Log.Voters)
         {
             lost.Stop(isFinal: true);
@@ -122,6 +158,13 @@ internal sealed class OperatorModel(World world, UserModel users)
         world.Log.Exchange();
         Register(voter);
         users.FollowRestore(at);
+
+        // A stated loss: the backup may lack a change that the apps have followed since.
+        if (api.ChangedAt >= at || fleet.VpnRollout.IsActive || !fleet.Names.Served.SetEquals(names))
+        {
+            apps.Reinstall();
+        }
+
         _backups.Clear();
         _backups.Add((world.Fleet, world.Log.Term, world.Now));
         (Wanted, _owesScaling) = (null, true);
@@ -172,6 +215,9 @@ internal sealed class OperatorModel(World world, UserModel users)
         voter.Process.Request(new Command { DescribeNode = ServerAgents.Describe(voter, withCertificate: true) });
     }
 
+    private void SetSecret(string name, string text) =>
+        Leader.Voter.Get<IFleetSecrets>().SetAsync(name, text, "operator", CancellationToken.None).Finish();
+
     private void Release(FleetNode node) => world.Servers.Find(server => server.Key == node.Profile.Key)?.IsReleased = true;
 
     private void BackUp()
@@ -212,6 +258,7 @@ internal sealed class OperatorModel(World world, UserModel users)
         }
 
         ClearBans();
+        Undrain();
         RemoveMoved();
         ForgetStuckDeletions();
         AdmitSpares();
@@ -299,6 +346,15 @@ internal sealed class OperatorModel(World world, UserModel users)
         foreach (FleetNode node in world.Fleet.Nodes.Values.Where(node => MustClearBan(node) && world.GivesPages(node.Address)))
         {
             Chore($"clears the ban of {node.Name}", new Command { SettleBan = new SettleBan { Name = node.Name } });
+        }
+    }
+
+    private void Undrain()
+    {
+        foreach (FleetNode node in world.Fleet.Nodes.Values.Where(node => node is { DrainedUnixMs: not 0, RemovalDueUnixMs: 0 }))
+        {
+            world.Disturb($"the operator undrains {node.Name}");
+            api.Call(LeavingOperations.Undrain, new() { ["name"] = node.Name });
         }
     }
 

@@ -100,8 +100,11 @@ internal sealed class ReplicatedLog(World world)
             if (server.IsConnected)
             {
                 server.Term = Term;
-                Contacts.Hear(server.RaftId);
                 server.Receive();
+                if (!server.HasAsExitNode(FaultKind.LeaderLinkCut))
+                {
+                    Contacts.Hear(server.RaftId);
+                }
             }
         }
     }

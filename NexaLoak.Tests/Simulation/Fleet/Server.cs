@@ -8,8 +8,6 @@ namespace NexaLoak.Tests.Simulation.Fleet;
 /// <summary>A machine with its disk, its clock and its faults.</summary>
 internal sealed class Server(World world, int number)
 {
-    public const string BadConfig = "broken";
-
     private bool _hasBadConfig;
 
     public int Number => number;
@@ -31,6 +29,9 @@ internal sealed class Server(World world, int number)
 
     public ActiveFaults Faults { get; } = new();
 
+    /// <summary>The domain in its config file.</summary>
+    public string Domain { get; set; } = world.Domain;
+
     public TimeSpan ClockOffset { get; set; }
 
     /// <summary>The state as this server last received it.</summary>
@@ -49,6 +50,9 @@ internal sealed class Server(World world, int number)
     public bool IsReleased { get; set; }
 
     public TimeSpan? FailedUntil { get; set; }
+
+    /// <summary>The last step that began without <see cref="ServesLatest"/>.</summary>
+    public TimeSpan TroubledAt { get; set; } = world.Now;
 
     public TimeSpan? HeardAt { get; set; }
 
@@ -73,6 +77,19 @@ internal sealed class Server(World world, int number)
         set;
     }
 
+    /// <summary>Whether it has received the latest users, config and secrets.</summary>
+    public bool HasLatestAccess =>
+        Replica.View.Fleet is var known
+        && known.DocumentOn(Name).Version == world.Fleet.DocumentOn(Name).Version
+        && known.Secrets.Version == world.Fleet.Secrets.Version
+        && known.VpnRollout.RunsCandidate(Name) == world.Fleet.VpnRollout.RunsCandidate(Name)
+        && (ReferenceEquals(known.Users, world.Fleet.Users) || known.Users.Users.SequenceEqual(world.Fleet.Users.Users));
+
+    public bool ServesLatest => IsConnected && Member is { DrainedUnixMs: 0 } node && world.GivesPages(node.Address) && HasLatestAccess;
+
+    /// <summary>These faults affect only the control channel, which a voter does not use.</summary>
+    public bool HasAsExitNode(FaultKind fault) => Faults.Has(fault) && !world.Log.Voters.Contains(this);
+
     public void Join(string name, ulong raftId)
     {
         (Name, RaftId) = (name, raftId);
@@ -92,10 +109,10 @@ internal sealed class Server(World world, int number)
     public void Receive()
     {
         FleetView view = world.Log.State.View;
-        if (Replica.View != view)
+        if (Replica.View != view && !HasAsExitNode(FaultKind.UpdatesStall))
         {
             Internals.Publish(Replica, view);
-            _hasBadConfig = view.Fleet.DocumentOn(Name).Text.StartsWith(BadConfig, StringComparison.Ordinal);
+            _hasBadConfig = VpnTemplates.IsBroken(view.Fleet.DocumentOn(Name).Text);
         }
     }
 

@@ -82,7 +82,7 @@ internal sealed class ServerAgents(World world)
 
     private Command?[] News(Server server, FleetData fleet)
     {
-        ulong version = fleet.DocumentOn(server.Name).Version;
+        ulong version = server.Replica.View.Fleet.DocumentOn(server.Name).Version;
         return
         [
             server.Member is { Profile.SealKey.IsEmpty: true }
@@ -93,7 +93,7 @@ internal sealed class ServerAgents(World world)
             (fleet.DocumentUses.GetValueOrDefault(server.Name)?.Version ?? 0) != version
                 ? new Command { ReportDocument = new ReportDocument { Version = version } }
                 : null,
-            RolloutStep(server, fleet),
+            server.HasAsExitNode(FaultKind.UpdatesStall) ? null : RolloutStep(server, fleet),
             server.Addresses.Count > 1 && fleet.Machines.Of(server.Name) is { NextAddress: var next } && server.Addresses.Contains(next)
                 ? new Command { TakeAddress = new TakeAddress { Address = next } }
                 : null,

@@ -8,6 +8,9 @@ namespace NexaLoak.Tests.Simulation.Fleet;
 /// <summary>The users, their traffic, and an independent record of what the fleet has acknowledged.</summary>
 internal sealed class UserModel(World world)
 {
+    /// <summary>Every other new user is in it.</summary>
+    public const string Group = "premium";
+
     public const string RepeatsReport = "repeats a traffic report that the restore has lost";
 
     private const int Names = 6;
@@ -55,7 +58,10 @@ internal sealed class UserModel(World world)
     {
         string before = world.Log.State.View.StateHash;
         var remove = new Command { RemoveUsers = new RemoveUsers { Names = { _users.Keys.DefaultIfEmpty("user0") } } };
-        Internals.DryRunRequest().RunAsync(() => Task.FromResult(voter.Request(remove))).Finish();
+        Internals
+            .Request(voter.Voter.Services, isDryRun: true, CancellationToken.None)
+            .RunAsync(() => Task.FromResult(voter.Request(remove)))
+            .Finish();
         if (world.Log.State.View.StateHash != before)
         {
             world.Fail(Invariant.DryRunChangesNothing, "A dry run of 'users remove' has changed the state.");
@@ -123,6 +129,8 @@ internal sealed class UserModel(World world)
             _bytes[(user.Id, PeriodOf(_users[user.Name], traffic.Latest.PeriodUnixMs))] = traffic.Latest.Up + traffic.Latest.Down;
         }
     }
+
+    public Dictionary<string, string> ValidNamesById() => _users.Keys.Where(IsValid).ToDictionary(name => _users[name].Id);
 
     /// <summary>A user whom the server lets in or refuses wrongly, or null.</summary>
     public string? FindWrongAccess(Server server)
@@ -242,6 +250,7 @@ internal sealed class UserModel(World world)
         {
             Name = name,
             Id = new Guid(serial, 0, 0, new byte[8]).ToString(),
+            Groups = serial % 2 == 0 ? Group : "",
             QuotaBytes = QuotaBytes,
             ResetDays = (uint)(serial % 3 * 15),
             CountedFromUnixMs = World.StartUnixMs,

@@ -1,9 +1,13 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Hosting.Internal;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Bans;
+using NexaLoak.Orchestrator.Features.Certificates;
 using NexaLoak.Orchestrator.Features.Clock;
 using NexaLoak.Orchestrator.Features.Dns;
 using NexaLoak.Orchestrator.Features.Health;
@@ -12,9 +16,16 @@ using NexaLoak.Orchestrator.Features.Membership.Leadership;
 using NexaLoak.Orchestrator.Features.Membership.Leaving;
 using NexaLoak.Orchestrator.Features.Membership.Voting;
 using NexaLoak.Orchestrator.Features.Provisioning;
+using NexaLoak.Orchestrator.Features.Subscriptions;
+using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Features.Vpn.Keys;
+using NexaLoak.Orchestrator.Features.Vpn.Presets;
 using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
+using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership.Leadership;
+using NexaLoak.Orchestrator.Providers.Certificates;
 using NexaLoak.Orchestrator.Providers.Clouds;
 using NexaLoak.Orchestrator.Providers.Dns;
 using NexaLoak.Orchestrator.Providers.Reach;
@@ -35,14 +46,17 @@ internal sealed class VoterServices : IEngineSupply, IServedPort
     private readonly LeaderController[] _controllers;
     private readonly ProviderAccessController _access;
     private readonly DomainReporter _reporter;
-    private NameTurn? _turn;
+    private readonly List<NameTurn> _turns = [];
+    private long _certificateCheckedAt = -1;
 
     public VoterServices(World world, Server server, NodeProcess process)
     {
         (_world, _server) = (world, server);
         var provider = new CloudProvider(world);
         var health = new HealthOptions();
-        _services = new ServiceCollection()
+        var requests = new FleetRequests(world.Log.State, process.Proposer, process.Clock);
+        var secrets = new PlainSecrets(world.Log.State, server.Name, requests);
+        _services = AddUserAccess(new ServiceCollection(), process)
             .AddSingleton(typeof(ILogger<>), typeof(NullLogger<>))
             .AddSingleton<ILoggerFactory>(NullLoggerFactory.Instance)
             .AddMachines(DataDirectory)
@@ -58,7 +72,7 @@ internal sealed class VoterServices : IEngineSupply, IServedPort
             .AddSingleton<LeadershipTransfer>()
             .AddSingleton<ProviderAccessController>()
             .AddSingleton<ProviderErrors>()
-            .AddSingleton(new FleetRequests(world.Log.State, process.Proposer, process.Clock))
+            .AddSingleton(requests)
             .AddSingleton(health)
             .AddSingleton(health.Checks)
             .AddSingleton(new VotingOptions())
@@ -69,8 +83,11 @@ internal sealed class VoterServices : IEngineSupply, IServedPort
             .AddSingleton(new OwnPackage(new PackageShelf(DataDirectory), DataDirectory, launcher: null!))
             .AddSingleton<TimeProvider>(process.Clock)
             .AddSingleton<IRaft>(process.Node)
-            .AddSingleton<IFleetSecrets>(new PlainSecrets(world, process))
-            .AddSingleton<IServiceDomains>(new DnsProvider(world, server))
+            .AddSingleton<IFleetSecrets>(secrets)
+            .AddSingleton<ISecretSealer>(secrets)
+            .AddSingleton<IDomainCertificate>(secrets)
+            .AddSingleton<IRealityKey>(secrets)
+            .AddSingleton<IServiceDomains>(new DnsProvider(world, server, server.Domain))
             .AddSingleton<IReachSourceReader>(world.Censor)
             .AddSingleton<ICloudReader>(provider)
             .AddSingleton<IServerShells>(new ServerShells(world))
@@ -95,6 +112,8 @@ internal sealed class VoterServices : IEngineSupply, IServedPort
         ];
     }
 
+    public IServiceProvider Services => _services;
+
     public bool IsTls => false;
 
     public bool HasPage => false;
@@ -104,7 +123,12 @@ internal sealed class VoterServices : IEngineSupply, IServedPort
     public T Get<T>()
         where T : notnull => _services.GetRequiredService<T>();
 
-    public void CheckProviders() => Internals.ReconcileAsync(_access, CancellationToken.None).Finish();
+    /// <summary>Runs one pass of the controllers that every voter has.</summary>
+    public void Follow()
+    {
+        Internals.ReconcileAsync(_access, CancellationToken.None).Finish();
+        Internals.ReconcileAsync(Get<NameAnnouncer>(), CancellationToken.None).Finish();
+    }
 
     /// <summary>Runs one pass of each leader controller.</summary>
     public void Lead(ulong term)
@@ -119,17 +143,60 @@ internal sealed class VoterServices : IEngineSupply, IServedPort
 
         if (_world.Log.Leader == _server && IsInterrupted(ReconcileDnsAsync(term)))
         {
-            _turn = null;
+            _turns.Clear();
+        }
+
+        if (_world.Log.Leader == _server && _certificateCheckedAt != _world.Changes)
+        {
+            _certificateCheckedAt = _world.Changes;
+            RenewCertificate();
         }
     }
 
     public void StepDown(ulong term)
     {
-        _turn = null;
+        _turns.Clear();
         foreach (LeaderController controller in _controllers)
         {
             Internals.EndRunAsync(controller).Finish();
             Internals.OnLost(controller, term);
+        }
+    }
+
+    /// <summary>The services behind subscriptions, certificates and the API's operations.</summary>
+    private IServiceCollection AddUserAccess(IServiceCollection services, NodeProcess process) =>
+        services
+            .AddVpn(EngineModel.Settings, EngineModel.SiteOf(_world, _server))
+            .RemoveAll<AdoptedConfiguration>()
+            .AddSingleton(EngineModel.Launcher)
+            // There is no engine that could test a template.
+            .AddSingleton(all =>
+                ActivatorUtilities.CreateInstance<VpnTemplateService>(all, EngineModel.Settings with { Run = VpnRun.Elsewhere })
+            )
+            .AddSingleton<IHostApplicationLifetime, ApplicationLifetime>()
+            .AddSingleton<RequestPipeline>()
+            .AddSingleton<FleetUpdates>()
+            .AddSingleton<RealityKeyService>()
+            .AddSingleton<PresetService>()
+            .AddSingleton<UserService>()
+            .AddSingleton(all => ActivatorUtilities.CreateInstance<ServerWays>(all, new StoppedClock()))
+            .AddSingleton<ServerAssignment>()
+            .AddSingleton<ISubscriptions, SubscriptionDesk>()
+            .AddSingleton<NameAnnouncer>()
+            .AddSingleton<CdnNameCheck>()
+            .AddSingleton(new CdnWarnings(zones: null!, process.Description))
+            .AddSingleton<DnsNameService>()
+            .AddSingleton<ICertificateAuthority, CertificateAuthority>()
+            .AddSingleton(new ChallengeRecords(records: null!, propagation: null!, process.Clock, NullLogger<ChallengeRecords>.Instance))
+            .AddSingleton<CertificateService>();
+
+    private void RenewCertificate()
+    {
+        CertificateService certificates = Get<CertificateService>();
+        if (certificates.IsDue(_world.Fleet.DomainHealth.Renewal))
+        {
+            _world.Note("the fleet gets a certificate");
+            certificates.RenewAsync(certificates.Account!, CancellationToken.None).Finish();
         }
     }
 
@@ -149,21 +216,35 @@ internal sealed class VoterServices : IEngineSupply, IServedPort
         }
     }
 
-    /// <summary>The loop of <see cref="Reconciler"/> for one name, up to the point where it would wait.</summary>
+    /// <summary>The loop of <see cref="Reconciler"/>, up to the point where it would wait.</summary>
     private async Task ReconcileDnsAsync(ulong term)
     {
-        _turn ??= Internals.CreateTurn(Get<Reconciler>(), Get<IServiceDomains>().Main, isMain: true, term);
-        bool isDue = _turn.IsDue;
-        while (isDue)
+        string main = _server.Domain;
+        string[] names = [main, .. _world.Fleet.Names.Served.Union(_world.Fleet.Names.Retiring).Remove(main)];
+        _turns.RemoveAll(turn => !names.Contains(turn.Name));
+        foreach (string name in names.Except(_turns.Select(turn => turn.Name)).ToArray())
         {
-            await _turn.RunAsync(CancellationToken.None);
-            isDue = _turn.Left <= TimeSpan.Zero;
-            if (_turn.Failure is { } failure && DnsProbe.MayBeLocal(failure))
+            _turns.Add(Internals.CreateTurn(Get<Reconciler>(), Get<IServiceDomains>().Find(name), name == main, term));
+        }
+
+        foreach (NameTurn turn in _turns)
+        {
+            for (bool isDue = turn.IsDue; isDue; isDue = turn.Left <= TimeSpan.Zero)
             {
-                Get<ProviderErrors>().Report(ProviderCheck.Dns);
+                await turn.RunAsync(CancellationToken.None);
+                if (turn.Failure is { } failure && DnsProbe.MayBeLocal(failure))
+                {
+                    Get<ProviderErrors>().Report(ProviderCheck.Dns);
+                }
             }
         }
 
-        await _reporter.ReportAsync([_turn], term, CancellationToken.None);
+        await _reporter.ReportAsync(_turns, term, CancellationToken.None);
+    }
+
+    /// <summary>Keeps links cached until the state changes. They expire only because of included files, and there are none.</summary>
+    private sealed class StoppedClock : TimeProvider
+    {
+        public override long GetTimestamp() => 0;
     }
 }

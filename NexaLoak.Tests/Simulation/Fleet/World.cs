@@ -4,11 +4,14 @@ using NexaLoak.Orchestrator.Providers.Dns;
 namespace NexaLoak.Tests.Simulation.Fleet;
 
 /// <summary>The true time and the true condition of everything outside the replicated state.</summary>
-internal sealed class World
+internal sealed class World : IDisposable
 {
     /// <summary>1 January 2030.</summary>
     public const long StartUnixMs = 1_893_456_000_000;
 
+    public const string FirstDomain = "vpn.example.com";
+
+    private readonly Dictionary<string, List<DomainRecord>> _records = [];
     private readonly PriorityQueue<Action, (TimeSpan At, long Order)> _events = new();
     private readonly Dictionary<string, Server> _byAddress = [];
     private long _scheduled;
@@ -24,7 +27,16 @@ internal sealed class World
         Accounts = [new CloudAccount(this, "one"), new CloudAccount(this, "two")];
     }
 
+    /// <summary>The names that the operator owns, in two zones.</summary>
+    public static string[] Domains { get; } = [FirstDomain, "go.example.com", "go.example.org"];
+
     public FleetScenario Scenario { get; }
+
+    /// <summary>Receives the certificate files that the engines' configs name.</summary>
+    public string Directory { get; } = System.IO.Directory.CreateTempSubdirectory("nexaloak-fleet-").FullName;
+
+    /// <summary>The domain that the operator writes into the servers' files.</summary>
+    public string Domain { get; set; } = FirstDomain;
 
     public Random Random { get; }
 
@@ -34,7 +46,8 @@ internal sealed class World
 
     public IReadOnlyList<CloudAccount> Accounts { get; }
 
-    public List<DomainRecord> Records { get; } = [];
+    /// <summary>The records of the fleet's main name.</summary>
+    public List<DomainRecord> Records => RecordsOf(Domain);
 
     /// <summary>The machines that exist, members or not.</summary>
     public List<Server> Servers { get; } = [];
@@ -64,6 +77,10 @@ internal sealed class World
     public long ChangesSinceDisturbance { get; private set; }
 
     public TimeSpan? NextEvent => _events.TryPeek(out _, out (TimeSpan At, long Order) next) ? next.At : null;
+
+    public void Dispose() => System.IO.Directory.Delete(Directory, recursive: true);
+
+    public List<DomainRecord> RecordsOf(string name) => _records.GetValueOrDefault(name) ?? (_records[name] = []);
 
     public void After(TimeSpan delay, Action action) => _events.Enqueue(action, (Now + delay, _scheduled++));
 

@@ -1,0 +1,79 @@
+using System.Buffers.Text;
+using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Api.Pipeline;
+using NexaLoak.Orchestrator.Features.Dns;
+using NexaLoak.Orchestrator.Features.Membership.Leaving;
+using NexaLoak.Orchestrator.Features.Secrets;
+using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Features.Vpn.Keys;
+using NexaLoak.Orchestrator.Features.Vpn.Presets;
+using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Secrets;
+
+namespace NexaLoak.Tests.Simulation.Fleet;
+
+/// <summary>The API operations that the simulated operator calls. <see cref="ExemptOperations"/> lists all other writes.</summary>
+internal static class DrawnOperations
+{
+    private static readonly string[] RealityKeys =
+    [
+        .. "abc".Select(fill => Base64Url.EncodeToString([.. Enumerable.Repeat((byte)fill, 32)])),
+    ];
+
+    /// <summary>A request is null if the operator would not send it now. An operation that is listed twice is drawn twice as often.</summary>
+    private static readonly (ApiOperation Operation, Func<FleetData, OperatorInput, JsonObject?> Request)[] Table =
+    [
+        (VpnOperations.SetTemplate, EditTemplate),
+        (VpnOperations.SetTemplate, EditTemplate),
+        (VpnOperations.SetTemplate, EditTemplate),
+        (PresetOperations.Apply, (_, input) => new() { ["name"] = input.Type("reality", "tls") }),
+        (PresetOperations.Apply, (_, input) => new() { ["name"] = "reality", ["target"] = input.Type("own", "www.example.net") }),
+        (RealityKeyOperations.Import, (_, input) => new() { ["privateKey"] = input.Type(RealityKeys) }),
+        (RealityKeyOperations.Rotate, (_, _) => []),
+        (VpnRolloutOperations.Force, (fleet, _) => HasBrokenCandidate(fleet) ? null : []),
+        (VpnRolloutOperations.Cancel, (_, _) => []),
+        (UserOperations.Update, (fleet, input) => new() { ["name"] = TypeUser(fleet, input), ["groups"] = TypeGroups(input) }),
+        (UserOperations.Bulk, EditGroups),
+        (DnsOperations.Retire, (_, input) => new() { ["name"] = input.Type(World.Domains) }),
+        (SecretOperations.Set, SetCertificate),
+        (SecretOperations.Delete, (_, input) => new() { ["name"] = input.Type(SecretNames.DomainTls) }),
+        (LeavingOperations.Drain, NameServer),
+        (LeavingOperations.Undrain, NameServer),
+    ];
+
+    public static IEnumerable<ApiOperation> All => Table.Select(row => row.Operation).Distinct();
+
+    public static string FirstRealityKey => RealityKeys[0];
+
+    public static (ApiOperation Operation, JsonObject? Request) Draw(FleetData fleet, OperatorInput input)
+    {
+        (ApiOperation operation, Func<FleetData, OperatorInput, JsonObject?> request) = input.Pick(Table);
+        return (operation, request(fleet, input));
+    }
+
+    // Forcing a config past its checks stops every server, as the operator has asked.
+    private static bool HasBrokenCandidate(FleetData fleet) =>
+        VpnTemplates.IsBroken(fleet.VpnRollout.Document?.Text) || VpnTemplates.IsBroken(fleet.VpnRollout.QueuedDocument?.Text);
+
+    private static JsonObject EditTemplate(FleetData fleet, OperatorInput input) =>
+        new() { ["content"] = VpnTemplates.Edit(fleet.LatestDocument.Text, input) };
+
+    private static JsonObject EditGroups(FleetData fleet, OperatorInput input) =>
+        new()
+        {
+            ["action"] = "edit",
+            ["names"] = new JsonArray(TypeUser(fleet, input), TypeUser(fleet, input)),
+            ["groups"] = TypeGroups(input),
+        };
+
+    private static JsonObject SetCertificate(FleetData fleet, OperatorInput input) =>
+        new() { ["name"] = SecretNames.DomainTls, ["value"] = CertificateAuthority.IssueWithKey([input.Choose(World.Domains)]) };
+
+    private static JsonObject NameServer(FleetData fleet, OperatorInput input) => new() { ["name"] = input.Type([.. fleet.Nodes.Keys]) };
+
+    private static string TypeUser(FleetData fleet, OperatorInput input) => input.Type([.. fleet.Users.Users.Keys.DefaultIfEmpty("user0")]);
+
+    private static JsonArray TypeGroups(OperatorInput input) => new(input.Type(UserModel.Group, "trial"));
+}

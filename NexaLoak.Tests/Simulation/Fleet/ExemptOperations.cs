@@ -1,0 +1,38 @@
+namespace NexaLoak.Tests.Simulation.Fleet;
+
+/// <summary>The API's writes that <see cref="DrawnOperations"/> leaves out, and why.</summary>
+internal static class ExemptOperations
+{
+    public static IEnumerable<(string Id, string Reason)> All =>
+        [
+            .. Because(
+                "A fault kind or an operator's chore sends its command, or calls its service.",
+                "createUser deleteUser removeServer createOrder scaleFleet setCloudConfig setObserverConfig createJoinToken confirmServers",
+                "confirmBan clearBan resumeProvisioning allowDeletions deleteCloudServer forgetCloudServer"
+            ),
+            .. Because(
+                "No link, URL, record or engine config depends on it.",
+                "setAlertConfig testAlertConfig muteAlerts createToken deleteToken createLoginLink logIn setBackupSchedule setWebhook",
+                "deleteWebhook createAnnouncement withdrawAnnouncement updateBranding runSpeedTest createProbe deleteProbe testCloud",
+                "keepCloudServer"
+            ),
+            .. Because("It only adds time or data.", "extendUser resetUserUsage"),
+            .. Because("It replaces the credentials that identify users in the simulation's own record.", "rotateUserLinks importUsers"),
+            .. Because(
+                "The simulation starts no engine and installs no package.",
+                "startVpnService stopVpnService restartVpnService pinEngine installEngineFile installEngineRelease startUpgrade",
+                "finishUpgrade"
+            ),
+            .. Because("The simulated CA always issues, and its certificates outlast a run.", "issueCertificate stopCertificateRenewal"),
+            .. Because("The simulated DNS provider has no proxy and no foreign records.", "setCdnName adoptDnsRecords"),
+            .. Because("The simulated servers have no country.", "updateCountry deleteCountry"),
+            .. Because(
+                "The simulation has no mesh, relays or NAT.",
+                "enableMesh disableMesh updateMeshSettings setMeshCost setMeshLatency setMeshRoutes sendMeshMessage setEtherGuardConfig",
+                "createExternalPeer moveExternalPeer deleteExternalPeer enableRelayServer disableRelayServer requestRelays setPublicAddress"
+            ),
+        ];
+
+    private static IEnumerable<(string Id, string Reason)> Because(string reason, params string[] ids) =>
+        ids.SelectMany(line => line.Split(' ')).Select(id => (id, reason));
+}

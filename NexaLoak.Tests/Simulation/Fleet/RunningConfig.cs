@@ -1,0 +1,108 @@
+using System.Buffers.Text;
+using System.Collections.Concurrent;
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json.Nodes;
+using Org.BouncyCastle.Crypto.Parameters;
+
+namespace NexaLoak.Tests.Simulation.Fleet;
+
+/// <summary>
+/// Decides from an engine's config file whom Xray would serve. It uses none of the product's code, so it also judges the code that writes
+/// links and counts the impact of a change. It knows VLESS over TLS and REALITY, directly and behind a fallback.
+/// </summary>
+internal sealed class RunningConfig(string text)
+{
+    private static readonly ConcurrentDictionary<string, string> PublicKeys = [];
+
+    private readonly JsonNode _root = JsonNode.Parse(text)!;
+    private readonly Dictionary<(string File, string Name), bool> _covered = [];
+
+    private JsonNode? Site => _root["nexaloakSite"];
+
+    /// <summary>Why the engine refuses a link; null if it accepts it.</summary>
+    public string? WhyRefused(ShareLink link)
+    {
+        if (InboundAt(link.Port) is not { } outer)
+        {
+            return $"port {link.Port} is closed";
+        }
+
+        IEnumerable<JsonNode> behind =
+            from fallback in Items(outer["settings"]!["fallbacks"])
+            from inbound in Items(_root["inbounds"])
+            where Text(inbound["listen"]) == Text(fallback["dest"])
+            select inbound;
+        JsonNode? inner = behind.Prepend(outer).FirstOrDefault(inbound => HasTransport(inbound["streamSettings"]!, link));
+        JsonNode? client = Items(inner?["settings"]!["clients"]).FirstOrDefault(one => Text(one["id"]) == link.Id);
+        return WhyNoHandshake(outer["streamSettings"]!, link)
+            ?? (
+                inner is null ? "no inbound has its transport and path"
+                : client is null ? "the inbound does not have the user"
+                : Text(client["flow"]) != link["flow"] ? "the flow differs"
+                : null
+            );
+    }
+
+    /// <summary>Whether an HTTPS request reaches the node's subscriptions, under a certificate for the name.</summary>
+    public bool Serves(Uri url)
+    {
+        if (InboundAt(url.Port) is not { } inbound)
+        {
+            return (int?)Site?["options"]!["port"] == url.Port && Covers(Site["certificate"], url.Host);
+        }
+
+        JsonNode stream = inbound["streamSettings"]!;
+        return Text(stream["security"]) == "tls"
+            ? Covers(CertificateOf(stream), url.Host)
+                && Items(inbound["settings"]!["fallbacks"]).Any(fallback => Text(fallback["dest"]) == EngineModel.GateSocket)
+            : Text(stream["realitySettings"]!["target"]) == EngineModel.SiteSocket && Covers(Site!["certificate"], url.Host);
+    }
+
+    private static string Text(JsonNode? node) => node?.ToString() ?? "";
+
+    private static IEnumerable<JsonNode> Items(JsonNode? list) => list?.AsArray().OfType<JsonNode>() ?? [];
+
+    private static JsonNode? CertificateOf(JsonNode stream) => stream["tlsSettings"]!["certificates"]![0]!["certificateFile"];
+
+    private static bool HasTransport(JsonNode stream, ShareLink link) =>
+        Text(stream["network"]) == "xhttp"
+            ? link["type"] == "xhttp" && link["path"] == Text(stream["xhttpSettings"]!["path"])
+            : link["type"] is "tcp" or "raw";
+
+    private static string PublicKeyOf(string privateKey) =>
+        Base64Url.EncodeToString(new X25519PrivateKeyParameters(Base64Url.DecodeFromChars(privateKey)).GeneratePublicKey().GetEncoded());
+
+    private JsonNode? InboundAt(int port) => Items(_root["inbounds"]).FirstOrDefault(inbound => (int?)inbound["port"] == port);
+
+    private string? WhyNoHandshake(JsonNode stream, ShareLink link)
+    {
+        string name = link["sni"];
+        if (Text(stream["security"]) != link["security"])
+        {
+            return $"the inbound does not use {link["security"]}";
+        }
+
+        return stream["realitySettings"] is not { } reality
+            ? Covers(CertificateOf(stream), name)
+                ? null
+                : $"the certificate does not cover {name}"
+            : !Items(reality["serverNames"]).Any(one => Text(one) == name)
+                ? $"REALITY rejects the name {name}"
+                : !Items(reality["shortIds"]).Any(one => Text(one) == link["sid"])
+                    ? "REALITY rejects the short ID"
+                    : PublicKeys.GetOrAdd(Text(reality["privateKey"]), PublicKeyOf) != link["pbk"]
+                        ? "the REALITY key differs"
+                        : null;
+    }
+
+    private bool Covers(JsonNode? file, string name)
+    {
+        if (!_covered.TryGetValue((Text(file), name), out bool isCovered))
+        {
+            using var certificate = X509Certificate2.CreateFromPem(File.ReadAllText(Text(file)));
+            _covered[(Text(file), name)] = isCovered = certificate.MatchesHostname(name);
+        }
+
+        return isCovered;
+    }
+}

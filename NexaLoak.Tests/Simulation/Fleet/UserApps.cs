@@ -1,0 +1,105 @@
+using System.Net;
+using System.Text;
+using NexaLoak.Orchestrator.Features;
+using NexaLoak.Orchestrator.Features.Users;
+
+namespace NexaLoak.Tests.Simulation.Fleet;
+
+/// <summary>The valid users' apps. Each keeps the URL that it was given once, and updates its links from there every 12 hours.</summary>
+internal sealed class UserApps(World world, UserModel users)
+{
+    private static readonly TimeSpan UpdateInterval = TimeSpan.FromHours(12);
+
+    // Spreads the apps' updates over the interval.
+    private static readonly TimeSpan Stagger = TimeSpan.FromMinutes(277);
+
+    private readonly SortedDictionary<string, UserApp> _byId = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, ShareLink> _parsed = [];
+    private int _installed;
+
+    public IEnumerable<UserApp> All => _byId.Values;
+
+    /// <summary>Runs before a step's events, so an update that was due since the last step gets the links of that time.</summary>
+    public void Update()
+    {
+        Dictionary<string, string> valid = users.ValidNamesById();
+        Array.ForEach([.. _byId.Keys.Except(valid.Keys)], id => _byId.Remove(id));
+        foreach ((string id, string name) in valid.Where(_ => world.Log.Leader is { IsConnected: true }))
+        {
+            if (!_byId.TryGetValue(id, out UserApp? app))
+            {
+                _byId[id] = app = new UserApp(name) { UpdatesAt = TimeSpan.FromTicks(++_installed * Stagger.Ticks % UpdateInterval.Ticks) };
+            }
+
+            if (app.UpdatesAt <= world.Now || !app.HasUrlWorked)
+            {
+                Update(app);
+            }
+        }
+    }
+
+    /// <summary>The operator hands out all URLs again.</summary>
+    public void Reinstall() => _byId.Clear();
+
+    public bool Answers(Uri url) => ServersAt(url.Host).Any(server => server.Process!.Engine.Config?.Serves(url) is true);
+
+    public bool Connects(ShareLink link) => ServersAt(link.Host).Any(server => WhyRefused(server, link) is null);
+
+    /// <summary>Why none of the links loads a page.</summary>
+    public string Diagnose(IEnumerable<ShareLink> links) =>
+        links.SelectMany(link => ServersAt(link.Host).Select(server => WhyRefused(server, link))).FirstOrDefault()
+        ?? "no link leads to a working server";
+
+    /// <summary>The links that the fleet gives a user now. It needs a leader.</summary>
+    public ShareLink[] Download(Uri url)
+    {
+        var query = new SubscriptionQuery(url.AbsolutePath[1..]) { Form = "links", Host = url.Authority };
+        Task<Subscription?> request = Leader.Get<ISubscriptions>().FindAsync(query, CancellationToken.None);
+        request.Finish();
+        string[] lines = Encoding.UTF8.GetString(Convert.FromBase64String(request.Result?.Body ?? "")).Split('\n');
+        return [.. lines.Where(line => line.Length > 0).Select(line => _parsed.GetValueOrDefault(line) ?? (_parsed[line] = new(line)))];
+    }
+
+    /// <summary>Why a server that lacks a change refuses all links that the fleet now gives some user for it, or null.</summary>
+    public string? FindRefusedLinks(Server server)
+    {
+        if (server.HasLatestAccess || world.Log.Leader?.Process is null)
+        {
+            return null;
+        }
+
+        return All.Where(app => app.HasUrlWorked)
+            .Select(app => Array.FindAll(Download(app.Url!), link => server.Addresses.Contains(link.Host)))
+            .Where(links => links.All(link => WhyRefused(server, link) is not null))
+            .Select(links => links.Select(link => WhyRefused(server, link)).FirstOrDefault())
+            .FirstOrDefault(reason => reason is not null);
+    }
+
+    private VoterServices Leader => world.Log.Leader!.Process!.Voter;
+
+    private static string? WhyRefused(Server server, ShareLink link) =>
+        server.Process!.Engine.Config is { } config ? config.WhyRefused(link) : "the server has no config";
+
+    private IEnumerable<Server> ServersAt(string host) =>
+        (IPAddress.TryParse(host, out _) ? [host] : world.RecordsOf(host).Select(record => record.Address))
+            .Where(world.GivesPages)
+            .Select(address => world.At(address)!);
+
+    private void Update(UserApp app)
+    {
+        if (!app.HasUrlWorked)
+        {
+            app.Url = Leader.Get<UserService>().Get(app.User).SubscriptionUrl is { } url ? new Uri(url) : null;
+        }
+
+        if (app.Url is not null && Answers(app.Url))
+        {
+            (app.Links, app.UpdatedAt, app.HasUrlWorked) = (Download(app.Url), world.Now, true);
+        }
+
+        while (app.UpdatesAt <= world.Now)
+        {
+            app.UpdatesAt += UpdateInterval;
+        }
+    }
+}
