@@ -4,7 +4,7 @@ using NexaLoak.Orchestrator.Providers.Dns;
 namespace NexaLoak.Tests.Simulation.Fleet;
 
 /// <summary>The DNS provider as one server reaches it, for one name.</summary>
-internal sealed class DnsProvider(World world, Server caller, string domain) : IServiceDomains, IServiceDomain
+internal sealed class DnsProvider(World world, Server caller, string domain) : IServiceDomains, IServiceDomain, IDnsZones
 {
     // The fleet may learn late of a failure, or be unable to act on it, while a provider or its observers are down.
     private static readonly TimeSpan TroubleMemory = TimeSpan.FromHours(12);
@@ -19,9 +19,12 @@ internal sealed class DnsProvider(World world, Server caller, string domain) : I
 
     public IServiceDomain Find(string name) => new DnsProvider(world, caller, name);
 
-    public IServiceDomain FindProxied(string name) => throw new NotSupportedException();
+    public IServiceDomain FindProxied(string name) => Find(name);
 
     public IServiceDomain FindIpv6(string name) => throw new NotSupportedException();
+
+    public Task<DnsZone> ReadZoneAsync(string name, CancellationToken cancellationToken) =>
+        Task.FromResult(new DnsZone(RequireZone(name), Inactive: null));
 
     public Task<IReadOnlyList<DomainRecord>> ListAsync(CancellationToken cancellationToken)
     {
@@ -61,6 +64,9 @@ internal sealed class DnsProvider(World world, Server caller, string domain) : I
             }
         });
 
+    private static string RequireZone(string name) =>
+        World.ZoneOf(name) ?? throw new DnsException(DnsFailure.NotFound, $"No zone contains {name}.");
+
     private bool MayLeave(Server server, DomainRecord record) =>
         world.Now - server.TroubledAt < TroubleMemory
         || server.Member!.Address != record.Address
@@ -72,6 +78,8 @@ internal sealed class DnsProvider(World world, Server caller, string domain) : I
         {
             throw new DnsException(DnsFailure.Transient, "The DNS provider does not answer.");
         }
+
+        RequireZone(domain);
     }
 
     private Task Write(Action write)

@@ -31,6 +31,8 @@ internal sealed class FleetSimulationTests
         nameof(DecideServer),
         nameof(AllowDeletions),
         nameof(JudgeChecks),
+        nameof(ReportApplied),
+        nameof(UseNames),
         nameof(StepVpnRollout),
         nameof(ReportClock),
         nameof(ReportAddresses),
@@ -112,9 +114,17 @@ internal sealed class FleetSimulationTests
     [Test]
     public void A_seed_determines_the_run()
     {
-        FleetResult[] runs = [.. ((int[])[1, 1, 2]).Select(seed => FleetRun.Run(FleetScenario.Draw(seed, days: 15, servers: 5)))];
+        FleetScenario[] drawn = [.. ((int[])[1, 1, 2]).Select(seed => FleetScenario.Draw(seed, days: 15, servers: 5))];
 
-        Assert.That(runs[1].Timeline, Is.EqualTo(runs[0].Timeline));
+        // New keys, short IDs and certificates come from the system's generator, and change the hash only.
+        FleetResult[] runs =
+        [
+            .. drawn.Select(one =>
+                FleetRun.Run(one with { Faults = [.. one.Faults.Where(f => f.Kind is not (FaultKind.Operation or FaultKind.ChangeDomain))] })
+            ),
+        ];
+
+        Assert.That(FleetRun.Run(drawn[1]).Timeline, Is.EqualTo(FleetRun.Run(drawn[0]).Timeline));
         Assert.That(runs[1].StateHash, Is.EqualTo(runs[0].StateHash));
         Assert.That(runs[2].StateHash, Is.Not.EqualTo(runs[0].StateHash));
     }

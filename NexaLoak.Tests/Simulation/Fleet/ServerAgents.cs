@@ -83,6 +83,7 @@ internal sealed class ServerAgents(World world)
     private Command?[] News(Server server, FleetData fleet)
     {
         ulong version = server.Replica.View.Fleet.DocumentOn(server.Name).Version;
+        AppliedState applied = AppliedState.WantedOn(server.Replica.View.Fleet, server.Name);
         return
         [
             server.Member is { Profile.SealKey.IsEmpty: true }
@@ -93,6 +94,7 @@ internal sealed class ServerAgents(World world)
             (fleet.DocumentUses.GetValueOrDefault(server.Name)?.Version ?? 0) != version
                 ? new Command { ReportDocument = new ReportDocument { Version = version } }
                 : null,
+            fleet.ChecksOf(server.Name).Applied != applied ? new Command { ReportApplied = applied.ToReport() } : null,
             server.HasAsExitNode(FaultKind.UpdatesStall) ? null : RolloutStep(server, fleet),
             server.Addresses.Count > 1 && fleet.Machines.Of(server.Name) is { NextAddress: var next } && server.Addresses.Contains(next)
                 ? new Command { TakeAddress = new TakeAddress { Address = next } }

@@ -47,12 +47,14 @@ internal sealed class VoterServices : IEngineSupply, IServedPort
     private readonly ProviderAccessController _access;
     private readonly DomainReporter _reporter;
     private readonly List<NameTurn> _turns = [];
+    private string _mainName = "";
     private long _certificateCheckedAt = -1;
 
     public VoterServices(World world, Server server, NodeProcess process)
     {
         (_world, _server) = (world, server);
         var provider = new CloudProvider(world);
+        var dns = new DnsProvider(world, server, server.Domain);
         var health = new HealthOptions();
         var requests = new FleetRequests(world.Log.State, process.Proposer, process.Clock);
         var secrets = new PlainSecrets(world.Log.State, server.Name, requests);
@@ -87,7 +89,8 @@ internal sealed class VoterServices : IEngineSupply, IServedPort
             .AddSingleton<ISecretSealer>(secrets)
             .AddSingleton<IDomainCertificate>(secrets)
             .AddSingleton<IRealityKey>(secrets)
-            .AddSingleton<IServiceDomains>(new DnsProvider(world, server, server.Domain))
+            .AddSingleton<IServiceDomains>(dns)
+            .AddSingleton<IDnsZones>(dns)
             .AddSingleton<IReachSourceReader>(world.Censor)
             .AddSingleton<ICloudReader>(provider)
             .AddSingleton<IServerShells>(new ServerShells(world))
@@ -105,6 +108,7 @@ internal sealed class VoterServices : IEngineSupply, IServedPort
             Get<ServiceDetection>(),
             Get<ReachRounds>(),
             Get<BanDetection>(),
+            Get<NameRollout>(),
             Get<VpnRolloutController>(),
             Get<ProvisioningController>(),
             Get<DecommissionController>(),
@@ -183,8 +187,10 @@ internal sealed class VoterServices : IEngineSupply, IServedPort
             .AddSingleton<ServerAssignment>()
             .AddSingleton<ISubscriptions, SubscriptionDesk>()
             .AddSingleton<NameAnnouncer>()
-            .AddSingleton<CdnNameCheck>()
-            .AddSingleton(new CdnWarnings(zones: null!, process.Description))
+            .AddSingleton<NameRollout>()
+            .AddSingleton<NewNameCheck>()
+            .AddSingleton<NameImpact>()
+            .AddSingleton<CdnWarnings>()
             .AddSingleton<DnsNameService>()
             .AddSingleton<ICertificateAuthority, CertificateAuthority>()
             .AddSingleton(new ChallengeRecords(records: null!, propagation: null!, process.Clock, NullLogger<ChallengeRecords>.Instance))
@@ -219,9 +225,10 @@ internal sealed class VoterServices : IEngineSupply, IServedPort
     /// <summary>The loop of <see cref="Reconciler"/>, up to the point where it would wait.</summary>
     private async Task ReconcileDnsAsync(ulong term)
     {
-        string main = _server.Domain;
+        string main = _world.Fleet.MainName(_server.Domain);
         string[] names = [main, .. _world.Fleet.Names.Served.Union(_world.Fleet.Names.Retiring).Remove(main)];
-        _turns.RemoveAll(turn => !names.Contains(turn.Name));
+        _turns.RemoveAll(turn => main != _mainName || !names.Contains(turn.Name));
+        _mainName = main;
         foreach (string name in names.Except(_turns.Select(turn => turn.Name)).ToArray())
         {
             _turns.Add(Internals.CreateTurn(Get<Reconciler>(), Get<IServiceDomains>().Find(name), name == main, term));

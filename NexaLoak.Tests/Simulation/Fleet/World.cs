@@ -47,7 +47,7 @@ internal sealed class World : IDisposable
     public IReadOnlyList<CloudAccount> Accounts { get; }
 
     /// <summary>The records of the fleet's main name.</summary>
-    public List<DomainRecord> Records => RecordsOf(Domain);
+    public List<DomainRecord> Records => RecordsOf(Fleet.MainName(Domain));
 
     /// <summary>The machines that exist, members or not.</summary>
     public List<Server> Servers { get; } = [];
@@ -77,6 +77,10 @@ internal sealed class World : IDisposable
     public long ChangesSinceDisturbance { get; private set; }
 
     public TimeSpan? NextEvent => _events.TryPeek(out _, out (TimeSpan At, long Order) next) ? next.At : null;
+
+    /// <summary>Null for a name in none of the operator's zones.</summary>
+    public static string? ZoneOf(string name) =>
+        Domains.Select(domain => domain.Split('.', 2)[1]).FirstOrDefault(zone => name.EndsWith($".{zone}", StringComparison.Ordinal));
 
     public void Dispose() => System.IO.Directory.Delete(Directory, recursive: true);
 

@@ -5,6 +5,9 @@ namespace NexaLoak.Orchestrator.Demo.Chaos.History;
 /// <summary>Everything that a run has observed from outside the fleet. Thread-safe.</summary>
 internal sealed class ChaosHistory
 {
+    /// <summary>The endpoint of a profile's entry that connects to the fleet's name.</summary>
+    public const string ByName = "the domain";
+
     /// <summary>The size of the page that probes and clients load. DPI stalls it.</summary>
     public const int PageBytes = 60_000;
 

@@ -13,6 +13,9 @@ internal sealed partial class ProfileApp : IAsyncDisposable
     private const int XrayPort = 10_808;
     private const int SingBoxPort = 10_809;
 
+    // Only the app sees the mount.
+    private const string WithResolver = """mount --bind "$0" /etc/resolv.conf && exec "$@" """;
+
     private readonly ChildProcess _process;
     private readonly HttpClient _browser;
 
@@ -36,7 +39,7 @@ internal sealed partial class ProfileApp : IAsyncDisposable
     /// <summary>The endpoints among which it fails over.</summary>
     public IReadOnlyList<string> Endpoints { get; }
 
-    /// <summary>Starts the app. Its profile keeps the failover settings, and gets a local probe URL, SOCKS, and no DNS.</summary>
+    /// <summary>Starts the app. Its profile keeps the failover settings, and gets a local probe URL, SOCKS, and the emulated DNS.</summary>
     public static async Task<ProfileApp> StartAsync(
         NetworkFleet fleet,
         string app,
@@ -52,9 +55,10 @@ internal sealed partial class ProfileApp : IAsyncDisposable
         Dictionary<string, string> endpoints = isXray ? AdaptXray(config) : AdaptSingBox(config);
         string file = Path.Combine(fleet.Folder, $"{app}-{network.Name}.json");
         await File.WriteAllTextAsync(file, config.ToJsonString(), cancellationToken);
+        await File.WriteAllTextAsync($"{file}.dns", $"nameserver {NetworkWorld.Border}\n", cancellationToken);
         ChildProcess process = await fleet.Launcher.StartAsync(
             app,
-            network.Run(["env", $"SSL_CERT_FILE={certificate}", app, "run", "-c", file])
+            network.Run(["sh", "-c", WithResolver, $"{file}.dns", "env", $"SSL_CERT_FILE={certificate}", app, "run", "-c", file])
         );
         return new ProfileApp(process, network, isXray ? XrayPort : SingBoxPort, endpoints);
     }
@@ -96,6 +100,9 @@ internal sealed partial class ProfileApp : IAsyncDisposable
     [GeneratedRegex(@" accepted \S+ \[(?<tag>.+)\]|s\] outbound/\w+\[(?<tag>.+)\]: outbound connection to ")]
     private static partial Regex RequestLine();
 
+    private static string EndpointOf(JsonNode? host, JsonNode? port) =>
+        IPAddress.TryParse((string?)host, out _) ? $"{host}:{port}" : ChaosHistory.ByName;
+
     // Returns the endpoints by tag.
     private static Dictionary<string, string> AdaptXray(JsonObject config)
     {
@@ -113,7 +120,7 @@ internal sealed partial class ProfileApp : IAsyncDisposable
         {
             if (outbound!["settings"]?["vnext"]?[0] is { } server)
             {
-                endpoints[(string)outbound["tag"]!] = $"{server["address"]}:{server["port"]}";
+                endpoints[(string)outbound["tag"]!] = EndpointOf(server["address"], server["port"]);
             }
         }
 
@@ -137,6 +144,6 @@ internal sealed partial class ProfileApp : IAsyncDisposable
         HashSet<string?> members = [.. groups[0]["outbounds"]!.AsArray().Select(tag => (string?)tag)];
         return outbounds
             .Where(one => members.Contains((string?)one["tag"]))
-            .ToDictionary(one => (string)one["tag"]!, one => $"{one["server"]}:{one["server_port"]}");
+            .ToDictionary(one => (string)one["tag"]!, one => EndpointOf(one["server"], one["server_port"]));
     }
 }

@@ -87,18 +87,26 @@ internal static class FailoverCheck
                 .Faults.Where(fault => fault.Kind == Faults.DpiStall && client.Network == ChaosHistory.DpiNetwork)
                 .SelectMany(fault =>
                     Timeline.Intersect(
-                        Timeline.While(client.Routes, route => fault.Addresses.Contains(route.Endpoint.Split(':')[0])),
+                        Timeline.While(client.Routes, route =>
+                            Resolve(history, route.Endpoint, wait).Any(endpoint => fault.Addresses.Contains(endpoint.Split(':')[0]))
+                        ),
                         Timeline.Intersect([fault.Period], [wait])
                     )
                 )
         );
+
+    // An app does not log which of a name's addresses it uses.
+    private static IEnumerable<string> Resolve(ChaosHistory history, string endpoint, Period wait) =>
+        endpoint == ChaosHistory.ByName
+            ? history.Dns.Where(answer => wait.Touches(answer.At, answer.At)).SelectMany(answer => answer.Endpoints)
+            : [endpoint];
 
     // The timeouts of the member that hung for longest. Under DPI, a page also times out at a server that answers the app's probes.
     private static PageProbe[]? FindHang(ChaosHistory history, IReadOnlyList<string> profile, Period wait) =>
         history
             .Probes.Where(probe => probe.HasHung && probe.Network != ChaosHistory.DpiNetwork && wait.Touches(probe.At, probe.At))
             .GroupBy(probe => probe.Endpoint)
-            .Where(endpoint => profile.Contains(endpoint.Key) && endpoint.Count() >= MinHangs)
+            .Where(endpoint => endpoint.Count() >= MinHangs && profile.Any(member => Resolve(history, member, wait).Contains(endpoint.Key)))
             .MaxBy(endpoint => endpoint.Count())
             ?.ToArray();
 }

@@ -94,6 +94,14 @@ internal sealed class ChaosFleet : IAsyncDisposable
 
         await Network.ConnectAsync(cancellationToken);
         await Services.ConfigureAsync(Voters[0].Node, Network.Folder, SshServer.IsInstalled, cancellationToken);
+        await Network.World.RunAsync(
+            $$"""
+            sysctl -qw net.ipv4.conf.all.route_localnet=1
+            nft 'table ip names { chain arrive { type nat hook prerouting priority -100; }; }'
+            nft add rule ip names arrive udp dport 53 dnat to {{Network.Cloud.DnsEndPoint}}
+            """,
+            cancellationToken
+        );
         UserNetworks =
         [
             await Network.World.AttachAsync("c1", FirstUserNetwork, cancellationToken),

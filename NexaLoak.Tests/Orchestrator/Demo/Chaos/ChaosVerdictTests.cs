@@ -170,6 +170,18 @@ public sealed class ChaosVerdictTests
         Assert.That(FailoverCheck.Judge(history).Ok, Is.EqualTo(ok));
     }
 
+    [TestCase(Seconds, true)]
+    [TestCase(40, false)]
+    public void DPI_excuses_an_entry_by_name_only_while_DNS_has_the_stalled_server(int publishedUntil, bool ok)
+    {
+        ChaosHistory history = WithOutage(50, 80, publishedUntil);
+        history.Faults.Enqueue(new FaultPeriod(Faults.DpiStall, "n1", "", new Period(50, 80)) { Addresses = ["n1"] });
+        AddClient(history, ClientHistory.Xray, 30, "n2:443");
+        Every(1, at => history.Clients.Single().Routes.Enqueue(new ClientRoute(at, ChaosHistory.ByName)));
+
+        Assert.That(FailoverCheck.Judge(history).Ok, Is.EqualTo(ok));
+    }
+
     // n2 loads 100 pages. n1 loads its 75th and last page at second 148.
     [TestCase(154, Faults.ChatApi, true)]
     [TestCase(153, Faults.ChatApi, false)]
