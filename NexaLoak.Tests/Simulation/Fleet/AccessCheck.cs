@@ -74,6 +74,7 @@ internal sealed class AccessCheck(World world, UserApps apps, OperatorApi api)
             !world.Fleet.VpnRollout.IsActive
             && !VpnRevisions.HasQueued(world.Fleet)
             && world.Fleet.Names.Retiring.IsEmpty
+            && !world.Fleet.Vpn.Names.Any(world.Fleet.Names.Retired.Contains)
             && world.Servers.TrueForAll(server => server.Process is null || server.HasLatestAccess)
         )
         {

@@ -39,7 +39,7 @@ internal static class DrawnOperations
         (UserOperations.Bulk, EditGroups),
         (DnsOperations.SetName, (_, input) => new() { ["name"] = input.Type(World.Domains), ["primary"] = true }),
         (DnsOperations.SetName, (_, input) => new() { ["name"] = input.Type(World.Domains), ["primary"] = input.Choose(true, false) }),
-        (DnsOperations.Retire, (_, input) => new() { ["name"] = input.Type(World.Domains) }),
+        (DnsOperations.Retire, (fleet, input) => new() { ["name"] = input.Type([.. fleet.Names.Served]) }),
         (SecretOperations.Set, SetCertificate),
         (SecretOperations.Delete, (_, input) => new() { ["name"] = input.Type(SecretNames.DomainTls) }),
         (LeavingOperations.Drain, NameServer),
