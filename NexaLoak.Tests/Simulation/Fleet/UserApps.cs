@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text;
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Users;
 
@@ -89,7 +90,9 @@ internal sealed class UserApps(World world, UserModel users)
     {
         if (!app.HasUrlWorked)
         {
-            app.Url = Leader.Get<UserService>().Get(app.User).SubscriptionUrl is { } url ? new Uri(url) : null;
+            // The operator heeds the warning that a pending change breaks a new user's links, and hands them out afterwards.
+            UserResponse user = Leader.Get<UserService>().Get(app.User);
+            app.Url = user.SubscriptionUrl is { } url && (user.LinkWarning is null || app.Links.Length > 0) ? new Uri(url) : null;
         }
 
         if (app.Url is not null && Answers(app.Url))
