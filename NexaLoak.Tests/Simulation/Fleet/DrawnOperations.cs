@@ -41,7 +41,7 @@ internal static class DrawnOperations
         (DnsOperations.SetName, (_, input) => new() { ["name"] = input.Type(World.Domains), ["primary"] = input.Choose(true, false) }),
         (DnsOperations.Retire, (fleet, input) => new() { ["name"] = input.Type([.. fleet.Names.Served]) }),
         (SecretOperations.Set, SetCertificate),
-        (SecretOperations.Delete, (_, input) => new() { ["name"] = input.Type(SecretNames.DomainTls) }),
+        (SecretOperations.Delete, (_, input) => new() { ["name"] = input.Type(SecretNames.DomainTls, SecretNames.Acme) }),
         (LeavingOperations.Drain, NameServer),
         (LeavingOperations.Undrain, NameServer),
     ];
@@ -56,8 +56,8 @@ internal static class DrawnOperations
         return (operation, request(fleet, input));
     }
 
-    // Forcing a config past its checks stops every server, as the operator has asked.
-    private static bool HasBrokenCandidate(FleetData fleet) =>
+    /// <summary>Forcing a config past its checks stops every server, as the operator has asked.</summary>
+    public static bool HasBrokenCandidate(FleetData fleet) =>
         VpnTemplates.IsBroken(fleet.VpnRollout.Document?.Text) || VpnTemplates.IsBroken(fleet.VpnRollout.QueuedDocument?.Text);
 
     private static JsonObject EditTemplate(FleetData fleet, OperatorInput input) =>

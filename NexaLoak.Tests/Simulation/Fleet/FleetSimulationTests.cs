@@ -41,6 +41,15 @@ internal sealed class FleetSimulationTests
     ];
 
     [Test]
+    public void A_small_fleet_keeps_its_invariants([Range(FixedSeeds + 1, FixedSeeds + 4)] int seed)
+    {
+        FleetResult result = FleetRun.Run(FleetScenario.Draw(seed, days: 30, servers: 5));
+
+        Assert.That(result.Violation, Is.Null, result.Describe());
+    }
+
+    [Test]
+    [Long]
     public void The_fleet_keeps_its_invariants_and_recovers()
     {
         (int? seeds, int? start, int? days, int? servers) = (
@@ -114,19 +123,17 @@ internal sealed class FleetSimulationTests
     [Test]
     public void A_seed_determines_the_run()
     {
-        FleetScenario[] drawn = [.. ((int[])[1, 1, 2]).Select(seed => FleetScenario.Draw(seed, days: 15, servers: 5))];
+        static FleetScenario Draw() => FleetScenario.Draw(seed: 1, days: 15, servers: 5);
+        FleetScenario scenario = Draw();
 
-        // New keys, short IDs and certificates come from the system's generator, and change the hash only.
-        FleetResult[] runs =
-        [
-            .. drawn.Select(one =>
-                FleetRun.Run(one with { Faults = [.. one.Faults.Where(f => f.Kind is not (FaultKind.Operation or FaultKind.ChangeDomain))] })
-            ),
-        ];
+        // These create keys, short IDs and certificates with the system's generator. That changes the hash, but no event.
+        FaultKind[] random = [FaultKind.Operation, FaultKind.ChangeDomain];
+        FleetScenario withoutKeys = scenario with { Faults = [.. scenario.Faults.Where(fault => !random.Contains(fault.Kind))] };
+        string hash = FleetRun.Run(withoutKeys).StateHash;
 
-        Assert.That(FleetRun.Run(drawn[1]).Timeline, Is.EqualTo(FleetRun.Run(drawn[0]).Timeline));
-        Assert.That(runs[1].StateHash, Is.EqualTo(runs[0].StateHash));
-        Assert.That(runs[2].StateHash, Is.Not.EqualTo(runs[0].StateHash));
+        Assert.That(FleetRun.Run(Draw()).Timeline, Is.EqualTo(FleetRun.Run(scenario).Timeline));
+        Assert.That(FleetRun.Run(withoutKeys).StateHash, Is.EqualTo(hash));
+        Assert.That(FleetRun.Run(withoutKeys with { Seed = 2 }).StateHash, Is.Not.EqualTo(hash));
     }
 
     [Test]

@@ -8,6 +8,8 @@ namespace NexaLoak.Tests.Simulation.Fleet;
 /// <summary>Calls the production handlers of API operations on the leader, and remembers what they have told the operator.</summary>
 internal sealed class OperatorApi(World world)
 {
+    private int _requests;
+
     public List<ImpactNotice> Notices { get; } = [];
 
     /// <summary>When the fleet last accepted a call.</summary>
@@ -50,6 +52,7 @@ internal sealed class OperatorApi(World world)
     {
         using var hangUp = new CancellationTokenSource();
         RequestContext context = Internals.Request(world.Log.Leader!.Process!.Voter.Services, isDryRun, hangUp.Token);
+        context.CommandIdSeed = BitConverter.GetBytes(++_requests);
         Task<object> call = operation.RunAsync(RequestBinder.Bind(fields, operation.RequestType), context);
         if (!call.IsCompleted)
         {

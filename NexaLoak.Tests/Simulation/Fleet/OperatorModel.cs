@@ -7,12 +7,14 @@ using NexaLoak.Orchestrator.Features.Membership.Leaving;
 using NexaLoak.Orchestrator.Features.Provisioning;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
+using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Provisioning;
 using NexaLoak.Orchestrator.Fleet.Secrets;
+using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Tests.Simulation.Fleet;
@@ -72,6 +74,12 @@ internal sealed class OperatorModel(World world, UserModel users, UserApps apps,
         {
             world.Disturb($"{operation.Id} {input}".TrimEnd());
             api.Call(operation, request, insists: input.Pick([true, false]));
+        }
+
+        if (VpnRevisions.HasQueued(world.Fleet) && !DrawnOperations.HasBrokenCandidate(world.Fleet) && input.Pick([true, false, false, false]))
+        {
+            world.Disturb("the operator does not wait for the rollout");
+            api.Call(VpnRolloutOperations.Force, []);
         }
     }
 
