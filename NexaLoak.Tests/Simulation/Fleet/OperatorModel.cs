@@ -76,7 +76,11 @@ internal sealed class OperatorModel(World world, UserModel users, UserApps apps,
             api.Call(operation, request, insists: input.Pick([true, false]));
         }
 
-        if (VpnRevisions.HasQueued(world.Fleet) && !DrawnOperations.HasBrokenCandidate(world.Fleet) && input.Pick([true, false, false, false]))
+        if (
+            VpnRevisions.HasQueued(world.Fleet)
+            && !DrawnOperations.HasBrokenCandidate(world.Fleet)
+            && input.Pick([true, false, false, false])
+        )
         {
             world.Disturb("the operator does not wait for the rollout");
             api.Call(VpnRolloutOperations.Force, []);
