@@ -9,7 +9,7 @@ internal sealed class AccessCheck(World world, UserApps apps, OperatorApi api)
 {
     public const string OldLinksWork = "a user is served with links from before a change";
 
-    /// <summary>The losses that no response has announced. Call it only while the fleet has a leader and a working published server.</summary>
+    /// <summary>The losses that no response has announced. It needs a leader and a working published server.</summary>
     public IEnumerable<(string Subject, string Problem)> FindUnannounced()
     {
         CompleteNotices();
@@ -58,7 +58,8 @@ internal sealed class AccessCheck(World world, UserApps apps, OperatorApi api)
             return null;
         }
 
-        return $"{app.User} {(canUpdate ? "must update" : "has lost all access")}, and the operator was not told: {apps.Diagnose(app.Links)}.";
+        string loss = canUpdate ? "must update" : "has lost all access";
+        return $"{app.User} {loss}, and the operator was not told: {apps.Diagnose(app.Links)}.";
     }
 
     private bool IsAnnounced(UserApp app, AccessLoss loss)

@@ -22,7 +22,7 @@ internal static class DrawnOperations
         .. "abc".Select(fill => Base64Url.EncodeToString([.. Enumerable.Repeat((byte)fill, 32)])),
     ];
 
-    /// <summary>A request is null if the operator would not send it now. An operation that is listed twice is drawn twice as often.</summary>
+    /// <summary>A request is null if the operator would not send it now. Repeated rows are drawn more often.</summary>
     private static readonly (ApiOperation Operation, Func<FleetData, OperatorInput, JsonObject?> Request)[] Table =
     [
         (VpnOperations.SetTemplate, EditTemplate),

@@ -18,7 +18,7 @@ internal sealed class ImpactNotice(JsonNode impact)
             ? new ImpactNotice(found)
             : null;
 
-    /// <summary>Whether the user may have this loss. The change must be younger than the user's links, and have counted enough users.</summary>
+    /// <summary>Whether the user may have this loss. The change must be newer than their links, and count enough users.</summary>
     public bool Explains(UserApp app, AccessLoss loss)
     {
         int counted =
