@@ -31,6 +31,22 @@ internal sealed class MembershipWitnessTests
     }
 
     [Test]
+    public void A_removed_witness_that_lost_its_data_gets_no_commands()
+    {
+        TestCluster cluster = new TestCluster(Members("v1 v2 w3 v4")).Elect(1);
+        cluster.Loses = message => TestCluster.Touches(message, 3);
+        LogId command = cluster.Propose(1);
+        cluster.Change(1, Change("r3"));
+        cluster.Settle();
+
+        cluster[1].Core.BeginRejoin(new NodeId(3));
+        cluster.Loses = _ => false;
+        cluster.Pass(3);
+
+        Assert.That(cluster[3].Disk.Durable[command.Index].Entry.Type, Is.EqualTo(EntryType.Withheld));
+    }
+
+    [Test]
     public void A_witness_makes_the_quorum_of_a_leader_whose_other_voter_is_away()
     {
         TestCluster cluster = new TestCluster(Members("v1 v2 w3")).Elect(1);

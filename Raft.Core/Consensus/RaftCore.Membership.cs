@@ -270,11 +270,12 @@ public sealed partial class RaftCore
     private Progress AddProgress(NodeId member)
     {
         var inflights = new Inflights(_options.MaxInflightMessages, _options.MaxInflightBytes);
+        bool isDepartingWitness = _departing.ContainsKey(member) && _progress[member].IsWitness;
         return _progress[member] = new Progress(_log.LastIndex + 1, inflights)
         {
             RecentlyActive = true,
             IsSuspended = _suspended.Contains(member),
-            IsWitness = Configuration.IsWitness(member) || _configurations.Committed.IsWitness(member),
+            IsWitness = Configuration.IsWitness(member) || _configurations.Committed.IsWitness(member) || isDepartingWitness,
         };
     }
 

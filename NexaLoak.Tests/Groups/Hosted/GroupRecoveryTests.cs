@@ -84,6 +84,25 @@ internal sealed class GroupRecoveryTests
     }
 
     [Test]
+    public async Task A_witness_that_starts_from_a_backup_runs_no_group()
+    {
+        byte[] backup = await BackupAsync();
+        var members = new ClusterConfiguration([NodeOf(1), NodeOf(2), NodeOf(3)], witnesses: [NodeOf(3)]);
+        await using GroupCluster cluster = CreateCluster();
+        for (int node = 1; node <= 3; node++)
+        {
+            MemoryGroupStorage disk = cluster.Disks[node] = new MemoryGroupStorage();
+            await GroupRecovery.RestoreAsync(new MemoryStream(backup), disk.Catalog, disk, members);
+        }
+
+        await cluster.StartAsync(1, 2, 3);
+
+        Assert.That(await ReadAsync(cluster[1]), Is.EqualTo("g0=2 g1=2"));
+        Assert.That(await cluster[3].GetAsync("g0"), Is.Null);
+        Assert.That(await ReadAsync(cluster[3]), Is.Empty);
+    }
+
+    [Test]
     public async Task A_damaged_backup_changes_nothing_wherever_the_damage_is()
     {
         byte[] backup = await BackupAsync();

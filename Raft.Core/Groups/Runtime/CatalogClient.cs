@@ -8,8 +8,11 @@ namespace Raft.Core.Groups.Runtime;
 /// <summary>Reads and changes the catalog from any node. Thread-safe.</summary>
 internal sealed class CatalogClient(RaftGroupSetup setup, ILogger logger)
 {
+    // A witness has a catalog only if it started from a backup. It gets no updates for it, and is a member of no group.
+    private readonly bool _isWitness = setup.CatalogNode.Status.Configuration.IsWitness(setup.Node.Id);
+
     /// <summary>This node's copy, which may lag, and which passes through old states after a restart.</summary>
-    public CatalogState Local => setup.Catalog.State;
+    public CatalogState Local => _isWitness ? CatalogState.Empty : setup.Catalog.State;
 
     /// <summary>The cluster's voters that store commands.</summary>
     public NodeId[] Voters => GroupMembers.VotersOf(setup.CatalogNode.Status.Configuration);
