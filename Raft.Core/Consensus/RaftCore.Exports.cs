@@ -1,3 +1,4 @@
+using Raft.Core.Log;
 using Raft.Core.Replication;
 using Raft.Core.Storage;
 
@@ -42,6 +43,18 @@ public sealed partial class RaftCore
         bool isNeeded = _isExportNeeded;
         _isExportNeeded = false;
         return isNeeded;
+    }
+
+    /// <summary>
+    /// The state machine applied this entry before a restart, so it is committed. A leader whose followers all wait for an export would
+    /// never learn that from them, and cannot export a state that is ahead of its commit index.
+    /// </summary>
+    internal void OnAppliedEarlier(LogId entry)
+    {
+        if (entry.Index > _log.CommitIndex && _log.Matches(entry))
+        {
+            CommitTo(entry.Index);
+        }
     }
 
     /// <summary>The driver has sealed an export of what it has applied.</summary>

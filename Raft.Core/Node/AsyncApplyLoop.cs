@@ -11,8 +11,8 @@ namespace Raft.Core.Node;
 /// The apply loop of an <see cref="IAsyncStateMachine"/>. The entries that were committed during one call form the next batch.
 /// </summary>
 /// <remarks>
-/// A durable state machine may start ahead of the stored commit index. The loop never infers from that what is committed: it starts at the
-/// stored snapshot like any other, and skips the entries that the state machine already holds as the core hands them over.
+/// A durable state machine may start ahead of the stored commit index. The loop starts at the stored snapshot like any other, and skips
+/// the entries that the state machine already holds as the core hands them over.
 /// </remarks>
 internal sealed class AsyncApplyLoop(
     NodeScheduler scheduler,
@@ -31,6 +31,8 @@ internal sealed class AsyncApplyLoop(
     private readonly List<Entry> _gathered = [];
     private long _gatheredBytes;
     private LogId _resumeAfter;
+    private LogId _openedAt;
+    private volatile bool _isOpen;
     private bool _isCopyRedundant;
     private bool _isExportWanted;
     private volatile bool _defersCheckpoints;
@@ -43,6 +45,9 @@ internal sealed class AsyncApplyLoop(
         get => _defersCheckpoints;
         set => _defersCheckpoints = value;
     }
+
+    /// <summary>The last entry that the state machine held at the start; <c>default</c> until it is open. Thread-safe.</summary>
+    public LogId OpenedAt => _isOpen ? _openedAt : default;
 
     private ulong Next => Applied + (ulong)_gathered.Count + 1;
 
@@ -65,6 +70,7 @@ internal sealed class AsyncApplyLoop(
     private async ValueTask ResumeAsync(CancellationToken cancellationToken)
     {
         _resumeAfter = await stateMachine.OpenAsync(Recovered, cancellationToken).ConfigureAwait(false);
+        (_openedAt, _isOpen) = (_resumeAfter, true);
         if (Recovered.Snapshot is not { } snapshot)
         {
             return;

@@ -1,6 +1,7 @@
 using NUnit.Framework;
 using Raft.Core.Membership;
 using Raft.Core.Storage;
+using Raft.Jepsen.Simulation.Nodes;
 using static NexaLoak.Tests.Node.Durable.DiskMachine;
 
 namespace NexaLoak.Tests.Node.Durable;
@@ -50,6 +51,39 @@ public sealed class DurableSnapshotTests
         Assert.That(cluster.Leader.Machine.Steps, Has.One.EqualTo(Step.Capture));
         Assert.That(follower.Machine.Steps, Has.One.EqualTo(Step.Restore));
         Assert.That(cluster.Hosts.Select(host => host.Disk.Recovered.Snapshot!.Size), Is.All.EqualTo(1));
+    }
+
+    [Test]
+    public void A_leader_whose_state_is_ahead_of_its_stored_commit_index_exports_to_its_only_follower()
+    {
+        using DurableCluster cluster = new DurableCluster(3).Start();
+        DurableHost follower = cluster.LeaveFollowerBehind();
+        DurableHost leader = cluster.Leader;
+        cluster.Propose(1);
+        cluster.Hosts.ForEach(host => host.Crash());
+        Assert.That(leader.Store.Current.Position.Index, Is.GreaterThan(leader.Disk.Recovered.HardState.Commit));
+
+        leader.Start();
+        follower.Start();
+
+        cluster.UntilCaughtUp(follower);
+    }
+
+    [Test]
+    public void A_wiped_founder_that_took_a_snapshot_of_its_bootstrap_entry_rejoins()
+    {
+        using DurableCluster cluster = new DurableCluster(3).Start();
+        cluster.Propose(3);
+        cluster.Pass(seconds: 2);
+        DurableHost wiped = cluster.Follower;
+        wiped.Wipe();
+        cluster.Hosts.ForEach(host => cluster.Network.Cut(host.Id, wiped.Id, 3 * NodeWorld.Second));
+        wiped.Start();
+        cluster.Pass(seconds: 1);
+
+        Assert.That(cluster.Await(wiped.Node.TakeSnapshotAsync()).Id.Index, Is.EqualTo(1));
+
+        cluster.UntilCaughtUp(wiped);
     }
 
     [Test]

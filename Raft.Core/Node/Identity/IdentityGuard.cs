@@ -27,7 +27,8 @@ internal sealed class IdentityGuard(RaftCore core, OwnIdentity own, Action<Messa
     public FounderPoll Poll { get; } = new(core, own, send);
 
     /// <summary>False while the log holds at most the bootstrap entry: such a node can still join any history.</summary>
-    private bool HasHistory => core.LastLogId > new LogId(1, 1) || core.Snapshot is not null;
+    /// <remarks>A seeded state may be at that index too. Unlike a snapshot of the bootstrap entry, it comes with a cluster ID.</remarks>
+    private bool HasHistory => core.LastLogId > new LogId(1, 1) || (core.Snapshot is not null && !own.Cluster.IsNone);
 
     /// <summary>The bytes for a message to a peer.</summary>
     public byte[] IdentityFor(NodeId peer, ulong persisted)

@@ -59,6 +59,11 @@ internal sealed class SnapshotExports(RaftCore core, AsyncApplyLoop apply)
             isNeeded |= !exported.Task.IsCompleted;
         }
 
+        if (isNeeded)
+        {
+            core.OnAppliedEarlier(apply.OpenedAt);
+        }
+
         bool wasDeferring = apply.DefersCheckpoints;
         apply.DefersCheckpoints = isNeeded || _isExporting || _backups.Count > 0 || core.IsSendingExport;
         if (isNeeded && !_isExporting)
