@@ -1,3 +1,4 @@
+using Raft.Core.Node.Forwarding;
 using Raft.Core.Replication;
 using Raft.Core.Transport;
 
@@ -10,6 +11,9 @@ internal interface IGroupTransport : IRaftTransport
 
     /// <summary>The largest append message that leaves the other groups their turns, in bytes.</summary>
     long MaxAppendBytes { get; }
+
+    /// <summary>The same for all groups.</summary>
+    ForwardingLoad Forwarding { get; }
 
     /// <summary>The node's part in the budgets of its peers.</summary>
     /// <param name="patience">How long to wait for an acknowledgement before the bytes count as lost.</param>

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using Raft.Core.Consensus;
 using Raft.Core.Groups.Budget;
 using Raft.Core.Membership;
+using Raft.Core.Node.Forwarding;
 using Raft.Core.Replication;
 using Raft.Core.Transport;
 
@@ -35,6 +36,7 @@ public sealed partial class SharedTransport : IAsyncDisposable
     private readonly ILogger _logger;
     private readonly TimeProvider _time;
     private readonly ITimer _flush;
+    private readonly ForwardingLoad _forwarding = new();
     private readonly ConcurrentDictionary<NodeId, PeerBudget> _budgets = new();
     private readonly ConcurrentDictionary<GroupId, bool> _reported = new();
 
@@ -298,6 +300,8 @@ public sealed partial class SharedTransport : IAsyncDisposable
         public long MaxEntriesBytes => shared._carrier.MaxEntriesBytes;
 
         public long MaxAppendBytes => Math.Max(1, shared.MaxInflightBytes / AppendsPerBudget);
+
+        public ForwardingLoad Forwarding => shared._forwarding;
 
         public ISendBudget CreateBudget(TimeSpan patience, Action wake) => new GroupBudget(shared.BudgetOf, patience, wake);
 

@@ -109,7 +109,7 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
         _reads = new PendingReads(_metrics);
         _sendHeld = held => Send(held.Message);
         _unsent = new ForwardQueue(options.MailboxCapacity, options.MailboxBytes);
-        _forwarded = new ForwardedProposals(scheduler.NextRandom());
+        _forwarded = new ForwardedProposals(scheduler.NextRandom(), (transport as Groups.IGroupTransport)?.Forwarding);
         _backlog = new ApplyBacklog((ulong)options.MaxApplyBacklog, options.Raft.ElectionTicks);
         _tick = options.Ticker?.Interval ?? options.TickInterval;
         _electionTimeout = _tick * options.Raft.ElectionTicks;

@@ -11,11 +11,15 @@ namespace Raft.Core.Node.Forwarding;
 /// command, so that a read here finds it. Used by the node's loop only.
 /// </summary>
 /// <param name="seed">Differs at each start, so that no answer to an earlier process is taken for one to this.</param>
-internal sealed class ForwardedProposals(ulong seed)
+/// <param name="groups">The load of all groups that share the transport, this one included; <c>null</c> without groups.</param>
+internal sealed class ForwardedProposals(ulong seed, ForwardingLoad? groups)
 {
     // Well below what a transport queues for one peer by default: a full queue drops messages, and their outcome would be unknown.
     private const int MaxCommands = 1024;
     private const long MaxBytes = 8 << 20;
+
+    // Half of the messages for which the queue has room for each group.
+    private const int ReservedCommands = 8;
 
     private readonly Dictionary<ulong, (NodeId Leader, ForwardedCall Call)> _asked = [];
     private readonly Dictionary<NodeId, long> _heardAt = [];
@@ -49,6 +53,7 @@ internal sealed class ForwardedProposals(ulong seed)
             ForwardedCall call = queue.Take();
             _asked.Add(_next++, (core.Leader, call));
             _askedBytes += call.Size;
+            groups?.Add(1, call.Size);
             bytes += call.Size;
             if (call.TraceContext is not null)
             {
@@ -148,13 +153,23 @@ internal sealed class ForwardedProposals(ulong seed)
         var status => new ProposalDroppedException(status),
     };
 
+    /// <summary>A group takes no more of the window than stays free, so a busy one leaves room for the others.</summary>
     private bool HasRoom(ForwardQueue queue)
-        => queue.Count > 0 && (_asked.Count == 0 || (_asked.Count < MaxCommands && _askedBytes + queue.NextSize <= MaxBytes));
+    {
+        if (queue.Count == 0 || _asked.Count == 0)
+        {
+            return queue.Count > 0;
+        }
+
+        long commands = Math.Max(ReservedCommands, MaxCommands - (groups?.Commands ?? 0));
+        return _asked.Count < commands && _askedBytes + queue.NextSize <= MaxBytes - (groups?.Bytes ?? 0);
+    }
 
     private void Remove(ulong number, in ForwardedCall call)
     {
         _asked.Remove(number);
         _askedBytes -= call.Size;
+        groups?.Add(-1, -call.Size);
     }
 
     /// <summary>
