@@ -22,11 +22,6 @@ internal sealed class NodeSimulationTests
         Assert.That(Enum.GetValues<NodeOccurrence>().Where(occurrence => runs.All(run => run.Occurrences[(int)occurrence] == 0)), Is.Empty);
     }
 
-    [TestCase(7_005_987UL, Description = "A leader with a wrong clock knows no clock of the incoming voters.")]
-    [TestCase(8_009_192UL, Description = "The only follower that promised a lease is replaced.")]
-    public void A_seed_that_failed_in_a_campaign_holds(ulong seed)
-        => Assert.That(new NodeRun(seed, NodeMutant.None).Run(Duration).Failure, Is.Null);
-
     [Test]
     public void A_seed_replays_identically([Range(0, 3)] int seed)
     {
@@ -46,12 +41,16 @@ internal sealed class NodeSimulationTests
     [TestCase(NodeMutant.DuplicateForwardApplied, "N2 ")]
     public void A_disabled_safeguard_is_found(NodeMutant mutant, string property)
     {
-        // The long searches first try the seed that has found their fault before.
+        // A search first tries the seed that has found its fault before.
         int likely = mutant switch
         {
-            NodeMutant.SequencesRepeat => 241,
-            NodeMutant.LeaseAssumed => 71,
-            NodeMutant.RestoreReusesIndexes => 18,
+            NodeMutant.ClusterIdDropped => 15,
+            NodeMutant.StorageIdReused => 10,
+            NodeMutant.RestoreReusesIndexes => 26,
+            NodeMutant.SequencesRepeat => 326,
+            NodeMutant.ClientClockTrusted => 23,
+            NodeMutant.LeaderClockTrusted => 14,
+            NodeMutant.LeaseAssumed => 257,
             _ => 0,
         };
         SimulationResult? found = Enumerable.Range(0, 2_000).OrderBy(seed => seed != likely)

@@ -1,14 +1,35 @@
 using System.Buffers.Binary;
 using Raft.Core.Log;
-using Raft.Core.Sessions;
 using Raft.Core.StateMachine;
 
 namespace Raft.Jepsen.Simulation.Nodes;
 
-/// <summary>Counts its commands, reports each to the ledger, and replies with the command itself.</summary>
-internal sealed class LedgerMachine(CommandLedger ledger, LogClock clock) : ISnapshotStateMachine
+/// <summary>
+/// Counts its commands, reports each to the ledger, and replies. It ignores empty commands, and checks that the
+/// node calls it as the interfaces promise.
+/// </summary>
+internal abstract class LedgerMachine(MachineSite site) : IStateMachineWrapper, IDisposable
 {
-    public int Count { get; private set; }
+    private const string Lifetime = "N12 state machine calls";
+
+    private bool _isInCall;
+
+    public CommandLedger Ledger => site.Ledger;
+
+    public LedgerState State { get; protected set; }
+
+    public bool IsDisposed { get; private set; }
+
+    /// <summary>Since when every look has found its replica healthy.</summary>
+    public long? HealthySince { get; set; }
+
+    /// <summary>What the log's clock shows, in milliseconds; 0 without sessions.</summary>
+    public long LogTime => site.LogClock?.GetTimestamp() ?? 0;
+
+    /// <summary>Where the node looks for a checksum.</summary>
+    public object Inner => site.HasChecksum ? new LedgerChecksum(this) : site;
+
+    protected MachineSite Site => site;
 
     public static byte[] Encode(ulong number)
     {
@@ -19,22 +40,81 @@ internal sealed class LedgerMachine(CommandLedger ledger, LogClock clock) : ISna
 
     public static ulong Decode(ReadOnlySpan<byte> bytes) => BinaryPrimitives.ReadUInt64LittleEndian(bytes);
 
-    public ReadOnlyMemory<byte> Apply(in Entry entry)
+    /// <summary>The command itself. Every eighth has no reply, so that one from an earlier attempt would show.</summary>
+    public static ReadOnlyMemory<byte> ReplyTo(ReadOnlyMemory<byte> command) =>
+        command.IsEmpty || Decode(command.Span) % 8 == 0 ? default : command;
+
+    public virtual ValueTask<ulong> ComputeChecksumAsync()
     {
-        ledger.OnApplied(Count++, Decode(entry.Payload.Span), entry.Term, clock.GetUtcNow());
-        return entry.Payload;
+        BeginCall();
+        EndCall();
+        ulong damage = site.Host.DamagedGroup == Ledger.Group ? 1u : 0;
+        return ValueTask.FromResult(Hash.Chain((ulong)State.Count, (ulong)State.LogTime) ^ damage);
     }
 
-    public IStateMachineSnapshot Capture()
+    public void Dispose()
     {
-        byte[] state = Encode((ulong)Count);
-        return StateMachineSnapshot.WrittenBy(content => content.Write(state));
+        if (_isInCall || IsDisposed)
+        {
+            site.Violate(Lifetime, "the state machine is disposed during a call, or twice");
+        }
+
+        IsDisposed = true;
     }
 
-    public void Restore(Stream content)
+    protected void BeginCall()
     {
-        Span<byte> state = stackalloc byte[sizeof(ulong)];
-        content.ReadExactly(state);
-        Count = (int)Decode(state);
+        if (_isInCall || IsDisposed)
+        {
+            site.Violate(Lifetime, "the state machine is called during another call, or after its disposal");
+        }
+
+        _isInCall = true;
+    }
+
+    protected void EndCall() => _isInCall = false;
+
+    protected void Record(in Entry command, long logTime)
+    {
+        if (site.Host.IsWitness)
+        {
+            site.Violate("N13 witnesses", "a witness applies a command");
+        }
+
+        if (!command.Payload.IsEmpty && !site.HasEnded)
+        {
+            Ledger.OnApplied(State.Count, Decode(command.Payload.Span), command.Term, logTime);
+            State = new LedgerState(State.Count + 1, logTime);
+        }
+    }
+
+    /// <summary>Takes a stored or restored state. Readers must then find the log's clock set, before any further command.</summary>
+    protected void Replace(LedgerState state)
+    {
+        State = state;
+        site.World.In(
+            0,
+            () =>
+            {
+                if (LogTime < state.LogTime)
+                {
+                    site.Violate("N5 log clock", "after opening or restoring, the clock is behind the last command");
+                }
+            }
+        );
+    }
+
+    protected IStateMachineSnapshot CaptureState()
+    {
+        LedgerState state = State;
+        return StateMachineSnapshot.WrittenBy(content =>
+        {
+            if (IsDisposed)
+            {
+                site.Violate(Lifetime, "a snapshot is written after the state machine's disposal");
+            }
+
+            state.Write(content);
+        });
     }
 }

@@ -3,94 +3,82 @@ using Raft.Core.Sessions;
 
 namespace Raft.Jepsen.Simulation.Nodes;
 
-/// <summary>Makes calls of every kind on any node, and checks how and when they end.</summary>
-internal sealed class NodeClients(NodeWorld world, NodeCluster cluster, NodeMutant mutant)
+/// <summary>Makes calls of every kind on any replica, and checks how they end.</summary>
+internal sealed class NodeClients(NodeWorld world, NodeCluster cluster, NodeCalls calls)
 {
-    /// <summary>
-    /// Five election timeouts to find a leader, ten seconds on one that is stalled, the client's retries, and some slack.
-    /// </summary>
-    private static readonly long Deadline
-        = (5 * NodeCluster.MaxElectionTicks * NodeCluster.Tick) + (12 * NodeWorld.Second) + (long)NodeHost.RetryFor.TotalMicroseconds;
-
-    private readonly List<(Task Call, RunningNode Process, long Began)> _calls = [];
-
     // Callers of a task that can be cancelled each continue on the thread that completes it.
     private readonly CancellationToken _token = new CancellationTokenSource().Token;
 
     /// <summary>Sessions of clients without a node, which outlive restarts and restores.</summary>
-    private readonly List<SessionClient> _idleSessions = [];
+    private readonly List<(CommandLedger Ledger, SessionClient Session)> _idleSessions = [];
 
-    private readonly NodeProcessClock _remoteClock = new(world, () => mutant == NodeMutant.SequencesRepeat ? -world.Now : 0);
+    private readonly NodeProcessClock _remoteClock = new(world, () => cluster.Mutant == NodeMutant.SequencesRepeat ? -world.Now : 0);
 
     /// <summary>No fault is in effect, so no outcome may be unknown.</summary>
     public bool IsCalm { get; set; }
 
-    public bool IsIdle => _calls.All(static call => call.Call.IsCompleted || call.Process.HasEnded);
-
     public void MakeCall()
     {
-        if (world.Pick(cluster.Hosts).Process is not { Clock.IsPaused: false } process)
+        NodeHost host = world.Pick(cluster.Hosts);
+        if (host.Process is not { Clock.IsPaused: false, Replicas: { Count: > 0 } replicas } process)
         {
             return;
         }
 
-        Track(process, world.Random.Below(10) switch
+        var target = new Target(process, world.Pick(replicas), HasState: !host.IsWitness);
+        Task call = (world.Random.Below(10), target.Replica.Client) switch
         {
-            < 2 => ForwardAsync(process),
-            < 4 => SendCommandAsync(process, async command => (await process.Client.ProposeAsync(command, _token), false)),
-            < 5 => UseRemoteSessionAsync(process),
-            _ => ReadAsync(process),
-        });
+            (>= 5, _) when target.HasState => ReadAsync(target),
+            (2 or 3, { } client) => SendCommandAsync(target, async command => (await client.ProposeAsync(command, _token), false)),
+            (4, not null) => UseRemoteSessionAsync(target),
+            _ => ForwardAsync(target),
+        };
+        calls.Track("a client's call", process, call);
     }
 
-    public void Burst(RunningNode process, int commands)
+    /// <summary>Sends commands at once to each replica of a host.</summary>
+    public void Burst(NodeHost host, int commands)
     {
-        for (int i = 0; i < commands; i++)
+        foreach (LedgerReplica replica in host.Process!.Replicas)
         {
-            Track(process, ForwardAsync(process));
-        }
-    }
-
-    /// <summary>Rethrows what a call did not expect, and finds those past their deadline.</summary>
-    public void Check()
-    {
-        foreach ((Task call, RunningNode process, long began) in _calls)
-        {
-            if (call.IsCompleted)
+            for (int i = 0; i < commands; i++)
             {
-                call.GetAwaiter().GetResult();
-            }
-            else if (!process.HasEnded && process.Clock.RunningTime - began > Deadline)
-            {
-                world.Violate("N6 every call ends", $"a call on node {process.Node.Id} has waited for {Deadline / NodeWorld.Second} s");
+                calls.Track("a command", host.Process, ForwardAsync(new Target(host.Process, replica, HasState: !host.IsWitness)));
             }
         }
-
-        _calls.RemoveAll(static call => call.Call.IsCompleted || call.Process.HasEnded);
     }
 
-    private void Track(RunningNode process, Task call) => _calls.Add((call, process, process.Clock.RunningTime));
+    private static bool IsRefusal(Exception error) =>
+        error is NotLeaderException or ProposalDroppedException or RaftStoppedException
+            or SessionExpiredException { OutcomeUnknown: false };
 
-    private Task ForwardAsync(RunningNode process) => SendCommandAsync(process, async command =>
+    private Task ForwardAsync(Target target) =>
+        SendCommandAsync(
+            target,
+            async command =>
+            {
+                bool hasSessions = cluster.Plan.HasSessions;
+                byte[] bytes = hasSessions ? SessionCodec.Encode(SessionCommand.Plain(target.Process.Clock.GetUtcNow(), command)) : command;
+                ProposalResult result = await target.Replica.Node.ForwardAsync(bytes);
+                if (result.IsPendingLocally)
+                {
+                    world.Count(NodeOccurrence.CommandPendingLocally);
+                }
+
+                return (hasSessions ? SessionCodec.DecodeReply(result.Reply).Payload : result.Reply, !result.IsPendingLocally);
+            }
+        );
+
+    private async Task UseRemoteSessionAsync(Target target)
     {
-        byte[] plain = SessionCodec.Encode(SessionCommand.Plain(process.Clock.GetUtcNow(), command));
-        ProposalResult result = await process.Node.ForwardAsync(plain);
-        if (result.IsPendingLocally)
-        {
-            world.Count(NodeOccurrence.CommandPendingLocally);
-        }
-
-        return (SessionCodec.DecodeReply(result.Reply).Payload, !result.IsPendingLocally);
-    });
-
-    private async Task UseRemoteSessionAsync(RunningNode process)
-    {
-        if (_idleSessions.Count == 0 || world.OneIn(3))
+        (RunningNode process, LedgerReplica replica, _) = target;
+        SessionClient[] idle = [.. _idleSessions.Where(known => known.Ledger == replica.Ledger).Select(static known => known.Session)];
+        if (idle.Length == 0 || world.OneIn(3))
         {
             try
             {
-                ProposalResult opened = await process.Node.ForwardAsync(SessionClient.EncodeOpen(process.Clock));
-                _idleSessions.Add(new SessionClient(opened.Reply, _remoteClock));
+                ProposalResult opened = await replica.Node.ForwardAsync(SessionClient.EncodeOpen(process.Clock));
+                _idleSessions.Add((replica.Ledger, new SessionClient(opened.Reply, _remoteClock)));
             }
             catch (Exception error) when (IsRefusal(error) || error is OutcomeUnknownException)
             {
@@ -100,28 +88,31 @@ internal sealed class NodeClients(NodeWorld world, NodeCluster cluster, NodeMuta
             return;
         }
 
-        SessionClient session = world.Pick(_idleSessions);
-        _idleSessions.Remove(session);
-        await SendCommandAsync(process, async command =>
-        {
-            SessionRequest request = await session.BeginAsync(command);
-            byte[] bytes = session.Encode(request);
-            SessionCodec.TryStamp(bytes, process.Clock.GetUtcNow());
-            session.TryComplete(request, (await process.Node.ForwardAsync(bytes)).Reply, out ReadOnlyMemory<byte> reply);
-            _idleSessions.Add(session);
-            return (reply, false);
-        });
+        SessionClient session = world.Pick(idle);
+        _idleSessions.Remove((replica.Ledger, session));
+        await SendCommandAsync(
+            target,
+            async command =>
+            {
+                SessionRequest request = await session.BeginAsync(command);
+                byte[] bytes = session.Encode(request);
+                SessionCodec.TryStamp(bytes, process.Clock.GetUtcNow());
+                session.TryComplete(request, (await replica.Node.ForwardAsync(bytes)).Reply, out ReadOnlyMemory<byte> reply);
+                _idleSessions.Add((replica.Ledger, session));
+                return (reply, false);
+            }
+        );
     }
 
-    private async Task SendCommandAsync(RunningNode process, Func<byte[], Task<(ReadOnlyMemory<byte> Reply, bool IsAppliedLocally)>> send)
+    private async Task SendCommandAsync(Target target, Func<byte[], Task<(ReadOnlyMemory<byte> Reply, bool IsAppliedLocally)>> send)
     {
-        ulong command = cluster.Ledger.Issue();
+        (RunningNode process, LedgerReplica replica, bool hasState) = target;
+        ulong command = replica.Ledger.Issue();
         try
         {
             (ReadOnlyMemory<byte> reply, bool isAppliedLocally) = await send(LedgerMachine.Encode(command));
             world.Count(NodeOccurrence.CommandApplied);
-            if (!process.HasEnded && cluster.Ledger.OnAcknowledged(command, LedgerMachine.Decode(reply.Span)) >= process.Machine.Count
-                && isAppliedLocally)
+            if (!process.HasEnded && replica.Ledger.OnAcknowledged(command, reply.Span) >= replica.Count && isAppliedLocally && hasState)
             {
                 world.Violate("N3 true outcomes", $"node {process.Node.Id} acknowledged command {command} before it applied it");
             }
@@ -129,7 +120,7 @@ internal sealed class NodeClients(NodeWorld world, NodeCluster cluster, NodeMuta
         catch (Exception error) when (IsRefusal(error))
         {
             world.Count(error is SessionExpiredException ? NodeOccurrence.SessionExpired : NodeOccurrence.CommandRefused);
-            cluster.Ledger.OnRefused(command);
+            replica.Ledger.OnRefused(command);
         }
         catch (Exception error) when (error is OutcomeUnknownException or SessionExpiredException)
         {
@@ -145,16 +136,17 @@ internal sealed class NodeClients(NodeWorld world, NodeCluster cluster, NodeMuta
         }
     }
 
-    private async Task ReadAsync(RunningNode process)
+    private async Task ReadAsync(Target target)
     {
-        int required = cluster.Ledger.Acknowledged;
+        LedgerReplica replica = target.Replica;
+        int required = replica.Ledger.Acknowledged;
         try
         {
-            await process.Node.ReadBarrierAsync(ReadConsistency.Linearizable);
+            await replica.Node.ReadBarrierAsync(ReadConsistency.Linearizable);
             world.Count(NodeOccurrence.ReadServed);
-            if (!process.HasEnded)
+            if (!target.Process.HasEnded)
             {
-                cluster.Ledger.OnRead(process.Machine.Count, required);
+                replica.Ledger.OnRead(replica.Count, required);
             }
         }
         catch (Exception error) when (IsRefusal(error))
@@ -163,7 +155,6 @@ internal sealed class NodeClients(NodeWorld world, NodeCluster cluster, NodeMuta
         }
     }
 
-    private static bool IsRefusal(Exception error)
-        => error is NotLeaderException or ProposalDroppedException or RaftStoppedException
-            or SessionExpiredException { OutcomeUnknown: false };
+    /// <summary>Where a call is made. A witness forwards commands, but has no state to read.</summary>
+    private sealed record Target(RunningNode Process, LedgerReplica Replica, bool HasState);
 }

@@ -1,161 +1,135 @@
-using Raft.Core.Log;
-using Raft.Core.Membership;
 using Raft.Core.Node;
-using Raft.Core.Node.Recovery;
-using Raft.Core.Storage;
 
 namespace Raft.Jepsen.Simulation.Nodes;
 
-/// <summary>An operator who replaces members, wipes disks, and restores one node by mistake or all of them by the manual.</summary>
-internal sealed class NodeOperator(NodeWorld world, NodeCluster cluster, NodeFaults faults, NodeMutant mutant)
+/// <summary>Changes members, wipes disks, moves leaders and manages groups, without waiting for faults or earlier actions.</summary>
+internal sealed class NodeOperator
 {
-    private const int BackupHeaderBytes = 40;
+    /// <summary>An election timeout, and as much for each of two transfers that may replace it.</summary>
+    private const long TransferLimit = 3 * NodePlan.MaxElectionTimeout;
 
-    private readonly NodeReplacer _replacer = new(world, cluster);
-    private (byte[] File, int Commands, LogId Last)? _backup;
+    private readonly NodeWorld _world;
+    private readonly NodeCluster _cluster;
+    private readonly NodeFaults _faults;
+    private readonly NodeCalls _calls;
+    private readonly TolerableLoss _loss;
 
-    /// <summary>The members with which the running cluster was restored from the kept backup.</summary>
-    private ClusterConfiguration? _restoredWith;
+    public NodeOperator(NodeWorld world, NodeCluster cluster, NodeFaults faults, NodeCalls calls)
+    {
+        (_world, _cluster, _faults, _calls) = (world, cluster, faults, calls);
+        Membership = new NodeMembership(world, cluster, calls);
+        Groups = new GroupOperator(world, cluster, calls, Membership);
+        _loss = new TolerableLoss(cluster, Membership);
+        Backups = new BackupOperator(world, cluster, calls, Groups);
+        Disasters = new DisasterOperator(world, cluster, faults, Membership, _loss, Backups, Groups);
+    }
 
-    /// <summary>
-    /// Every member has stored every other's ID since the last loss, so the next one is detectable and a majority survives it.
-    /// </summary>
-    private bool _isSettled;
+    public NodeMembership Membership { get; }
 
-    public bool IsBusy => _replacer.IsBusy;
+    public GroupOperator Groups { get; }
+
+    public BackupOperator Backups { get; }
+
+    public DisasterOperator Disasters { get; }
 
     /// <summary>Looks at the cluster; for every few ticks.</summary>
     public void Watch()
     {
-        _replacer.Continue();
-
-        // A node that never gets a cluster ID must not keep the operator from acting.
-        _isSettled |= !IsBusy && cluster.IsHealthy && cluster.Hosts.All(host => host.Disk.IsIdle
-            && host.Process!.HealthySince < world.Now - ((host.Process.Node.Status.ClusterIdentity != 0 ? 1 : 5) * NodeWorld.Second));
+        Membership.Watch();
+        Disasters.Watch();
     }
 
+    /// <summary>Does one thing, and in half of the cases another within moments.</summary>
     public void Act()
     {
-        if (!_isSettled)
+        bool hasWiped = false;
+        do
         {
-            return;
-        }
+            switch (_world.Random.Below(_cluster.Plan.HasGroups ? 16 : 11))
+            {
+                case < 3 when !Disasters.IsRepairDue:
+                    hasWiped |= Wipe(_world.Pick(_cluster.Hosts));
+                    break;
+                case < 5 when !Disasters.IsRepairDue:
+                    ChangeMembers(hasWiped);
+                    break;
+                case < 6:
+                    Transfer();
+                    break;
+                case < 10:
+                    Disasters.Act();
+                    break;
+                case 10:
+                    Backups.RequestSnapshot();
+                    break;
+                default:
+                    Groups.Act();
+                    break;
+            }
 
-        NodeHost host = world.Pick(cluster.Hosts);
-        if (_backup is null)
-        {
-            _ = BackUpAsync(host.Process);
-        }
-        else if (world.OneIn(_restoredWith is null ? 6 : 2))
-        {
-            RestoreAll();
-        }
-        else if (world.OneIn(4))
-        {
-            _isSettled = false;
-            _replacer.Begin(host);
-        }
-        else if (world.OneIn(3))
-        {
-            RestoreOne(host);
-        }
-        else
-        {
-            Wipe(host);
-        }
+            _world.Run(_world.Random.Wait(_world.Pick([1, 200]) * NodeWorld.Millisecond));
+        } while (_world.OneIn(2));
     }
 
-    /// <summary>Does what the message of a refused node says.</summary>
-    public void Repair()
+    /// <summary>Wipes the disk, if the cluster must survive that.</summary>
+    public bool TryWipe(NodeHost host)
     {
-        foreach (NodeHost host in cluster.Hosts.Where(static host => host.IsForeign))
+        if (host.IsRetired || !_loss.Allows(host))
         {
-            host.Wipe();
-            faults.Crash(host, NodeWorld.Second);
+            return false;
         }
+
+        _world.Count(Membership.IsBusy ? NodeOccurrence.WipeDuringChange : NodeOccurrence.WipedDisk);
+        _world.Log($"node {host.Id} is wiped");
+        Disasters.OnLoss();
+        host.Wipe();
+        _faults.Crash(host, _world.Random.Between(100_000, NodeWorld.Second));
+        return true;
     }
 
-    private async Task BackUpAsync(RunningNode? process)
+    private void ChangeMembers(bool hasWiped)
     {
-        if (process is not { Clock.IsPaused: false })
+        if (Membership.Change() && hasWiped)
         {
-            return;
-        }
-
-        try
-        {
-            using var file = new MemoryStream();
-            await process.Node.BackupAsync(file);
-            byte[] bytes = file.ToArray();
-            var last = new LogId(LedgerMachine.Decode(bytes.AsSpan(8)), LedgerMachine.Decode(bytes.AsSpan(16)));
-            _backup = process.HasEnded ? _backup : (bytes, (int)LedgerMachine.Decode(bytes.AsSpan()[^sizeof(ulong)..]), last);
-        }
-        catch (Exception error) when (error is RaftStoppedException or FileNotFoundException)
-        {
-            world.Log($"no backup: {error.Message}");
+            _world.Count(NodeOccurrence.ChangeAfterWipe);
         }
     }
 
     /// <summary>
-    /// In half of the cases at the worst moment: another member lags, and the leader is cut off when the wiped node returns.
+    /// In a third of the cases at the worst moment: another member lags, and the leader is cut off when the wiped node returns.
     /// </summary>
-    private void Wipe(NodeHost host)
+    private bool Wipe(NodeHost host)
     {
-        world.Count(NodeOccurrence.WipedDisk);
-        if (world.OneIn(2) && cluster.Leader is { } leader && leader != host)
+        if (_loss.Allows(host) && _world.OneIn(3) && _cluster.Leader is { } leader && leader != host)
         {
-            NodeHost[] others = [.. cluster.Hosts.Where(other => other != host && other != leader)];
-            Array.ForEach(others[..(cluster.Hosts.Count / 2)], other => faults.Partition(other, NodeWorld.Second));
-            world.Run(NodeWorld.Second);
-            faults.Partition(leader, 4 * NodeWorld.Second);
+            NodeHost[] lagging = [.. _cluster.Hosts.Where(other => other != host && other != leader).Take(_cluster.Hosts.Count / 2)];
+            Array.ForEach(lagging, other => _faults.Partition(other, NodeWorld.Second));
+            _world.Run(NodeWorld.Second);
+            _faults.Partition(leader, 4 * NodeWorld.Second);
         }
 
-        _isSettled = false;
-        world.Log($"node {host.Id} is wiped");
-        host.Wipe();
-        faults.Crash(host, world.Random.Between(100_000, NodeWorld.Second));
+        return TryWipe(host);
     }
 
-    private void RestoreOne(NodeHost host)
+    /// <summary>Asks any replica, to any target.</summary>
+    private void Transfer()
     {
-        world.Count(NodeOccurrence.RestoreOnOneNode);
-        Restore(host);
-
-        // The same input gives the same cluster ID, and the node then rejoins like a wiped one.
-        host.IsForeign = !cluster.Members.Equals(_restoredWith);
-        world.In(world.Random.Between(3, 15) * NodeWorld.Second, Repair);
-    }
-
-    private void RestoreAll()
-    {
-        world.Count(_restoredWith is null ? NodeOccurrence.RestoreOnAllNodes : NodeOccurrence.SameBackupRestoredAgain);
-        foreach (NodeHost host in cluster.Hosts)
+        if ((_world.OneIn(4) ? _cluster.PickProcess() : _cluster.Leader?.Process) is { Clock.IsPaused: false } process)
         {
-            Restore(host);
+            IRaft node = _world.Pick<IRaft>([process.Node, .. process.Replicas.Select(static replica => replica.Node)]);
+            _calls.Track("a leadership transfer", process, TransferAsync(node), TransferLimit);
         }
-
-        cluster.Ledger.Rewind(_backup!.Value.Commands);
-        (_backup, _restoredWith) = world.OneIn(3) ? (null, null) : (_backup, cluster.Members);
     }
 
-    private void Restore(NodeHost host)
+    private async Task TransferAsync(IRaft node)
     {
-        _isSettled = false;
-        world.Log($"node {host.Id} is restored");
-        host.Wipe();
-        host.Disk.Prepare(WriteBackupAsync);
-        faults.Crash(host, world.Random.Between(100_000, NodeWorld.Second));
-    }
-
-    private Task WriteBackupAsync(IRaftStorage storage)
-    {
-        (byte[] file, _, LogId last) = _backup!.Value;
-        if (mutant != NodeMutant.RestoreReusesIndexes)
+        try
         {
-            return ClusterBackup.RestoreAsync(new MemoryStream(file), storage, cluster.Members);
+            await node.TransferLeadershipAsync(_world.OneIn(3) ? default : _world.Pick(_cluster.Hosts).Id);
         }
-
-        var next = new LogId(last.Term + QuorumRecovery.TermGap, last.Index + 1);
-        return StateSeed.WriteAsync(storage, next, cluster.Members, content => content.Write(file.AsSpan(BackupHeaderBytes + 1)));
+        catch (Exception error) when (error is NotLeaderException or LeadershipTransferException or RaftStoppedException)
+        {
+            _world.Log($"no transfer from node {node.Id}: {error.Message}");
+        }
     }
 }

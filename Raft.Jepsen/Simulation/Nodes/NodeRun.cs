@@ -1,27 +1,23 @@
-using Raft.Core.Node;
-
 namespace Raft.Jepsen.Simulation.Nodes;
 
 /// <summary>
-/// One seed of real nodes: faults and operator mistakes under load, then recovery, then transfers and a burst without faults.
+/// One seed of real nodes: faults and operator actions under load, then recovery, then drills and calls whose outcomes are known.
 /// </summary>
 internal sealed class NodeRun
 {
     private const long LookInterval = 250 * NodeWorld.Millisecond;
     private const long RecoveryLimit = 60 * NodeWorld.Second;
 
-    /// <summary>A node that reports itself healthy for this long has applied what was acknowledged before.</summary>
-    private const long HealthyPatience = 15 * NodeWorld.Second;
-
-    /// <summary>What may wait in a node that is not paused, apart from a burst.</summary>
-    private const int MaxQueuedItems = 400;
-
     private readonly ulong _seed;
     private readonly NodeWorld _world;
     private readonly NodeCluster _cluster;
+    private readonly NodeCalls _calls;
     private readonly NodeClients _clients;
     private readonly NodeFaults _faults;
+    private readonly AimedFaults _aimedFaults;
     private readonly NodeOperator _operator;
+    private readonly MessageChecks _messages;
+    private readonly StatusChecks _status;
     private bool _isLoaded = true;
 
     public NodeRun(ulong seed, NodeMutant mutant, Action<string>? log = null)
@@ -29,9 +25,13 @@ internal sealed class NodeRun
         _seed = seed;
         _world = new NodeWorld(seed, log);
         _cluster = new NodeCluster(_world, mutant);
-        _clients = new NodeClients(_world, _cluster, mutant);
-        _faults = new NodeFaults(_world, _cluster.Hosts, _cluster.Network);
-        _operator = new NodeOperator(_world, _cluster, _faults, mutant);
+        _calls = new NodeCalls(_world);
+        _clients = new NodeClients(_world, _cluster, _calls);
+        _faults = new NodeFaults(_world, _cluster.Hosts, _cluster.Network) { BreaksClocks = _cluster.Plan.MinVoters >= 3 };
+        _aimedFaults = new AimedFaults(_world, _cluster, _faults);
+        _operator = new NodeOperator(_world, _cluster, _faults, _calls);
+        _messages = new MessageChecks(_world, _cluster);
+        _status = new StatusChecks(_world, _cluster, _operator.Groups);
     }
 
     public IReadOnlyList<long> Occurrences => _world.Occurrences;
@@ -45,8 +45,10 @@ internal sealed class NodeRun
         PropertyViolationException? failure = null;
         try
         {
+            Start();
             RunFaults(duration);
             Recover();
+            RunDrills();
             RunCalm();
         }
         catch (Exception error)
@@ -55,53 +57,109 @@ internal sealed class NodeRun
         }
 
         var result = new SimulationResult(_seed, _world.Steps, _world.Now, _world.TraceHash, failure);
-        _world.Log(_cluster.ToString());
+        _world.Log($"the run ends:{_cluster}");
         EndAll();
         SynchronizationContext.SetSynchronizationContext(context);
         return result;
     }
 
-    private void RunFaults(long duration)
+    private void Start()
     {
+        _world.Log(_cluster.Plan.ToString());
         _cluster.Network.IsNoisy = _world.OneIn(2);
         foreach (NodeHost host in _cluster.Hosts)
         {
-            _world.In(_world.Random.Wait(50 * NodeWorld.Millisecond), host.Start);
+            bool isLate = _world.OneIn(10);
+            _world.In(isLate ? _world.Random.Between(0, 3 * NodeWorld.Second) : _world.Random.Wait(50 * NodeWorld.Millisecond), Boot);
+
+            void Boot()
+            {
+                host.Start();
+                if (!host.IsWitness)
+                {
+                    _operator.Groups.Create(host);
+                }
+            }
         }
 
         Call();
         Look();
+    }
+
+    private void RunFaults(long duration)
+    {
         long gap = _world.Pick([1, 2, 4]) * NodeWorld.Second;
         while (_world.Now < duration)
         {
             _world.Run(_world.Random.Between(LookInterval, 2 * gap));
-            (_world.OneIn(3) ? _operator.Act : (Action)_faults.Inject)();
+            Action next = _world.OneIn(3) ? _operator.Act : _faults.Inject;
+            (_world.OneIn(20) ? _aimedFaults.HangMachine : next)();
         }
     }
 
     private void Recover()
     {
-        _cluster.Network.IsNoisy = false;
-        _operator.Repair();
-        _world.Run(Math.Max(0, _faults.OverAt - _world.Now) + NodeWorld.Second);
+        _world.Log("no further faults");
+        (_cluster.Network.IsNoisy, _aimedFaults.IsArmed) = (false, false);
+        _operator.Disasters.Repair();
+        _world.Run(Math.Max(0, Math.Max(_faults.OverAt, _aimedFaults.OverAt) - _world.Now) + NodeWorld.Second);
         _isLoaded = false;
-        Await(() => _clients.IsIdle && !_operator.IsBusy && _cluster.IsHealthy, "the cluster does not recover");
+        Await(() => _cluster.Leader is not null, "no leader is elected", limit: 10 * NodePlan.MaxElectionTimeout);
+        AwaitHealthy();
 
         // Timeouts that began during the faults run out.
         _world.Run(4 * NodeWorld.Second);
-        Await(() => _cluster.IsHealthy, "the cluster does not stay healthy");
+        AwaitHealthy();
+    }
+
+    private void RunDrills()
+    {
+        new ElectionDrill(_world, _cluster, _faults, _messages).Run();
+        AwaitHealthy();
+        new TransferDrill(_world, _cluster, _faults).RunDisturbed();
+        AwaitHealthy();
+        if (_world.OneIn(3))
+        {
+            new MembershipDrill(_world, _cluster, _faults, _operator).Run();
+            AwaitHealthy();
+        }
+
+        (_operator.Membership.IsCalm, _operator.Groups.IsCalm) = (true, true);
+        if (_world.OneIn(2))
+        {
+            _operator.Membership.Change();
+            AwaitHealthy();
+        }
+
+        _operator.Groups.Act();
+        AwaitHealthy();
+        _operator.Groups.Create(_cluster.Leader!);
+        AwaitHealthy();
+        if (_cluster.Plan.HasChecksums && _world.OneIn(2))
+        {
+            new DivergenceDrill(_world, _cluster, _operator, _world.Pick(_cluster.Leader!.Process!.Replicas).Ledger.Group).Run();
+            AwaitHealthy();
+        }
+
+        if (_cluster.Plan is { HasGroups: true, GroupBudget: NodePlan.SmallBudget, BalancesLeaders: false })
+        {
+            _operator.Groups.CreateAll();
+            AwaitHealthy();
+            new BudgetDrill(_world, _cluster, _clients).Run();
+            AwaitHealthy();
+        }
     }
 
     private void RunCalm()
     {
         _world.Log("calm");
-        (_clients.IsCalm, _isLoaded) = (true, true);
-        int before = _cluster.Ledger.Length;
+        (_clients.IsCalm, _messages.IsCalm, _isLoaded) = (true, true, true);
+        int before = _cluster.Ledgers.Sum(static ledger => ledger.Length);
         for (int i = 0; i < 3; i++)
         {
-            _clients.Burst(_world.Pick(_cluster.Hosts).Process!, 10);
+            _clients.Burst(_world.Pick(_cluster.Hosts), 10);
             _world.Run(_world.Random.Wait(2 * NodeWorld.Millisecond));
-            _faults.Transfer();
+            new TransferDrill(_world, _cluster, _faults).RunCalm();
             _world.Run(NodeWorld.Second);
         }
 
@@ -109,20 +167,33 @@ internal sealed class NodeRun
         {
             _world.Count(NodeOccurrence.Burst);
             _cluster.Network.IsBurstExpected = true;
-            _clients.Burst(_world.Pick(_cluster.Hosts).Process!, 2 * NodeNetwork.LinkCapacity);
+            _clients.Burst(_world.Pick(_cluster.Hosts), 2 * NodeNetwork.LinkCapacity);
         }
 
         _isLoaded = false;
         Await(
-            () => _clients.IsIdle && _cluster.Ledger.Length > before
-                && _cluster.Hosts.All(host => host.Process!.Machine.Count == _cluster.Ledger.Length),
-            "new commands do not reach every node");
-        _clients.Check();
+            () => _calls.IsIdle && _cluster.Ledgers.Sum(static ledger => ledger.Length) > before && _status.HaveConverged(),
+            "new commands do not reach every node"
+        );
+        _calls.Check();
     }
 
-    private void Await(Func<bool> condition, string failure)
+    /// <summary>Healthy for half a second, so that the leader has heard it from every member too.</summary>
+    private void AwaitHealthy()
     {
-        for (long end = _world.Now + RecoveryLimit; !condition(); _world.Run(LookInterval))
+        int looks = 0;
+        Await(StaysHealthy, "the cluster does not recover");
+
+        bool StaysHealthy()
+        {
+            looks = _calls.IsIdle && !_operator.Membership.IsBusy && _cluster.IsHealthy ? looks + 1 : 0;
+            return looks > 2;
+        }
+    }
+
+    private void Await(Func<bool> condition, string failure, long limit = RecoveryLimit)
+    {
+        for (long end = _world.Now + limit; !condition(); _world.Run(LookInterval))
         {
             if (_world.Now > end)
             {
@@ -151,45 +222,16 @@ internal sealed class NodeRun
 
     private void Look()
     {
-        _clients.Check();
-        foreach (NodeHost host in _cluster.Hosts)
-        {
-            if (host.Process is { } process)
-            {
-                LookAt(host, process);
-            }
-        }
-
+        _calls.Check();
+        _status.Look();
         _operator.Watch();
         Repeat(LookInterval, Look);
-    }
-
-    private void LookAt(NodeHost host, RunningNode process)
-    {
-        RaftStatus status = process.Node.Status;
-        if (status.Failure is { } failure)
-        {
-            throw PropertyViolationException.Of(failure);
-        }
-
-        bool isHealthy = !process.Clock.IsPaused && RaftHealth.Evaluate(status).State == RaftHealthState.Healthy;
-        process.HealthySince = isHealthy ? process.HealthySince ?? _world.Now : null;
-        long longAgo = _world.Now - HealthyPatience;
-        if ((isHealthy && host.IsForeign)
-            || (process.HealthySince < longAgo && process.Machine.Count < _cluster.Ledger.AcknowledgedBy(longAgo)))
-        {
-            _world.Violate("N9 true health", $"node {host.Id} is healthy without the acknowledged commands: {_cluster}");
-        }
-
-        if (process.Node.QueuedItems > MaxQueuedItems && !_cluster.Network.IsBurstExpected && process.Clock.RunningTime == _world.Now)
-        {
-            _world.Violate("N7 bounded memory", $"{process.Node.QueuedItems} items wait in node {host.Id}");
-        }
     }
 
     /// <summary>A node that is not stopped stays registered with the process's metrics.</summary>
     private void EndAll()
     {
+        _aimedFaults.IsArmed = false;
         foreach (NodeHost host in _cluster.Hosts)
         {
             host.Crash();

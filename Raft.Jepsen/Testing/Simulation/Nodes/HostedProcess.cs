@@ -8,4 +8,9 @@ internal record HostedProcess(RaftNode Node, NodeProcessClock Clock, SimulatedNo
     public bool HasEnded { get; set; }
 
     public bool IsStopping { get; set; }
+
+    public virtual void Start() => Node.Start();
+
+    /// <summary>The orderly stop that a host performs.</summary>
+    public virtual Task StopAsync() => Node.StopAsync();
 }

@@ -4,13 +4,18 @@ using Raft.Core.Storage;
 namespace Raft.Jepsen.Simulation.Nodes;
 
 /// <summary>A storage whose writes take virtual time. A crash keeps a random prefix of those under way.</summary>
-internal sealed class NodeDisk(NodeWorld world, ulong id) : IRaftStorage
+/// <param name="world">The run.</param>
+/// <param name="id">The storage ID.</param>
+/// <param name="device">Another storage on the same device, whose delays apply to this one.</param>
+internal sealed class NodeDisk(NodeWorld world, ulong id, NodeDisk? device = null) : IRaftStorage
 {
     private const long UsualLatency = 2 * NodeWorld.Millisecond;
 
     private readonly MemoryStorage _inner = new(completeAtOnce: false) { StorageId = id };
     private int _generation;
     private bool _isSyncing;
+    private bool _isStarted;
+    private bool _isOffline;
 
     /// <summary>Microseconds that each sync takes in addition.</summary>
     public long ExtraLatency { get; set; }
@@ -24,25 +29,41 @@ internal sealed class NodeDisk(NodeWorld world, ulong id) : IRaftStorage
 
     public ulong StorageId => id;
 
-    /// <summary>Runs an offline tool that makes one write.</summary>
+    private NodeDisk Device => device ?? this;
+
+    /// <summary>Runs an offline tool. Its writes to any storage on this device complete at once.</summary>
     public void Prepare(Func<IRaftStorage, Task> tool)
     {
-        Task run = tool(_inner);
-        _inner.CompleteWrites();
-        run.GetAwaiter().GetResult();
+        _isOffline = true;
+        tool(this).GetAwaiter().GetResult();
+        _isOffline = false;
     }
 
-    public void Start(IStorageListener listener) => _inner.Start(listener);
+    public void Start(IStorageListener listener)
+    {
+        _isStarted = true;
+        _inner.Start(listener);
+    }
 
     public void Enqueue(in StorageWrite write)
     {
         _inner.Enqueue(write);
+        if (Device._isOffline)
+        {
+            _inner.CompleteWrites();
+        }
+
         Sync();
     }
 
     /// <summary>Ends the node that uses the disk, as the end of its process would.</summary>
     public void Crash()
     {
+        if (!_isStarted)
+        {
+            return;
+        }
+
         _inner.CompleteWrites(world.Random.Below(_inner.PendingWrites + 1));
         (_isSyncing, _generation) = (false, _generation + 1);
         _inner.Fail(new IOException("The process has ended."));
@@ -65,7 +86,7 @@ internal sealed class NodeDisk(NodeWorld world, ulong id) : IRaftStorage
 
         _isSyncing = true;
         (int generation, int writes) = (_generation, _inner.PendingWrites);
-        world.In(Math.Max(0, HungUntil - world.Now) + ExtraLatency + world.Random.Wait(UsualLatency), () =>
+        world.In(Math.Max(0, Device.HungUntil - world.Now) + Device.ExtraLatency + world.Random.Wait(UsualLatency), () =>
         {
             if (generation == _generation)
             {

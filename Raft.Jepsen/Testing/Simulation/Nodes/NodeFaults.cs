@@ -13,6 +13,9 @@ internal sealed class NodeFaults(NodeWorld world, IReadOnlyList<SimulatedHost> h
     /// <summary>The time by which all faults so far are over.</summary>
     public long OverAt { get; private set; }
 
+    /// <summary>False for a cluster that may have too few voters to outvote a wrong clock.</summary>
+    public bool BreaksClocks { get; init; } = true;
+
     public void Inject()
     {
         SimulatedHost host = (world.OneIn(2) ? SimulatedHost.LeaderOf(hosts) : null) ?? world.Pick(hosts);
@@ -81,7 +84,7 @@ internal sealed class NodeFaults(NodeWorld world, IReadOnlyList<SimulatedHost> h
         if (host.Process is { Clock.IsPaused: false, IsStopping: false } process)
         {
             process.IsStopping = true;
-            _ = process.Node.StopAsync();
+            _ = process.StopAsync();
             world.In(NodeWorld.Second, () =>
             {
                 if (host.Process == process)
@@ -92,7 +95,7 @@ internal sealed class NodeFaults(NodeWorld world, IReadOnlyList<SimulatedHost> h
         }
     }
 
-    private void Pause(SimulatedHost host, long duration)
+    public void Pause(SimulatedHost host, long duration)
     {
         if (host.Process?.Clock is { } clock)
         {
@@ -108,7 +111,7 @@ internal sealed class NodeFaults(NodeWorld world, IReadOnlyList<SimulatedHost> h
         world.In(20 * NodeWorld.Millisecond, () => ReportGone(host));
     }
 
-    private void ReportGone(SimulatedHost host)
+    public void ReportGone(SimulatedHost host)
     {
         foreach (SimulatedHost other in hosts.Where(other => other != host))
         {
@@ -137,7 +140,7 @@ internal sealed class NodeFaults(NodeWorld world, IReadOnlyList<SimulatedHost> h
     /// <summary>Always the same machine's: only one wrong clock is promised to do no harm.</summary>
     private void BreakClock(SimulatedHost host, long duration)
     {
-        _badClock.WallError = world.Pick([-365 * Day, -Day / 24, Day / 24, 365 * Day]);
+        _badClock.WallError = BreaksClocks ? world.Pick([-365 * Day, -Day / 24, Day / 24, 365 * Day]) : 0;
         world.In(duration, () => _badClock.WallError = 0);
     }
 }

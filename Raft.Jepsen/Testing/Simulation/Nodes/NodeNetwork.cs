@@ -19,6 +19,9 @@ internal class NodeNetwork(NodeWorld world)
     private readonly Dictionary<(NodeId From, NodeId To), LinkState> _links = [];
     private readonly Dictionary<NodeId, long> _smallOnlyUntil = [];
 
+    /// <summary>Raised for each message that a running process sends, whether it arrives or not.</summary>
+    public event Action<Message>? Sent;
+
     /// <summary>Messages are lost, duplicated and reordered.</summary>
     public bool IsNoisy { get; set; }
 
@@ -44,6 +47,15 @@ internal class NodeNetwork(NodeWorld world)
         }
     }
 
+    /// <summary>Hands a message to the process that runs now, which may not be the one that it was sent to.</summary>
+    public void Redeliver(Message message)
+    {
+        if (_endpoints.TryGetValue(message.To, out Endpoint? receiver))
+        {
+            receiver.Clock.Run(() => receiver.Listener?.OnMessage(message));
+        }
+    }
+
     /// <summary>The message as it enters a link.</summary>
     protected virtual Message Transmit(in Message message) => message;
 
@@ -62,11 +74,16 @@ internal class NodeNetwork(NodeWorld world)
 
         world.Record(Hash.Chain(Hash.Chain((ulong)message.Type, message.Term), message.LogIndex));
         message = Transmit(message);
+        Sent?.Invoke(message);
         LinkState link = LinkOf(message.From, message.To);
         CountTraffic(link, message);
-        if (!_endpoints.TryGetValue(message.To, out Endpoint? receiver) || link.InFlight >= LinkCapacity)
+        if (!_endpoints.TryGetValue(message.To, out Endpoint? receiver))
         {
             sender.Listener?.OnUnreachable(message.To);
+        }
+        else if (link.InFlight >= LinkCapacity)
+        {
+            sender.Listener?.OnDropped(message.To, message.Group);
         }
         else if (link.CutUntil <= world.Now && !IsTooLarge(message) && !(IsNoisy && world.OneIn(50)))
         {

@@ -22,6 +22,14 @@ internal sealed class NodeProcessClock(NodeWorld world, Func<long> wallError) : 
 
     public void In(long microseconds, Action action) => world.In(microseconds, () => Run(action));
 
+    /// <summary>The one caller that awaits the result continues within the event that ends the delay.</summary>
+    public Task DelayAsync(long microseconds)
+    {
+        var elapsed = new TaskCompletionSource();
+        In(microseconds, elapsed.SetResult);
+        return elapsed.Task;
+    }
+
     public void Run(Action action)
     {
         if (IsPaused)

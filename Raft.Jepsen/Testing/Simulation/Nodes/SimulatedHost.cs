@@ -10,7 +10,9 @@ internal abstract class SimulatedHost(NodeWorld world, NodeNetwork network, Raft
 {
     private HostedProcess? _process;
 
-    public NodeId Id => options.Id;
+    public NodeId Id => Options.Id;
+
+    public RaftNodeOptions Options { get; protected set; } = options;
 
     public NodeDisk Disk { get; protected set; } = new(world, world.Random.Next() | 1);
 
@@ -40,7 +42,7 @@ internal abstract class SimulatedHost(NodeWorld world, NodeNetwork network, Raft
         world.Log($"node {Id} starts");
         var clock = new NodeProcessClock(world, () => WallError);
         _process = CreateProcess(clock, new SimulatedNodeScheduler(world, clock));
-        _process.Node.Start();
+        _process.Start();
     }
 
     /// <summary>Ends the process. What the node still does on its way out reaches neither disk nor network.</summary>
@@ -63,8 +65,8 @@ internal abstract class SimulatedHost(NodeWorld world, NodeNetwork network, Raft
     protected abstract HostedProcess CreateProcess(NodeProcessClock clock, SimulatedNodeScheduler scheduler);
 
     protected RaftNode CreateNode(IStateMachine machine, NodeProcessClock clock, SimulatedNodeScheduler scheduler) =>
-        new(options, Disk, network.CreateTransport(Id, clock), machine, clock, logger: null, scheduler);
+        new(Options, Disk, network.CreateTransport(Id, clock), machine, clock, logger: null, scheduler);
 
     protected RaftNode CreateNode(IAsyncStateMachine machine, NodeProcessClock clock, SimulatedNodeScheduler scheduler) =>
-        new(options, Disk, network.CreateTransport(Id, clock), machine, clock, logger: null, scheduler);
+        new(Options, Disk, network.CreateTransport(Id, clock), machine, clock, logger: null, scheduler);
 }

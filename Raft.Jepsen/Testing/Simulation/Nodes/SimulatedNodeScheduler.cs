@@ -15,5 +15,14 @@ internal sealed class SimulatedNodeScheduler(NodeWorld world, NodeProcessClock c
     public override void Post(NodeWork kind, IThreadPoolWorkItem item)
         => clock.In(world.Random.Wait(50) + (kind == NodeWork.Apply ? ApplyDelay : 0), item.Execute);
 
+    public override Task DelayAsync(TimeSpan delay, TimeProvider time, CancellationToken cancellationToken)
+        => Task.Delay(delay, time, CancellationToken.None).WaitAsync(cancellationToken);
+
+    public override Task CancelAsync(CancellationTokenSource source)
+    {
+        source.Cancel();
+        return Task.CompletedTask;
+    }
+
     public override ulong NextRandom() => world.Random.Next();
 }

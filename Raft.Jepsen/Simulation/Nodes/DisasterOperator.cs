@@ -1,0 +1,212 @@
+using Raft.Core.Groups;
+using Raft.Core.Membership;
+using Raft.Core.Node.Recovery;
+using Raft.Core.Storage;
+
+namespace Raft.Jepsen.Simulation.Nodes;
+
+/// <summary>Restores one node by mistake, loses a majority of the disks, and restores or recovers the cluster as the manual says.</summary>
+internal sealed class DisasterOperator(
+    NodeWorld world,
+    NodeCluster cluster,
+    NodeFaults faults,
+    NodeMembership membership,
+    TolerableLoss loss,
+    BackupOperator backups,
+    GroupOperator groups
+)
+{
+    /// <summary>The members with which the running cluster was restored from the kept backup.</summary>
+    private ClusterConfiguration? _restoredWith;
+
+    /// <summary>Every member has stored every other's ID since the last loss or change, so any loss is detectable.</summary>
+    private bool _isSettled;
+
+    /// <summary>What the operator does next about a foreign node or a lost majority.</summary>
+    private Action? _repair;
+
+    /// <summary>The cluster is promised to survive no further loss or change before the repair.</summary>
+    public bool IsRepairDue => _repair is not null;
+
+    public void OnLoss() => _isSettled = false;
+
+    /// <summary>For every few ticks. A node that never gets a cluster ID must not keep the operator from acting.</summary>
+    public void Watch() =>
+        _isSettled = !membership.IsBusy && !IsRepairDue && (_isSettled || (cluster.IsHealthy && cluster.Hosts.All(IsSettled)));
+
+    public void Act()
+    {
+        NodeHost host = world.Pick(cluster.Hosts);
+        bool mayAct = _isSettled && !membership.IsBusy;
+        if (mayAct && world.OneIn(4) && cluster.Plan.Founding != Founding.Bootstrap)
+        {
+            LoseMajority(world.OneIn(2) ? BeginChange() ?? host : host);
+        }
+        else if (!mayAct || backups.Kept is null)
+        {
+            backups.BackUp();
+        }
+        else if (_restoredWith is not null ? !world.OneIn(3) : world.OneIn(2))
+        {
+            RestoreAll();
+        }
+        else if (loss.Allows(host))
+        {
+            RestoreOne(host);
+        }
+    }
+
+    /// <summary>Does what the messages of the nodes say.</summary>
+    public void Repair()
+    {
+        Action? repair = _repair;
+        _repair = null;
+        repair?.Invoke();
+    }
+
+    private bool IsSettled(NodeHost host) =>
+        host.Disk.IsIdle
+        && host.Process!.HealthySince < world.Now - ((host.Process.Node.Status.ClusterIdentity != 0 ? 1 : 5) * NodeWorld.Second);
+
+    /// <summary>Returns the leader at the moment when its configuration is joint; <c>null</c> if it does not come to that.</summary>
+    private NodeHost? BeginChange()
+    {
+        NodeHost? leader = cluster.Leader;
+        return membership.Change() && world.Run(NodeWorld.Second, () => leader!.Process?.Node.Status.Configuration.IsJoint == true)
+            ? leader
+            : null;
+    }
+
+    /// <summary>The survivor is a founder that stores commands, so the wiped nodes found no new cluster while it is out of reach.</summary>
+    private void LoseMajority(NodeHost survivor)
+    {
+        if (survivor.IsWitness || survivor.IsRetired || !cluster.Founders.Contains(survivor.Id))
+        {
+            return;
+        }
+
+        world.Count(NodeOccurrence.MajorityLost);
+        world.Log($"all nodes but {survivor.Id} are wiped");
+        faults.Partition(survivor, world.Random.Between(0, 4 * NodeWorld.Second));
+        WipeAllBut(survivor);
+        RepairLater(backups.Kept is not null && world.OneIn(3) ? RestoreAll : () => Recover(survivor), seconds: 5);
+    }
+
+    private void WipeAllBut(NodeHost survivor)
+    {
+        foreach (NodeHost host in cluster.Hosts.Where(host => host != survivor))
+        {
+            host.Wipe();
+            Restart(host);
+        }
+    }
+
+    private void Restart(NodeHost host) => faults.Crash(host, world.Random.Between(100_000, NodeWorld.Second));
+
+    private void RestoreOne(NodeHost host)
+    {
+        world.Count(NodeOccurrence.RestoreOnOneNode);
+        backups.Restore(host, membership.Members);
+        Restart(host);
+
+        // The same backup and node IDs give the same cluster ID, and the node then rejoins like a wiped one.
+        host.IsForeign = _restoredWith?.Members.SequenceEqual(membership.Members.Members) != true;
+        RepairLater(() => WipeIfForeign(host), world.Random.Between(3, 15));
+    }
+
+    private void WipeIfForeign(NodeHost host)
+    {
+        if (host.IsForeign)
+        {
+            host.Wipe();
+            Restart(host);
+        }
+    }
+
+    private void RepairLater(Action repair, long seconds)
+    {
+        (_repair, _isSettled) = (repair, false);
+        world.In(seconds * NodeWorld.Second, Repair);
+    }
+
+    private void RestoreAll()
+    {
+        world.Count(_restoredWith is null ? NodeOccurrence.RestoreOnAllNodes : NodeOccurrence.SameBackupRestoredAgain);
+        if (cluster.Plan.HasGroups)
+        {
+            world.Count(NodeOccurrence.GroupsRestored);
+        }
+
+        membership.Reset(membership.Members);
+        foreach (NodeHost host in cluster.Hosts)
+        {
+            backups.Restore(host, membership.Members);
+            Restart(host);
+        }
+
+        Rewind(backups.Kept!.Content);
+        (backups.Kept, _restoredWith) = world.OneIn(3) ? (null, null) : (backups.Kept, membership.Members);
+    }
+
+    /// <summary>What the survivor has applied must survive. The other members get it from there.</summary>
+    private void Recover(NodeHost survivor)
+    {
+        Dictionary<GroupId, int> applied = (survivor.Process?.Replicas ?? []).ToDictionary(
+            static replica => replica.Ledger.Group,
+            static replica => replica.Count
+        );
+        Restart(survivor);
+        WipeAllBut(survivor);
+        survivor.Disk.Prepare(storage => RecoverAsync(survivor, storage));
+        Rewind(new KeptState(groups.Kept.Where(group => applied.ContainsKey(group.Value)).ToDictionary(), applied));
+        foreach (CommandLedger ledger in cluster.Ledgers)
+        {
+            ledger.ForgetRefusals();
+        }
+
+        (backups.Kept, _restoredWith) = (null, null);
+    }
+
+    private Task RecoverAsync(NodeHost survivor, IRaftStorage storage)
+    {
+        QuorumRecoveryPlan plan = QuorumRecovery.Plan(storage, survivor.Id, new ClusterConfiguration([survivor.Id]));
+        ClusterConfiguration members = plan.NonJoint;
+        if (!members.IsVoter(survivor.Id))
+        {
+            members = new ClusterConfiguration(
+                [.. members.Voters, survivor.Id],
+                learners: members.Learners.Except([survivor.Id]),
+                witnesses: members.Witnesses
+            );
+        }
+
+        world.Count(cluster.Plan.HasGroups ? NodeOccurrence.GroupsRecovered : NodeOccurrence.QuorumRecovered);
+        if (plan.Before.IsJoint)
+        {
+            world.Count(NodeOccurrence.JointConfigurationUndone);
+        }
+
+        world.Log($"node {survivor.Id} is recovered from the members {plan.Before} to {members}");
+        membership.Reset(members);
+        return cluster.Plan.HasGroups
+            ? GroupRecovery.RecoverAsync(
+                storage,
+                new SimulatedGroupStorage(world, survivor, clock: null),
+                survivor.Id,
+                members,
+                allowOthers: true
+            )
+            : QuorumRecovery.RecoverAsync(storage, survivor.Id, members, allowOthers: true);
+    }
+
+    private void Rewind(KeptState kept)
+    {
+        _isSettled = false;
+        cluster.Rewinds++;
+        groups.Rewind(kept.Groups);
+        foreach (CommandLedger ledger in cluster.Ledgers)
+        {
+            ledger.Rewind(kept.Commands.GetValueOrDefault(ledger.Group));
+        }
+    }
+}

@@ -1,0 +1,127 @@
+using Raft.Core.Consensus;
+
+namespace Raft.Jepsen.Simulation.Nodes;
+
+/// <summary>The loss of a follower causes no election. The loss of the leader causes one, neither early nor late.</summary>
+internal sealed class ElectionDrill(NodeWorld world, NodeCluster cluster, NodeFaults faults, MessageChecks messages)
+    : Drill(world, cluster, "N11 elections")
+{
+    /// <summary>Two of the longest timeouts, and the steps for which low priorities wait: one vote may be split.</summary>
+    private const long ElectionLimit = 5 * NodePlan.MaxElectionTimeout;
+
+    /// <summary>Less than the shortest election timeout.</summary>
+    private const long HandOverLimit = 4 * Tick;
+
+    public void Run()
+    {
+        messages.Campaigns.Clear();
+        bool isLeaderSpare = IsSpare(Leader) && Successors.Length > 0;
+        switch (World.Random.Below(5))
+        {
+            case 0 when isLeaderSpare:
+                CrashLeader();
+                break;
+            case 1 when isLeaderSpare:
+                StopLeader();
+                break;
+            case 2 or 3 when isLeaderSpare:
+                CutOffLeader();
+                break;
+            default:
+                DisturbFollower();
+                break;
+        }
+    }
+
+    /// <summary>When a node that hears nothing campaigns at the latest. Each priority above its own adds a fifth of its timeout.</summary>
+    private static long LatestCampaign(NodeHost host) =>
+        (2 * host.ElectionTimeout) + ((100 - host.Options.Raft.Priority) / 20 * (host.ElectionTimeout / 5)) + Tick;
+
+    private void DisturbFollower()
+    {
+        if (Others.Where(IsSpare).ToArray() is not { Length: > 0 } spare)
+        {
+            return;
+        }
+
+        NodeHost follower = World.Pick(spare);
+        long duration = World.Random.Between(Tick, 3 * NodeWorld.Second);
+        World.Log($"drill: node {follower.Id} is disturbed");
+        World.Pick<Action<SimulatedHost, long>>([faults.Crash, faults.Partition, faults.Pause, ReportLeaderGone])(follower, duration);
+        if (World.OneIn(2))
+        {
+            RequireWrite($"without node {follower.Id}");
+        }
+
+        World.Run(duration + NodeWorld.Second);
+        Require(
+            Leads(Leader, Term) && messages.Campaigns.Keys.All(id => id == follower.Id),
+            $"node {follower.Id} alone caused an election"
+        );
+    }
+
+    private void ReportLeaderGone(SimulatedHost follower, long duration) => Cluster.Network.ReportGone(follower.Id, Leader.Id);
+
+    private void CutOffLeader()
+    {
+        World.Log("drill: the leader is cut off");
+        long began = World.Now;
+        foreach (NodeHost other in Others)
+        {
+            Cluster.Network.Cut(Leader.Id, other.Id, ElectionLimit);
+            Cluster.Network.Cut(other.Id, Leader.Id, ElectionLimit);
+        }
+
+        Require(
+            World.Run(Successors.Min(LatestCampaign), () => Successors.Any(host => messages.Campaigns.ContainsKey(host.Id))),
+            "no follower campaigns within its election timeout"
+        );
+        RequireSuccessor(began + ElectionLimit - World.Now, "the first campaign");
+
+        // The last heartbeat may be a tick old, and the first tick may come at once.
+        Require(
+            Others.All(host =>
+                messages.Campaigns.GetValueOrDefault(host.Id, long.MaxValue) - began > host.ElectionTimeout - (5 * Tick / 2)
+            ),
+            "a follower campaigns before its election timeout"
+        );
+        RequireWrite("after its election");
+        World.Run(began + (2 * Leader.ElectionTimeout) + (2 * Tick) - World.Now);
+        Require(Leader.Process!.Node.Status.Role != Role.Leader, "a leader without a majority does not step down");
+        RequireUndisturbed(began + ElectionLimit);
+    }
+
+    private void CrashLeader()
+    {
+        World.Log("drill: the leader's process ends");
+        Leader.Crash();
+
+        // As on a real connection, the last messages arrive before the news of its end.
+        World.Run(Tick);
+        faults.ReportGone(Leader);
+        RequireSuccessor(Others.Any(static host => host.Options.Raft.LeaseReads) ? ElectionLimit : HandOverLimit, "the leader's end");
+        RequireWrite("after its election");
+        Leader.Start();
+        RequireUndisturbed(World.Now);
+    }
+
+    private void StopLeader()
+    {
+        World.Log("drill: the leader stops");
+        Task stop = Leader.Process!.StopAsync();
+        RequireSuccessor(HandOverLimit, "the leader began to stop");
+        Require(World.Run(NodeWorld.Second, () => stop.IsCompletedSuccessfully), "the leader does not stop");
+        Leader.Crash();
+        World.Run(Tick);
+        Leader.Start();
+        RequireUndisturbed(World.Now);
+    }
+
+    private void RequireUndisturbed(long returnsAt)
+    {
+        NodeHost successor = Cluster.Leader!;
+        ulong term = successor.Process!.Node.Status.Term;
+        World.Run(returnsAt - World.Now + NodeWorld.Second);
+        Require(Leads(successor, term), $"node {Leader.Id} returned and deposed the new leader");
+    }
+}
