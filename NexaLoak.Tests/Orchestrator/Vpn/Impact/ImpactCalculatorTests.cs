@@ -167,6 +167,13 @@ internal sealed class ImpactCalculatorTests
         static AccessSetup With(AccessSetup setup, FleetUser user) => setup with { Users = setup.Users.Set(user) };
     }
 
+    [Test]
+    public void A_config_that_accepts_only_the_primary_name_puts_the_holders_of_the_others_at_risk()
+    {
+        AccessSetup moved = Setup with { Template = Reality, Names = ["new.test", "vpn.test"] };
+        Expect(moved, Edited(moved, "${domain}", "new.test"), "2 at risk", "may stop working: its SNI");
+    }
+
     [TestCase(""" "user": ["regexp:.+"], "outboundTag": "block" """, "2 lose all, refused", "blocks all users")]
     [TestCase(""" "user": ["regexp:^nexa"], "outboundTag": "block", "network": "tcp" """, "2 at risk", "by \"user\"")]
     [TestCase(""" "user": ["regexp:.+"], "outboundTag": "elsewhere" """, "2 at risk", "by \"user\"")]

@@ -149,7 +149,7 @@ internal sealed class ImpactCalculator(AccessSetup before, AccessOffer held, Acc
         foreach (OfferedLink link in kept)
         {
             foreach (
-                string why in link.Alternatives(before.Names)
+                string why in link.Alternatives(before.Names.Except(after.Names))
                     .Select(older => offered.WhyRejected(older, next, after.Names))
                     .OfType<string>()
             )

@@ -25,11 +25,11 @@ internal sealed record OfferedLink(string Inbound, string Group, ClientServer? S
     public static OfferedLink[] In(JsonObject inbound, InboundParser parser) =>
         [.. InboundParser.SeatsOf(inbound).Select(seat => Of(inbound, seat, parser))];
 
-    /// <summary>The link with each other port, SNI and short ID that the inbound accepts, except for the fleet's names.</summary>
-    public IEnumerable<OfferedLink> Alternatives(IReadOnlyList<string> names) =>
+    /// <summary>The link with each other port, SNI and short ID that the inbound accepts, except for retired names.</summary>
+    public IEnumerable<OfferedLink> Alternatives(IEnumerable<string> retired) =>
         Ports
             .SelectMany(range => (ClientServer[])[Server! with { Port = range.First }, Server with { Port = range.Last }])
-            .Concat(ServerNames.Except(names).Select(name => Server! with { ServerName = name }))
+            .Concat(ServerNames.Except(retired).Select(name => Server! with { ServerName = name }))
             .Concat(ShortIds.Select(id => Server! with { ShortId = id }))
             .Select(server => this with { Server = server });
 
