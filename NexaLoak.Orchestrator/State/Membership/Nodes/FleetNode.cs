@@ -17,6 +17,12 @@ internal sealed record FleetNode
     /// <summary>TCP port of its VPN service.</summary>
     public required int ServicePort { get; init; }
 
+    /// <summary>The port that users were given before <see cref="ServicePort"/> changed; 0 for none.</summary>
+    public int FormerPort { get; init; }
+
+    /// <summary>When <see cref="ServicePort"/> last changed.</summary>
+    public long PortChangedUnixMs { get; init; }
+
     /// <summary>Where its HTTP API listens.</summary>
     public required string ApiAddress { get; init; }
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Membership.Nodes;
@@ -59,6 +60,12 @@ internal static class NodeCommands
             ServicePort = (int)register.ServicePort,
             ApiAddress = register.ApiAddress,
         };
+        if (changed.ServicePort != known.ServicePort && CommandKinds.IsAgreed(fleet, Command.KindOneofCase.ReportApplied))
+        {
+            int held = PortFindings.IsRecent(known, origin.TimeUnixMs) ? known.FormerPort : known.ServicePort;
+            changed = changed with { FormerPort = held, PortChangedUnixMs = origin.TimeUnixMs };
+        }
+
         bool moved = changed.Address != known.Address || changed.ServicePort != known.ServicePort;
         return Transition.Accepted(moved
             ? Move(fleet, changed, origin)

@@ -1,0 +1,31 @@
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+
+namespace NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+
+/// <summary>Finds servers whose <c>vpn.port</c> was edited. That setting is in each server's file, so no impact check precedes it.</summary>
+internal static class PortFindings
+{
+    // Apps that can still update their subscription do so within 12 hours.
+    private const long ReportMs = 24 * TimeSpan.MillisecondsPerHour;
+
+    /// <summary>Whether users may still hold the server's former port.</summary>
+    public static bool IsRecent(FleetNode node, long nowUnixMs) =>
+        node.FormerPort != 0 && node.FormerPort != node.ServicePort && nowUnixMs - node.PortChangedUnixMs < ReportMs;
+
+    /// <summary>One finding for each former port.</summary>
+    public static IEnumerable<Verdict> Of(FleetData fleet, long nowUnixMs) =>
+        from node in fleet.Nodes.Values
+        where IsRecent(node, nowUnixMs) && fleet.Vpn.Text.Contains("${port}", StringComparison.Ordinal)
+        group node by node.FormerPort into moved
+        let last = moved.Max(node => node.PortChangedUnixMs)
+        let users = fleet.Users.Users.Values.Count(user => user.AddedUnixMs < last && user.IsServed(nowUnixMs))
+        where users > 0
+        select new Verdict(
+            VerdictLevel.NeedsYou,
+            $"The VPN of {Words.List([.. moved.Select(node => node.Name)])} has left port {moved.Key}",
+            moved.Min(node => node.PortChangedUnixMs),
+            $"vpn.port was changed there. The links and subscription URLs of {Plural.Of(users, "active user")} have the old port.",
+            $"Set vpn.port back to {moved.Key} and restart the node, or send the users their new URLs. "
+                + "To move safely, first add the new port to the VPN config."
+        );
+}
