@@ -20,6 +20,12 @@ internal static class OutgoingHttp
         return http;
     }
 
+    /// <summary>The exception's message. For a failed TLS handshake, that would only refer to the inner exception.</summary>
+    public static string MessageOf(Exception error) =>
+        error is HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError }
+            ? $"The TLS handshake failed: {error.GetBaseException().Message.TrimEnd('.')}."
+            : error.Message;
+
     /// <summary>Why a request got no response. Unlike the exception's message, it omits the URL, which may be secret.</summary>
     public static string Describe(Exception error) =>
         error switch
@@ -27,7 +33,8 @@ internal static class OutgoingHttp
             OperationCanceledException => "the request timed out",
             HttpRequestException { HttpRequestError: HttpRequestError.NameResolutionError } => "the host name does not resolve",
             HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError } => "the connection failed",
-            HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } => "the TLS handshake failed",
+            HttpRequestException { HttpRequestError: HttpRequestError.SecureConnectionError } =>
+                $"the TLS handshake failed ({error.GetBaseException().Message.TrimEnd('.')})",
             HttpRequestException { HttpRequestError: HttpRequestError.ConfigurationLimitExceeded } => "the response is too large",
             _ => "the response is incomplete or not HTTP",
         };

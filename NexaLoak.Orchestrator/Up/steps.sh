@@ -78,7 +78,13 @@ join_fleet() {
 }
 
 # replace_token: reads the Cloudflare token.
-replace_token() { install -o nexaloak -g nexaloak -m 0600 /dev/stdin /etc/nexaloak/cloudflare.token; }
+# Ubuntu's 'install' cannot copy from a pipe onto an existing file.
+replace_token() {
+    part="$(mktemp -p /run)"
+    trap 'rm -f "$part"' EXIT
+    cat >"$part"
+    install -o nexaloak -g nexaloak -m 0600 "$part" /etc/nexaloak/cloudflare.token
+}
 
 # Finishes 'nexaloak install' or 'nexaloak join' after it has written the configuration.
 start_node() {

@@ -180,7 +180,7 @@ internal sealed class CloudConnection(
         {
             throw new CloudException(
                 CloudFailure.Transient,
-                $"{entry.Name} does not answer: {(error is OperationCanceledException ? "the request timed out" : error.Message)}",
+                $"{entry.Name} does not answer: {(error is OperationCanceledException ? "the request timed out" : OutgoingHttp.MessageOf(error))}",
                 innerException: error);
         }
     }

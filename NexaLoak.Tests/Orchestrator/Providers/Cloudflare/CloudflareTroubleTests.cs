@@ -49,6 +49,21 @@ public sealed class CloudflareTroubleTests
                 .With.Message.Contains("API Tokens").And.Message.Contains(_token).And.Message.Contains("Global API Key"));
     }
 
+    [Test]
+    public async Task A_certificate_from_an_unknown_CA_is_named_as_the_cause(CancellationToken ct)
+    {
+        using X509Certificate2 certificate = Certificate(-1, 1);
+        using var listener = new TcpListener(IPAddress.Loopback, 0);
+        listener.Start();
+        Task serving = ServeAsync(listener, certificate, ct);
+        using CloudflareClient client = Client(new Uri($"https://{listener.LocalEndpoint}/client/v4/"));
+
+        CloudflareResult<IReadOnlyList<Zone>> result = await client.Zones.GetAsync(new ZoneFilter(), ct);
+
+        Assert.That(result.Reason, Does.Contain("UntrustedRoot").And.Not.Contain("inner exception"));
+        await serving;
+    }
+
     [TestCase(-2, -1)]
     [TestCase(1, 2)]
     public async Task A_certificate_out_of_its_time_points_to_this_machines_clock(int fromDays, int toDays, CancellationToken ct)

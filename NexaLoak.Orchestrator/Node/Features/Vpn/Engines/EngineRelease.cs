@@ -114,7 +114,7 @@ internal sealed partial class EngineRelease : IDisposable
         }
         catch (Exception error) when (error is HttpRequestException or HttpIOException or OperationCanceledException)
         {
-            string reason = error is OperationCanceledException ? "The request timed out." : error.Message;
+            string reason = error is OperationCanceledException ? "The request timed out." : OutgoingHttp.MessageOf(error);
             throw OperatorException.Unavailable($"{url} can't be downloaded: {reason} {Remedy}", error);
         }
     }

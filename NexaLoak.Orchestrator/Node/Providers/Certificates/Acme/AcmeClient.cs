@@ -73,7 +73,7 @@ internal sealed class AcmeClient(HttpClient http, TimeProvider time) : ICertific
         || (error is OperationCanceledException && !cancellationToken.IsCancellationRequested);
 
     private static CertificateAuthorityException BadResponse(Uri authority, Exception error) =>
-        new($"{authority.Host} did not return a valid ACME response: {error.Message}", error) { IsTransient = true };
+        new($"{authority.Host} did not return a valid ACME response: {OutgoingHttp.MessageOf(error)}", error) { IsTransient = true };
 
     private static async Task<AcmeAnswer> CreateOrderAsync(AcmeSession session, CertificateOrder order, CancellationToken cancellationToken)
     {

@@ -232,7 +232,7 @@ internal sealed partial class CloudflareConnection : IDisposable
             return NoAnswer<T>(IsOutOfDate(e)
                 ? $"the certificate of {_options.BaseAddress.Authority} is not valid at the time of this machine's clock, "
                     + $"{_time.GetUtcNow():yyyy-MM-dd HH:mm} UTC: set the clock if it is wrong ('timedatectl set-ntp true')"
-                : $"{_options.BaseAddress.Authority} can't be reached or closed the connection: {e.Message}");
+                : $"{_options.BaseAddress.Authority} can't be reached or closed the connection: {OutgoingHttp.MessageOf(e).TrimEnd('.')}");
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
