@@ -43,7 +43,7 @@ internal static class AdmitCommand
         Ask.Validators.Add(static result =>
             CheckedOption.Require(result, typed => IPEndPoint.TryParse(typed, out IPEndPoint? place) && place.Port != 0, "is not an address with a port, such as 203.0.113.1:7401."));
         var command = new Command(
-            "admit", "Allow servers to become voters, or renew their certificates. Run it on the machine that has ca.key.")
+            "admit", "Allow servers to become voters, or reissue their certificates. Run it on the machine that has ca.key.")
         {
             Names, AuthorityOption.Option, Ask, Wait,
         };

@@ -25,7 +25,7 @@ internal static class Examination
             new DomainCheck(time),
             .. CloudsCheck.AppliesTo(patient) ? (IDoctorCheck[])[new CloudsCheck()] : [],
             new DiskCheck(),
-            new CertificateCheck(time),
+            new CertificateCheck(),
             new VpnCheck(time),
             new MemoryCheck(),
             .. patient.Configuration.Connections.Networks is { } table ? (IDoctorCheck[])[new NetworksCheck(table)] : [],

@@ -70,9 +70,10 @@ public static class RaftBuilderExtensions
         }
 
         return PeerAuthentication.Load(
-            options.Tls.Certificate!,
-            options.Tls.Key!,
-            options.Tls.Authority!,
+            new CredentialFiles(options.Tls.Certificate!, options.Tls.Key!, options.Tls.Authority!)
+            {
+                IgnoreExpiry = options.Tls.IgnoreExpiry,
+            },
             provider.GetService<ILogger<GrpcRaftTransport>>(),
             provider.GetService<TimeProvider>(),
             options.Tls.Revoked);

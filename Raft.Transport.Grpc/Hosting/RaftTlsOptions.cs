@@ -20,4 +20,10 @@ public sealed class RaftTlsOptions
     /// missing until there is something to revoke.
     /// </summary>
     public string? Revoked { get; set; }
+
+    /// <summary>
+    /// Accepts the certificates of nodes and authorities whatever their dates, so that a cluster that nobody attends keeps running. Only
+    /// <see cref="Revoked"/> then ends a node's access. Set it on all nodes.
+    /// </summary>
+    public bool IgnoreExpiry { get; set; }
 }

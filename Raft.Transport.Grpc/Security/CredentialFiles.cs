@@ -13,6 +13,9 @@ internal sealed class CredentialFiles(string certificatePath, string keyPath, st
     /// <summary>Where the node's certificate is.</summary>
     public string Certificate => certificatePath;
 
+    /// <inheritdoc cref="Hosting.RaftTlsOptions.IgnoreExpiry"/>
+    public bool IgnoreExpiry { get; init; }
+
     /// <summary>Reads the files unless they are as they were at the last call.</summary>
     /// <returns><c>null</c> when nothing has changed.</returns>
     /// <exception cref="CertificateException">
@@ -52,7 +55,7 @@ internal sealed class CredentialFiles(string certificatePath, string keyPath, st
         var node = NodeCertificate.Parse(certificate, certificatePath, key, keyPath);
         try
         {
-            return new Credentials(node, authorities);
+            return new Credentials(node, authorities, IgnoreExpiry);
         }
         catch (Exception e) when (e is CertificateException or CryptographicException)
         {

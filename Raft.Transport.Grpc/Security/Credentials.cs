@@ -17,19 +17,22 @@ internal sealed class Credentials : IDisposable
     private readonly X509Certificate2Collection _authorities;
     private readonly SslStreamCertificateContext _context;
     private readonly X509Certificate2? _storedCopy;
+    private readonly bool _ignoreExpiry;
 
     /// <summary>Takes over a certificate and the authorities to trust, and disposes them in the end.</summary>
     /// <param name="certificate">This node's certificate.</param>
     /// <param name="authorities">At least one, all of the cluster.</param>
+    /// <param name="ignoreExpiry">Whether certificates count whatever their dates.</param>
     /// <exception cref="CertificateException">
     /// There is no authority or one of another cluster, or peers would refuse the node's certificate: it has expired, or another authority issued it.
     /// </exception>
-    public Credentials(NodeCertificate certificate, X509Certificate2Collection authorities)
+    public Credentials(NodeCertificate certificate, X509Certificate2Collection authorities, bool ignoreExpiry = false)
     {
         ArgumentNullException.ThrowIfNull(certificate);
         ArgumentNullException.ThrowIfNull(authorities);
         _certificate = certificate;
         _authorities = authorities;
+        _ignoreExpiry = ignoreExpiry;
         RequireAuthoritiesOf(Identity.ClusterId);
         RequireOwnCertificateInOrder();
         _storedCopy = OperatingSystem.IsWindows() ? TlsPlatform.WithStoredKey(certificate.Certificate) : null;
@@ -167,6 +170,7 @@ internal sealed class Credentials : IDisposable
             TrustMode = X509ChainTrustMode.CustomRootTrust,
             RevocationMode = X509RevocationMode.NoCheck,
             DisableCertificateDownloads = true,
+            VerificationFlags = _ignoreExpiry ? X509VerificationFlags.IgnoreNotTimeValid : X509VerificationFlags.NoFlag,
         };
         policy.CustomTrustStore.AddRange(_authorities);
         policy.ApplicationPolicy.Add(new Oid(usage));

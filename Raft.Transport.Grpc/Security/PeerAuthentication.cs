@@ -100,14 +100,13 @@ public sealed class PeerAuthentication : IDisposable
     /// <exception cref="CertificateException">A file is missing or malformed, or its content can't be used; the message names it and says why.</exception>
     public static PeerAuthentication Load(
         string certificatePath, string keyPath, string authorityPath, ILogger? logger, TimeProvider? time, string? revokedPath)
+        => Load(new CredentialFiles(certificatePath, keyPath, authorityPath), logger, time, revokedPath);
+
+    internal static PeerAuthentication Load(CredentialFiles files, ILogger? logger, TimeProvider? time, string? revokedPath)
     {
         logger ??= NullLogger.Instance;
         time ??= TimeProvider.System;
-        return new PeerAuthentication(
-            new CredentialFiles(certificatePath, keyPath, authorityPath),
-            revokedPath is null ? null : new RevocationFile(revokedPath, logger, time),
-            logger,
-            time);
+        return new PeerAuthentication(files, revokedPath is null ? null : new RevocationFile(revokedPath, logger, time), logger, time);
     }
 
     /// <summary>
@@ -222,7 +221,7 @@ public sealed class PeerAuthentication : IDisposable
         DateTimeOffset now = _time.GetUtcNow();
         TimeSpan late = (credentials.ExpiresAt - credentials.ValidFrom) / NoticeShare;
         bool isLate = credentials.ExpiresAt - now < (late < _expiryNotice ? late : _expiryNotice);
-        if (!isLate || now - _reminded < _expiryReminder)
+        if (!isLate || _files!.IgnoreExpiry || now - _reminded < _expiryReminder)
         {
             return;
         }
@@ -230,11 +229,11 @@ public sealed class PeerAuthentication : IDisposable
         _reminded = now;
         if (credentials.ExpiresAt > now)
         {
-            _logger.CertificateExpires(_files!.Certificate, credentials.ExpiresAt);
+            _logger.CertificateExpires(_files.Certificate, credentials.ExpiresAt);
         }
         else
         {
-            _logger.CertificateExpired(_files!.Certificate, credentials.ExpiresAt);
+            _logger.CertificateExpired(_files.Certificate, credentials.ExpiresAt);
         }
     }
 }

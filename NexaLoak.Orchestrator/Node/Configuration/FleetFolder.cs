@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.ControlChannel;
 using Raft.Core.Membership;
 using Raft.Transport.Grpc.Security;
 
@@ -51,7 +52,7 @@ internal static class FleetFolder
     private static void WriteDraft(string folder, FleetPlan plan)
     {
         Directory.CreateDirectory(folder);
-        using var authority = ClusterCertificateAuthority.Create(plan.Cluster);
+        using var authority = ClusterCertificateAuthority.Create(plan.Cluster, LinkAuthority.Validity);
         string certificate = Path.Combine(folder, "ca.crt");
         authority.Save(certificate, Path.Combine(folder, "ca.key"));
         for (int i = 0; i < plan.Nodes.Count; i++)
@@ -60,7 +61,7 @@ internal static class FleetFolder
             string own = Path.Combine(folder, node.Name);
             Directory.CreateDirectory(own);
             File.Copy(certificate, Path.Combine(own, "ca.crt"));
-            using NodeCertificate issued = authority.IssueNode(IdOf(i), [node.Address.ToString()]);
+            using NodeCertificate issued = authority.IssueNode(IdOf(i), [node.Address.ToString()], LinkAuthority.Validity);
             issued.Save(Path.Combine(own, "node.crt"), Path.Combine(own, "node.key"));
             File.WriteAllText(Path.Combine(own, "node.revocation"), authority.Revoke(issued.Certificate));
             PrivateFile.Replace(Path.Combine(own, TokenFile), plan.Token is null ? "" : plan.Token + "\n");

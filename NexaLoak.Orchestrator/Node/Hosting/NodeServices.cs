@@ -176,6 +176,7 @@ internal static partial class NodeServices
         (options.Tls.Certificate, options.Tls.Key, options.Tls.Authority) =
             (configuration.Tls.Certificate, configuration.Tls.Key, configuration.Tls.Authority);
         options.Tls.Revoked = configuration.RevocationFile;
+        options.Tls.IgnoreExpiry = true;
         options.TickInterval = configuration.Raft.Tick;
         options.Consensus = new RaftOptions
         {

@@ -11,21 +11,19 @@ internal static class Spares
     public const int DefaultCount = 2;
 
     /// <summary>Whether the fleet could promote a server, as far as its admission and its version go.</summary>
-    public static bool IsEligible(FleetData fleet, FleetNode node, long nowUnixMs) =>
-        fleet.Membership.Admissions.GetValueOrDefault(node.Name) is { } admission
-        && !(CertificateExpiry.Of(admission.Certificate) <= nowUnixMs)
-        && !ServerVersion.IsTooOldFor(node, fleet.AgreedKinds);
+    public static bool IsEligible(FleetData fleet, FleetNode node) =>
+        fleet.Membership.Admissions.ContainsKey(node.Name) && !ServerVersion.IsTooOldFor(node, fleet.AgreedKinds);
 
     /// <summary>The admitted exit nodes that are not lost, and stay in the fleet.</summary>
-    public static IEnumerable<FleetNode> Of(FleetData fleet, long nowUnixMs) =>
-        fleet.Nodes.Values.Where(node => IsAvailable(fleet, node) && IsEligible(fleet, node, nowUnixMs));
+    public static IEnumerable<FleetNode> Of(FleetData fleet) =>
+        fleet.Nodes.Values.Where(node => IsAvailable(fleet, node) && IsEligible(fleet, node));
 
     /// <summary>The exit nodes that <c>nexaloak admit</c> would turn into spares, the best first.</summary>
-    public static IEnumerable<FleetNode> Candidates(FleetData fleet, long nowUnixMs)
+    public static IEnumerable<FleetNode> Candidates(FleetData fleet)
     {
         FleetNode[] voters = [.. fleet.Nodes.Values.Where(fleet.Membership.Votes)];
         return from node in fleet.Nodes.Values
-            where IsAvailable(fleet, node) && !IsEligible(fleet, node, nowUnixMs)
+            where IsAvailable(fleet, node) && !IsEligible(fleet, node)
             where !node.IsBehindNat && !ServerVersion.IsTooOldFor(node, fleet.AgreedKinds)
             where !fleet.Machines.IsTested(node.Name) && !fleet.Membership.Unconfirmed.Contains(node.Name)
             orderby fleet.Bans.IsStanding(node), voters.Count(voter => node.Profile.IsNeighbourOf(voter.Profile))
@@ -33,10 +31,10 @@ internal static class Spares
     }
 
     /// <summary>Whether a member may be removed automatically: a working voter stays until a spare is free to take its vote.</summary>
-    public static bool CanDoWithout(FleetData fleet, FleetNode member, long nowUnixMs) =>
+    public static bool CanDoWithout(FleetData fleet, FleetNode member) =>
         !fleet.Membership.Votes(member)
         || member.Control != ControlState.Reachable
-        || Of(fleet, nowUnixMs).Count() > fleet.Nodes.Values.Count(node => fleet.Membership.Votes(node) && IsGoing(node));
+        || Of(fleet).Count() > fleet.Nodes.Values.Count(node => fleet.Membership.Votes(node) && IsGoing(node));
 
     private static bool IsGoing(FleetNode voter) => voter.RemovalDueUnixMs != 0 || voter.Control == ControlState.Unreachable;
 

@@ -65,12 +65,14 @@ internal sealed class EmbeddedFleet : IAsyncDisposable
     public static async Task<EmbeddedFleet> StartAsync(
         int voters = 1,
         IReadOnlyList<TimeProvider>? clocks = null,
-        Action<Command>? observe = null
+        Action<Command>? observe = null,
+        Action<FleetFiles>? prepare = null
     )
     {
         var fleet = new EmbeddedFleet(await Alone.StartCloudAsync(), voters, clocks) { _observe = observe };
         try
         {
+            prepare?.Invoke(fleet.Files);
             await Task.WhenAll(Enumerable.Range(0, voters).Select(fleet.StartNodeAsync));
             await Eventually.Holds(
                 () => RequestCommands.AreRecorded(fleet.State) && fleet.State.Nodes.Count == voters,

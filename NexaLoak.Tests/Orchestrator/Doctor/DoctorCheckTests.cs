@@ -21,17 +21,16 @@ public sealed class DoctorCheckTests
         Assert.That(finding.Text, Does.Contain(words).And.Contain("timedatectl"));
     }
 
-    [TestCase(0, nameof(FindingState.Ok), "Valid until")]
-    [TestCase(710, nameof(FindingState.Wrong), "expires on")]
-    [TestCase(800, nameof(FindingState.Wrong), "expired on")]
-    public async Task A_certificate_gets_old(int days, string state, string words)
+    [Test]
+    public async Task A_certificate_must_be_readable()
     {
         using var files = new FleetFiles();
+        Patient patient = PatientOf(files);
+        Assert.That((await new CertificateCheck().LookAsync(patient, CancellationToken.None)).State, Is.EqualTo(FindingState.Ok));
 
-        Finding finding = await new CertificateCheck(new ShiftedTime(TimeSpan.FromDays(days))).LookAsync(PatientOf(files), CancellationToken.None);
+        await File.WriteAllTextAsync(patient.Configuration.Tls.Certificate, "damaged");
 
-        Assert.That(finding.State.ToString(), Is.EqualTo(state), finding.Text);
-        Assert.That(finding.Text, Does.Contain(words));
+        Assert.That((await new CertificateCheck().LookAsync(patient, CancellationToken.None)).Text, Does.Contain("can't be used"));
     }
 
     [TestCase("", "0", nameof(FindingState.Ok), "No swap")]

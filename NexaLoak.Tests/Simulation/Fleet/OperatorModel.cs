@@ -386,7 +386,7 @@ internal sealed class OperatorModel(World world, UserModel users, UserApps apps,
 
     private void AdmitSpares()
     {
-        int missing = world.Scenario.Spares - Spares.Of(world.Fleet, world.UnixMs).Count();
+        int missing = world.Scenario.Spares - Spares.Of(world.Fleet).Count();
         AdmissionRecord[] admissions =
         [
             .. Spares

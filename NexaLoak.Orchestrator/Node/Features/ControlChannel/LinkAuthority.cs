@@ -7,6 +7,9 @@ namespace NexaLoak.Orchestrator.Features.ControlChannel;
 /// <summary>The cluster's authority, as both ends of a link go by it. Immutable.</summary>
 internal sealed class LinkAuthority
 {
+    /// <summary>The validity of new certificates. The fleet ignores the dates, but a CA issues nothing once it has expired.</summary>
+    public static readonly TimeSpan Validity = TimeSpan.FromDays(36_500);
+
     private const string OperatorName = "operator";
     private const int NameDigits = 32;
 
@@ -68,11 +71,15 @@ internal sealed class LinkAuthority
 
     /// <summary>Whether a certificate is that of a member that nobody has locked out.</summary>
     public bool IsMember(X509Certificate2? certificate, string revocations) =>
-        certificate is not null && IsIssued(certificate) && NodeIdentity.TryRead(certificate, out _) && !RevokedCertificates.Parse(revocations, _certificates).Contains(certificate);
+        certificate is not null
+        && IsIssued(certificate, X509VerificationFlags.IgnoreNotTimeValid)
+        && NodeIdentity.TryRead(certificate, out _)
+        && !RevokedCertificates.Parse(revocations, _certificates).Contains(certificate);
 
     /// <summary>Whether the holder of a certificate holds the authority's key, and has made the certificate to show that.</summary>
     public bool IsOperator(X509Certificate2? certificate) =>
-        certificate is not null && certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false) == OperatorName && IsIssued(certificate);
+        certificate?.GetNameInfo(X509NameType.SimpleName, forIssuer: false) == OperatorName
+        && IsIssued(certificate, X509VerificationFlags.NoFlag);
 
     /// <summary>Makes the certificate by which voters recognise the holder of the authority's key.</summary>
     public static X509Certificate2 IssueOperator(ClusterCertificateAuthority authority, TimeSpan validity)
@@ -84,9 +91,10 @@ internal sealed class LinkAuthority
         return issued.CopyWithPrivateKey(key);
     }
 
-    private bool IsIssued(X509Certificate2 certificate)
+    private bool IsIssued(X509Certificate2 certificate, X509VerificationFlags flags)
     {
         using var chain = new X509Chain();
+        chain.ChainPolicy.VerificationFlags = flags;
         chain.ChainPolicy.TrustMode = X509ChainTrustMode.CustomRootTrust;
         chain.ChainPolicy.RevocationMode = X509RevocationMode.NoCheck;
         chain.ChainPolicy.DisableCertificateDownloads = true;

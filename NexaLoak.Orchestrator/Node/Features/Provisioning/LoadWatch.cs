@@ -54,16 +54,16 @@ internal sealed class LoadWatch
         }
 
         return isIdle && nowUnixMs - _idleSince >= IdleMs && serving > Math.Max(1, rules.Least)
-            ? (null, MachinePlanner.Spare(fleet, nowUnixMs).FirstOrDefault(node => !IsNeededAsSpare(fleet, node, nowUnixMs)))
+            ? (null, MachinePlanner.Spare(fleet, nowUnixMs).FirstOrDefault(node => !IsNeededAsSpare(fleet, node)))
             : (null, null);
     }
 
     // A banned voter is billed until a spare takes its vote, and its successor may be the only server that the operator can admit.
-    private static bool IsNeededAsSpare(FleetData fleet, FleetNode node, long nowUnixMs) =>
+    private static bool IsNeededAsSpare(FleetData fleet, FleetNode node) =>
         fleet.Machines.Of(node.Name) is { Removes: true } successor
         && MachineMembers.ReplacedBy(fleet, successor) is { } replaced
         && !NodeConditions.Serves(fleet, replaced)
-        && !Spares.CanDoWithout(fleet, replaced, nowUnixMs);
+        && !Spares.CanDoWithout(fleet, replaced);
 
     // What was done lately has to show in the load first. A refused order or a stuck deletion does not change the load.
     private static bool IsChanging(FleetData fleet, long nowUnixMs) => fleet.Machines.Machines.Values.Any(machine => !machine.IsTest

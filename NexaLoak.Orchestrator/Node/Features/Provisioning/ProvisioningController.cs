@@ -128,7 +128,7 @@ internal sealed partial class ProvisioningController(
                 var remove = new Command { RemoveNode = MachineOrders.Leave(member.Name, wait, proposer.NowUnixMs) };
                 await proposer.ProposeAsync(remove, term, lost).ConfigureAwait(false);
             }
-            else if (Spares.CanDoWithout(state.View.Fleet, member, proposer.NowUnixMs)
+            else if (Spares.CanDoWithout(state.View.Fleet, member)
                 && await ledger.TryRetireAsync(member, wait, term, lost).ConfigureAwait(false))
             {
                 LogSuperseded(member.Name, successor.Name);

@@ -8,13 +8,11 @@ namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 /// <summary>Finds what is the matter with who votes, who joins and who leaves.</summary>
 internal static class MembershipFindings
 {
-    private const long RenewalMs = 30L * 86_400_000;
-
     /// <summary>What there is to say.</summary>
     public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view) =>
         fleet.Membership.Voters.IsEmpty ? [] :
         [
-            .. ProviderFindings.Of(fleet, view), .. Promotions(fleet), .. Certificates(fleet, view), .. Contests(fleet), .. Seizures(fleet),
+            .. ProviderFindings.Of(fleet, view), .. Promotions(fleet), .. Contests(fleet), .. Seizures(fleet),
             .. Leaving(fleet), .. Unconfirmed(fleet), .. SpareFindings.Of(fleet, view),
         ];
 
@@ -39,28 +37,6 @@ internal static class MembershipFindings
             "They keep running, but receive no updates.",
             "Remove those that you no longer control with 'nexaloak remove NAME --seized', then run 'nexaloak confirm'."),
     ];
-
-    private static IEnumerable<Verdict> Certificates(FleetData fleet, NodeView view)
-    {
-        FleetNode[] late =
-        [
-            .. fleet.Nodes.Values.Where(fleet.Membership.Votes).Concat(Spares.Of(fleet, view.NowUnixMs))
-                .Where(node => Expiry(node) != 0 && Expiry(node) - view.NowUnixMs < RenewalMs),
-        ];
-        return late.Length == 0 ? [] :
-        [
-            new Verdict(
-                VerdictLevel.NeedsYou,
-                $"The certificate of {Names(late)} expires at {Words.Moment(late.Min(Expiry), view.NowUnixMs)}",
-                0,
-                "The other voters will then reject it.",
-                $"{SpareFindings.Admit(fleet, late)}."),
-        ];
-
-        long Expiry(FleetNode node) => fleet.Membership.Votes(node)
-            ? node.Profile.CertificateExpiresUnixMs
-            : CertificateExpiry.Of(fleet.Membership.Admissions[node.Name].Certificate) ?? 0;
-    }
 
     private static IEnumerable<Verdict> Contests(FleetData fleet) =>
         from offer in fleet.Membership.Offers.Values

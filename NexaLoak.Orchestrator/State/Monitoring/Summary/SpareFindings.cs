@@ -23,10 +23,10 @@ internal static class SpareFindings
                 node.Control == ControlState.Unreachable && view.NowUnixMs - node.ControlSinceUnixMs > view.ReplaceAfterMs
             ),
         ];
-        int admitted = Spares.Of(fleet, view.NowUnixMs).Count();
+        int admitted = Spares.Of(fleet).Count();
         int missing = Math.Max(0, FaultTolerantVoters - fleet.Membership.Voters.Count);
         int spares = admitted - missing - lost.Length;
-        FleetNode[] candidates = [.. Spares.Candidates(fleet, view.NowUnixMs)];
+        FleetNode[] candidates = [.. Spares.Candidates(fleet)];
         FleetNode[] chosen = [.. candidates.Take(view.WantedSpares - spares)];
         if (admitted < missing && chosen.Length > 0)
         {
@@ -69,7 +69,7 @@ internal static class SpareFindings
     }
 
     /// <summary>The instruction to admit servers, without a full stop. It names a live voter: the founders may be gone.</summary>
-    public static string Admit(FleetData fleet, IEnumerable<FleetNode> servers) => $"Run {AdmitCommand(fleet, servers)}";
+    private static string Admit(FleetData fleet, IEnumerable<FleetNode> servers) => $"Run {AdmitCommand(fleet, servers)}";
 
     private static string AdmitCommand(FleetData fleet, IEnumerable<FleetNode> servers)
     {

@@ -69,13 +69,11 @@ public sealed class SpareFindingsTests
         Assert.That(Alerts(Change(Fleet(9, 2), lost, Lost)), Does.Contain(command));
 
     [Test]
-    public void A_spare_whose_certificate_expires_is_reported_and_then_not_promoted()
+    public void A_spare_is_promoted_whatever_the_dates_of_its_certificate()
     {
         FleetData fleet = Fleet(4, 0);
-        Assert.That(Alerts(Expiring(days: 10)), Does.StartWith("The certificate of n4 expires").And.Contain("nexaloak admit n4 "));
-        Assert.That(Promoted(Expiring(days: 10)), Is.EqualTo("n4"));
-        Assert.That(Alerts(Expiring(days: -1)), Does.StartWith("The fleet has no spare voter").And.Contain("nexaloak admit n4 "));
-        Assert.That(Promoted(Expiring(days: -1)), Is.Null);
+        Assert.That(Alerts(Expiring(days: -1)), Is.EqualTo(Alerts(Expiring(days: 700))));
+        Assert.That(Promoted(Expiring(days: -1)), Is.EqualTo("n4"));
 
         FleetData Expiring(int days)
         {

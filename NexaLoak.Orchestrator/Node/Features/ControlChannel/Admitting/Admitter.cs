@@ -56,7 +56,8 @@ internal sealed class Admitter : IDisposable
     private AdmissionRecord Issue(ServerEntry server)
     {
         using X509Certificate2 certificate = _authority.IssueNode(
-            new NodeId(server.RaftId), PublicKey.CreateFromSubjectPublicKeyInfo(server.Key.Span, out _), [server.Address]);
+            new NodeId(server.RaftId), PublicKey.CreateFromSubjectPublicKeyInfo(server.Key.Span, out _), [server.Address],
+            LinkAuthority.Validity);
 
         // Whoever has the key has the certificate of before, too.
         string before = "";

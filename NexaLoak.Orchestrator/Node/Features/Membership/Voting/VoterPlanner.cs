@@ -60,7 +60,7 @@ internal static class VoterPlanner
     private static int Wanted(int able) => able < EnoughForMany ? Math.Min(able, Few) : Many;
 
     private static bool IsSpare(FleetData fleet, FleetNode node, long nowUnixMs, VotingOptions options) =>
-        Spares.IsEligible(fleet, node, nowUnixMs)
+        Spares.IsEligible(fleet, node)
         && !fleet.Membership.Unconfirmed.Contains(node.Name)
         && !node.Profile.SealKey.IsEmpty
         && node is { Health: NodeHealth.Healthy, Control: ControlState.Reachable, DrainedUnixMs: 0 }
