@@ -54,7 +54,13 @@ internal sealed class PortChangeTests
     private Verdict[] Findings(string template, int hoursLater = 0)
     {
         FleetData fleet = FleetSnapshotCodec.Decode(FleetSnapshotCodec.Encode(_log.State.View)).Fleet;
-        var anna = new FleetUser { Name = "anna", Number = 1, Id = "id", Token = "token" };
+        var anna = new FleetUser
+        {
+            Name = "anna",
+            Number = 1,
+            Id = "id",
+            Token = "token",
+        };
         fleet = fleet with { Vpn = fleet.Vpn with { Text = template }, Users = FleetUsers.None.Set(anna) };
         return [.. PortFindings.Of(fleet, FleetBuilder.Time + (hoursLater * TimeSpan.MillisecondsPerHour))];
     }

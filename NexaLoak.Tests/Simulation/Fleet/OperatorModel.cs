@@ -390,7 +390,7 @@ internal sealed class OperatorModel(World world, UserModel users, UserApps apps,
         AdmissionRecord[] admissions =
         [
             .. Spares
-                .Candidates(world.Fleet, world.UnixMs)
+                .Candidates(world.Fleet)
                 .Take(missing)
                 .Select(node => new AdmissionRecord
                 {

@@ -2,7 +2,7 @@ using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 
 namespace NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 
-/// <summary>Finds servers whose <c>vpn.port</c> was edited. That setting is in each server's file, so no impact check precedes it.</summary>
+/// <summary>Finds servers whose <c>vpn.port</c> was edited. No impact check precedes a change of a server's file.</summary>
 internal static class PortFindings
 {
     // Apps that can still update their subscription do so within 12 hours.

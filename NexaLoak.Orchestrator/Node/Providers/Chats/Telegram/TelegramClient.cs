@@ -138,7 +138,8 @@ internal sealed class TelegramClient(Uri api, string token, HttpClient http, Tim
         {
             cancellationToken.ThrowIfCancellationRequested();
             throw new ChatException(
-                $"Telegram: it can't be reached: {(error is HttpRequestException ? Redact(OutgoingHttp.MessageOf(error)) : "the request timed out.")}"
+                "Telegram: it can't be reached: "
+                    + (error is HttpRequestException ? Redact(OutgoingHttp.MessageOf(error)) : "the request timed out.")
             );
         }
     }
