@@ -38,7 +38,7 @@ public sealed class DnsCommandTests
             Assert.That((await DnsAsync(files, "adopt")).Output[0], Does.Contain("nothing to adopt"));
             Assert.That(cloud.Records[0].Comment, Does.StartWith("nexaloak:c1:n1:t"));
             Assert.That(cloud.Records[1], Is.EqualTo(stranger));
-            Assert.That((await DnsAsync(files, "retire", "vpn.example.com")).Errors[0], Does.Contain("is the configured name of n1"));
+            Assert.That((await DnsAsync(files, "retire", "vpn.example.com")).Errors[0], Does.Contain("is the primary name"));
             Assert.That(await node.TerminateAsync(), Is.Zero);
         }
 

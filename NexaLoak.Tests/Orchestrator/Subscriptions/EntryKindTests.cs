@@ -78,6 +78,15 @@ internal sealed class EntryKindTests : IDisposable
         Assert.That(Links(mayNeedIpv6: true).Except(Links(mayNeedIpv6: false)).Select(link => link.Host), Is.EqualTo([$"[{Ipv6}]"]));
     }
 
+    [TestCase(true, "12")]
+    [TestCase(false, "1")]
+    public void Apps_update_soon_after_an_answer_from_a_voter_that_is_cut_off(bool isReady, string hours)
+    {
+        Use(Reality);
+        _fleet.Raft.Alter(status => status with { IsReady = isReady });
+        Assert.That(_voter.Subscribe(new SubscriptionQuery(FuzzFleet.Token))!.Headers["profile-update-interval"], Is.EqualTo(hours));
+    }
+
     private void Use(string config) =>
         _fleet.Reset(fleet =>
             fleet with

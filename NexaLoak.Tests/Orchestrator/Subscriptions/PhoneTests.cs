@@ -118,7 +118,8 @@ public sealed class PhoneTests
         await stream.WriteAsync(Encoding.ASCII.GetBytes($"GET /{token} HTTP/1.1\r\nHost: vpn.example.com\r\n\r\n"));
         using var reader = new StreamReader(stream);
         string body = (await reader.ReadToEndAsync().WaitAsync(Eventually.Limit)).Split("\r\n\r\n")[^1];
-        return Encoding.UTF8.GetString(Convert.FromBase64String(body)).Split('\n').Length;
+        string[] links = Encoding.UTF8.GetString(Convert.FromBase64String(body)).Split('\n');
+        return links.Count(link => new Uri(link).HostNameType == UriHostNameType.IPv4);
     }
 
     private static async Task<SslStream> ConnectAsync(PrivateNamespace phone, IPAddress server)

@@ -31,13 +31,19 @@ internal static class LeavingV1
                 server.Seized
                     ? $"{server.Name} is locked out. 'nexaloak status' lists the secrets that it had access to: rotate them."
                     : $"{server.Name} is removed from DNS now, and from the fleet {At(server)}. After that, every server rejects it."
+                        + LastServerWarning(server)
             )
             {
                 DryRunText = (server, _) =>
                     $"{server.Name} would be removed from DNS now, which would then list {Others(server.OtherPublishedServers)}, and from "
-                    + $"the fleet {After(server)}. After that, every server rejects it until it joins again.",
+                    + $"the fleet {After(server)}. After that, every server rejects it until it joins again.{LastServerWarning(server)}",
             },
         ];
+
+    private static string LastServerWarning(ServerRemovalResponse server) =>
+        server.OtherPublishedServers > 0
+            ? ""
+            : " No other server is in DNS, so this address stays published until one is. Without one, all users lose access.";
 
     private static string At(ServerRemovalResponse server) =>
         server.WaitSeconds == 0 ? "immediately" : string.Create(CultureInfo.InvariantCulture, $"at {server.RemovalAt:HH:mm:ss 'UTC'}");

@@ -5,6 +5,7 @@ using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Secrets;
+using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Sealing;
 using Raft.Core.Node;
@@ -30,19 +31,25 @@ internal sealed partial class StateKeyController(
     protected override async Task ReconcileAsync(ulong term, CancellationToken lost)
     {
         FleetData fleet = state.View.Fleet;
-        if (CommandKinds.IsAgreed(fleet, Command.KindOneofCase.ReplaceStateKey) && Readers(fleet) is { IsEmpty: false } readers && !HaveKey(fleet.Secrets, readers))
+        if (CommandKinds.IsAgreed(fleet, Command.KindOneofCase.ReplaceStateKey)
+            && Readers(fleet, proposer.NowUnixMs) is { IsEmpty: false } readers && !HaveKey(fleet.Secrets, readers))
         {
             await ReplaceAsync(fleet.Secrets, readers, term, lost).ConfigureAwait(false);
         }
     }
 
     /// <summary>The servers that are to have the key, with their seal keys.</summary>
-    public static ImmutableSortedDictionary<string, ByteString> Readers(FleetData fleet) => fleet.Membership.Voters.IsEmpty
+    public static ImmutableSortedDictionary<string, ByteString> Readers(FleetData fleet, long nowUnixMs) => fleet.Membership.Voters.IsEmpty
         ? ImmutableSortedDictionary<string, ByteString>.Empty
-        : fleet.Nodes.Values.Where(node => IsReader(fleet, node)).ToImmutableSortedDictionary(node => node.Name, node => node.Profile.SealKey, StringComparer.Ordinal);
+        : fleet.Nodes.Values.Where(node => IsReader(fleet, node, nowUnixMs))
+            .ToImmutableSortedDictionary(node => node.Name, node => node.Profile.SealKey, StringComparer.Ordinal);
 
-    private static bool IsReader(FleetData fleet, FleetNode node) =>
-        !node.Profile.SealKey.IsEmpty && node.RemovalDueUnixMs == 0 && (fleet.Membership.Votes(node) || node.SummonedUnixMs != 0);
+    // A voter that is leaving serves users and subscriptions until its removal is due, and needs the secrets for that.
+    private static bool IsReader(FleetData fleet, FleetNode node, long nowUnixMs) =>
+        !node.Profile.SealKey.IsEmpty
+        && (node.RemovalDueUnixMs == 0
+            ? fleet.Membership.Votes(node) || node.SummonedUnixMs != 0
+            : fleet.Membership.Votes(node) && nowUnixMs < node.RemovalDueUnixMs && !SeizedTraffic.IsSeized(fleet, node));
 
     private static bool HaveKey(FleetSecrets secrets, ImmutableSortedDictionary<string, ByteString> readers) =>
         secrets.KeyNumber > 0 && readers.SequenceEqual(secrets.Boxes.Select(box => KeyValuePair.Create(box.Key, box.Value.SealKey)));

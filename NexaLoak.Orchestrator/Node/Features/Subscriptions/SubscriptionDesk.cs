@@ -13,13 +13,14 @@ using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Fleet.Users;
+using Raft.Core.Node;
 
 namespace NexaLoak.Orchestrator.Features.Subscriptions;
 
 /// <summary>Writes the subscriptions, on servers that vote: they know all servers, and which of them serve.</summary>
 internal sealed class SubscriptionDesk(
     FleetState state, ServerWays ways, ServerAssignment assignment, IFleetSecrets secrets, VpnSettings settings, VpnSite site,
-    NodeDescription self, TimeProvider time) : ISubscriptions
+    NodeDescription self, IRaft raft, TimeProvider time) : ISubscriptions
 {
     private const int UsualHours = 12;
     private const int SoonHours = 1;
@@ -85,7 +86,9 @@ internal sealed class SubscriptionDesk(
             _ => ("text/plain; charset=utf-8", Convert.ToBase64String(Encoding.UTF8.GetBytes(string.Join('\n', servers.Select(ClientLinks.Of))))),
         };
         string title = Convert.ToBase64String(Encoding.UTF8.GetBytes(FleetRules.ToText(TitleOr(main), TitleLength)));
-        int hours = hasAccess ? HoursFor(fleet) : SoonHours;
+
+        // The links may soon be outdated during a rollout, and may already be on a voter that is cut off.
+        int hours = hasAccess && !fleet.VpnRollout.IsActive && raft.Status.IsReady ? HoursFor(fleet) : SoonHours;
         var headers = new Dictionary<string, string>
         {
             ["profile-title"] = $"base64:{title}",
