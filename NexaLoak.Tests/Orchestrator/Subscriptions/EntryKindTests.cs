@@ -82,7 +82,8 @@ internal sealed class EntryKindTests : IDisposable
     [TestCase(false, "1")]
     public void Apps_update_soon_after_an_answer_from_a_voter_that_is_cut_off(bool isReady, string hours)
     {
-        Use(Reality);
+        FleetData none = FleetData.Empty;
+        _fleet.Reset(fleet => fleet with { Vpn = fleet.Vpn with { Text = Reality }, Bans = none.Bans, Relays = none.Relays });
         _fleet.Raft.Alter(status => status with { IsReady = isReady });
         Assert.That(_voter.Subscribe(new SubscriptionQuery(FuzzFleet.Token))!.Headers["profile-update-interval"], Is.EqualTo(hours));
     }
