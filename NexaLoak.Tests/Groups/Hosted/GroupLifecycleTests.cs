@@ -134,6 +134,25 @@ internal sealed class GroupLifecycleTests
     }
 
     [Test]
+    public async Task A_creation_whose_founders_left_is_reported_and_can_be_repeated()
+    {
+        await using var cluster = new GroupCluster();
+        await cluster.StartAsync(1, 2, 3);
+        cluster.Disks[2].Gate = cluster.Disks[3].Gate = new TaskCompletionSource().Task;
+        Task<RaftGroup> creation = cluster[1].CreateAsync("orders");
+        await Eventually.Holds(() => cluster.Disks[1].Opens == 1, "node 1 opens the group");
+
+        await cluster.ChangeMembersAsync(ConfigurationChange.Empty.Remove(NodeOf(2)).Remove(NodeOf(3)), 1);
+
+        await Eventually.Holds(
+            () => cluster[1].GetHealth().Reason.EndsWith("create it again.", StringComparison.Ordinal),
+            "the remedy is named"
+        );
+        Assert.That(await cluster[1].RemoveAsync("orders"), Is.True);
+        await WriteAsync(await creation, "one");
+    }
+
+    [Test]
     public async Task Empty_replicas_never_begin_a_second_history()
     {
         await using var cluster = new GroupCluster();

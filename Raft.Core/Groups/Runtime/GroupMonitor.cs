@@ -8,6 +8,9 @@ namespace Raft.Core.Groups.Runtime;
 /// <summary>Sums up the groups for health checks and metrics. The size of the result does not depend on the number of groups.</summary>
 internal sealed class GroupMonitor(GroupEnvironment shared, GroupSupervisor supervisor)
 {
+    public const string FoundersLeft =
+        "The group cannot be created, because too many of its first voters have left the cluster. Remove it, and create it again.";
+
     private const int MaxNamed = 3;
 
     public static RaftHealth CatalogNotRead { get; } =
@@ -64,6 +67,7 @@ internal sealed class GroupMonitor(GroupEnvironment shared, GroupSupervisor supe
         {
             (GroupPhase.Removing, _) => Degraded("The group is being removed."),
             (_, { Failure: { } failure }) => new(RaftHealthState.Unhealthy, $"The replica has failed: {failure.Message}"),
+            (GroupPhase.Creating, _) when 2 * group.Nodes.Count(cluster.Contains) <= group.Nodes.Length => Degraded(FoundersLeft),
             (GroupPhase.Creating, _) => Degraded("The group is being created."),
             (_, { Group.Raft.Status: { } status }) => Evaluate(status, cluster, limits),
             _ => Degraded("The replica is being opened."),
