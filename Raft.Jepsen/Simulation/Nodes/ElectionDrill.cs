@@ -16,7 +16,7 @@ internal sealed class ElectionDrill(NodeWorld world, NodeCluster cluster, NodeFa
     {
         messages.Campaigns.Clear();
         bool isLeaderSpare = IsSpare(Leader) && Successors.Length > 0;
-        switch (World.Random.Below(5))
+        switch (World.Random.Below(6))
         {
             case 0 when isLeaderSpare:
                 CrashLeader();
@@ -26,6 +26,9 @@ internal sealed class ElectionDrill(NodeWorld world, NodeCluster cluster, NodeFa
                 break;
             case 2 or 3 when isLeaderSpare:
                 CutOffLeader();
+                break;
+            case 4 when Successors.Where(IsSpare).ToArray() is { Length: > 0 } spare:
+                RequireRandomTimeouts(World.Pick(spare));
                 break;
             default:
                 DisturbFollower();
@@ -58,6 +61,24 @@ internal sealed class ElectionDrill(NodeWorld world, NodeCluster cluster, NodeFa
             Leads(Leader, Term) && messages.Campaigns.Keys.All(id => id == follower.Id),
             $"node {follower.Id} alone caused an election"
         );
+    }
+
+    /// <summary>Cuts a follower off until two of its waits differ by more than the phase of its ticks explains.</summary>
+    private void RequireRandomTimeouts(NodeHost follower)
+    {
+        World.Log($"drill: node {follower.Id} is cut off repeatedly");
+        List<long> waits = [];
+        do
+        {
+            Require(waits.Count < 40, $"the election timeout of node {follower.Id} is not random");
+            (long began, long duration) = (World.Now, LatestCampaign(follower));
+            messages.Campaigns.Clear();
+            faults.Partition(follower, duration);
+            World.Run(duration + (3 * Tick));
+            Require(messages.Campaigns.TryGetValue(follower.Id, out long campaign), $"node {follower.Id} does not campaign");
+            Require(Leads(Leader, Term), $"node {follower.Id} alone caused an election");
+            waits.Add(campaign - began);
+        } while (waits.Max() - waits.Min() < 3 * Tick / 2);
     }
 
     private void ReportLeaderGone(SimulatedHost follower, long duration) => Cluster.Network.ReportGone(follower.Id, Leader.Id);

@@ -1,4 +1,5 @@
 using Raft.Core.Groups;
+using Raft.Core.Groups.Runtime;
 using Raft.Core.Node;
 
 namespace Raft.Jepsen.Simulation.Nodes;
@@ -46,8 +47,32 @@ internal sealed class GroupOperator(NodeWorld world, NodeCluster cluster, NodeCa
         calls.Track($"a call for group {name.Text}", process, GuardAsync(call, name), _limit);
     }
 
-    /// <summary>Creates every group that does not exist.</summary>
-    public void CreateAll() => Array.ForEach(_names, name => Create(cluster.Leader!, name));
+    /// <summary>Removes the groups for which the health check asks for that.</summary>
+    public void RemoveStuck()
+    {
+        if (cluster.Leader?.Process is not GroupsProcess { Health.Reason: var reason } process)
+        {
+            return;
+        }
+
+        foreach (GroupName name in _names.Where(static name => name is { Kept: null, RemovalsUnderWay: 0 }))
+        {
+            if (reason.Contains($"{name.Text}: {GroupMonitor.FoundersLeft}", StringComparison.Ordinal))
+            {
+                calls.Track($"the removal of group {name.Text}", process, GuardAsync(RemoveAsync(process, name), name), _limit);
+            }
+        }
+    }
+
+    /// <summary>Creates every group that does not exist, and then gets it on a node whose catalog lags.</summary>
+    public void CreateAll()
+    {
+        NodeHost lagging = world.Pick([.. cluster.Hosts.Where(static host => !host.IsWitness)]);
+        cluster.Network.DropLargeMessages(lagging.Id, 5 * NodePlan.Tick);
+        Array.ForEach(_names, name => Open(cluster.Leader!, name, create: true));
+        world.Run(4 * NodePlan.Tick);
+        Array.ForEach(_names, name => Open(lagging, name, create: false));
+    }
 
     /// <summary>All nodes go on from an earlier catalog, which has at least these groups. No call is under way.</summary>
     public void Rewind(IReadOnlyDictionary<string, GroupId> kept)
@@ -60,7 +85,7 @@ internal sealed class GroupOperator(NodeWorld world, NodeCluster cluster, NodeCa
     }
 
     /// <summary>Makes sure that clients have a group.</summary>
-    public void Create(NodeHost host) => Create(host, world.Pick(_names));
+    public void Create(NodeHost host) => Open(host, world.Pick(_names), create: true);
 
     /// <summary>A removal then finds a state machine inside a call, which lasts longer than its node waits at a stop.</summary>
     private void HangMachines(NodeHost host)
@@ -70,11 +95,11 @@ internal sealed class GroupOperator(NodeWorld world, NodeCluster cluster, NodeCa
         world.Run(300 * NodeWorld.Millisecond);
     }
 
-    private void Create(NodeHost host, GroupName name)
+    private void Open(NodeHost host, GroupName name, bool create)
     {
         if (host.Process is GroupsProcess { Clock.IsPaused: false } process)
         {
-            calls.Track($"the creation of group {name.Text}", process, GuardAsync(OpenAsync(process, name, create: true), name), _limit);
+            calls.Track($"a call for group {name.Text}", process, GuardAsync(OpenAsync(process, name, create), name), _limit);
         }
     }
 

@@ -133,8 +133,12 @@ internal sealed class NodeRun
 
         _operator.Groups.Act();
         AwaitHealthy();
-        _operator.Groups.Create(_cluster.Leader!);
-        AwaitHealthy();
+        if (_cluster.Plan.HasGroups)
+        {
+            _operator.Groups.CreateAll();
+            AwaitHealthy();
+        }
+
         if (_cluster.Plan.HasChecksums && _world.OneIn(2))
         {
             new DivergenceDrill(_world, _cluster, _operator, _world.Pick(_cluster.Leader!.Process!.Replicas).Ledger.Group).Run();
@@ -143,8 +147,6 @@ internal sealed class NodeRun
 
         if (_cluster.Plan is { HasGroups: true, GroupBudget: NodePlan.SmallBudget, BalancesLeaders: false })
         {
-            _operator.Groups.CreateAll();
-            AwaitHealthy();
             new BudgetDrill(_world, _cluster, _clients).Run();
             AwaitHealthy();
         }
@@ -186,6 +188,7 @@ internal sealed class NodeRun
 
         bool StaysHealthy()
         {
+            _operator.Groups.RemoveStuck();
             looks = _calls.IsIdle && !_operator.Membership.IsBusy && _cluster.IsHealthy ? looks + 1 : 0;
             return looks > 2;
         }

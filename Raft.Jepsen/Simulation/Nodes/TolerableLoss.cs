@@ -1,6 +1,7 @@
 using Raft.Core.Groups;
 using Raft.Core.Membership;
 using Raft.Core.Node.Identity;
+using Raft.Core.Node.Recovery;
 
 namespace Raft.Jepsen.Simulation.Nodes;
 
@@ -15,9 +16,16 @@ internal sealed class TolerableLoss(NodeCluster cluster, NodeMembership membersh
     private static StorageRoster? RosterOf(NodeDisk? disk) =>
         disk?.Recovered.Identity is { IsEmpty: false } stored ? IdentityRecord.Decode(stored.Span)?.Roster : null;
 
+    /// <summary>How many restores and recoveries a log has seen.</summary>
+    private static ulong RecoveriesOf(NodeDisk? disk) =>
+        disk?.Recovered is { } stored ? (stored.TermRuns is [.., var run] ? run.Term : stored.Base.Term) / QuorumRecovery.TermGap : 0;
+
     private bool Allows(NodeHost lost, GroupId group)
     {
         StorageRoster[] rosters = [.. cluster.Hosts.Select(host => RosterOf(host.DiskOf(group))).OfType<StorageRoster>()];
+
+        // After a recovery, a member is of use only once it has the survivor's log.
+        ulong recoveries = RecoveriesOf(lost.DiskOf(group));
         NodeId[] intact = [.. cluster.Hosts.Where(host => host != lost && IsAdmitted(host)).Select(static host => host.Id)];
 
         // Empty founders that are a majority bootstrap again, unless they poll the others and one of those has data.
@@ -27,7 +35,10 @@ internal sealed class TolerableLoss(NodeCluster cluster, NodeMembership membersh
             && membership.Possible.All(HasMajority);
 
         bool IsAdmitted(NodeHost host) =>
-            host.DiskOf(group) is { } disk && rosters.Length > 0 && rosters.All(roster => roster.Find(host.Id)?.Storage == disk.StorageId);
+            host.DiskOf(group) is { } disk
+            && RecoveriesOf(disk) >= recoveries
+            && rosters.Length > 0
+            && rosters.All(roster => roster.Find(host.Id)?.Storage == disk.StorageId);
 
         bool HasMajority(ClusterConfiguration members) =>
             2 * intact.Count(members.IsFullVoter) > members.Voters.Count - (group.IsDefault ? 0 : members.Witnesses.Count);
