@@ -22,4 +22,5 @@ internal enum EventKind : byte
     StaleRead,
     Timer,
     Gone,
+    DeferralEnd,
 }

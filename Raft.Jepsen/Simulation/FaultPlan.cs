@@ -100,6 +100,9 @@ internal sealed record FaultPlan
     /// <summary>How many commands of one session clients have under way at most.</summary>
     public int SessionWindow { get; init; } = 1;
 
+    /// <summary>For how many microseconds a busy leader defers commit notices and read rounds; 0 for never.</summary>
+    public long DeferralInterval { get; init; }
+
     /// <summary>The election timeout, shortest draw, in microseconds.</summary>
     [JsonIgnore]
     public long ElectionTimeout => Options.ElectionTicks * TickLength;
@@ -182,7 +185,7 @@ internal sealed record FaultPlan
     /// Half of the plans with leases are calm but for what threatens leases, because among all other faults a leader rarely holds one, and there is
     /// much to do: if a lease is wrong, it is for a short time.
     /// </summary>
-    public static FaultPlan Draw(RandomStreams streams, bool everything)
+    public static FaultPlan Draw(RandomStreams streams, bool everything, bool defers)
     {
         RandomStream random = streams.Open(RandomPurpose.Setup);
         RandomStream leases = streams.Open(RandomPurpose.Leases);
@@ -223,6 +226,7 @@ internal sealed record FaultPlan
             Encoded = random.Below(8) == 0,
             LinkStaysCut = random.Below(4) == 0,
             Sessions = random.Below(4) == 0,
+            DeferralInterval = defers ? streams.Open(RandomPurpose.Deferral).Between(tick / 10, tick / 2) : 0,
         };
         plan = plan.WithStaleReads(streams.Open(RandomPurpose.Staleness)).WithLeadersHit(streams.Open(RandomPurpose.LeadersHit))
             .WithLeaseThreats(streams.Open(RandomPurpose.LeaseThreats)).WithWitnesses(streams.Open(RandomPurpose.Witnesses))

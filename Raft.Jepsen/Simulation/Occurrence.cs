@@ -87,4 +87,6 @@ internal enum Occurrence
     SessionExpired,
     LeaderEnded,
     LeaderWronglySaidToHaveEnded,
+    CommitWhileDeferring,
+    ReadRoundWhileDeferring,
 }

@@ -37,4 +37,5 @@ internal enum RandomPurpose
     SessionWindows,
     LastTransfer,
     WordOfEnd,
+    Deferral,
 }

@@ -90,7 +90,7 @@ internal sealed class SimulatedCluster
 
     /// <summary>What a seed draws before its run.</summary>
     public static FaultPlan PlanOf(ulong seed)
-        => FaultPlan.Draw(new RandomStreams(seed), everything: seed % 2 == 1);
+        => FaultPlan.Draw(new RandomStreams(seed), everything: seed % 2 == 1, defers: seed % 5 == 4);
 
     /// <summary>Runs to the end, or to the first property that breaks. Once only.</summary>
     public SimulationResult Run()
@@ -155,7 +155,7 @@ internal sealed class SimulatedCluster
     {
         SimulatedNode node = _world.Nodes[what.Node];
         long now = _world.Scheduler.Now;
-        if (node.PausedUntil > now && what.Kind is <= EventKind.Drain or EventKind.Gone)
+        if (node.PausedUntil > now && what.Kind is <= EventKind.Drain or EventKind.Gone or EventKind.DeferralEnd)
         {
             _world.Scheduler.At(Math.Min(node.PausedUntil, now + _world.Plan.ElectionTimeout), what);
             return;
@@ -189,6 +189,10 @@ internal sealed class SimulatedCluster
             case EventKind.Drain when node.Incarnation == what.Incarnation:
                 node.DrainScheduled = false;
                 _driver.Drain(node);
+                break;
+            case EventKind.DeferralEnd when node.Incarnation == what.Incarnation:
+                node.IsDeferring = false;
+                _driver.AfterInput(node);
                 break;
             case EventKind.Propose:
                 _operations.Happen(OperationKind.Propose, what.Argument);

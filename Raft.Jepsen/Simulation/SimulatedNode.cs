@@ -82,6 +82,12 @@ internal sealed class SimulatedNode(int position, RaftOptions options, RandomStr
 
     public bool DrainScheduled { get; set; }
 
+    /// <summary>An interval runs in which the core may defer messages.</summary>
+    public bool IsDeferring { get; set; }
+
+    /// <summary>The commit index and the newest read round when the driver last decided on that.</summary>
+    public (ulong Commit, ulong Read) SeenProgress { get; set; }
+
     /// <summary>Reads and writes nothing until then, like a process in a long pause.</summary>
     public long PausedUntil { get; set; }
 
@@ -167,6 +173,7 @@ internal sealed class SimulatedNode(int position, RaftOptions options, RandomStr
         ReadsToServe.Clear();
         StaleReads.Clear();
         DrainScheduled = false;
+        IsDeferring = false;
         DiskFault = null;
     }
 

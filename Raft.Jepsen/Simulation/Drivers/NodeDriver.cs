@@ -18,6 +18,7 @@ internal sealed class NodeDriver
     private readonly IRaftTrace? _protocolTrace;
     private readonly DeliveryTally _deliveries;
     private readonly CoreWatch _watch;
+    private readonly Deferral _deferral;
     private readonly Outbox _outbox;
     private readonly LogWriter _writer;
     private readonly SnapshotDriver _snapshots;
@@ -37,6 +38,7 @@ internal sealed class NodeDriver
         (_newStateMachine, _protocolTrace) = (newStateMachine, protocolTrace);
         _deliveries = new DeliveryTally(world);
         _watch = new CoreWatch(world);
+        _deferral = new Deferral(world);
         _outbox = new Outbox(world);
         _writer = new LogWriter(world, disks, _outbox);
         _snapshots = new SnapshotDriver(world, disks, _outbox);
@@ -106,6 +108,7 @@ internal sealed class NodeDriver
         _world.Notes?.Add(node, $"gets  {MessageText.Describe(message)}", message.From);
         _world.Invariants.OnDelivering(node, message);
         _world.Mutant.Deliver(node, message);
+        Deferral.OnDelivered(node.Core!, message);
         AfterInput(node);
     }
 
@@ -184,6 +187,7 @@ internal sealed class NodeDriver
     public void Drain(SimulatedNode node)
     {
         Ready ready = node.Ready;
+        _deferral.Update(node);
         if (!node.Core!.TakeReady(ready))
         {
             Watch(node);
