@@ -18,7 +18,8 @@ internal sealed class UserApps(World world, UserModel users)
     private readonly Dictionary<string, ShareLink> _parsed = [];
     private int _installed;
 
-    public IEnumerable<UserApp> All => _byId.Values;
+    /// <summary>Without the users whom the operator has removed or disabled since the last update.</summary>
+    public IEnumerable<UserApp> All => _byId.IntersectBy(users.ValidNamesById().Keys, app => app.Key).Select(app => app.Value);
 
     /// <summary>Runs before a step's events, so an update that was due since the last step gets the links of that time.</summary>
     public void Update()
