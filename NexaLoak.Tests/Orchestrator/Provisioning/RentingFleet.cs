@@ -285,7 +285,8 @@ internal sealed class RentingFleet : IAsyncDisposable
             NullLogger<ProvisioningController>.Instance)));
         if (EndsMemberships)
         {
-            _running.Add(RunningWork.Start(new DecommissionController(raft, Log.State, proposer, Time, NullLogger<DecommissionController>.Instance)));
+            _running.Add(RunningWork.Start(
+                new DecommissionController(raft, Log.State, proposer, new(), Time, NullLogger<DecommissionController>.Instance)));
         }
 
         raft.Show(Role.Follower, _term);

@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Features.Membership.Voting;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
@@ -12,6 +13,7 @@ internal sealed partial class DecommissionController(
     IRaft raft,
     FleetState state,
     FleetProposer proposer,
+    VotingOptions voting,
     TimeProvider time,
     ILogger<DecommissionController> logger
 ) : LeaderController(raft, time, logger)
@@ -26,7 +28,7 @@ internal sealed partial class DecommissionController(
     {
         FleetData fleet = state.View.Fleet;
         FleetNode? due = fleet.Nodes.Values.FirstOrDefault(node =>
-            node.RemovalDueUnixMs != 0 && node.RemovalDueUnixMs <= proposer.NowUnixMs && !fleet.Membership.Votes(node)
+            node.RemovalDueUnixMs != 0 && node.RemovalDueUnixMs <= proposer.NowUnixMs && !fleet.Membership.Votes(node) && !IsGettingVote(node)
         );
         if (due is not null && CommandKinds.IsAgreed(fleet, Command.KindOneofCase.ForgetNode))
         {
@@ -47,6 +49,11 @@ internal sealed partial class DecommissionController(
             LogLeft(due.Name);
         }
     }
+
+    // The state learns of a vote after Raft. A voter without a record would never be replaced.
+    private bool IsGettingVote(FleetNode node) =>
+        Raft.Status.Configuration.Voters.Any(voter => voter.Value == node.RaftId)
+        || (node.SummonedUnixMs != 0 && proposer.NowUnixMs - node.SummonedUnixMs <= 2 * voting.ChangeTimeout.TotalMilliseconds);
 
     [LoggerMessage(LogLevel.Information, "{Name} has left the fleet.")]
     private partial void LogLeft(string name);
