@@ -6,7 +6,6 @@ using System.Text.Json.Nodes;
 using Google.Protobuf;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Features.Backups;
-using NexaLoak.Orchestrator.Features.ControlChannel;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Secrets;
@@ -109,7 +108,7 @@ internal sealed class SavedFleet(string file, string keyFile, string authorityFo
 
     private static void WriteFiles(string folder, FleetBackup backup, ClusterCertificateAuthority authority, FleetData fleet, NodeId id, string name, IPAddress address)
     {
-        using NodeCertificate issued = authority.IssueNode(id, [address.ToString()], LinkAuthority.Validity);
+        using NodeCertificate issued = authority.IssueNode(id, [address.ToString()], FleetFolder.CertificateValidity);
         issued.Save(Path.Combine(folder, "node.crt"), Path.Combine(folder, "node.key"));
         File.WriteAllText(Path.Combine(folder, "node.revocation"), authority.Revoke(issued.Certificate));
         File.WriteAllText(Path.Combine(folder, "ca.crt"), authority.Certificate.ExportCertificatePem() + "\n");

@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Features.ControlChannel;
 using Raft.Core.Membership;
 using Raft.Transport.Grpc.Security;
 
@@ -13,6 +12,9 @@ internal static class FleetFolder
 
     /// <summary>Name of the file for the DNS provider's token in a node's folder.</summary>
     public const string TokenFile = "cloudflare.token";
+
+    /// <summary>The validity of new certificates. The fleet ignores the dates, but a CA issues nothing once it has expired.</summary>
+    public static readonly TimeSpan CertificateValidity = TimeSpan.FromDays(36_500);
 
     /// <summary>Writes the files into a folder that must not hold anything yet. Either all of it is there in the end, or nothing.</summary>
     /// <exception cref="OperatorException">There is something already, or it can't be written.</exception>
@@ -52,7 +54,7 @@ internal static class FleetFolder
     private static void WriteDraft(string folder, FleetPlan plan)
     {
         Directory.CreateDirectory(folder);
-        using var authority = ClusterCertificateAuthority.Create(plan.Cluster, LinkAuthority.Validity);
+        using var authority = ClusterCertificateAuthority.Create(plan.Cluster, CertificateValidity);
         string certificate = Path.Combine(folder, "ca.crt");
         authority.Save(certificate, Path.Combine(folder, "ca.key"));
         for (int i = 0; i < plan.Nodes.Count; i++)
@@ -61,7 +63,7 @@ internal static class FleetFolder
             string own = Path.Combine(folder, node.Name);
             Directory.CreateDirectory(own);
             File.Copy(certificate, Path.Combine(own, "ca.crt"));
-            using NodeCertificate issued = authority.IssueNode(IdOf(i), [node.Address.ToString()], LinkAuthority.Validity);
+            using NodeCertificate issued = authority.IssueNode(IdOf(i), [node.Address.ToString()], CertificateValidity);
             issued.Save(Path.Combine(own, "node.crt"), Path.Combine(own, "node.key"));
             File.WriteAllText(Path.Combine(own, "node.revocation"), authority.Revoke(issued.Certificate));
             PrivateFile.Replace(Path.Combine(own, TokenFile), plan.Token is null ? "" : plan.Token + "\n");

@@ -5,7 +5,6 @@ using Raft.Core.Log;
 using Raft.Core.Node;
 using Raft.Core.StateMachine;
 using Raft.Transport.Grpc.Hosting;
-using static NexaLoak.Tests.Groups.Hosted.GroupCluster;
 
 namespace NexaLoak.Tests.Groups.Hosted;
 

@@ -42,7 +42,7 @@ internal sealed class NameListTests : IAsyncDisposable
                 SetName = new SetName { Name = New, IsPrimary = true },
             }
         );
-        await _harness.UntilAsync(() => _harness.At(New).Addresses.Count() == 3, "the new name is published");
+        await _harness.UntilAsync(() => _harness.At(New).Addresses.Count == 3, "the new name is published");
         await _harness.Time.AdvanceSlowlyAsync(Minute);
         Assert.That(Fleet.NamesInUse(""), Is.EqualTo([Old]));
         Verdict finding = NameFindings.Of(Fleet, FleetBuilder.Time + 120_000).Single();
@@ -55,7 +55,7 @@ internal sealed class NameListTests : IAsyncDisposable
         Assert.That(Extract.For(Fleet, "n3").NamesInUse(Old), Is.EqualTo([New, Old]), "an exit node follows");
 
         _harness.Log.Send(FleetBuilder.Judge(3, NodeHealth.Crashed, ControlState.Unreachable));
-        await _harness.UntilAsync(() => Fleet.Published.Count == 2 && _harness.Domain.Addresses.Count() == 2, "both names lose the server");
+        await _harness.UntilAsync(() => Fleet.Published.Count == 2 && _harness.Domain.Addresses.Count == 2, "both names lose the server");
     }
 
     [Test]

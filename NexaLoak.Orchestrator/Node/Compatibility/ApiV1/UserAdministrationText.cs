@@ -1,7 +1,9 @@
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Vpn.Impact;
+using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Fleet.Users;
 
 namespace NexaLoak.Orchestrator.Compatibility.ApiV1;
 
@@ -17,9 +19,17 @@ internal static class UserAdministrationText
         }
 
         bool showsSeen = bool.TryParse(context.Http.Request.Query[nameof(V1ListQuery.Seen)], out bool seen) && seen;
-        IEnumerable<string> lines = page.Items.Select(user => UserText.Describe(user, context.NowUnixMs, showsSeen));
+        FleetData fleet = context.Fleet;
+        AccessOffer? offer = AccessOffer.Of(context.Get<ImpactCheck>().Stable(fleet));
+        IEnumerable<string> lines = page.Items.Select(user =>
+            UserText.Describe(user, context.NowUnixMs, showsSeen) + (HasNoLink(user.Name) ? "; no link, see 'users show'" : "")
+        );
         string total = $"This page has {page.Items.Count} of {Plural.Of(page.Total, "user")}.";
         return string.Join('\n', page.Items.Count == page.Total ? lines : lines.Append(total));
+
+        // A fleet without any inbound for its users is still being set up, or runs its engine elsewhere.
+        bool HasNoLink(string name) =>
+            offer is { Inbounds.Count: > 0 } && fleet.Users.Users.TryGetValue(name, out FleetUser? user) && offer.For(user).Length == 0;
     }
 
     /// <summary>The user, and what an extension cannot have changed.</summary>

@@ -51,7 +51,8 @@ internal static class VpnV1
                 $"The servers apply the change now, without checks.{WarnOfUnreached(context)}"
             ),
             new V1Route<EmptyRequest, VpnRolloutResponse>(VpnRolloutOperations.Cancel, "POST /vpn/rollout/cancel", (_, context) =>
-                $"The servers return to the stable revision, and no change is pending.{WarnOfUnreached(context)}"
+                $"No change is pending now. The stable revision has version {context.Fleet.Vpn.Version} of the VPN config. "
+                + $"A rollout that had already finished is not undone.{WarnOfUnreached(context)}"
             ),
             new V1Route<PresetRequest, PresetResponse>(PresetOperations.Get, "GET /vpn/presets/{name}", (preset, _) => preset.Content),
             new V1Route<PresetRequest, PresetUpdateResponse>(PresetOperations.Apply, "POST /vpn/presets/{name}", (update, _) =>

@@ -7,9 +7,6 @@ namespace NexaLoak.Orchestrator.Features.ControlChannel;
 /// <summary>The cluster's authority, as both ends of a link go by it. Immutable.</summary>
 internal sealed class LinkAuthority
 {
-    /// <summary>The validity of new certificates. The fleet ignores the dates, but a CA issues nothing once it has expired.</summary>
-    public static readonly TimeSpan Validity = TimeSpan.FromDays(36_500);
-
     private const string OperatorName = "operator";
     private const int NameDigits = 32;
 

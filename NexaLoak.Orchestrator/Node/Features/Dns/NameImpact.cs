@@ -27,6 +27,9 @@ internal sealed class NameImpact(ImpactCheck check)
         }
 
         long until = fleet.Names.Former.GetValueOrDefault(name);
-        return check.Require(before with { FormerName = (name, until) }, before with { Names = rest }, force);
+
+        // If the fleet has returned to an earlier name, the users from before it left that name never needed another.
+        long since = fleet.Names.Former.GetValueOrDefault(before.Names[0]) is var left && left < until ? left : 0;
+        return check.Require(before with { FormerName = (name, since, until) }, before with { Names = rest }, force);
     }
 }

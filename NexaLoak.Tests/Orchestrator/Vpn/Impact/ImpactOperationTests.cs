@@ -48,9 +48,12 @@ public sealed class ImpactOperationTests
         await api.SendAsync("POST", "api/v1/vpn?force=true", Encoding.UTF8.GetBytes(typo));
         Assert.That(fleet.State.Vpn.Text, Is.EqualTo(typo));
         Assert.That((await api.SendAsync("GET", "api/v1/users/one?name=anna")).Body, Does.Contain("No inbound accepts users in premium"));
+        Assert.That(await RunAsync("users", "list"), Does.Contain("no link"));
 
-        (await ProgramRun.RunAsync("vpn", "rollback", "--config", fleet.Files.Config)).Require();
+        await RunAsync("vpn", "rollback");
         Assert.That(fleet.State.Vpn.Text, Is.EqualTo(good));
+        Assert.That(await RunAsync("users", "list"), Does.Contain("anna").And.Not.Contain("no link"));
+        Assert.That((await api.SendAsync("POST", "api/v1/vpn/rollout/cancel")).Body, Does.Contain("version 3").And.Contain("not undone"));
         Assert.That((await api.V2Async("POST", "vpn/rollback")).Outcome, Is.EqualTo(Refused));
 
         var renewal = new JsonObject { ["graceDays"] = 3 };
@@ -68,6 +71,9 @@ public sealed class ImpactOperationTests
         );
         Assert.That(second.Require(), Does.Contain("before the last renewal stop working"));
         Assert.That((int?)(await RequireAsync("POST", "users/anna/rotate-links", renewal))["impact"]?["atRisk"], Is.EqualTo(1));
+
+        async Task<string> RunAsync(params string[] words) =>
+            (await ProgramRun.RunAsync([.. words, "--config", fleet.Files.Config])).Require();
 
         async Task<JsonNode> RequireAsync(string method, string path, JsonNode body)
         {

@@ -1,6 +1,10 @@
 using Microsoft.Extensions.DependencyInjection;
 using NexaLoak.Orchestrator;
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Features.Vpn.Presets;
+using NexaLoak.Orchestrator.Fleet.Vpn;
+using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Tests.Orchestrator.Api;
 using NexaLoak.Tests.Orchestrator.Vpn.Keys;
 using NUnit.Framework;
@@ -13,6 +17,25 @@ namespace NexaLoak.Tests.Orchestrator.Vpn.Presets;
 [Slow]
 public sealed class ConcurrentPresetTests
 {
+    [Test]
+    public async Task The_values_from_before_the_tls_preset_are_kept_while_names_are_rolled_out()
+    {
+        await using EmbeddedFleet fleet = await EmbeddedFleet.StartAsync();
+        string reality = PresetTemplates.Reality([], RealityOptions.From([]), 443);
+        VpnDocument tls = fleet.State.Vpn with { Version = 2, Text = PresetTemplates.Tls([]) };
+        VpnRollout rollout = fleet.State.VpnRollout with
+        {
+            PreviousDocument = tls with { Version = 1, Text = reality },
+            QueuedDocument = tls with { Version = 3, Names = ["go.example.org"] },
+        };
+
+        string again = fleet
+            .Node.Services.GetRequiredService<PresetService>()
+            .Render(new PresetRequest("reality"), fleet.State with { Vpn = tls, VpnRollout = rollout });
+
+        Assert.That(again, Is.EqualTo(reality));
+    }
+
     [Test]
     public async Task A_template_that_was_derived_from_a_replaced_version_is_refused()
     {

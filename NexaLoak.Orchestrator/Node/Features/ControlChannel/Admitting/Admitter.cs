@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Grpc.Core;
 using Grpc.Net.Client;
+using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Protos;
 using Raft.Core.Membership;
 using Raft.Transport.Grpc.Security;
@@ -57,7 +58,7 @@ internal sealed class Admitter : IDisposable
     {
         using X509Certificate2 certificate = _authority.IssueNode(
             new NodeId(server.RaftId), PublicKey.CreateFromSubjectPublicKeyInfo(server.Key.Span, out _), [server.Address],
-            LinkAuthority.Validity);
+            FleetFolder.CertificateValidity);
 
         // Whoever has the key has the certificate of before, too.
         string before = "";

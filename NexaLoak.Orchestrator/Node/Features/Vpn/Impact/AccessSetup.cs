@@ -11,8 +11,8 @@ namespace NexaLoak.Orchestrator.Features.Vpn.Impact;
 /// <param name="Users">The users.</param>
 internal sealed record AccessSetup(string Template, IReadOnlyList<string> Names, string RealityKey, ServerEngine Engine, FleetUsers Users)
 {
-    /// <summary>A name that was the primary one until a time. Users who were added before that still hold it.</summary>
-    public (string Name, long UntilUnixMs) FormerName { get; init; } = ("", 0);
+    /// <summary>A name that was the primary one, and is held by the users who were added in this period.</summary>
+    public (string Name, long SinceUnixMs, long UntilUnixMs) FormerName { get; init; } = ("", 0, 0);
 
     /// <summary>When the template or the key was last set.</summary>
     public long ChangedUnixMs { get; init; }

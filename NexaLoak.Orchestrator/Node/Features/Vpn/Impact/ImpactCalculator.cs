@@ -61,7 +61,7 @@ internal sealed class ImpactCalculator(AccessSetup before, AccessOffer held, Acc
     }
 
     // Users with the same groups and unchanged credentials fare alike, so one stands for all. Any other user is a cohort of one.
-    private IEnumerable<(FleetUser Old, FleetUser Next, int Users)> Cohorts()
+    private List<(FleetUser Old, FleetUser Next, int Users)> Cohorts()
     {
         Dictionary<(string, string, bool, ulong), (FleetUser Old, FleetUser Next, int Users)> cohorts = [];
         foreach (FleetUser old in before.Users.Users.Values.Where(user => user.IsServed(nowUnixMs)))
@@ -74,7 +74,7 @@ internal sealed class ImpactCalculator(AccessSetup before, AccessOffer held, Acc
             }
         }
 
-        return cohorts.Values;
+        return [.. cohorts.Values];
 
         static (string, string, string, string, string) CredentialsOf(FleetUser user) =>
             (user.Id, user.Token, user.VmessId, user.TrojanPassword, user.ShadowsocksPassword);
@@ -88,7 +88,7 @@ internal sealed class ImpactCalculator(AccessSetup before, AccessOffer held, Acc
             return Outcome.LosesAccess;
         }
 
-        if (HoldsFormerName(old) && before.FormerName is var (former, until) && !after.Names.Contains(former))
+        if (HoldsFormerName(old) && before.FormerName is var (former, _, until) && !after.Names.Contains(former))
         {
             Explain([$"Users who were added before {Words.Moment(until)} were given {former}. First send them their new URLs."]);
             return Outcome.LosesAccess;
@@ -118,7 +118,8 @@ internal sealed class ImpactCalculator(AccessSetup before, AccessOffer held, Acc
             : WhyNameIsLost();
     }
 
-    private bool HoldsFormerName(FleetUser user) => user.AddedUnixMs < before.FormerName.UntilUnixMs;
+    private bool HoldsFormerName(FleetUser user) =>
+        before.FormerName.SinceUnixMs <= user.AddedUnixMs && user.AddedUnixMs < before.FormerName.UntilUnixMs;
 
     private string? WhyNameIsLost() => after.Names.Contains(before.Names[0]) ? null : $"The name {before.Names[0]} is no longer served.";
 

@@ -8,7 +8,6 @@ using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Secrets;
-using NexaLoak.Orchestrator.Fleet.Vpn;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Presets;
 
@@ -38,10 +37,9 @@ internal sealed class PresetService(
         }
 
         // After a config without REALITY, the values of the one before it make users' earlier links work again.
-        bool hasReality = current.Items("inbounds").OfType<JsonObject>().Any(inbound => RealityKey.SettingsOf(inbound) is not null);
-        VpnDocument? before = fleet.LatestDocument == fleet.Vpn ? fleet.VpnRollout.PreviousDocument : fleet.Vpn;
+        JsonObject[] recent = [current, Parse(fleet.Vpn.Text), Parse(fleet.VpnRollout.PreviousDocument?.Text ?? "")];
         RealityOptions options = RealityOptions
-            .From(hasReality ? current : Parse(before?.Text ?? ""))
+            .From(Array.Find(recent, HasReality) ?? current)
             .WithTarget(request.Target, fleet.Names.Served.Append(fleet.MainName(self.Domain)))
             .WithOlderClients(request.OlderClients);
         return PresetTemplates.Reality(current, options, settings.Port);
@@ -83,6 +81,9 @@ internal sealed class PresetService(
         var template = new VpnTemplateRequest(text) { Force = request.Force };
         return new PresetUpdateResponse(await templates.SetAsync(template, author, fleet.LatestDocument.Version, cancellationToken), notes);
     }
+
+    private static bool HasReality(JsonObject template) =>
+        template.Items("inbounds").OfType<JsonObject>().Any(inbound => RealityKey.SettingsOf(inbound) is not null);
 
     private static JsonObject Parse(string template) =>
         template.Length == 0 ? [] : OperatorDocument.Parse(template, "the VPN config").ToJson();
