@@ -8,6 +8,9 @@ public sealed partial class RaftCore
 {
     internal bool IsStateDiverged { get; private set; }
 
+    /// <summary>The state came from a leader's snapshot, so it is no independent evidence. The driver resets it.</summary>
+    internal bool IsStateCopied { get; set; }
+
     /// <summary>No transfer of a state begins, because the driver has not compared this node's state lately.</summary>
     internal bool HoldsSnapshots { get; set; }
 

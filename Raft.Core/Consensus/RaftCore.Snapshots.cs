@@ -87,6 +87,7 @@ public sealed partial class RaftCore
             _log.Install(snapshot);
             _configurations.Reset(snapshot.Configuration, snapshot.ConfigurationIndex);
             _restore = snapshot;
+            IsStateCopied = true;
             _trace?.OnEvent(this, RaftTraceEvent.ApplyConfChange);
         }
 

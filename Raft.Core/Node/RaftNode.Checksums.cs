@@ -25,6 +25,7 @@ public sealed partial class RaftNode
         }
 
         _core.SetDiverged(Id, _identity?.Own.IsDiverged ?? false);
+        _core.IsStateCopied = _identity?.Own.IsCopied ?? false;
         _core.HoldsSnapshots = true;
         var replica = new ChecksumReplica(_core, machine, _apply, _mailbox.PostNotice, Send, _logger);
         long intervalTicks = Math.Max(_options.ChecksumInterval.Ticks / _tick.Ticks, _options.Raft.ElectionTicks);
@@ -58,7 +59,7 @@ public sealed partial class RaftNode
     /// <summary>Stores the verdict, so that a restart does not undo it, and ends the calls that this state would answer.</summary>
     private void FollowDivergence()
     {
-        _identity?.Own.SetDiverged(_core.IsStateDiverged);
+        _identity?.Own.SetState(_core.IsStateDiverged, isCopied: _checksums is not null && _core.IsStateCopied);
         if (_view.IsStateDiverged != _core.IsStateDiverged)
         {
             PublishView();

@@ -132,6 +132,53 @@ internal sealed class DivergenceTests
     }
 
     [Test]
+    public void A_copy_of_a_disputed_state_decides_nothing([Values] Kind kind, [Values] bool isWiped)
+    {
+        using DurableCluster cluster = Disputed(kind, isWiped, corruptsLeader: true, out DurableHost sound, out DurableHost copy);
+        RequireDispute(cluster);
+
+        copy.Crash();
+        sound.Crash();
+        copy.Start();
+        cluster.Pass(seconds: 25);
+        sound.Start();
+        cluster.Pass(seconds: 25);
+        RequireDispute(cluster);
+
+        if (cluster.Leader != copy)
+        {
+            cluster.Await(cluster.Leader.Node.TransferLeadershipAsync(copy.Id).AsTask());
+        }
+
+        cluster.Pass(seconds: 25);
+        RequireDispute(cluster);
+    }
+
+    [Test]
+    public void A_dispute_ends_when_the_others_are_rebuilt_from_the_trusted_replica([Values] bool corruptsLeader)
+    {
+        using DurableCluster cluster = Disputed(Kind.Durable, isWiped: true, corruptsLeader, out DurableHost sound, out _);
+        if (cluster.Leader != sound)
+        {
+            cluster.Await(cluster.Leader.Node.TransferLeadershipAsync(sound.Id).AsTask());
+        }
+
+        foreach (DurableHost host in cluster.Hosts.Where(host => host != sound))
+        {
+            host.Wipe();
+            host.Start();
+            cluster.Pass(seconds: 25);
+        }
+
+        Assert.That(cluster.Hosts.Select(HealthOf), Is.All.EqualTo(RaftHealthState.Healthy));
+        Assert.That(cluster.Hosts.Select(host => host.Lines), Is.All.EqualTo(sound.Lines).And.All.None.StartsWith("corrupt"));
+
+        // The copies count from now on.
+        Corrupt(sound);
+        UntilDiverged(cluster, sound);
+    }
+
+    [Test]
     public void A_witness_is_neither_asked_nor_counted()
     {
         using var cluster = new DurableCluster(4, lastIsWitness: true);
@@ -236,6 +283,29 @@ internal sealed class DivergenceTests
         cluster.Pass(seconds: 1);
         return cluster;
     }
+
+    /// <summary>Two replicas differ while the third is away, which then installs the leader's snapshot.</summary>
+    private static DurableCluster Disputed(Kind kind, bool isWiped, bool corruptsLeader, out DurableHost sound, out DurableHost copy)
+    {
+        DurableCluster cluster = Running(3, kind);
+        (DurableHost leader, copy) = (cluster.Leader, cluster.Follower);
+        DurableHost other = cluster.Hosts.Except([leader, copy]).Single();
+        (isWiped ? (Action)copy.Wipe : copy.Crash)();
+        sound = corruptsLeader ? other : leader;
+        Corrupt(corruptsLeader ? leader : other);
+        cluster.Pass(seconds: 25);
+        Write(cluster, 40);
+        copy.Start();
+        cluster.Pass(seconds: 40);
+        Assert.That(copy.Lines, Is.EqualTo(leader.Lines));
+        return cluster;
+    }
+
+    private static void RequireDispute(DurableCluster cluster) =>
+        Assert.That(
+            cluster.Hosts.Select(host => (host.Node.Status.IsStateDisputed, host.Node.Status.IsStateDiverged)),
+            Is.All.EqualTo((true, false))
+        );
 
     private static void Write(DurableCluster cluster, int commands)
     {

@@ -30,6 +30,11 @@ internal sealed class ChecksumLeader(RaftCore core, ChecksumReplica own, Action<
         {
             (_waitedTicks, _closedAt) = (0, null);
             own.Begin(new ChecksumRound(core.Term, (ulong)_ticks, core.LastLogId.Index));
+            if (core.IsStateCopied)
+            {
+                own.Round!.Copies.Add(core.Id);
+            }
+
             Announce(own.Round!);
         }
         else if (Round is { } round && _ticks % electionTicks == 0)
@@ -55,9 +60,14 @@ internal sealed class ChecksumLeader(RaftCore core, ChecksumReplica own, Action<
         }
 
         core.SetDiverged(response.From, response.Reject);
-        if (response.RejectHint == 1)
+        if ((ChecksumAnswer)response.RejectHint is ChecksumAnswer.Independent or ChecksumAnswer.Copied)
         {
             round.Checksums[response.From] = response.Commit;
+        }
+
+        if ((ChecksumAnswer)response.RejectHint == ChecksumAnswer.Copied)
+        {
+            round.Copies.Add(response.From);
         }
 
         Decide(round);
@@ -84,6 +94,7 @@ internal sealed class ChecksumLeader(RaftCore core, ChecksumReplica own, Action<
                 core.SetDiverged(member, checksum != round.Majority);
             }
 
+            core.IsStateCopied = false;
             isOver |= round.Checksums.ContainsKey(core.Id);
         }
 

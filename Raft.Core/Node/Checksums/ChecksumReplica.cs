@@ -46,6 +46,8 @@ internal sealed partial class ChecksumReplica(
             return;
         }
 
+        core.IsStateCopied &= (ChecksumVerdict)request.RejectHint != ChecksumVerdict.Agreed;
+
         // A replica that is slower than the comparisons finishes the one whose verdict it has, or it would never be judged.
         if (Round is { Verdict: ChecksumVerdict.Agreed } && (DueAt is not null || IsComputing))
         {
@@ -150,6 +152,7 @@ internal sealed partial class ChecksumReplica(
         }
 
         bool isKnown = Round!.Checksums.TryGetValue(core.Id, out ulong own);
+        ChecksumAnswer answer = core.IsStateCopied ? ChecksumAnswer.Copied : ChecksumAnswer.Independent;
         send(
             new Message
             {
@@ -158,7 +161,7 @@ internal sealed partial class ChecksumReplica(
                 To = core.Leader,
                 Term = Round.Term,
                 ReadContext = Round.Number,
-                RejectHint = isKnown ? 1u : 0,
+                RejectHint = (ulong)(isKnown ? answer : ChecksumAnswer.None),
                 Commit = own,
                 Reject = core.IsStateDiverged,
             }

@@ -18,6 +18,9 @@ internal sealed class ChecksumRound(ulong term, ulong number, ulong index)
     /// <summary>The checksums that are known. A follower knows only its own.</summary>
     public SortedDictionary<NodeId, ulong> Checksums { get; } = [];
 
+    /// <summary>The replicas that installed a snapshot and have not heard of an agreement since.</summary>
+    public HashSet<NodeId> Copies { get; } = [];
+
     public ChecksumVerdict Verdict { get; set; }
 
     /// <summary>The majority's checksum, if the verdict is <see cref="ChecksumVerdict.Agreed"/>.</summary>
@@ -47,9 +50,13 @@ internal sealed class ChecksumRound(ulong term, ulong number, ulong index)
         Verdict = isClosed && candidates.Length > 1 ? ChecksumVerdict.Disputed : before;
         return Verdict != before;
 
-        bool HasMajority(IReadOnlyList<NodeId> voters, ulong checksum) =>
-            Checksums.Count(known => known.Value == checksum && voters.Contains(known.Key))
-            >= MajorityQuorum.Size(voters.Count(voter => !members.IsWitness(voter)));
+        // A copy repeats the faults of its source, so it counts only where it outvotes nobody.
+        bool HasMajority(IReadOnlyList<NodeId> voters, ulong checksum)
+        {
+            NodeId[] replicas = [.. voters.Where(voter => !members.IsWitness(voter))];
+            NodeId[] agreeing = [.. replicas.Where(voter => Checksums.TryGetValue(voter, out ulong known) && known == checksum)];
+            return agreeing.Length == replicas.Length || agreeing.Except(Copies).Count() >= MajorityQuorum.Size(replicas.Length);
+        }
     }
 
     public override string ToString() =>

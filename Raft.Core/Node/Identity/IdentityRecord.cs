@@ -5,7 +5,7 @@ namespace Raft.Core.Node.Identity;
 /// <summary>What a node stores about identities, and sends with every message.</summary>
 /// <remarks>
 /// A version byte, 1; then as LEB128 the cluster ID, its first term, the storage ID and the roster's digest. The roster may follow: a
-/// count, then member, generation and storage ID of each admission; then a 1 if the replica has diverged. Readers ignore further bytes.
+/// count, then member, generation and storage ID of each admission; then the state's flags, if any. Readers ignore further bytes.
 /// </remarks>
 /// <param name="Cluster">The node's history.</param>
 /// <param name="Storage">The ID of its storage.</param>
@@ -14,6 +14,8 @@ namespace Raft.Core.Node.Identity;
 internal readonly record struct IdentityRecord(ClusterIdentity Cluster, ulong Storage, ulong RosterDigest, StorageRoster? Roster)
 {
     private const byte Version = 1;
+    private const byte DivergedFlag = 1;
+    private const byte CopiedFlag = 2;
 
     public IdentityRecord(ClusterIdentity cluster, ulong storage, StorageRoster roster)
         : this(cluster, storage, roster.Digest, roster)
@@ -22,6 +24,9 @@ internal readonly record struct IdentityRecord(ClusterIdentity Cluster, ulong St
 
     /// <summary>The replica's state differs from the majority's. Stored behind the roster, and never sent.</summary>
     public bool IsDiverged { get; init; }
+
+    /// <summary>The state came from a snapshot, and no comparison has agreed since. Stored like <see cref="IsDiverged"/>.</summary>
+    public bool IsCopied { get; init; }
 
     public byte[] Encode()
     {
@@ -37,9 +42,9 @@ internal readonly record struct IdentityRecord(ClusterIdentity Cluster, ulong St
                 Write(ref rest, member.Value, generation, storage);
             }
 
-            if (IsDiverged)
+            if (IsDiverged || IsCopied)
             {
-                Write(ref rest, 1);
+                Write(ref rest, (IsDiverged ? DivergedFlag : 0ul) | (IsCopied ? CopiedFlag : 0ul));
             }
         }
 
@@ -56,9 +61,15 @@ internal readonly record struct IdentityRecord(ClusterIdentity Cluster, ulong St
         }
 
         var record = new IdentityRecord(new ClusterIdentity(cluster, term), storage, digest, Roster: null);
-        return rest.IsEmpty ? record
-            : DecodeRoster(ref rest) is { } roster ? record with { Roster = roster, IsDiverged = rest is [1, ..] }
-            : null;
+        if (rest.IsEmpty)
+        {
+            return record;
+        }
+
+        StorageRoster? roster = DecodeRoster(ref rest);
+        int flags = rest.IsEmpty ? 0 : rest[0];
+        return roster is null ? null
+            : record with { Roster = roster, IsDiverged = (flags & DivergedFlag) != 0, IsCopied = (flags & CopiedFlag) != 0 };
     }
 
     private static StorageRoster? DecodeRoster(ref ReadOnlySpan<byte> rest)

@@ -22,7 +22,7 @@ internal sealed class OwnIdentity
         {
             IdentityRecord record = IdentityRecord.Decode(stored)
                 ?? throw new StorageCorruptedException("The storage's identity record is damaged, or a newer version wrote it.");
-            (Cluster, IsDiverged) = (record.Cluster, record.IsDiverged);
+            (Cluster, IsDiverged, IsCopied) = (record.Cluster, record.IsDiverged, record.IsCopied);
             SetRoster(Normalize(record.Roster ?? StorageRoster.Empty));
         }
     }
@@ -38,6 +38,9 @@ internal sealed class OwnIdentity
 
     /// <inheritdoc cref="IdentityRecord.IsDiverged"/>
     public bool IsDiverged { get; private set; }
+
+    /// <inheritdoc cref="IdentityRecord.IsCopied"/>
+    public bool IsCopied { get; private set; }
 
     /// <summary>Grows with every change.</summary>
     public long Version { get; private set; }
@@ -67,11 +70,11 @@ internal sealed class OwnIdentity
         Store();
     }
 
-    public void SetDiverged(bool isDiverged)
+    public void SetState(bool isDiverged, bool isCopied)
     {
-        if (IsDiverged != isDiverged)
+        if (IsDiverged != isDiverged || IsCopied != isCopied)
         {
-            IsDiverged = isDiverged;
+            (IsDiverged, IsCopied) = (isDiverged, isCopied);
             Store();
         }
     }
@@ -115,6 +118,6 @@ internal sealed class OwnIdentity
     {
         (_short, _full) = (null, null);
         Version++;
-        return _core.WriteIdentity(new IdentityRecord(Cluster, Storage, Roster) { IsDiverged = IsDiverged }.Encode());
+        return _core.WriteIdentity(new IdentityRecord(Cluster, Storage, Roster) { IsDiverged = IsDiverged, IsCopied = IsCopied }.Encode());
     }
 }
