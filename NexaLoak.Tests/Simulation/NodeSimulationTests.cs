@@ -44,7 +44,7 @@ internal sealed class NodeSimulationTests
         // A search first tries the seed that has found its fault before.
         int likely = mutant switch
         {
-            NodeMutant.ClusterIdDropped => 15,
+            NodeMutant.ClusterIdDropped => 18,
             NodeMutant.StorageIdReused => 10,
             NodeMutant.RestoreReusesIndexes => 26,
             NodeMutant.SequencesRepeat => 326,

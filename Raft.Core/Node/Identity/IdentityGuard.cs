@@ -77,7 +77,8 @@ internal sealed class IdentityGuard(RaftCore core, OwnIdentity own, Action<Messa
         Admission? self = own.Roster.Find(core.Id);
         if (hasLostEntries || (self is null && !core.Leader.IsNone))
         {
-            own.Merge(new Admission(core.Id, self?.Generation ?? 0, hasLostEntries ? 0 : own.Storage));
+            ulong generation = self?.Generation ?? Admission.GenerationAt(core.Term, index: 0);
+            own.Merge(new Admission(core.Id, generation, hasLostEntries ? 0 : own.Storage));
         }
 
         if (!ReferenceEquals(_members, core.CommittedConfiguration))
@@ -97,7 +98,8 @@ internal sealed class IdentityGuard(RaftCore core, OwnIdentity own, Action<Messa
             if (lost.IsLost && core.RejoinedAt(lost.Member) is > 0 and ulong marker
                 && _peers.TryGetValue(lost.Member, out PeerIdentity? peer) && peer.Rejoin.Term == core.Term)
             {
-                own.Merge(new Admission(lost.Member, Math.Max(marker, lost.Generation + 1), peer.Rejoin.Storage));
+                ulong generation = Math.Max(Admission.GenerationAt(core.Term, marker), lost.Generation + 1);
+                own.Merge(new Admission(lost.Member, generation, peer.Rejoin.Storage));
             }
         }
     }

@@ -100,7 +100,8 @@ public static class QuorumRecovery
         ClusterIdentity cluster = plan.After.Members.Count == 1
             ? ClusterIdentity.Derive(plan.Appended, plan.After, storage.StorageId)
             : IdentityRecord.Decode(storage.Recovered.Identity.Span)?.Cluster ?? default;
-        var roster = new StorageRoster([new Admission(plan.Survivor, plan.Appended.Index, storage.StorageId)]);
+        ulong generation = Admission.GenerationAt(plan.Appended.Term, plan.Appended.Index);
+        var roster = new StorageRoster([new Admission(plan.Survivor, generation, storage.StorageId)]);
         return new IdentityRecord(cluster, storage.StorageId, roster).Encode();
     }
 
