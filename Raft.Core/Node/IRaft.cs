@@ -112,7 +112,7 @@ public interface IRaft
     /// </summary>
     /// <exception cref="NotLeaderException">
     /// No leader is known, another one came while this one was asked, or the consistency is <see cref="ReadConsistency.Leader"/> and this node does not lead.
-    /// Also when the read was not confirmed within five election timeouts, or this node is stalled or has diverged.
+    /// Also when the read was not confirmed within five election timeouts, or this node is stalled, has diverged or is a witness.
     /// </exception>
     /// <exception cref="RaftStoppedException">The node has stopped.</exception>
     ValueTask ReadBarrierAsync(ReadConsistency consistency, CancellationToken cancellationToken = default);

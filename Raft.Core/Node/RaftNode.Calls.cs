@@ -57,6 +57,11 @@ public sealed partial class RaftNode
             return ValueTask.FromException(RefuseAsDiverged());
         }
 
+        if (_isWitness || _view.Configuration.IsWitness(Id))
+        {
+            return ValueTask.FromException(RefuseAsWitness());
+        }
+
         if (consistency == ReadConsistency.Stale)
         {
             _metrics.OnReadServed(consistency, 0);

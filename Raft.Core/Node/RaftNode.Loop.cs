@@ -89,6 +89,7 @@ public sealed partial class RaftNode
         FollowIdentity();
         FollowDivergence();
         NoticeChange();
+        FollowWitnessRole();
         SendForwarded();
         EndTransfers();
         ContinueChanges();

@@ -11,6 +11,7 @@ public static class RaftReadiness
     /// Completes when the node's state machine holds everything that was committed when this was called, as after a linearizable
     /// <see cref="IRaft.ReadBarrierAsync"/>; while there is no leader it waits for one. For the start of an application: reads that begin after it miss nothing
     /// that the cluster had acknowledged before. Cancellation ends the wait.
+    /// On a witness, which serves no reads, it completes when the node has caught up.
     /// </summary>
     /// <exception cref="RaftStoppedException">The node has stopped.</exception>
     /// <exception cref="OperationCanceledException">The wait was cancelled.</exception>
@@ -24,6 +25,10 @@ public static class RaftReadiness
         }
     }
 
+    /// <summary>A witness passes no barrier, and has no state to wait for.</summary>
+    internal static bool IsReadyWitness(this IRaft raft)
+        => raft.Status is { IsReady: true } status && status.Configuration.IsWitness(status.Id);
+
     private static async Task<bool> TryPassAsync(IRaft raft, CancellationToken cancellationToken)
     {
         try
@@ -33,7 +38,7 @@ public static class RaftReadiness
         }
         catch (Exception reason) when (reason is NotLeaderException or ProposalDroppedException)
         {
-            return false;
+            return raft.IsReadyWitness();
         }
     }
 }

@@ -22,7 +22,8 @@ internal sealed class CatalogClient(RaftGroupSetup setup, ILogger logger)
     public async Task<CatalogState> ReadAsync(CancellationToken cancellationToken)
     {
         while (
-            !await TryAsync(() => setup.CatalogNode.ReadBarrierAsync(ReadConsistency.Linearizable, cancellationToken), cancellationToken)
+            !setup.CatalogNode.IsReadyWitness()
+            && !await TryAsync(() => setup.CatalogNode.ReadBarrierAsync(ReadConsistency.Linearizable, cancellationToken), cancellationToken)
                 .ConfigureAwait(false)
         ) { }
 
