@@ -103,7 +103,7 @@ public sealed partial class RaftGroups : IAsyncDisposable
 
     /// <summary>
     /// For a readiness probe: unhealthy until each replica has caught up once since this node's start, and while one rejoins after a loss
-    /// of data. Otherwise healthy. The catalog has <see cref="RaftStatus.IsReady"/>.
+    /// of data or has diverged. Otherwise healthy. The catalog has <see cref="RaftStatus.IsReady"/>.
     /// </summary>
     public RaftHealth GetReadiness() => Stopped() ?? _readiness.Evaluate();
 

@@ -23,11 +23,13 @@ internal sealed class GroupDivergenceTests
         await cluster[3].CreateAsync("stock");
         await orders.Client.ProposeAsync("one"u8.ToArray());
         await orders.Raft.WhenReadyAsync();
+        await Eventually.Holds(() => cluster[3].GetReadiness().State == RaftHealthState.Healthy, "the groups are ready");
 
         orders.GetStateMachine<Counter>().Count = 7;
         await Eventually.Holds(() => orders.Raft.Status is { IsStateDiverged: true, Role: Role.Follower }, "the replica notices");
 
         Assert.That(cluster[3].GetHealth().Reason, Does.Contain("orders: This replica's state differs"));
+        Assert.That(cluster[3].GetReadiness().Reason, Does.Contain("not ready. orders: This replica's state differs"));
         foreach (Func<Task> call in new Func<Task>[] { () => cluster[3].BackupAsync(Stream.Null), () => cluster[3].GetAsync("orders") })
         {
             await Assert.ThatAsync(() => call(), Throws.TypeOf<NotLeaderException>().With.Message.Contains("Group orders has diverged"));

@@ -4,8 +4,8 @@ using Raft.Core.Node;
 namespace Raft.Core.Groups.Runtime;
 
 /// <summary>
-/// Decides whether this node's replicas have caught up since its start. From then on only a replica that lost data makes the node unready:
-/// an election, a new group or one failed group must not take it out of service for all others. Thread-safe.
+/// Decides whether this node's replicas have caught up since its start. From then on only a replica that lost data or has diverged makes
+/// the node unready: an election, a new group or one failed group must not take it out of service for all others. Thread-safe.
 /// </summary>
 internal sealed class GroupReadiness(GroupEnvironment shared, GroupSupervisor supervisor)
 {
@@ -44,7 +44,7 @@ internal sealed class GroupReadiness(GroupEnvironment shared, GroupSupervisor su
             _caughtUp.Add(group.Id);
         }
 
-        return status is { IsRejoining: true } || !(_wasReady || _caughtUp.Contains(group.Id));
+        return status is { IsRejoining: true } or { IsStateDiverged: true } || !(_wasReady || _caughtUp.Contains(group.Id));
     }
 
     private string ReasonOf(GroupRecord group) =>
