@@ -71,6 +71,16 @@ internal sealed class SafeMembershipTests
     }
 
     [Test]
+    public void The_removal_of_a_stranger_names_the_cause()
+    {
+        using DurableCluster cluster = Running(out DurableHost leader, out _, out _);
+        Assert.That(
+            () => cluster.Await(Change(leader, "r33")),
+            Throws.TypeOf<MembershipChangeException>().With.Message.Contains("Node 33 is not a member")
+        );
+    }
+
+    [Test]
     public void A_witness_that_the_majority_needs_must_run()
     {
         using DurableCluster cluster = new DurableCluster(1).Start();

@@ -62,10 +62,12 @@ public sealed partial class RaftCore
     /// <param name="expectedIndex">Refuse unless <see cref="ConfigurationIndex"/> is this: nobody has changed the configuration that the caller saw.</param>
     /// <param name="id">Place of the change's first entry, when the result is <see cref="ConfigurationStatus.Appended"/>.</param>
     public ConfigurationStatus ProposeConfiguration(ConfigurationChange change, ulong? expectedIndex, out LogId id)
-        => ProposeConfiguration(change, expectedIndex, marker: null, out id);
+        => ProposeConfiguration(change, expectedIndex, marker: null, unreached: [], out id);
 
     /// <summary>With a marker (<see cref="AppendMarker"/>), only voters that have responded since then are taken to work.</summary>
-    internal ConfigurationStatus ProposeConfiguration(ConfigurationChange change, ulong? expectedIndex, ulong? marker, out LogId id)
+    /// <remarks>The unreached are voters that have not answered at the address that the change gives them.</remarks>
+    internal ConfigurationStatus ProposeConfiguration(
+        ConfigurationChange change, ulong? expectedIndex, ulong? marker, IReadOnlyCollection<NodeId> unreached, out LogId id)
     {
         ArgumentNullException.ThrowIfNull(change);
         id = default;
@@ -85,7 +87,7 @@ public sealed partial class RaftCore
             return ConfigurationStatus.LearnerLags;
         }
 
-        if (next.IsJoint && !HasWorkingMajority(next, marker))
+        if (!HasWorkingMajority(next, marker, unreached))
         {
             return ConfigurationStatus.NoWorkingMajority;
         }

@@ -50,11 +50,22 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>Witnesses alone commit nothing, so the majority must include a voter that stores commands.</summary>
-    private bool HasWorkingMajority(ClusterConfiguration next, ulong? marker)
+    /// <summary>A new address applies at once, so it can also cost the outgoing voters their majority. A sole voter needs none.</summary>
+    private bool HasWorkingMajority(ClusterConfiguration next, ulong? marker, IReadOnlyCollection<NodeId> unreached)
     {
-        NodeId[] working = [.. next.Voters.Where(voter => WhyNotWorking(voter, marker) is null)];
-        bool trustsStrangers = marker is null && !next.Voters.Except(working).Any(Configuration.Contains);
-        return trustsStrangers || (working.Length >= MajorityQuorum.Size(next.Voters.Count) && !working.All(next.IsWitness));
+        if (!next.IsJoint && (unreached.Count == 0 || next.Voters.Count == 1))
+        {
+            return true;
+        }
+
+        return Works(next.Voters) && (!next.VotersOutgoing.Any(unreached.Contains) || Works(next.VotersOutgoing));
+
+        // Witnesses alone commit nothing, so the majority must include a voter that stores commands.
+        bool Works(IReadOnlyList<NodeId> voters)
+        {
+            NodeId[] working = [.. voters.Except(unreached).Where(voter => WhyNotWorking(voter, marker) is null)];
+            bool trustsStrangers = marker is null && !voters.Except(working).Any(Configuration.Contains);
+            return trustsStrangers || (working.Length >= MajorityQuorum.Size(voters.Count) && !working.All(next.IsWitness));
+        }
     }
 }

@@ -320,6 +320,10 @@ public sealed partial class SharedTransport : IAsyncDisposable
             shared.UpdateMembers(group, _listener, configuration);
         }
 
+        public string? FindAddressProblem(string address) => shared._carrier.FindAddressProblem(address);
+
+        public Task<string?> ProbeAsync(NodeId node, string address) => shared._carrier.ProbeAsync(node, address);
+
         public ValueTask DisposeAsync()
         {
             shared.Stop(group, _listener);

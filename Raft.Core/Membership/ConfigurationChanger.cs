@@ -29,7 +29,7 @@ public static class ConfigurationChanger
         }
 
         next = roster.Follow(current);
-        return next.Equals(current) ? Refuse(ConfigurationRefusalReason.NothingChanges, $"The configuration is {current} already.") : null;
+        return next.Equals(current) ? Refuse(ConfigurationRefusalReason.NothingChanges, WhyNothingChanges(current, change)) : null;
     }
 
     /// <summary>The configuration that ends a change: the incoming voters alone, with the demoted voters as learners.</summary>
@@ -62,6 +62,11 @@ public static class ConfigurationChanger
     }
 
     internal static ConfigurationRefusal Refuse(ConfigurationRefusalReason reason, string message) => new(reason, message);
+
+    private static string WhyNothingChanges(ClusterConfiguration current, ConfigurationChange change)
+        => change.Operations.Select(operation => operation.Id).FirstOrDefault(id => !current.Contains(id)) is { IsNone: false } stranger
+            ? $"Node {stranger} is not a member, so it cannot be removed. The members are {current}."
+            : $"The configuration is {current} already.";
 
     private static ConfigurationRefusal? FindContradiction(ConfigurationChange change)
     {

@@ -22,6 +22,9 @@ internal sealed class MembershipCall(
     /// <summary>The entry that a majority of the new voters must store before the change, and the tick at which it was appended.</summary>
     public (ulong Index, long Tick)? Marker { get; set; }
 
+    /// <summary>For each member that the change gives another address: why it does not answer there, or <c>null</c> if it does.</summary>
+    public Dictionary<NodeId, Task<string?>> Probes { get; } = [];
+
     public bool IsWaiting => Id == default;
 
     public bool IsLastStep => Step == Change;
@@ -33,6 +36,10 @@ internal sealed class MembershipCall(
     public bool IsCancelled => cancellation.IsCancellationRequested;
 
     public Task<ClusterConfiguration> Task => _done.Task.WaitAsync(cancellation);
+
+    /// <summary>Why a member cannot be relied on at its new address; <c>null</c> if it answers there, or keeps its address.</summary>
+    public string? WhyUnreached(NodeId member)
+        => !Probes.TryGetValue(member, out Task<string?>? probe) ? null : probe.IsCompletedSuccessfully ? probe.Result : "timed out";
 
     /// <summary>The nodes that the change makes voters of, and that are no members yet, become learners before it.</summary>
     public void AddLearnersFirst(ClusterConfiguration current)

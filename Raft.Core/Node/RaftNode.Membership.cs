@@ -28,19 +28,48 @@ public sealed partial class RaftNode
 
     private void Change(MembershipCall call)
     {
-        if (RefuseTooLarge(call))
+        if (RefuseTooLarge(call) || RefuseUnusableAddress(call))
         {
             return;
         }
 
-        if (ConfigurationChanger.Apply(_core.Configuration, call.Change, out _) is null)
+        if (ConfigurationChanger.Apply(_core.Configuration, call.Change, out ClusterConfiguration next) is null)
         {
             call.AddLearnersFirst(_core.Configuration);
+            ProbeNewAddresses(call, next);
         }
 
         if (Propose(call))
         {
             _changes.Add(call);
+        }
+    }
+
+    private bool RefuseUnusableAddress(MembershipCall call)
+    {
+        foreach (ConfigurationOperation operation in call.Change.Operations)
+        {
+            if (operation.Address is { } address && _transport.FindAddressProblem(address) is { } problem)
+            {
+                string reason = $"The address of node {operation.Id} cannot be used: {problem}.";
+                call.Fail(new MembershipChangeException(ConfigurationStatus.Refused, reason));
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private void ProbeNewAddresses(MembershipCall call, ClusterConfiguration next)
+    {
+        ClusterConfiguration now = _core.Configuration;
+        foreach ((NodeId member, string address) in next.Addresses)
+        {
+            if (_core.Role == Role.Leader && now.Contains(member) && next.IsVoter(member)
+                && now.Addresses.GetValueOrDefault(member) != address)
+            {
+                call.Probes[member] = _transport.ProbeAsync(member, address);
+            }
         }
     }
 
@@ -58,7 +87,8 @@ public sealed partial class RaftNode
     {
         // A voter may have failed since its last response, so no response counts before the call has its marker.
         ulong marker = call.Marker?.Index ?? ulong.MaxValue;
-        ConfigurationStatus status = _core.ProposeConfiguration(call.Step, call.ExpectedIndex, marker, out Log.LogId id);
+        NodeId[] unreached = [.. call.Probes.Keys.Where(member => call.IsLastStep && call.WhyUnreached(member) is not null)];
+        ConfigurationStatus status = _core.ProposeConfiguration(call.Step, call.ExpectedIndex, marker, unreached, out Log.LogId id);
         switch (status)
         {
             case ConfigurationStatus.Appended:
@@ -98,8 +128,10 @@ public sealed partial class RaftNode
     private string WhyNoWorkingMajority(MembershipCall call)
     {
         ConfigurationChanger.Apply(_core.Configuration, call.Change, out ClusterConfiguration next);
-        IEnumerable<string> problems = next.Voters
-            .Select(voter => _core.WhyNotWorking(voter, call.Marker?.Index) is { } why ? $"node {voter} {why}" : null)
+        IEnumerable<string> problems = next.Voters.Union(call.Probes.Keys)
+            .Select(voter => call.WhyUnreached(voter) is { } error ? $"node {voter} does not answer at {next.Addresses[voter]} ({error})"
+                : _core.WhyNotWorking(voter, call.Marker?.Index) is { } why ? $"node {voter} {why}"
+                : null)
             .OfType<string>();
         return $"The change would stop the cluster, because the voters ({string.Join(' ', next.Voters)}) have no working majority: "
             + $"{string.Join(", ", problems)}. Try again when they work, or remove them first.";

@@ -41,4 +41,17 @@ public interface IRaftTransport : IAsyncDisposable
     void SettleMembers(ClusterConfiguration configuration)
     {
     }
+
+    /// <summary>
+    /// Why no node can be reached at an address of this form; <c>null</c> if it is usable, or the transport ignores addresses. A membership
+    /// change with such an address is refused. Returns at once. Safe to call from any thread.
+    /// </summary>
+    string? FindAddressProblem(string address) => null;
+
+    /// <summary>
+    /// Finds out whether a node, which may be this one, answers at an address, without disturbing the messages to it. A leader asks before
+    /// it changes a voter's address. The task ends within a connection timeout, and does not fail. Safe to call from any thread.
+    /// </summary>
+    /// <returns>Why the node does not answer; <c>null</c> if it does, or the transport ignores addresses.</returns>
+    Task<string?> ProbeAsync(NodeId node, string address) => Task.FromResult<string?>(null);
 }

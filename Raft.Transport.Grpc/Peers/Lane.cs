@@ -8,4 +8,7 @@ internal enum Lane
 
     /// <summary>Pieces of snapshots, and copies of heartbeats while large entries may fill the main lane.</summary>
     Snapshot,
+
+    /// <summary>Carries nothing. The reply shows which node listens at an address.</summary>
+    Probe,
 }
