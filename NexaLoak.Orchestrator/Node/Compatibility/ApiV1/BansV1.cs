@@ -1,6 +1,7 @@
 using System.Globalization;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Bans;
+using NexaLoak.Orchestrator.Features.Membership.Leaving;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 
 namespace NexaLoak.Orchestrator.Compatibility.ApiV1;
@@ -17,8 +18,10 @@ internal static class BansV1
             new V1Route<PageRequest, Page<BanResponse>>(BanOperations.List, "GET /bans", (_, context) =>
                 BanTable.Of(context.Fleet, Timestamp.Of(context.NowUnixMs))
             ),
-            new V1Route<NameRequest, BanResponse>(BanOperations.Confirm, "POST /bans/{name}/confirm", (ban, _) =>
-                ban.Networks.Count > 0
+            new V1Route<NameRequest, BanResponse>(BanOperations.Confirm, "POST /bans/{name}/confirm", (ban, context) =>
+                LeavingOperations.CountOtherPublished(context.Fleet, ban.Server) == 0
+                    ? $"{ban.Server} is marked as banned. No other server is in DNS, so this address stays published until one is."
+                : ban.Networks.Count > 0
                     ? $"{ban.Server} is removed from DNS. "
                         + $"It returns once it is reachable again, or when you run 'nexaloak ban clear {ban.Server}'."
                     : $"{ban.Server} is removed from DNS until you run 'nexaloak ban clear {ban.Server}': no observer reports it as banned."

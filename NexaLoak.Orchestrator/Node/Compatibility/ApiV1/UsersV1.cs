@@ -65,8 +65,8 @@ internal static class UsersV1
                 BodyField = "selection",
                 DryRunText = (result, _) => $"{UserAdministrationText.Bulk(result)} {Unchanged}",
             },
-            new V1Route<RenewUserRequest, UserResponse>(UserOperations.Renew, "POST /users/renew", (user, _) =>
-                UserText.WithWarning(user, UserText.Links(user))
+            new V1Route<RenewUserRequest, UserResponse>(UserOperations.Renew, "POST /users/renew", (user, context) =>
+                UserText.WithWarning(user, UserText.Links(user)) + VpnV1.WarnOfUnreached(context)
             )
             {
                 Query = V1Query.Of(Json.V1RenewQuery, query => new RenewUserRequest(query.Name, query.Days)),

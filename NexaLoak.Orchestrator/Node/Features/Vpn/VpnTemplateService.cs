@@ -44,7 +44,8 @@ internal sealed class VpnTemplateService(
     public async Task<VpnTemplateUpdateResponse> RollBackAsync(bool? force, string author, CancellationToken cancellationToken)
     {
         FleetData fleet = await updates.ReadAsync(cancellationToken);
-        if (fleet.LatestDocument != fleet.Vpn || fleet.VpnRollout.Rollback?.Inputs.Contains(VpnRevisions.ConfigInput) is true)
+        VpnDocument latest = fleet.LatestDocument;
+        if (latest.Text != fleet.Vpn.Text || fleet.VpnRollout.Rollback?.Inputs.Contains(VpnRevisions.ConfigInput) is true)
         {
             throw new OperatorException(
                 $"The last change of the VPN config has not become stable. To keep version {fleet.Vpn.Version}, "
@@ -54,7 +55,7 @@ internal sealed class VpnTemplateService(
 
         string previous = fleet.VpnRollout.PreviousDocument?.Text
             ?? throw new OperatorException("The fleet has no earlier VPN config. Set one with 'nexaloak vpn set FILE'.");
-        return await SetAsync(new VpnTemplateRequest(previous) { Force = force }, author, fleet.Vpn.Version, cancellationToken);
+        return await SetAsync(new VpnTemplateRequest(previous) { Force = force }, author, latest.Version, cancellationToken);
     }
 
     /// <summary>Sets a template, once this node's engine has accepted it.</summary>

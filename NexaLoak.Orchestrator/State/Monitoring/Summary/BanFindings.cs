@@ -41,7 +41,8 @@ internal static class BanFindings
             next is null ? VerdictLevel.Handled : VerdictLevel.NeedsYou,
             $"{names} {(isOne ? "is" : "are")} banned: {Ban.Word(servers[0].Ban.Class)}{(where.Length > 0 ? $" from {where}" : "")}",
             servers.Min(server => server.Ban.SinceUnixMs),
-            $"{names} {(isOne ? "is" : "are")} removed from DNS until {(isOne ? "it is" : "they are")} reachable again.{meanwhile}",
+            $"{names} {(isOne ? "is" : "are")} removed from DNS until {(isOne ? "it is" : "they are")} reachable again, "
+                + $"or you clear the ban.{meanwhile}",
             next is { } remedy ? RemedyLadder.Advice(remedy, names) : Findings.NothingToDo);
     }
 

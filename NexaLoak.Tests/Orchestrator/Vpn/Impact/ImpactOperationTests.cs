@@ -72,6 +72,8 @@ public sealed class ImpactOperationTests
         Assert.That(second.Require(), Does.Contain("before the last renewal stop working"));
         Assert.That((int?)(await RequireAsync("POST", "users/anna/rotate-links", renewal))["impact"]?["atRisk"], Is.EqualTo(1));
 
+        Assert.That((await api.SendAsync("POST", "api/v1/bans/n1/confirm")).Body, Does.Contain("stays published"));
+
         async Task<string> RunAsync(params string[] words) =>
             (await ProgramRun.RunAsync([.. words, "--config", fleet.Files.Config])).Require();
 
@@ -99,6 +101,8 @@ public sealed class ImpactOperationTests
 
         Assert.That(fleet.State.Services["n3"].IsStopped, "the stop applies when n3 is back");
         Assert.That((await api.SendAsync("POST", "api/v1/vpn/rollout/cancel")).Body, Does.Contain("cannot reach").And.Contain("n3"));
+        Assert.That((await api.V2Async("POST", "users", """{ "name": "anna" }""")).Status, Is.LessThan(300));
+        Assert.That((await api.SendAsync("POST", "api/v1/users/renew?name=anna&days=0")).Body, Does.Contain("cannot reach n3"));
         Assert.That((await api.V2Async("GET", "vpn/rollout")).Json["unreachedServers"]!.ToJsonString(), Does.Contain("n3"));
     }
 }

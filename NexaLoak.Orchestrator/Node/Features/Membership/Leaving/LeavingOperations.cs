@@ -92,6 +92,7 @@ internal static class LeavingOperations
         return new ServerRemovalResponse(request.Name, isSeized, waitSeconds, removalAt, CountOtherPublished(fleet, request.Name));
     }
 
-    private static int CountOtherPublished(FleetData fleet, string name) =>
+    /// <summary>How many other servers are in DNS. The last address is never removed.</summary>
+    public static int CountOtherPublished(FleetData fleet, string name) =>
         fleet.Published.Values.Select(published => published.Node).Where(node => node != name).Distinct().Count();
 }
