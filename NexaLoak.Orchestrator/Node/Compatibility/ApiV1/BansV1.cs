@@ -24,7 +24,7 @@ internal static class BansV1
                 : ban.Networks.Count > 0
                     ? $"{ban.Server} is removed from DNS. "
                         + $"It returns once it is reachable again, or when you run 'nexaloak ban clear {ban.Server}'."
-                    : $"{ban.Server} is removed from DNS until you run 'nexaloak ban clear {ban.Server}': no observer reports it as banned."
+                : $"{ban.Server} is removed from DNS until you run 'nexaloak ban clear {ban.Server}': no observer reports it as banned."
             )
             {
                 DryRunText = (ban, _) =>
