@@ -64,6 +64,11 @@ internal sealed class ChecksumLeader(RaftCore core, ChecksumReplica own, Action<
         {
             round.Checksums[response.From] = response.Commit;
         }
+        else
+        {
+            // The member may have been rebuilt since its last answer.
+            round.Checksums.Remove(response.From);
+        }
 
         if ((ChecksumAnswer)response.RejectHint == ChecksumAnswer.Copied)
         {
