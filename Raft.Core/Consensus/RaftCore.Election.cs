@@ -213,7 +213,8 @@ public sealed partial class RaftCore
         bool isFree = VotedFor == message.From
             || (VotedFor.IsNone && Leader.IsNone)
             || (isPreVote && message.Term > Term);
-        bool granted = isFree && !IsRejoining && new LogId(message.LogTerm, message.LogIndex) >= _log.LastId;
+        bool granted = isFree && !IsRejoining && message.LogTerm >= MinLogTerm
+            && new LogId(message.LogTerm, message.LogIndex) >= _log.LastId;
         if (granted && !isPreVote)
         {
             VotedFor = message.From;

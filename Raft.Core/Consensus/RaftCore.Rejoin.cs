@@ -17,6 +17,9 @@ public sealed partial class RaftCore
     /// <summary>This node lost data and is not readmitted yet. It neither votes nor campaigns.</summary>
     internal bool IsRejoining => _isSuspended || _hasLostEntries;
 
+    /// <summary>A log that ends before this term lacks the entry of a recovery. It gets no vote here, not even the own.</summary>
+    internal ulong MinLogTerm { get; set; }
+
     /// <summary>How often a leader has shown this node that it lost entries.</summary>
     internal int DetectedLosses { get; private set; }
 

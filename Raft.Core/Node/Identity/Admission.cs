@@ -14,6 +14,9 @@ internal readonly record struct Admission(NodeId Member, ulong Generation, ulong
 
     public bool IsLost => Storage == 0;
 
+    /// <summary>For a first storage, a term that lies after all logs from before the last recovery, and not after that recovery.</summary>
+    public ulong MinLogTerm => Generation % (1UL << IndexBits) == 0 ? (Generation >> IndexBits) * QuorumRecovery.TermGap : 0;
+
     /// <summary>
     /// Each recovery skips <see cref="QuorumRecovery.TermGap"/> terms, and so begins a higher range of generations. What a node from before
     /// the recovery remembers then loses every merge with a later admission.

@@ -103,6 +103,7 @@ internal sealed class OwnIdentity
     {
         StorageRoster before = Roster;
         Roster = roster;
+        _core.MinLogTerm = roster.Find(_core.Id)?.MinLogTerm ?? 0;
         foreach (Admission admission in roster.Admissions.Where(static admission => admission.IsLost))
         {
             _core.Suspend(admission.Member);
