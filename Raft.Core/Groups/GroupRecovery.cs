@@ -99,7 +99,7 @@ public static class GroupRecovery
         bool allowOthers = false
     )
     {
-        QuorumRecovery.Plan(catalog, survivor, members, allowOthers);
+        QuorumRecoveryPlan plan = QuorumRecovery.Plan(catalog, survivor, members, allowOthers);
 
         // This opens every group, so one that cannot be read stops the recovery before its first write.
         IReadOnlyDictionary<string, LogId> last = await InspectAsync(catalog, groups).ConfigureAwait(false);
@@ -113,7 +113,15 @@ public static class GroupRecovery
             }
         }
 
-        await QuorumRecovery.RecoverAsync(catalog, survivor, members, allowOthers).ConfigureAwait(false);
+        // Every group has a log now. The emptied founders of one that was being created must not found it again.
+        byte[][] activations =
+        [
+            .. Listed(catalog)
+                .Where(static group => group.Phase == GroupPhase.Creating)
+                .Select(group => new CatalogCommand(CatalogCommandKind.Activate, group.Name, group.Id) { Sender = survivor })
+                .Select(CatalogCodec.Encode),
+        ];
+        await QuorumRecovery.CarryOutAsync(plan, catalog, activations).ConfigureAwait(false);
         return [.. last.Where(static group => group.Value.Index == 0).Select(static group => group.Key)];
     }
 

@@ -103,6 +103,29 @@ internal sealed class GroupRecoveryTests
     }
 
     [Test]
+    public async Task A_group_that_was_being_created_is_founded_after_a_recovery()
+    {
+        await using GroupCluster cluster = CreateCluster();
+        await cluster.StartAsync(1, 2, 3);
+        await cluster.WhenHealthyAsync(0);
+        var open = new TaskCompletionSource();
+        cluster.Disks.Values.ToList().ForEach(disk => disk.Gate = open.Task);
+        Task creation = cluster[1].CreateAsync("g0");
+        await Eventually.Holds(() => cluster[1].GetHealth().Reason.Contains("being created", StringComparison.Ordinal), "it is listed");
+        await cluster.StopAsync(1, 2, 3);
+        await creation.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        open.SetResult();
+        (cluster.Disks[2], cluster.Disks[3]) = (new MemoryGroupStorage(), new MemoryGroupStorage());
+        ClusterConfiguration members = new([NodeOf(1), NodeOf(2), NodeOf(3)]);
+
+        await GroupRecovery.RecoverAsync(cluster.Disks[1].Catalog, cluster.Disks[1], NodeOf(1), members, allowOthers: true);
+        cluster.Configure = static options => options.Join = true;
+        await cluster.StartAsync(1, 2, 3);
+
+        await cluster.WhenHealthyAsync(1);
+    }
+
+    [Test]
     public async Task A_damaged_backup_changes_nothing_wherever_the_damage_is()
     {
         byte[] backup = await BackupAsync();

@@ -83,11 +83,16 @@ public static class QuorumRecovery
     /// <exception cref="IOException">The write failed. Open the storage again to see whether it took effect.</exception>
     public static async Task<QuorumRecoveryPlan> RecoverAsync(
         IRaftStorage storage, NodeId survivor, ClusterConfiguration configuration, bool allowOthers = false)
+        => await CarryOutAsync(Plan(storage, survivor, configuration, allowOthers), storage, commands: []).ConfigureAwait(false);
+
+    /// <summary>The commands are committed in the same write, before the configuration.</summary>
+    internal static async Task<QuorumRecoveryPlan> CarryOutAsync(QuorumRecoveryPlan plan, IRaftStorage storage, byte[][] commands)
     {
-        QuorumRecoveryPlan plan = Plan(storage, survivor, configuration, allowOthers);
+        plan = plan with { Appended = new LogId(plan.Appended.Term, plan.Appended.Index + (ulong)commands.Length) };
         var listener = new FirstWrite();
         storage.Start(listener);
-        storage.Enqueue(plan.ToWrite(sequence: 1) with { Identity = storage.StorageId == 0 ? default : IdentityAfter(plan, storage) });
+        storage.Enqueue(
+            plan.ToWrite(sequence: 1, commands) with { Identity = storage.StorageId == 0 ? default : IdentityAfter(plan, storage) });
         await listener.Done.ConfigureAwait(false);
         return plan;
     }

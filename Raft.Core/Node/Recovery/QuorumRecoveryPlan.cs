@@ -41,9 +41,13 @@ public sealed record QuorumRecoveryPlan
     public required LogId Appended { get; init; }
 
     /// <summary>The whole change as one write, which takes effect as a whole or not at all.</summary>
-    internal StorageWrite ToWrite(ulong sequence)
+    internal StorageWrite ToWrite(ulong sequence, params byte[][] commands)
     {
-        Entry[] entries = [new Entry(Appended.Term, Appended.Index, EntryType.Configuration, ConfigurationCodec.Encode(After))];
+        Entry[] entries =
+        [
+            .. commands.Select((command, i) => new Entry(Appended.Term, Last.Index + 1 + (ulong)i, EntryType.Command, command)),
+            new Entry(Appended.Term, Appended.Index, EntryType.Configuration, ConfigurationCodec.Encode(After)),
+        ];
         return new StorageWrite(sequence, new HardState(Appended.Term, Survivor, Appended.Index), [entries]);
     }
 }
