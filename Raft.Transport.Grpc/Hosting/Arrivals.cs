@@ -1,6 +1,7 @@
 using System.IO.Pipelines;
 using System.Net;
 using System.Net.Security;
+using System.Security.Authentication;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Connections.Features;
 using Microsoft.AspNetCore.Http.Features;
@@ -56,9 +57,16 @@ internal sealed class Arrivals(PeerAuthentication authentication, RefusalLog ref
     }
 
     /// <summary>The settings for the TLS handshake of a connection that was admitted.</summary>
-    public SslServerAuthenticationOptions Receive(ConnectionContext connection)
+    /// <exception cref="AuthenticationException">The gate refuses the caller.</exception>
+    public SslServerAuthenticationOptions Receive(ConnectionContext connection, string serverName)
     {
         Arrival arrival = connection.Features.GetRequiredFeature<Arrival>();
+        if (authentication.Gate?.Admits(serverName, connection.RemoteEndPoint) is false)
+        {
+            Refuse(arrival, "it did not send this cluster's TLS server name: it is a stranger, has another CA, or runs an older version");
+            throw new AuthenticationException("The gate refused the TLS server name.");
+        }
+
         return authentication.CreateServerOptions(
             connection.Features.GetRequiredFeature<PeerConnection>(),
             peer =>

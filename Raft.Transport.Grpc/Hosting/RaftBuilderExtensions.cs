@@ -69,7 +69,8 @@ public static class RaftBuilderExtensions
             throw new InvalidOperationException("The node has no certificate, because it talks in plain text.");
         }
 
-        return PeerAuthentication.Load(
+        ITlsGate? gate = provider.GetService<ITlsGate>();
+        var authentication = PeerAuthentication.Load(
             new CredentialFiles(options.Tls.Certificate!, options.Tls.Key!, options.Tls.Authority!)
             {
                 IgnoreExpiry = options.Tls.IgnoreExpiry,
@@ -77,5 +78,7 @@ public static class RaftBuilderExtensions
             provider.GetService<ILogger<GrpcRaftTransport>>(),
             provider.GetService<TimeProvider>(),
             options.Tls.Revoked);
+        authentication.Gate = gate;
+        return authentication;
     }
 }

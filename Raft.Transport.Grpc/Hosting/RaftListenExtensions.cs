@@ -70,7 +70,7 @@ public static class RaftListenExtensions
         listen.Use(next => connection => arrivals.AdmitAsync(connection, next));
         return listen.UseHttps(new TlsHandshakeCallbackOptions
         {
-            OnConnection = handshake => ValueTask.FromResult(arrivals.Receive(handshake.Connection)),
+            OnConnection = handshake => ValueTask.FromResult(arrivals.Receive(handshake.Connection, handshake.ClientHelloInfo.ServerName)),
         });
     }
 

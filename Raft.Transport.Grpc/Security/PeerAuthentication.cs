@@ -67,6 +67,9 @@ public sealed class PeerAuthentication : IDisposable
     /// <summary>Who this node is.</summary>
     public NodeIdentity Identity => _credentials.Identity;
 
+    /// <summary>Decides who sees this node's certificate; <c>null</c> shows it to every caller. Set it before the node starts.</summary>
+    public ITlsGate? Gate { get; set; }
+
     /// <summary>When this node's certificate expires; put another one in its place before.</summary>
     public DateTimeOffset ExpiresAt => _credentials.ExpiresAt;
 

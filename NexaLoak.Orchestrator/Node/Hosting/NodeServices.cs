@@ -152,15 +152,23 @@ internal static partial class NodeServices
             kestrel.ListenFleet(
                 new IPEndPoint(configuration.Raft.Listen.Address, fleet.Port),
                 credentials,
-                LinkAuthority.Read(configuration.Tls.Authority));
+                kestrel.ApplicationServices.GetRequiredService<PortGate>());
         }
     }
 
     private static void AddRaft(IServiceCollection services, NodeConfiguration configuration)
-        => services.AddRaft(options => Describe(configuration, options))
+        => services
+            .AddSingleton(all => CreateGate(configuration, all.GetRequiredService<FleetState>()))
+            .AddSingleton<ITlsGate>(all => all.GetRequiredService<PortGate>())
+            .AddRaft(options => Describe(configuration, options))
             .UseGrpcTransport()
             .UseFasterStorage(_ => Storage(configuration))
             .UseStateMachine<FleetState>();
+
+    private static PortGate CreateGate(NodeConfiguration configuration, FleetState state) => new(
+        LinkAuthority.Read(configuration.Tls.Authority),
+        [.. configuration.Members.Select(member => member.Raft.Address)],
+        () => state.View.Fleet);
 
     private static void Describe(NodeConfiguration configuration, RaftHostOptions options)
     {

@@ -20,8 +20,7 @@ internal sealed class LinkAuthority
     }
 
     /// <summary>
-    /// The names that a caller may ask for in the TLS handshake. Only who knows the authority knows one: scanners of the internet get no certificate to see, which
-    /// would tell them what runs here.
+    /// A name for each certificate, which nobody can guess without the CA. <see cref="SecretServerName"/> and the TXT record derive from it.
     /// </summary>
     public IReadOnlyList<string> Names { get; }
 

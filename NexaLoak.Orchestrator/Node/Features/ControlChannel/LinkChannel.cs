@@ -31,17 +31,21 @@ internal static class LinkChannel
             ConnectTimeout = Patience,
             KeepAlivePingDelay = Patience,
             KeepAlivePingTimeout = Patience,
-            ConnectCallback = (_, cancellation) => ConnectAsync(voter, from, cancellation),
-            SslOptions = new SslClientAuthenticationOptions
+            ConnectCallback = async (_, cancellation) =>
             {
-                EnabledSslProtocols = SslProtocols.Tls13,
-                ClientCertificates = [own],
-                LocalCertificateSelectionCallback = (_, _, _, _, _) => own,
-                RemoteCertificateValidationCallback = (_, shown, _, _) => trusts(shown as X509Certificate2),
+                try
+                {
+                    return await SecureAsync(await ConnectAsync(voter, from, cancellation), SecretServerName.Of(name), own, trusts, cancellation);
+                }
+                catch (IOException)
+                {
+                    // A voter of version e240c47 closes the connection unless it is asked for the CA's name itself.
+                    return await SecureAsync(await ConnectAsync(voter, from, cancellation), name, own, trusts, cancellation);
+                }
             },
         };
 
-        // The server name of the handshake comes from here; the connection is made elsewhere.
+        // The handler does no handshake of its own on a connection that is already secured.
         return GrpcChannel.ForAddress($"https://{name}", new GrpcChannelOptions { HttpHandler = handler, DisposeHttpClient = true, MaxReceiveMessageSize = MaxMessageBytes });
     }
 
@@ -49,6 +53,31 @@ internal static class LinkChannel
     public static string Describe(RpcException error) => error.Status.DebugException?.GetBaseException().Message is { } cause
         ? cause.EndsWith('.') ? cause : $"{cause}."
         : error.Status.Detail is { Length: > 0 } detail ? detail : $"{error.StatusCode}.";
+
+    private static async Task<Stream> SecureAsync(
+        Stream connection, string serverName, X509Certificate2 own, Func<X509Certificate2?, bool> trusts, CancellationToken cancellationToken)
+    {
+        var options = new SslClientAuthenticationOptions
+        {
+            TargetHost = serverName,
+            ApplicationProtocols = [SslApplicationProtocol.Http2],
+            EnabledSslProtocols = SslProtocols.Tls13,
+            ClientCertificates = [own],
+            LocalCertificateSelectionCallback = (_, _, _, _, _) => own,
+            RemoteCertificateValidationCallback = (_, shown, _, _) => trusts(shown as X509Certificate2),
+        };
+        var stream = new SslStream(connection);
+        try
+        {
+            await stream.AuthenticateAsClientAsync(options, cancellationToken);
+            return stream;
+        }
+        catch
+        {
+            await stream.DisposeAsync();
+            throw;
+        }
+    }
 
     private static async ValueTask<Stream> ConnectAsync(IPEndPoint voter, IPAddress? from, CancellationToken cancellationToken)
     {

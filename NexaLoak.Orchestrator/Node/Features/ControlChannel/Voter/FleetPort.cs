@@ -16,7 +16,7 @@ internal static class FleetPort
     private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>Listens once the server starts.</summary>
-    public static void ListenFleet(this KestrelServerOptions kestrel, IPEndPoint endPoint, PeerAuthentication credentials, LinkAuthority authority) =>
+    public static void ListenFleet(this KestrelServerOptions kestrel, IPEndPoint endPoint, PeerAuthentication credentials, PortGate gate) =>
         kestrel.Listen(endPoint, listen =>
         {
             listen.Protocols = HttpProtocols.Http2;
@@ -28,7 +28,7 @@ internal static class FleetPort
             listen.UseHttps(new TlsHandshakeCallbackOptions
             {
                 HandshakeTimeout = HandshakeTimeout,
-                OnConnection = handshake => authority.Names.Contains(handshake.ClientHelloInfo.ServerName)
+                OnConnection = handshake => gate.Knows(handshake.ClientHelloInfo.ServerName)
                     ? ValueTask.FromResult(Options(credentials))
                     : throw new AuthenticationException("The client did not send the expected TLS server name (SNI)."),
             });
