@@ -4,6 +4,9 @@ using NexaLoak.Orchestrator.Demo.Events;
 namespace NexaLoak.Orchestrator.Demo.Reporting;
 
 /// <summary>The JSON of what happens in the demo.</summary>
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
+    GenerationMode = JsonSourceGenerationMode.Metadata
+)]
 [JsonSerializable(typeof(DemoEvent))]
 internal sealed partial class DemoJson : JsonSerializerContext;

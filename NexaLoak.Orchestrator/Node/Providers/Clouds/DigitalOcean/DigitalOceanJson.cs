@@ -4,7 +4,10 @@ using System.Text.Json.Serialization;
 namespace NexaLoak.Orchestrator.Providers.Clouds.DigitalOcean;
 
 /// <summary>The parts of DigitalOcean's answers that matter.</summary>
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
+    GenerationMode = JsonSourceGenerationMode.Metadata
+)]
 [JsonSerializable(typeof(Droplets))]
 [JsonSerializable(typeof(DropletReply))]
 [JsonSerializable(typeof(ReservedIps))]

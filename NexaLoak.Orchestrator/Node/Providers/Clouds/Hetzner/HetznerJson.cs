@@ -3,7 +3,10 @@ using System.Text.Json.Serialization;
 namespace NexaLoak.Orchestrator.Providers.Clouds.Hetzner;
 
 /// <summary>The parts of Hetzner's answers that matter.</summary>
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
+    GenerationMode = JsonSourceGenerationMode.Metadata
+)]
 [JsonSerializable(typeof(HetznerServers))]
 [JsonSerializable(typeof(HetznerServerReply))]
 [JsonSerializable(typeof(HetznerAddresses))]

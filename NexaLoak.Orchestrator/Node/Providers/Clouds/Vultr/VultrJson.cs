@@ -3,7 +3,10 @@ using System.Text.Json.Serialization;
 namespace NexaLoak.Orchestrator.Providers.Clouds.Vultr;
 
 /// <summary>The parts of Vultr's answers that matter.</summary>
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
+    GenerationMode = JsonSourceGenerationMode.Metadata
+)]
 [JsonSerializable(typeof(VultrInstances))]
 [JsonSerializable(typeof(VultrInstanceReply))]
 [JsonSerializable(typeof(VultrAddresses))]
