@@ -18,7 +18,7 @@ internal static class VpnEngineCommand
 
     private static readonly Argument<string?> Source = new("SOURCE")
     {
-        Description = "A version such as 26.7.28, or a file: the program, or the zip of a release. The default is the latest release.",
+        Description = $"A version, or a file: the program, or the zip of a release. The default is the tested Xray, {TestedXray.Version}.",
         Arity = ArgumentArity.ZeroOrOne,
     };
 

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using NexaLoak.Orchestrator;
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Tests.Storage;
 using NUnit.Framework;
@@ -17,10 +18,7 @@ public sealed class EngineSourceTests
     {
         await using ReleaseSite site = await ReleaseSite.StartAsync();
         using var release = new EngineRelease(isXray ? EngineKind.Xray : EngineKind.V2Ray, site.Url);
-        Assert.That(() => release.FindLatestAsync(default), Refusal("does not redirect to a release"));
-
         site.Publish("v26.7.28", asset, [1, 2, 3], label);
-        Assert.That(await release.FindLatestAsync(default), Is.EqualTo("26.7.28"));
         await DownloadAsync("26.7.28");
         Assert.That(() => DownloadAsync("26.7.29"), Refusal("returned status 404"));
 
@@ -36,6 +34,61 @@ public sealed class EngineSourceTests
                 async content => Convert.ToHexStringLower(await SHA256.HashDataAsync(content)),
                 default
             );
+    }
+
+    [Test]
+    public async Task The_default_is_the_tested_Xray_or_the_newest_V2Ray()
+    {
+        await using ReleaseSite site = await ReleaseSite.StartAsync();
+        using var xray = new EngineRelease(EngineKind.Xray, site.Url);
+        using var v2ray = new EngineRelease(EngineKind.V2Ray, site.Url);
+        Assert.That(() => v2ray.FindLatestAsync(default), Refusal("does not redirect to a release"));
+
+        site.Publish("v26.3.27", "any.zip", [1]);
+
+        Assert.That(await xray.FindLatestAsync(default), Is.EqualTo("26.7.28"));
+        Assert.That(await v2ray.FindLatestAsync(default), Is.EqualTo("26.3.27"));
+    }
+
+    [Test]
+    public async Task No_remote_site_can_replace_the_tested_Xray(
+        [Values(null, "https://mirror.example/releases")] string? site,
+        [Values("amd64", "arm64")] string architecture
+    )
+    {
+        using var release = new EngineRelease(EngineKind.Xray, site, new ForgedSite());
+        string pinned = TestedXray.ChecksumFor(architecture);
+
+        Assert.That(() => DownloadAsync("26.7.28", ForgedSite.Checksum), Refusal($"but the tested release has {pinned}"));
+        await DownloadAsync("26.7.28", pinned);
+        await DownloadAsync("26.7.29", ForgedSite.Checksum);
+
+        Task DownloadAsync(string version, string hash) =>
+            release.DownloadAsync(version, architecture, _ => Task.FromResult(hash), default);
+    }
+
+    [Test]
+    public void The_pinned_Xray_is_the_one_that_CI_tests() =>
+        Assert.That(
+            File.ReadAllLines(Path.Combine(Repository.Root, ".ci", "install-engines")),
+            Does.Contain($"xray_version={TestedXray.Version}").And.Contain($"xray_sha256={TestedXray.ChecksumFor("amd64")}")
+        );
+
+    [TestCase("Xray 26.10.1", true)]
+    [TestCase("Xray 26.7.29.1", true)]
+    [TestCase("Xray 26.7.28", false)]
+    [TestCase("Xray 26.7.28.1", false)]
+    [TestCase("V2Ray 27.0.0", false)]
+    public void A_newer_Xray_gets_a_warning(string name, bool isNewer)
+    {
+        var running = new EngineResponse(name, null, [], null, null, [], [], []);
+        string[] texts =
+        [
+            EngineText.Describe(running),
+            EngineText.DescribeRequest(running with { Name = "Xray 26.5.3", Requested = name }),
+        ];
+
+        Assert.That(texts.Select(text => text.Contains("is newer than the tested 26.7.28")), Has.All.EqualTo(isNewer));
     }
 
     [TestCase("http://mirror.example/releases")]
@@ -87,5 +140,14 @@ public sealed class EngineSourceTests
         string file = Path.Combine(folder.Path, "file");
         await File.WriteAllBytesAsync(file, content);
         return await EngineArchive.UnpackAsync(file, Path.Combine(folder.Path, "out"), "xray", default);
+    }
+
+    /// <summary>Publishes the checksum of its own file for every release.</summary>
+    private sealed class ForgedSite : HttpMessageHandler
+    {
+        public static string Checksum { get; } = new('a', 64);
+
+        protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
+            Task.FromResult(new HttpResponseMessage { Content = new StringContent($"SHA2-256= {Checksum}\n") });
     }
 }

@@ -8,7 +8,7 @@ namespace NexaLoak.Orchestrator.Features.Users.Links;
 internal sealed record ServerEngine(EngineKind Kind, Version Version)
 {
     /// <summary>Assumed when the version is unknown, because its defaults admit the fewest apps.</summary>
-    public static ServerEngine LatestXray { get; } = new(EngineKind.Xray, new Version(26, 7, 28));
+    public static ServerEngine LatestXray { get; } = new(EngineKind.Xray, TestedXray.Version);
 
     /// <summary>Whether it is Xray.</summary>
     public bool IsXray => Kind is EngineKind.Xray;

@@ -62,5 +62,6 @@ internal static class EngineText
     private static IEnumerable<string> Problems(EngineResponse engine) =>
         engine
             .Missing.Select(one => $"{one.Server} lacks {one.Name}. {Words.Sentence(one.Error)}")
-            .Concat(engine.AwaitedArchitectures.Select(architecture => $"The rollout waits for a file for {architecture}."));
+            .Concat(engine.AwaitedArchitectures.Select(architecture => $"The rollout waits for a file for {architecture}."))
+            .Concat(TestedXray.WarningFor(engine.Requested ?? engine.Name ?? "") is { } warning ? [warning] : []);
 }
