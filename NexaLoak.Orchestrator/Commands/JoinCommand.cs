@@ -37,6 +37,12 @@ internal static class JoinCommand
         HelpName = "IP",
     };
 
+    private static readonly Option<string?> Ipv6 = new("--ipv6")
+    {
+        Description = "IPv6 address of this machine to publish as well.",
+        HelpName = "IP",
+    };
+
     private static readonly Option<int> VpnPort = CheckedOption.Port(
         "--vpn-port",
         "TCP port of the VPN service; 0 uses the same port as the other servers.",
@@ -62,9 +68,13 @@ internal static class JoinCommand
     public static Command Build()
     {
         Address.Validators.Add(static result => CheckedOption.Require(result, FleetRules.IsAddress, "is not an IPv4 address, such as 203.0.113.7."));
+        Ipv6.Validators.Add(static result => CheckedOption.Require(
+            result,
+            typed => IPAddress.TryParse(typed, out IPAddress? address) && FleetRules.IsIpv6(address.ToString()),
+            "is not an IPv6 address, such as 2001:db8::7."));
         var command = new Command("join", "Add this server to a fleet, with a token from 'join-token'.")
         {
-            Token, Name, Address, VpnPort, Country, Provider, BehindNat, Out, Data, NoStart,
+            Token, Name, Address, Ipv6, VpnPort, Country, Provider, BehindNat, Out, Data, NoStart,
         };
         command.WithExamples("nexaloak join TOKEN --country nl", "nexaloak join - --behind-nat < token.txt");
         command.SetAction(RunAsync);
@@ -98,7 +108,7 @@ internal static class JoinCommand
         var files = new ServerFiles(folder, launcher, unit);
         await files.RequireUnusedAsync(data, cancellationToken);
         JoinedServer server = await new Joiner(token, wish, files.PrepareKey(), data).JoinAsync(cancellationToken);
-        await files.WriteAsync(server, cancellationToken);
+        await files.WriteAsync(server with { Ipv6 = arguments.GetValue(Ipv6) ?? "" }, cancellationToken);
         TextWriter output = arguments.InvocationConfiguration.Output;
         await output.WriteLineAsync($"This server has joined the fleet as {server.Name}, at {server.Address}.");
         if (unit is null || arguments.GetValue(NoStart))

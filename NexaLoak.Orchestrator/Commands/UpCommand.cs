@@ -1,6 +1,9 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using System.Net;
 using NexaLoak.Orchestrator.Commands.Help;
+using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
@@ -20,7 +23,9 @@ internal static class UpCommand
 
     private static readonly Argument<SshTarget[]> Servers = new("SERVER")
     {
-        Description = $"Up to {MaxServers} Debian or Ubuntu servers, each as [USER@]HOST[:PORT]. USER is root or may use sudo.",
+        Description =
+            $"Up to {MaxServers} Debian or Ubuntu servers, each as [USER@]HOST[:PORT]. USER is root or may use sudo. "
+            + $"{SshTarget.LocalHost} is this machine, without SSH.",
         Arity = ArgumentArity.OneOrMore,
         CustomParser = ParseServers,
     };
@@ -42,14 +47,27 @@ internal static class UpCommand
 
     private static readonly Option<string?> Engine = FileOption(
         "--engine",
-        "Xray or V2Ray: the zip of a release, or the program. By default the first server downloads the latest Xray."
+        $"Xray or V2Ray: the zip of a release, or the program. By default the first server downloads Xray {TestedXray.Version}."
     );
+
+    private static readonly Option<bool> AllowV2Ray = new("--allow-v2ray")
+    {
+        Description = "If Xray can't be downloaded, use the distribution's V2Ray, which has no REALITY.",
+    };
+
+    private static readonly Option<string?> Address = new("--address")
+    {
+        Description = $"The public IPv4 address of {SshTarget.LocalHost}, if none of its interfaces has it.",
+        HelpName = "IP",
+    };
+
+    private static readonly Option<bool> NoPortCheck = new("--no-port-check") { Description = "Do not test the ports of new servers." };
 
     private static readonly Option<string?> Identity = FileOption("--identity", "The SSH private key. By default as for ssh.");
 
     private static readonly Option<string> Preset = new Option<string>("--preset")
     {
-        Description = "The first VPN config. By default reality, or tls if Xray is not available.",
+        Description = "The first VPN config. By default reality, or tls with V2Ray.",
     }.AcceptOnlyFromAmong("reality", "tls");
 
     private static readonly Option<string?> User = new("--user")
@@ -79,6 +97,9 @@ internal static class UpCommand
         User.Validators.Add(static result =>
             CheckedOption.Require(result, UserCommands.IsName, $"is not a user name. Use 1 to {UserCommands.NameLength} characters.")
         );
+        Address.Validators.Add(static result =>
+            CheckedOption.Require(result, FleetRules.IsAddress, "is not an IPv4 address, such as 203.0.113.7.")
+        );
         Out.Validators.Add(static result => CheckedOption.Require(result, typed => typed.Length > 0, "is not a directory name."));
         Engine.Validators.Add(static result =>
             CheckedOption.Require(
@@ -101,7 +122,10 @@ internal static class UpCommand
             User,
             Preset,
             Engine,
+            AllowV2Ray,
             Package,
+            Address,
+            NoPortCheck,
             Identity,
             AcceptNewHostKeys,
             Out,
@@ -109,6 +133,7 @@ internal static class UpCommand
         command.SetAction(RunAsync);
         return command.WithExamples(
             "nexaloak up root@203.0.113.1 root@203.0.113.2 root@203.0.113.3 --domain vpn.example.com",
+            "nexaloak up localhost --domain vpn.example.com",
             "nexaloak up admin@203.0.113.4:2222 --domain vpn.example.com --dry-run"
         );
     }
@@ -166,6 +191,16 @@ internal static class UpCommand
                     AcceptNewHostKey = arguments.GetValue(AcceptNewHostKeys),
                 }
             );
+        if (arguments.GetValue(Address) is not null && !targets.Any(target => target.IsLocal))
+        {
+            throw OperatorException.Invalid($"--address is for {SshTarget.LocalHost}. Name other servers by their public addresses.");
+        }
+
+        if (arguments.GetValue(AllowV2Ray) && arguments.GetValue(Preset) == "reality")
+        {
+            throw OperatorException.Invalid("V2Ray can't run the preset reality. Leave out --allow-v2ray or --preset.");
+        }
+
         return new UpRequest([.. targets], CheckedOption.ReadDomain(arguments.CommandResult, Domain))
         {
             Token =
@@ -176,6 +211,9 @@ internal static class UpCommand
                 : null,
             Package = arguments.GetValue(Package) is { } package ? Path.GetFullPath(package) : null,
             Engine = arguments.GetValue(Engine),
+            AllowsV2Ray = arguments.GetValue(AllowV2Ray),
+            Address = arguments.GetValue(Address) is { } address ? IPAddress.Parse(address) : null,
+            SkipsPortCheck = arguments.GetValue(NoPortCheck),
             Preset = arguments.GetValue(Preset),
             User = arguments.GetValue(User),
             Directory = arguments.GetValue(Out),

@@ -21,7 +21,7 @@ internal static partial class DashboardTunnel
         string server = await fleet.OpenAsync(cancellationToken);
         SshSession session = fleet.Session;
         (Uri link, IPEndPoint? target) = await CreateLinkAsync(session, server, cancellationToken);
-        if (target is null)
+        if (target is null || session.Target.IsLocal)
         {
             await PrintAsync(link.AbsoluteUri);
             return 0;

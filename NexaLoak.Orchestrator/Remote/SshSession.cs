@@ -2,7 +2,7 @@ using System.Text;
 
 namespace NexaLoak.Orchestrator.Remote;
 
-/// <summary>Root access to a server over one SSH login, directly or through sudo. Thread-safe.</summary>
+/// <summary>Root access to a server over one SSH login, or to this machine, directly or through sudo. Thread-safe.</summary>
 internal sealed class SshSession : IAsyncDisposable, IDisposable
 {
     private const int CommandNotFound = 127;
@@ -16,19 +16,35 @@ internal sealed class SshSession : IAsyncDisposable, IDisposable
     private const string SudoWithoutPassword = "sudo -k -n -H";
     private const string SudoWithPassword = "sudo -k -S -H -p ''";
 
+    // As after a login, a command has a clean environment, and outlives both Ctrl-C and this process.
+    private static readonly string[] LocalShell =
+    [
+        "/usr/bin/env",
+        "-i",
+        "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin",
+        "HOME=/root",
+        "setsid",
+        "--fork",
+        "--wait",
+        "sh",
+        "-c",
+    ];
+
     private static readonly SemaphoreSlim Prompts = new(1);
 
-    private readonly SshConnection _connection;
+    private readonly SshConnection? _connection;
     private string _sudo = "";
     private string _passwordLine = "";
 
-    private SshSession(SshTarget target, SshConnection connection) => (Target, _connection) = (target, connection);
+    private SshSession(SshTarget target, SshConnection? connection) => (Target, _connection) = (target, connection);
 
     /// <summary>The server.</summary>
     public SshTarget Target { get; }
 
     /// <inheritdoc cref="SshConnection.HostName"/>
-    public string HostName => _connection.HostName;
+    public string HostName => _connection?.HostName ?? Target.Host;
+
+    private SshConnection Login => _connection ?? throw new InvalidOperationException("This machine has no SSH connection.");
 
     /// <summary>Logs in and checks for root access. Concurrent calls take turns if the operator can be prompted.</summary>
     /// <exception cref="OperatorException">The login failed, or the account cannot become root.</exception>
@@ -43,9 +59,9 @@ internal sealed class SshSession : IAsyncDisposable, IDisposable
         SshConnection? connection = null;
         try
         {
-            connection = await SshConnection.OpenAsync(target, cancellationToken);
+            connection = target.IsLocal ? null : await SshConnection.OpenAsync(target, cancellationToken);
             var session = new SshSession(target, connection);
-            if (!connection.IsRoot)
+            if (!(connection?.IsRoot ?? Environment.IsPrivilegedProcess))
             {
                 await session.SetUpSudoAsync(cancellationToken);
             }
@@ -75,7 +91,7 @@ internal sealed class SshSession : IAsyncDisposable, IDisposable
     /// <exception cref="OperatorException">The script did not start, or the connection was lost.</exception>
     public async Task<SshResult> RunAsRootAsync(string script, Stream? input, CancellationToken cancellationToken)
     {
-        await using PipedProcess process = _connection.Start($"{_sudo} {Shell}");
+        await using PipedProcess process = Start($"{_sudo} {Shell}");
         using var header = new MemoryStream(Frame($"echo {SshConnection.Marker}; {script}"));
         SshResult result = await process.FinishAsync([header, input ?? Stream.Null], cancellationToken);
         return result.ExitCode != ConnectionFailed && result.Output.Split($"{SshConnection.Marker}\n", 2) is [_, var output]
@@ -103,21 +119,31 @@ internal sealed class SshSession : IAsyncDisposable, IDisposable
                 $sender ? kill("TERM", $sender) : shutdown($socket, 2);
             ' -- {{Quote(socket)}}
             """;
-        PipedProcess process = _connection.Start($"{_sudo} {Shell}");
+        return await StartAsRootAsync(
+            relay,
+            reason => $"The node on {Target} is not running: {reason} Start it there with 'systemctl start nexaloak'.",
+            cancellationToken
+        );
+    }
+
+    /// <summary>Starts a script as <see cref="RunAsRootAsync"/> does, and waits until it prints the marker.</summary>
+    /// <param name="script">The script. It should end when its standard input does.</param>
+    /// <param name="describe">Turns the last line of a script that ends early into a message.</param>
+    /// <param name="cancellationToken">Stops waiting.</param>
+    /// <exception cref="OperatorException">The script has ended, or the connection was lost.</exception>
+    public async Task<PipedProcess> StartAsRootAsync(string script, Func<string, string> describe, CancellationToken cancellationToken)
+    {
+        PipedProcess process = Start($"{_sudo} {Shell}");
         try
         {
-            await process.WriteAsync(Frame(relay), cancellationToken);
+            await process.WriteAsync(Frame(script), cancellationToken);
             if ((await process.ReadUntilAsync(SshConnection.Marker, cancellationToken)).AfterMarker is not null)
             {
                 return process;
             }
 
             SshResult result = await process.FinishAsync([], cancellationToken);
-            throw result.ExitCode == ConnectionFailed
-                ? Failure(result)
-                : OperatorException.Unavailable(
-                    $"The node on {Target} is not running: {result.Reason} Start it there with 'systemctl start nexaloak'."
-                );
+            throw result.ExitCode == ConnectionFailed ? Failure(result) : OperatorException.Unavailable(describe(result.Reason));
         }
         catch (Exception)
         {
@@ -128,15 +154,15 @@ internal sealed class SshSession : IAsyncDisposable, IDisposable
 
     /// <inheritdoc cref="SshConnection.ForwardAsync"/>
     public Task<SshResult> ForwardAsync(string forwarding, CancellationToken cancellationToken) =>
-        _connection.ForwardAsync(forwarding, cancellationToken);
+        Login.ForwardAsync(forwarding, cancellationToken);
 
     /// <inheritdoc cref="SshConnection.WaitForEndAsync"/>
-    public Task WaitForEndAsync(CancellationToken cancellationToken) => _connection.WaitForEndAsync(cancellationToken);
+    public Task WaitForEndAsync(CancellationToken cancellationToken) => Login.WaitForEndAsync(cancellationToken);
 
     /// <summary>Makes a text one word of a shell script.</summary>
     public static string Quote(string text) => $"'{text.Replace("'", @"'\''", StringComparison.Ordinal)}'";
 
-    public void Dispose() => _connection.Dispose();
+    public void Dispose() => _connection?.Dispose();
 
     public ValueTask DisposeAsync()
     {
@@ -144,8 +170,10 @@ internal sealed class SshSession : IAsyncDisposable, IDisposable
         return ValueTask.CompletedTask;
     }
 
+    private PipedProcess Start(string command) => _connection?.Start(command) ?? new PipedProcess([.. LocalShell, command]);
+
     private byte[] Frame(string script) =>
-        Encoding.UTF8.GetBytes($"{_passwordLine}\0cd; export SSH_CONNECTION='{_connection.Endpoints}'; {script}\0");
+        Encoding.UTF8.GetBytes($"{_passwordLine}\0cd; export SSH_CONNECTION='{_connection?.Endpoints}'; {script}\0");
 
     private OperatorException Failure(SshResult result) =>
         result.ExitCode == ConnectionFailed
@@ -188,7 +216,7 @@ internal sealed class SshSession : IAsyncDisposable, IDisposable
     private async Task<SshResult> TrySudoAsync(string sudo, string passwordLine, CancellationToken cancellationToken)
     {
         (_sudo, _passwordLine) = (sudo, passwordLine);
-        await using PipedProcess process = _connection.Start($"env LC_ALL=C {sudo} bash -c true");
+        await using PipedProcess process = Start($"env LC_ALL=C {sudo} bash -c true");
         using var input = new MemoryStream(Encoding.UTF8.GetBytes(passwordLine));
         return await process.FinishAsync([input], cancellationToken);
     }

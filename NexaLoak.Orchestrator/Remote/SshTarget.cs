@@ -11,6 +11,12 @@ namespace NexaLoak.Orchestrator.Remote;
 /// <param name="IdentityFile">The private key.</param>
 internal sealed record SshTarget(string? User, string Host, int? Port = null, string? IdentityFile = null)
 {
+    /// <summary>The name of this machine.</summary>
+    public const string LocalHost = "localhost";
+
+    /// <summary>Whether it is this machine, which needs no SSH. With a user or a port, it may be the end of a tunnel instead.</summary>
+    public bool IsLocal => this is { User: null, Host: LocalHost, Port: null };
+
     /// <summary>Whether to trust and save an unknown host key without asking. A changed key is still refused.</summary>
     public bool AcceptNewHostKey { get; init; }
 
@@ -53,10 +59,12 @@ internal sealed record SshTarget(string? User, string Host, int? Port = null, st
 
     /// <summary>The command with which the operator logs in, for messages.</summary>
     public string ToCommand() =>
-        "ssh "
-        + (IdentityFile is null ? "" : $"-i {IdentityFile} ")
-        + (Port is null ? "" : $"-p {Port} ")
-        + (User is null ? Host : $"{User}@{Host}");
+        IsLocal
+            ? "sudo -i"
+            : "ssh "
+                + (IdentityFile is null ? "" : $"-i {IdentityFile} ")
+                + (Port is null ? "" : $"-p {Port} ")
+                + (User is null ? Host : $"{User}@{Host}");
 
     // The SSH client would read a leading hyphen as an option, and passes names to a shell in ProxyCommand.
     private static bool IsName(string text, string punctuation) =>

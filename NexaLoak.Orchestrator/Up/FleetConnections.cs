@@ -15,6 +15,13 @@ internal sealed class FleetConnections(UpProgress progress) : IDisposable
     /// <summary>An open connection, by the server's name in messages.</summary>
     public ServerConnection this[string host] => _open[host];
 
+    /// <summary>Another open connection, a different one for each server; <c>null</c> for none.</summary>
+    public ServerConnection? NeighborOf(string host)
+    {
+        string[] hosts = [.. _open.Keys.Order(StringComparer.Ordinal)];
+        return hosts.Length > 1 ? _open[hosts[(Array.IndexOf(hosts, host) + 1) % hosts.Length]] : null;
+    }
+
     /// <summary>Logs in to a server.</summary>
     /// <exception cref="OperatorException">The login failed.</exception>
     public async Task<ServerConnection> OpenAsync(SshTarget target, CancellationToken cancellationToken) =>

@@ -84,18 +84,24 @@ internal sealed class FleetDirectory(string location)
     /// <summary>The founder's files, as the step <c>found</c> reads them.</summary>
     /// <param name="token">The Cloudflare token.</param>
     /// <param name="hasAddress">Whether the server's public address is on one of its interfaces.</param>
-    public string FounderFiles(string token, bool hasAddress)
+    /// <param name="ipv6">Its IPv6 address; <c>null</c> for none.</param>
+    public string FounderFiles(string token, bool hasAddress, IPAddress? ipv6 = null)
     {
-        string[] copied = ["ca.crt", "node.crt", "node.key", "node.revocation", FleetFolder.ConfigurationFile];
+        string[] copied = ["ca.crt", "node.crt", "node.key", "node.revocation"];
         Dictionary<string, string> files = copied.ToDictionary(name => name, name => File.ReadAllText(PathOf(Founder, name)));
         files[FleetFolder.TokenFile] = $"{token}\n";
+        JsonObject configuration = JsonObject.Create(ConfigurationSource.Read(PathOf(Founder, FleetFolder.ConfigurationFile)).Root)!;
         if (!hasAddress)
         {
-            JsonObject configuration = JsonObject.Create(ConfigurationSource.Read(PathOf(Founder, FleetFolder.ConfigurationFile)).Root)!;
             (configuration["raft"] ??= new JsonObject())["listen"] ??= $"{IPAddress.Any}:{FleetPorts.Raft}";
-            files[FleetFolder.ConfigurationFile] = $"{configuration}\n";
         }
 
+        if (ipv6 is not null)
+        {
+            configuration["ipv6"] ??= ipv6.ToString();
+        }
+
+        files[FleetFolder.ConfigurationFile] = $"{configuration}\n";
         return string.Concat(files.Select(file => $"{file.Key} {Convert.ToBase64String(Encoding.UTF8.GetBytes(file.Value))}\n")) + "end\n";
     }
 

@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Remote;
 using NexaLoak.Orchestrator.Up.Preflight;
 using NexaLoak.Orchestrator.Up.Stages;
@@ -9,12 +10,16 @@ namespace NexaLoak.Orchestrator.Up;
 /// <summary>Runs the stages that follow the checks. Each does only what the servers' state shows to be left.</summary>
 internal sealed class FleetSetUp(UpPlan plan, FleetConnections connections, UpProgress progress)
 {
+    // Unlike the configuration, this directory is visible without root.
+    private static bool IsOnServer => Directory.Exists(PackageLayout.RuntimeDirectory);
+
     /// <exception cref="OperatorException">A stage failed. The same command continues from there.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         try
         {
             await new InstallStage(plan, connections, progress).RunAsync(cancellationToken);
+            plan = await new PortCheck(connections, progress).RunAsync(plan, hasUfw: true, cancellationToken);
             (ServerConnection voter, NodeStatus status) = await new ClusterStage(plan, connections, progress).RunAsync(cancellationToken);
             SaveProfile(plan.Servers.Where(server => !server.IsNew || server.Founds), status);
             await new CertificateStage(plan, voter, progress).RunAsync(cancellationToken);
@@ -22,7 +27,11 @@ internal sealed class FleetSetUp(UpPlan plan, FleetConnections connections, UpPr
             await new JoinStage(plan, connections, voter, progress).RunAsync(cancellationToken);
             FleetProfile profile = SaveProfile(plan.Servers, status);
             (FirstUser? user, status) = await new VerifyStage(plan, voter, progress).RunAsync(cancellationToken);
-            PrintAccess(user);
+            if (user?.Subscription is { } subscription)
+            {
+                progress.Detail($"the subscription of {user.Name} is {subscription.AbsoluteUri}");
+            }
+
             string[] names = [.. profile.Servers.Select(server => server.Name)];
             string[] voters = await new VoterStage(plan.Directory, progress).RunAsync(status, names, cancellationToken);
             string advice =
@@ -30,10 +39,12 @@ internal sealed class FleetSetUp(UpPlan plan, FleetConnections connections, UpPr
                 : status.Nodes.Count < VoterStage.FaultTolerant ? " Failover needs three: run the command with more servers."
                 : " Failover needs three: 'nexaloak status' shows what is missing.";
             progress.Line($"Done. Voters: {string.Join(", ", voters)}.{advice}");
+            PrintNextSteps();
+            PrintAccess(user);
         }
         catch (OperatorException error)
         {
-            throw new OperatorException($"{error.Message} To continue, run 'nexaloak up' again.", error);
+            throw new OperatorException($"{error.Message} To continue, run the command again.", error);
         }
     }
 
@@ -73,13 +84,24 @@ internal sealed class FleetSetUp(UpPlan plan, FleetConnections connections, UpPr
                     : $"{user.Name} has no working subscription. 'nexaloak users show' with that name shows the user's state and links."
             );
         }
+    }
 
+    private void PrintNextSteps()
+    {
         progress.Line();
         progress.Line("On this machine:");
         progress.Line("  nexaloak dashboard         open the dashboard");
         progress.Line("  nexaloak status            show the fleet");
         progress.Line("  nexaloak users add NAME    add a user");
-        progress.Line($"Back up {plan.Directory.Location}: it holds the key of the fleet's CA, which no server has.");
-        progress.Line();
+        progress.Line(
+            IsOnServer
+                ? $"This server holds the key of the fleet's CA, so whoever seizes it can add voters. Copy {plan.Directory.Location} "
+                    + "to your own machine."
+                : $"Back up {plan.Directory.Location}: it holds the key of the fleet's CA, which no server has."
+        );
+        if (plan.Servers is [{ IsNew: true, Facts.IsLocal: true, HasAddress: true }])
+        {
+            progress.Line($"If no app connects, allow TCP port {FleetPorts.Vpn} in the provider's firewall, which this server can't test.");
+        }
     }
 }

@@ -25,7 +25,9 @@ internal sealed class ServerConnection(SshSession session) : IDisposable
     public string Host => Target.ToString();
 
     /// <summary>Reads the server's facts, and changes nothing.</summary>
-    public async Task<ServerFacts> InspectAsync(CancellationToken cancellationToken)
+    /// <param name="localAddress">The public address of this machine, if the operator has named it.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    public async Task<ServerFacts> InspectAsync(IPAddress? localAddress, CancellationToken cancellationToken)
     {
         SshResult facts = await session.RunAsRootAsync(ServerScripts.Inspect, input: null, cancellationToken);
         long before = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
@@ -35,9 +37,24 @@ internal sealed class ServerConnection(SshSession session) : IDisposable
         return new ServerFacts(Host, facts.Output)
         {
             ClockOffset = TimeSpan.FromSeconds(time - Math.Clamp(time, before, Math.Max(before, after))),
-            Resolved = await ResolveAsync(cancellationToken),
+            Resolved =
+                !Target.IsLocal ? await ResolveAsync(cancellationToken)
+                : localAddress is null ? []
+                : [localAddress],
         };
     }
+
+    /// <summary>Answers connections to the fleet's public ports with a text, until the process's standard input is closed.</summary>
+    public Task<PipedProcess> ListenAsync(string answer, CancellationToken cancellationToken) =>
+        session.StartAsRootAsync(
+            ServerScripts.Ports(["listen", SshConnection.Marker, answer, .. FleetPorts.Public.Select(port => $"{port}")]),
+            reason => $"{Host} failed to listen on the fleet's ports: {reason} To skip this test, add --no-port-check.",
+            cancellationToken
+        );
+
+    /// <summary>Runs a function of <c>ports.sh</c>, and returns its output.</summary>
+    public Task<string> ProbeAsync(string[] words, CancellationToken cancellationToken) =>
+        RunAsync("test ports", ServerScripts.Ports(words), input: null, cancellationToken);
 
     /// <summary>Runs a function of <c>steps.sh</c> or a program, after any step of an earlier run has ended.</summary>
     /// <param name="task">What it does, for the error: "install the package".</param>

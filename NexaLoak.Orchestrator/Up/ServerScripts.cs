@@ -17,6 +17,9 @@ internal static class ServerScripts
     /// <summary>A script that calls a function of <c>steps.sh</c>.</summary>
     public static string Call(IEnumerable<string> words) => $"{Functions}\n{Command(words)}\n";
 
+    /// <summary>A script that calls a function of <c>ports.sh</c>.</summary>
+    public static string Ports(IEnumerable<string> words) => $"{Read(typeof(ServerScripts).Assembly, "ports.sh")}\n{Command(words)}\n";
+
     /// <summary>A command line in which each word stays one word.</summary>
     public static string Command(IEnumerable<string> words) => string.Join(' ', words.Select(SshSession.Quote));
 

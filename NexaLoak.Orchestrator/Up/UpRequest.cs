@@ -1,3 +1,4 @@
+using System.Net;
 using NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
 using NexaLoak.Orchestrator.Remote;
 
@@ -14,6 +15,15 @@ internal sealed record UpRequest(IReadOnlyList<SshTarget> Targets, string Domain
 
     /// <summary>The file of the VPN engine.</summary>
     public string? Engine { get; init; }
+
+    /// <summary>Whether the distribution's V2Ray may replace an Xray that can't be downloaded.</summary>
+    public bool AllowsV2Ray { get; init; }
+
+    /// <summary>The public address of this machine.</summary>
+    public IPAddress? Address { get; init; }
+
+    /// <summary>Whether the ports of new servers stay untested.</summary>
+    public bool SkipsPortCheck { get; init; }
 
     /// <summary><c>reality</c> or <c>tls</c>.</summary>
     public string? Preset { get; init; }

@@ -23,6 +23,10 @@ if command -v ip >/dev/null && command -v ss >/dev/null; then
     # A look-up in the routing table, which sends nothing. The source of the default route comes first.
     ip -4 route get 192.0.2.1 2>/dev/null | sed -n 's/.* src \([0-9.]*\).*/address \1/p'
     ip -4 -o address show scope global | awk '{ sub("/.*", "", $4); print "address", $4 }'
+    # Only a lasting address can be published, and only with a default route.
+    device="$(ip -6 route get 2001:db8:: 2>/dev/null | sed -n 's/.* dev \([^ ]*\).*/\1/p')"
+    [ -z "$device" ] || ip -6 -o address show dev "$device" scope global -temporary -deprecated -tentative |
+        awk '{ sub("/.*", "", $4); print "address6", $4 }'
     ss -Hltnp | awk '{ sub(".*:", "", $4); split($0, quoted, "\""); print "listener", $4, quoted[2] }'
 fi
 
@@ -47,7 +51,5 @@ cat /proc/[0-9]*/comm 2>/dev/null | grep -E '^(x-ui|xray.*|v2ray|sing-box|hyster
 if command -v ufw >/dev/null && [[ "$(ufw status)" = "Status: active"* ]]; then
     echo "ufw yes"
     ufw show added | sed -En 's/^ufw (deny|reject) (in )?([0-9]+)(\/tcp)?( .*)?$/ufw-denies \3/p'
-elif command -v nft >/dev/null && rules="$(nft --json list ruleset 2>/dev/null)"; then
-    echo "nftables ${rules//$'\n'/}"
 fi
 echo "end yes"

@@ -18,4 +18,16 @@ public sealed class UpDurationTests
 
         Assert.That(elapsed, Is.LessThan(TimeSpan.FromMinutes(3)));
     }
+
+    [Test]
+    public async Task One_line_on_a_server_serves_a_client_within_two_minutes()
+    {
+        await using World world = await World.StartAsync();
+        await Releases.PublishNexaLoakAsync(world, await Releases.PublishXrayAsync(world));
+        await world.ServerAsync("n1");
+
+        (TimeSpan elapsed, _) = await OneLineTests.FollowManualAsync(world);
+
+        Assert.That(elapsed, Is.LessThan(TimeSpan.FromMinutes(2)));
+    }
 }

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.IO.Compression;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Acceptance;
@@ -7,7 +6,7 @@ namespace NexaLoak.Tests.Acceptance;
 /// <summary>Empty servers and a workstation for <c>nexaloak up</c>. <c>n2</c> runs Debian 13, and <c>n3</c> has ufw on.</summary>
 internal sealed class UpFleet(World world, Server workstation, Server[] servers)
 {
-    public const string Options = $"--domain {World.Domain} --token-file token --agree";
+    public const string Options = $"--domain {World.Domain} --token-file token --agree --allow-v2ray";
 
     // The test's own logins come from the gateway, so they do not need the workstation's port.
     private const string EnableUfw = """
@@ -61,22 +60,13 @@ internal sealed class UpFleet(World world, Server workstation, Server[] servers)
     public static void AssertEngine(string printed, bool isXray) =>
         Assert.That(printed, Does.Match(isXray ? @"Xray .*runs the preset reality" : "V2Ray runs the preset tls"));
 
-    /// <summary>Offers the Xray on <c>PATH</c>, if there is one, as the latest release. Otherwise the fleet gets Debian's V2Ray.</summary>
+    /// <summary>Publishes the Xray on <c>PATH</c>, if there is one, and pins it in the package that the workstation sends.</summary>
     public async Task PublishXrayAsync()
     {
-        if (Xray is not { } xray)
+        if (Xray is not null)
         {
-            return;
+            await workstation.RunAsync(Releases.Repin("/usr/bin/nexaloak", await Releases.PublishXrayAsync(world)));
         }
-
-        using var content = new MemoryStream();
-        await using (var zip = new ZipArchive(content, ZipArchiveMode.Create, leaveOpen: true))
-        {
-            await zip.CreateEntryFromFileAsync(xray, "xray", CompressionLevel.Fastest);
-        }
-
-        string version = (await world.RunAsync(xray, "version")).Split(' ')[1];
-        (await world.TryAsync([World.Script("releases"), "publish", version], content.ToArray())).Require("publishing Xray");
     }
 
     /// <summary>Runs the manual's command, and returns the time until a client is served, with the subscription.</summary>
@@ -84,14 +74,18 @@ internal sealed class UpFleet(World world, Server workstation, Server[] servers)
     {
         await PublishXrayAsync();
         long began = Stopwatch.GetTimestamp();
-        string printed = await world.FollowAsync("getting-started/first-fleet.md", "up");
+        string printed = await world.FollowAsync(
+            "getting-started/first-fleet.md",
+            "up",
+            ("--agree", Xray is null ? "--agree --allow-v2ray" : "--agree")
+        );
         Uri subscription = FirstFleet.SubscriptionIn(printed);
         using VpnClient client = await VpnClient.SubscribeAsync(world, subscription);
         Assert.That(servers.Select(server => server.Address), Does.Contain(await client.LoadPageAsync()));
         TimeSpan elapsed = Stopwatch.GetElapsedTime(began);
 
         world.Report($"a client is served {elapsed.TotalSeconds:0} s after 'nexaloak up' started");
-        Assert.That(printed, Does.Contain("█").And.Contain("nexaloak dashboard"));
+        Assert.That(printed, Does.Contain("█").And.Contain("nexaloak dashboard").And.Not.Contain("This server holds"));
         AssertEngine(printed, isXray: Xray is not null);
         Assert.That(client.UsesReality, Is.EqualTo(Xray is not null));
         return (elapsed, subscription);

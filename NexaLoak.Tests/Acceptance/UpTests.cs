@@ -7,7 +7,7 @@ namespace NexaLoak.Tests.Acceptance;
 public sealed class UpTests
 {
     // Files with their sizes and times, listeners and firewall rules. Logins and timers write to the pruned paths.
-    private const string DescribeMachine = """
+    internal const string DescribeMachine = """
         find /etc /home /opt /root /srv /usr/local /var/cache /var/lib -xdev \
             \( -path /var/lib/systemd -o -path /var/lib/wtmpdb -o -path /var/lib/lastlog \) -prune -o -printf '%p %m %s %T@\n' | sort
         ss -Hltun | awk '{ print $1, $5 }' | sort
@@ -49,6 +49,13 @@ public sealed class UpTests
         await last.RunAsync("systemd-run --unit=occupant --service-type=notify /usr/sbin/sshd -D -p 443 -o PidFile=none");
         await AssertRefusedAsync(_fleet.Command, $"port 443 on root@{last.Address} is in use by sshd", "use another server");
         await last.RunAsync("systemctl stop occupant");
+
+        Server first = _fleet.Servers[0];
+        await first.RunAsync("apt-get install -qq -y iptables; iptables -A INPUT -p tcp --dport 7400 -j REJECT");
+        await AssertRefusedAsync(_fleet.Command, $"(root@{first.Address}) fail on TCP port 7400.", "iptables");
+
+        // From here on, only the workstation is refused, which does not need that port.
+        await first.RunAsync($"iptables -R INPUT 1 -s {workstation.Address} -p tcp --dport 7400 -j REJECT");
 
         await last.RunAsync(
             "rm /etc/ssh/ssh_host_*; ssh-keygen -q -t ed25519 -N '' -f /etc/ssh/ssh_host_ed25519_key; systemctl restart ssh"

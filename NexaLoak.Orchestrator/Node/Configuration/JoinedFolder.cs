@@ -37,7 +37,8 @@ internal static class JoinedFolder
             ["dataDirectory"] = server.DataDirectory,
             ["tls"] = new JsonObject { ["authority"] = "ca.crt", ["certificate"] = Path.Combine(server.DataDirectory, "node.crt"), ["key"] = "node.key" },
         };
-        foreach ((string label, string text) in (ReadOnlySpan<(string, string)>)[("country", server.Country), ("provider", server.Provider)])
+        ReadOnlySpan<(string, string)> optional = [("ipv6", server.Ipv6), ("country", server.Country), ("provider", server.Provider)];
+        foreach ((string label, string text) in optional)
         {
             if (text.Length > 0)
             {

@@ -15,6 +15,9 @@ internal sealed record JoinedServer
     /// <summary>The address that the fleet saw it at.</summary>
     public required IPAddress Address { get; init; }
 
+    /// <summary>Its IPv6 address; empty for none.</summary>
+    public string Ipv6 { get; init; } = "";
+
     /// <summary>What it has in common with the others, the voters included.</summary>
     public required JsonObject Shared { get; init; }
 

@@ -18,7 +18,7 @@ internal sealed class PreflightCheck(FleetConnections connections, UpProgress pr
         progress.Begin("check", $"checking {request.Domain} and {string.Join(", ", request.Targets)}");
         ServerFacts[] facts = await Task.WhenAll(
             request.Targets.Select(async target =>
-                await (await connections.OpenAsync(target, cancellationToken)).InspectAsync(cancellationToken)
+                await (await connections.OpenAsync(target, cancellationToken)).InspectAsync(request.Address, cancellationToken)
             )
         );
         (FleetDirectory directory, FleetProfile? profile) = FleetLocator.Find(request, facts.Select(server => server.Node?.Cluster));
@@ -60,7 +60,7 @@ internal sealed class PreflightCheck(FleetConnections connections, UpProgress pr
             RequireEngine(engine, servers);
         }
 
-        return new UpPlan
+        var plan = new UpPlan
         {
             Request = request,
             Directory = directory,
@@ -74,6 +74,7 @@ internal sealed class PreflightCheck(FleetConnections connections, UpProgress pr
                 : !isFounded || directory.AddedUsers.Count == 0,
             NeedsConfig = voter?.Status.Vpn?.Document is null,
         };
+        return await new PortCheck(connections, progress).RunAsync(plan, hasUfw: false, cancellationToken);
     }
 
     // A running fleet knows its names. Until then, the founder's files have the only one.

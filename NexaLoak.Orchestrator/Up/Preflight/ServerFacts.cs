@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Remote;
 
 namespace NexaLoak.Orchestrator.Up.Preflight;
 
@@ -35,18 +36,24 @@ internal sealed class ServerFacts
     /// <summary>The server as the operator has named it.</summary>
     public string Host { get; }
 
+    /// <summary>Whether it is this machine.</summary>
+    public bool IsLocal => Host == SshTarget.LocalHost;
+
     /// <summary>The node that is configured there; <c>null</c> for none.</summary>
     public NodeSummary? Node { get; }
 
-    /// <summary>The IPv4 addresses that the host's name has on the operator's machine.</summary>
+    /// <summary>The IPv4 addresses that the host's name has on the operator's machine. For this machine, <c>--address</c>.</summary>
     public IReadOnlyList<IPAddress> Resolved { get; init; } = [];
 
     /// <summary>By how much its clock is at least ahead of the operator's; negative if it is behind.</summary>
     public TimeSpan ClockOffset { get; init; }
 
     /// <summary>The addresses of its interfaces, that of the default route first.</summary>
-    public IReadOnlyList<IPAddress> Interfaces =>
-        [.. All("address").Select(text => IPAddress.TryParse(text, out IPAddress? address) ? address : null).OfType<IPAddress>()];
+    public IReadOnlyList<IPAddress> Interfaces => Addresses("address");
+
+    /// <summary>All values of a key that are IP addresses.</summary>
+    public IReadOnlyList<IPAddress> Addresses(string key) =>
+        [.. All(key).Select(text => IPAddress.TryParse(text, out IPAddress? address) ? address : null).OfType<IPAddress>()];
 
     /// <summary>Whether the script has printed a key.</summary>
     public bool Has(string key) => _values.Contains(key);

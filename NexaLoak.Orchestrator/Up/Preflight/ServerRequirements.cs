@@ -1,6 +1,5 @@
 using System.Globalization;
 using NexaLoak.Orchestrator.Configuration;
-using NexaLoak.Orchestrator.Doctor.Firewall;
 
 namespace NexaLoak.Orchestrator.Up.Preflight;
 
@@ -19,7 +18,7 @@ internal static class ServerRequirements
     private static readonly TimeSpan MaxClockOffset = TimeSpan.FromMinutes(1);
 
     /// <summary>The first problem of a server that is no node yet; <c>null</c> for none.</summary>
-    public static string? ProblemOf(ServerFacts server) => Platform(server) ?? Occupant(server) ?? Disk(server) ?? Firewall(server);
+    public static string? ProblemOf(ServerFacts server) => Platform(server) ?? Occupant(server) ?? Disk(server) ?? DeniedPort(server);
 
     /// <summary>The problem of the server whose clock is furthest off; <c>null</c> for none.</summary>
     public static string? ClockProblemOf(IReadOnlyList<ServerFacts> servers)
@@ -74,7 +73,8 @@ internal static class ServerRequirements
         }
 
         return server.Has("old-data")
-            ? $"{server.Host} has the data of an earlier node in {server.One("old-data")}. If you no longer need it, run '{Reset}' there."
+            ? $"{server.Host} has the data of an earlier node in {server.One("old-data")}. "
+                + $"Copy any backups from {PackageLayout.DataDirectory}/backups, and then run '{Reset}' there."
             : null;
     }
 
@@ -83,25 +83,11 @@ internal static class ServerRequirements
             ? $"{server.Host} has {free} MiB free in /var/lib. Free at least {MinFreeMiB} MiB there."
             : null;
 
-    private static string? Firewall(ServerFacts server)
-    {
-        NftRuleset? rules = server.One("nftables") is ['{', ..] json ? new NftRuleset(json) : null;
-        foreach (int port in FleetPorts.Public)
-        {
-            if (server.All("ufw-denies").Any(denied => Number(denied) == port))
-            {
-                return $"A ufw rule on {server.Host} denies TCP port {port}. Find it with 'ufw status numbered' there, and delete it.";
-            }
-
-            if (rules?.FindBlockingChain(new RequiredPort(port, "tcp", "", IsPublic: port == FleetPorts.Vpn)) is { } chain)
-            {
-                return $"nftables on {server.Host} blocks TCP port {port}. Run 'nft insert rule {chain} tcp dport "
-                    + $"{{ {string.Join(", ", FleetPorts.Public)} }} accept' there, and add the rule to your saved firewall rules.";
-            }
-        }
-
-        return null;
-    }
+    // Allowing the port would replace the operator's rule.
+    private static string? DeniedPort(ServerFacts server) =>
+        server.All("ufw-denies").FirstOrDefault(denied => FleetPorts.Public.Any(needed => Number(denied) == needed)) is { } port
+            ? $"A ufw rule on {server.Host} denies TCP port {port}. Find it with 'ufw status numbered' there, and delete it."
+            : null;
 
     private static long? Number(string text) => long.TryParse(text, CultureInfo.InvariantCulture, out long number) ? number : null;
 }

@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Remote;
 
 namespace NexaLoak.Orchestrator.Up.Preflight;
@@ -68,9 +69,8 @@ internal sealed record UpPlan
             yield return (Request.Engine, Request.Preset) switch
             {
                 ({ } file, var preset) => $"install the engine {file}, and apply the preset {preset ?? "reality, or tls for V2Ray"}",
-                (null, "reality") => "install the latest Xray, and apply the preset reality",
-                (null, var preset) =>
-                    $"install the latest Xray with the preset {preset ?? "reality"}; if the download fails, V2Ray with the preset tls",
+                (null, var preset) => $"install Xray {TestedXray.Version}, and apply the preset {preset ?? "reality"}"
+                    + (Request.AllowsV2Ray ? "; if the download fails, V2Ray with the preset tls" : ""),
             };
         }
 

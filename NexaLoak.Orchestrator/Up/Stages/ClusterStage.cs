@@ -51,7 +51,7 @@ internal sealed class ClusterStage(UpPlan plan, FleetConnections connections, Up
 
         plan.Directory.Protect();
         progress.Detail($"the fleet's CA is in {plan.Directory.Location}");
-        string files = plan.Directory.FounderFiles(plan.Request.Token!.Value, founder.HasAddress);
+        string files = plan.Directory.FounderFiles(plan.Request.Token!.Value, founder.HasAddress, founder.Ipv6);
         await connections[founder.Facts.Host].StepAsync("start the first node", ["found"], files, cancellationToken);
     }
 

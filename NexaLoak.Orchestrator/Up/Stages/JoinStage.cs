@@ -30,6 +30,7 @@ internal sealed class JoinStage(UpPlan plan, FleetConnections connections, Serve
 
         string token = await voter.AskAsync(["join-token", "--name", name, "--address", address, "--minutes", "20"], cancellationToken);
         string[] command = server.HasAddress ? ["join_fleet", "--address", address] : ["join_fleet"];
+        command = server.Ipv6 is { } ipv6 ? [.. command, "--ipv6", ipv6.ToString()] : command;
         try
         {
             await connections[server.Facts.Host].StepAsync("join", command, token.Trim(), cancellationToken);

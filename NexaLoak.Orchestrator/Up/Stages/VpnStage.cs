@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Up.Preflight;
 
 namespace NexaLoak.Orchestrator.Up.Stages;
@@ -35,6 +36,10 @@ internal sealed class VpnStage(UpPlan plan, FleetConnections connections, Server
         string preset = plan.Request.Preset ?? (engine.IsXray ? "reality" : "tls");
         await voter.ChangeAsync($"apply the preset {preset}", ["vpn", "preset", preset], cancellationToken);
         progress.Detail($"{(engine.IsDistributed ? engine.Name : "V2Ray")} runs the preset {preset}");
+        if (TestedXray.WarningFor(engine.Name) is { } warning)
+        {
+            progress.Detail(warning);
+        }
     }
 
     private async Task InstallEngineAsync(CancellationToken cancellationToken)
@@ -48,13 +53,16 @@ internal sealed class VpnStage(UpPlan plan, FleetConnections connections, Server
 
         try
         {
-            await voter.ChangeAsync("download Xray", ["vpn", "engine", "install"], cancellationToken);
+            await voter.ChangeAsync("download Xray", ["vpn", "engine", "install", $"{TestedXray.Version}"], cancellationToken);
         }
         catch (OperatorException error) when (error.Error != ApiError.Unavailable)
         {
-            if (plan.Request.Preset == "reality")
+            if (!plan.Request.AllowsV2Ray)
             {
-                throw new OperatorException($"{error.Message} The preset reality needs Xray: name its zip with --engine.", error);
+                throw new OperatorException(
+                    $"{error.Message} Name Xray's zip with --engine, or add --allow-v2ray to use V2Ray, which has no REALITY.",
+                    error
+                );
             }
 
             progress.Detail(error.Message);

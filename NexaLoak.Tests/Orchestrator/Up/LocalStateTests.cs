@@ -25,12 +25,14 @@ public sealed class LocalStateTests
             Is.EqualTo(("vpn.example.com", Founder, false))
         );
 
-        foreach (string line in directory.FounderFiles("secret-token", hasAddress).Split('\n').TakeWhile(line => line != "end"))
+        var ipv6 = IPAddress.Parse("2001:db8::1");
+        foreach (string line in directory.FounderFiles("secret-token", hasAddress, ipv6).Split('\n').TakeWhile(line => line != "end"))
         {
             File.WriteAllBytes(Path.Combine(temp.Path, line.Split(' ')[0]), Convert.FromBase64String(line.Split(' ')[1]));
         }
 
         Assert.That(NodeConfigurationReader.Read(Path.Combine(temp.Path, "nexaloak.json")).Raft.Listen.ToString(), Is.EqualTo(listen));
+        Assert.That(NodeConfigurationReader.Read(Path.Combine(temp.Path, "nexaloak.json")).Ipv6, Is.EqualTo(ipv6));
         Assert.That(File.ReadAllText(Path.Combine(temp.Path, "cloudflare.token")), Is.EqualTo("secret-token\n"));
         Assert.That(Path.Combine(temp.Path, "ca.key"), Does.Not.Exist);
         Assert.That(

@@ -9,10 +9,6 @@ namespace NexaLoak.Tests.Orchestrator.Up;
 /// <summary>What <c>nexaloak up</c> makes of the servers' state.</summary>
 public sealed class ServerPlannerTests
 {
-    private const string DropAll = """
-        nftables {"nftables":[{"chain":{"family":"inet","table":"filter","name":"in","hook":"input","policy":"drop"}}]}
-        """;
-
     [Test]
     public void The_first_empty_server_founds_the_fleet() =>
         Assert.That(Plan(NoFleet, Empty(7), Empty(3), Empty(5)), Is.EqualTo("n1 founds, n2 joins, n3 joins"));
@@ -83,7 +79,6 @@ public sealed class ServerPlannerTests
     [TestCase("process outline-ss-serv", "the VPN program outline-ss-serv")]
     [TestCase("old-data /var/lib/nexaloak/raft", "data of an earlier node")]
     [TestCase("ufw-denies 7401", "denies TCP port 7401")]
-    [TestCase(DropAll, "nft insert rule inet filter in tcp dport")]
     [TestCase("busy yes", "Another 'nexaloak up'")]
     public void An_unfit_server_is_refused_with_the_cause(string facts, string cause) =>
         Assert.That(Refusal(NoFleet, Empty(1), Empty(2, facts)), Does.Contain(cause).And.Contain("h2"));
@@ -118,6 +113,21 @@ public sealed class ServerPlannerTests
     [Test]
     public void A_server_without_a_public_address_is_refused() =>
         Assert.That(Refusal(NoFleet, At("100.64.0.1", "192.168.1.2")), Does.Contain("--behind-nat"));
+
+    [Test]
+    public void This_machine_has_the_address_that_the_operator_names()
+    {
+        Assert.That(Refusal(NoFleet, new ServerFacts("localhost", Output(1, "address 10.0.0.5"))), Does.Contain("Name it with --address"));
+
+        var named = new ServerFacts("localhost", Output(1, "address 203.0.113.1")) { Resolved = [IPAddress.Parse("203.0.113.9")] };
+        Assert.That(PublicAddress.Of(named).ToString(), Is.EqualTo("203.0.113.9"));
+    }
+
+    [TestCase("address6 fd00::1\naddress6 2001:db8::7", "2001:db8::7")]
+    [TestCase("address6 fd00::1", null)]
+    [TestCase("", null)]
+    public void A_public_IPv6_address_is_found(string facts, string? expected) =>
+        Assert.That(ServerPlanner.Plan([Empty(1, facts)], NoFleet).Single().Ipv6?.ToString(), Is.EqualTo(expected));
 
     [Test]
     public void A_package_is_sent_unless_the_server_has_it()
