@@ -63,9 +63,14 @@ internal static class VpnRolloutCommand
         {
             VpnRolloutResponse rollout = await client.CallAsync(VpnRolloutOperations.Get, new EmptyRequest(), cancellationToken);
             bool isOver = rollout is { Stale: false, Change: null };
-            bool isCancelled =
+            bool isUnchanged =
                 isOver && rollout.RolledBack is null && pending?.StableRevision is { } stable && stable == rollout.StableRevision;
-            string text = isCancelled ? $"The rollout of {pending!.Change} was cancelled." : VpnRolloutText.Describe(rollout);
+
+            // With a progress, the change was a new name that now needs the operator.
+            string text =
+                isUnchanged && rollout.Progress is null
+                    ? $"The rollout of {pending!.Change} was cancelled."
+                    : VpnRolloutText.Describe(rollout);
             if (text != last)
             {
                 await arguments.InvocationConfiguration.Output.WriteLineAsync(last = text);
@@ -79,7 +84,7 @@ internal static class VpnRolloutCommand
 
             if (isOver || sinceLeader.Elapsed > LeaderTimeout)
             {
-                return isOver && !isCancelled && rollout.RolledBack is null ? 0 : 1;
+                return isOver && !isUnchanged && rollout.RolledBack is null ? 0 : 1;
             }
         }
     }

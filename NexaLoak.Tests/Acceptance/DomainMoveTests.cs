@@ -48,8 +48,8 @@ public sealed class DomainMoveTests
     private static async Task MoveAsync(World world, Server workstation)
     {
         Assert.That(await world.FollowAsync(Page, "change-domain"), Does.Contain("keep working"));
-        await workstation.WaitAsync("nexaloak certificate | grep example.org");
         await workstation.RunAsync("nexaloak vpn rollout --wait");
+        await workstation.RunAsync("nexaloak certificate | grep example.org");
         await workstation.WaitAsync($"nexaloak status --json | grep -E '\"name\": ?\"{NewName}\"'");
     }
 

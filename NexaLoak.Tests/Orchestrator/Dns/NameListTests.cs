@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Dns;
 using NexaLoak.Orchestrator.Fleet.Membership;
@@ -47,6 +48,11 @@ internal sealed class NameListTests : IAsyncDisposable
         Assert.That(Fleet.NamesInUse(""), Is.EqualTo([Old]));
         Verdict finding = NameFindings.Of(Fleet, FleetBuilder.Time + 120_000).Single();
         Assert.That((finding.Level, finding.Headline), Is.EqualTo((VerdictLevel.NeedsYou, $"{New} is not in use yet")));
+        Assert.That(VpnRolloutOperations.ToResponse(Fleet, Fleet.Names.ChangedUnixMs).Change, Is.EqualTo(New), "'rollout --wait' waits");
+        Assert.That(
+            VpnRolloutText.Describe(VpnRolloutOperations.ToResponse(Fleet, FleetBuilder.Time + 120_000)),
+            Does.StartWith($"No rollout is in progress. {New} is not in use yet.").And.Contain("secrets set")
+        );
 
         SetCertificate(Old, New);
         await UntilInUseAsync(New, Old);

@@ -2,6 +2,8 @@ using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
+using NexaLoak.Orchestrator.Fleet.Dns;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
@@ -18,7 +20,11 @@ internal static class VpnRolloutOperations
         "GET /vpn/rollout",
         Scopes.Read,
         "Show the rollout of a VPN config, certificate or engine version.",
-        (_, context) => ToResponse(context.Fleet) with { Stale = context.Http.Response.Headers.ContainsKey(RequestPipeline.StaleHeader) }
+        (_, context) =>
+            ToResponse(context.Fleet, context.NowUnixMs) with
+            {
+                Stale = context.Http.Response.Headers.ContainsKey(RequestPipeline.StaleHeader),
+            }
     );
 
     public static readonly ApiOperation<EmptyRequest, VpnRolloutResponse> Force = End(
@@ -40,16 +46,20 @@ internal static class VpnRolloutOperations
         new(VpnOperations.Json, $"{verb}VpnRollout", $"POST /vpn/rollout/{verb}", Scopes.Admin, summary, async (_, context) =>
         {
             await context.SendAsync(new Command { EndVpnRollout = new EndVpnRollout { IsForced = isForced } });
-            return ToResponse(context.Fleet);
-        }) { Recover = (_, context) => ToResponse(context.Fleet) };
+            return ToResponse(context.Fleet, context.NowUnixMs);
+        }) { Recover = (_, context) => ToResponse(context.Fleet, context.NowUnixMs) };
 
-    private static VpnRolloutResponse ToResponse(FleetData fleet)
+    /// <summary>A new name counts as about to be rolled out, until it needs the operator.</summary>
+    internal static VpnRolloutResponse ToResponse(FleetData fleet, long nowUnixMs)
     {
         VpnRollout rollout = fleet.VpnRollout;
+        string? change = (rollout.IsActive ? VpnRevisions.DescribeCandidate(fleet) : VpnRevisions.DescribeQueued(fleet)).NullIfEmpty();
+        Verdict? name = change is null && rollout.Rollback is null ? NameFindings.Of(fleet, nowUnixMs).FirstOrDefault() : null;
         return new VpnRolloutResponse(
-            (rollout.IsActive ? VpnRevisions.DescribeCandidate(fleet) : VpnRevisions.DescribeQueued(fleet)).NullIfEmpty(),
+            name is { Level: VerdictLevel.Handled } ? Words.List(NameFindings.Pending(fleet)) : change,
             rollout.IsActive ? VpnRolloutFindings.Progress(fleet)
                 : fleet.Engine.Requested.Length > 0 ? EngineFindings.Waiting(fleet)
+                : name is not null ? $"{name.Headline}. {name.Doing} {name.You}"
                 : null,
             rollout.Rollback?.Change,
             rollout.Rollback?.Cause,

@@ -14,6 +14,6 @@ internal static class VpnRolloutText
             { Stale: true } => "The fleet has no leader, so a rollout cannot go on. Check 'nexaloak status'.",
             { Change: { } change } => $"Rolling out {change}. {rollout.Progress}".TrimEnd(),
             { RolledBack: { } change } => $"Rolled back {change}. {Words.Sentence(rollout.Cause ?? "")}",
-            _ => "No rollout is in progress.",
+            _ => $"No rollout is in progress. {rollout.Progress}".TrimEnd(),
         } + UnreachedServers.Warning(rollout.UnreachedServers);
 }
