@@ -43,12 +43,27 @@ internal sealed partial class VoterController(
         {
             await ChangeAsync(change, term, lost).ConfigureAwait(false);
         }
+        else if (state.View.Fleet.Nodes.Values.FirstOrDefault(node => IsOverdue(node) && !voters.Contains(node.RaftId)) is { } absent)
+        {
+            await GiveUpAsync(absent, term, lost).ConfigureAwait(false);
+        }
     }
+
+    // An earlier leader has begun the promotion, and was lost before it could give up.
+    private bool IsOverdue(FleetNode node) =>
+        node.SummonedUnixMs != 0 && proposer.NowUnixMs - node.SummonedUnixMs > options.ChangeTimeout.TotalMilliseconds;
 
     private FleetData Candidates()
     {
         FleetData fleet = state.View.Fleet;
-        string[] resting = [.. _failed.Where(failed => Time.GetElapsedTime(failed.Value) < Rested).Select(failed => failed.Key)];
+        string[] resting =
+        [
+            .. _failed.Where(failed => Time.GetElapsedTime(failed.Value) < Rested).Select(failed => failed.Key),
+
+            // After a recovery, the state still shows the lost voters as reachable.
+            .. fleet.Membership.Admissions.Keys.Where(name =>
+                fleet.Nodes.GetValueOrDefault(name) is { SummonedUnixMs: 0 } node && contacts.Since(node.RaftId) is null),
+        ];
         return resting.Length == 0 ? fleet : fleet with { Membership = fleet.Membership with { Admissions = fleet.Membership.Admissions.RemoveRange(resting) } };
     }
 
