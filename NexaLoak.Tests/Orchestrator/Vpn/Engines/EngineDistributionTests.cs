@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator;
+using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
 using NexaLoak.Orchestrator.Features.ControlChannel;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Hosting;
@@ -59,6 +60,33 @@ internal sealed class EngineDistributionTests
             () => source.ResumeAsync("../standing", 1, part, default),
             Throws.TypeOf<OperatorException>().With.Message.Contains("does not have")
         );
+    }
+
+    [Test]
+    public async Task Installing_a_lost_file_again_reports_no_error()
+    {
+        V2Ray.Require();
+        await using CloudflareEmulator cloud = await Alone.StartCloudAsync();
+        using var files = new FleetFiles(plan => Alone.Reaching(cloud, plan));
+        files.Edit(root => (root["vpn"]!["run"], root["vpn"]!["engine"], root["vpn"]!["program"]) = ("child", "xray", "/bin/true"));
+        string zip = Path.Combine(files.Root, "v2ray.zip");
+        await File.WriteAllBytesAsync(zip, EngineZip.OfV2Ray("first"));
+        using (ProgramRun first = files.Serve())
+        {
+            await files.WaitForLeaderAsync();
+            await EngineAsync("install", zip);
+            await first.TerminateAsync();
+        }
+
+        Array.ForEach(["engine-files", "engines"], name => Directory.Delete(Path.Combine(files.Data, name), recursive: true));
+        using ProgramRun second = files.Serve();
+        await files.WaitForLeaderAsync();
+        await Eventually.ReadsAsync(() => EngineAsync(), text => text.Contains("n1 lacks", StringComparison.Ordinal), "the file is missed");
+
+        Assert.That(await EngineAsync("install", zip), Is.EqualTo("The fleet's engine is now V2Ray 4.34.0.\n"));
+
+        async Task<string> EngineAsync(params string[] words) =>
+            (await ProgramRun.RunAsync(["vpn", "engine", .. words, "--config", files.Config])).Require();
     }
 
     private static async Task<NodeConfiguration> JoinWithoutEngineAsync(GrowingFleet fleet)

@@ -147,6 +147,12 @@ internal sealed class EngineInstaller(
     )
     {
         await requests.WaitForAgreementAsync(Command.KindOneofCase.RequestEngine, cancellationToken);
+
+        // This request supplies the file whose absence the node has reported, as after a restore.
+        FleetEngine before = requests.Fleet.Engine;
+        EngineStock stock = before.StockOf(site.Node);
+        bool lacksFile = before.BuildOf(stock.Failed, EngineArchive.OwnArchitecture) is not { } build || !files.Has(build.Hash);
+        string? obsoleteError = lacksFile && settings.Run is VpnRun.Child ? stock.Error : null;
         List<Received> received = await ReceiveAsync(receive);
         var request = new RequestEngine { Name = received[0].Build.Name, Builds = { received.Select(one => one.Build.ToRecord()) } };
         AccessImpact? impact = check.Require(requests.Fleet, request.Name, force);
@@ -157,7 +163,9 @@ internal sealed class EngineInstaller(
         {
             string name = requests.Fleet.Engine.Latest;
             await requests.WaitAsync(
-                fleet => fleet.Engine.Has(site.Node, name) || fleet.Engine.StockOf(site.Node).Failed == name,
+                fleet =>
+                    fleet.Engine.Has(site.Node, name)
+                    || (fleet.Engine.StockOf(site.Node) is var now && now.Failed == name && now.Error != obsoleteError),
                 UnpackTimeout,
                 cancellationToken
             );
