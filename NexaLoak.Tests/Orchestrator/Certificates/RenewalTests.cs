@@ -65,6 +65,15 @@ public sealed class RenewalTests
     }
 
     [Test]
+    public async Task A_certificate_that_expired_years_ago_is_renewed_as_after_the_restore_of_an_old_backup()
+    {
+        Begin(age: TimeSpan.FromDays(4_018));
+
+        await using RunningWork leader = Lead(1);
+        await UntilAsync(() => _service.Current!.NotAfter > Now, "it is renewed");
+    }
+
+    [Test]
     public async Task A_short_lived_certificate_is_renewed_once_at_two_thirds_of_its_lifetime()
     {
         DateTimeOffset due = Now.AddMinutes(5);

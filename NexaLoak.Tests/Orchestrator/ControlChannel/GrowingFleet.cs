@@ -40,6 +40,9 @@ internal sealed class GrowingFleet : IAsyncDisposable
     /// <summary>What the domain points to.</summary>
     public IEnumerable<string> Addresses => _cloud.Records.Where(record => record.Type == "A").Select(record => record.Content).Order(StringComparer.Ordinal);
 
+    /// <summary>The command that servers are started through from now on.</summary>
+    public string[] Launcher { get; set; } = [];
+
     public int ApiPort { get; }
 
     /// <summary>Folder with the authority, as 'init' wrote it.</summary>
@@ -79,7 +82,7 @@ internal sealed class GrowingFleet : IAsyncDisposable
             _ = AnswerAsync(service);
         }
 
-        _runs[number] = ProgramRun.Start("serve", "--config", FolderOf(number));
+        _runs[number] = ProgramRun.StartCommand([.. Launcher, .. ProgramRun.Nexaloak, "serve", "--config", FolderOf(number)]);
     }
 
     /// <summary>Crashes a server: what answered on its VPN port goes with it.</summary>
