@@ -4,10 +4,16 @@ using System.Net;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Commands.Help;
 using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Orchestrator.Recovery;
+using NexaLoak.Orchestrator.Remote;
 using NexaLoak.Orchestrator.Sealing;
+using Raft.Transport.Grpc.Security;
 using Command = System.CommandLine.Command;
 
 namespace NexaLoak.Orchestrator.Commands;
@@ -15,22 +21,22 @@ namespace NexaLoak.Orchestrator.Commands;
 /// <summary><c>nexaloak snapshot</c> and <c>nexaloak confirm</c>: backups of the fleet, and what to do with one when all voters are lost.</summary>
 internal static class SnapshotCommand
 {
+    private const string DefaultKey = "backup.key";
+
     private static readonly Argument<string> Backup = new("FILE") { Description = "The backup file." };
     private static readonly Argument<string> KeyFile = new("FILE")
     {
         Description = "File for the private key that decrypts backups. It must not exist.",
     };
-    private static readonly Option<string> Key = new("--key")
+    private static readonly Option<string?> Key = new("--key")
     {
-        Description = "The private key file from 'nexaloak snapshot key'.",
+        Description = "The recovery file, or a key from 'nexaloak snapshot key'. By default backup.key, or the fleet's recovery file.",
         HelpName = "FILE",
-        DefaultValueFactory = _ => "backup.key",
     };
-    private static readonly Option<string> PublicKey = new("--key")
+    private static readonly Option<string?> PublicKey = new("--key")
     {
-        Description = "The public key that 'nexaloak snapshot key' printed.",
+        Description = "The public key that 'nexaloak snapshot key' printed. By default the fleet keeps its key.",
         HelpName = "KEY",
-        Required = true,
     };
     private static readonly Option<int> EveryHours = new("--every-hours")
     {
@@ -89,6 +95,7 @@ internal static class SnapshotCommand
                             : BackupFile.MakeKey(file)
                     )
                 );
+            await arguments.InvocationConfiguration.Error.WriteAsync(AddToRecoveryFile(file));
             return 0;
         });
         var schedule = new Command("schedule", "Schedule encrypted backups on every voter.")
@@ -113,7 +120,7 @@ internal static class SnapshotCommand
         inspect.WithExamples("nexaloak snapshot inspect fleet.backup --key backup.key");
         inspect.SetAction(InspectAsync);
         var restore = new Command(
-            "restore", "Restore a backup into the files of a new server, after all voters are lost.")
+            "restore", "Restore a backup into the files of a new server, for a manual setup. See also 'nexaloak up --restore'.")
         {
             Backup, Key, AuthorityOption.Option, Node, Out, TokenFile,
         };
@@ -140,7 +147,12 @@ internal static class SnapshotCommand
 
     private static string Describe(ParseResult arguments)
     {
-        var plan = new JsonObject { ["key"] = arguments.GetValue(PublicKey), ["everyHours"] = arguments.GetValue(EveryHours), ["keep"] = arguments.GetValue(Keep) };
+        var plan = new JsonObject { ["everyHours"] = arguments.GetValue(EveryHours), ["keep"] = arguments.GetValue(Keep) };
+        if (arguments.GetValue(PublicKey) is { } key)
+        {
+            plan["key"] = key;
+        }
+
         if (arguments.GetValue(Upload) is { } upload)
         {
             plan["upload"] = upload;
@@ -171,8 +183,8 @@ internal static class SnapshotCommand
 
     private static async Task<int> InspectAsync(ParseResult arguments, CancellationToken cancellationToken)
     {
-        FleetBackup backup = SavedFleet.Read(arguments.GetRequiredValue(Backup), arguments.GetRequiredValue(Key));
-        FleetData fleet = FleetSnapshotCodec.Decode(backup.State).Fleet;
+        var opened = OpenedBackup.Read(arguments.GetRequiredValue(Backup), ReadKeys(arguments), Key.Name);
+        (FleetBackup backup, FleetData fleet) = (opened.Content, opened.Fleet);
         string[] voters = [.. fleet.Nodes.Values.Where(fleet.Membership.Votes).Select(node => node.Name)];
         await arguments.InvocationConfiguration.Output.WriteLineAsync(arguments.GetValue(LocalNode.Json)
             ? new JsonObject
@@ -195,12 +207,69 @@ internal static class SnapshotCommand
             throw new OperatorException($"'{arguments.GetValue(Node)}' for --node is not a name and an address, such as n9=203.0.113.9.");
         }
 
-        var saved = new SavedFleet(arguments.GetRequiredValue(Backup), arguments.GetRequiredValue(Key), AuthorityOption.Read(arguments));
-        string folder = Path.GetFullPath(arguments.GetRequiredValue(Out));
+        string folder = Path.TrimEndingDirectorySeparator(Path.GetFullPath(arguments.GetRequiredValue(Out)));
+        if (Directory.Exists(folder) && Directory.EnumerateFileSystemEntries(folder).Any())
+        {
+            throw new OperatorException($"{folder} already exists and is not empty. Specify a new directory with --out.");
+        }
+
+        RecoveryFile keys = ReadKeys(arguments);
+        var backup = OpenedBackup.Read(arguments.GetRequiredValue(Backup), keys, Key.Name);
         string? token = arguments.GetValue(TokenFile) is { } file ? await InitCommand.ReadTokenAsync(file, cancellationToken) : null;
-        string steps = await saved.RestoreAsync(name, IPAddress.Parse(address), folder, token);
-        await arguments.InvocationConfiguration.Output.WriteLineAsync(steps);
+        string directory = AuthorityOption.Read(arguments);
+        List<string> steps = [];
+        if (!SavedAuthority.IsIn(directory) && arguments.GetResult(AuthorityOption.Option) is not { Implicit: false })
+        {
+            directory = $"{folder}-ca";
+            Guard(directory, () => { SavedAuthority.Provide(directory, backup.Content.Cluster, keys.Authority); return 0; });
+            string origin = keys.Authority?.Cluster == backup.Content.Cluster ? "the recovery file's CA" : "a new CA";
+            steps.Add($"Keep {directory} safe: no ca.key was found, so it contains {origin}.");
+        }
+
+        using ClusterCertificateAuthority authority = SavedAuthority.Load(directory);
+        FleetData fleet = await new RestoredNode(backup, authority, name, IPAddress.Parse(address)) { Token = token }.WriteAsync(folder);
+        if (token is null && !fleet.Secrets.Secrets.ContainsKey(SecretNames.Cloudflare))
+        {
+            steps.Add($"Put a Cloudflare API token into {Path.Combine(folder, FleetFolder.TokenFile)}: the backup has none.");
+        }
+
+        steps.Add("With the Debian package on the server, install the directory:\n"
+            + $"{InstallCommand.Steps(folder, name, IPAddress.Parse(address))}\n"
+            + $"     Without the package, run in that directory: nexaloak serve --config {FleetFolder.ConfigurationFile}");
+        steps.Add(fleet.Engine.Distributes(fleet.Engine.Name)
+            ? $"Nobody is served until {name} has the engine, which the backup lacks. {EngineText.HowToInstall(fleet.Engine.Name)}"
+            : $"Install the VPN engine on {name}, if it has none.");
+        steps.Add($"Once {name} serves, delete {folder} here: it contains the fleet's secrets.");
+        steps.AddRange(RestoreAdvice.Of(backup, directory, [.. fleet.Membership.Unconfirmed], CommandKinds.AwaitsFinish(fleet)));
+        await arguments.InvocationConfiguration.Output.WriteLineAsync(
+            $"{folder} contains {name}, restored from {backup.Title}. All former voters are locked out.\nNext:\n"
+                + string.Join('\n', steps.Select((step, index) => $"  {index + 1}. {step}")));
         return 0;
+    }
+
+    private static RecoveryFile ReadKeys(ParseResult arguments) => RecoveryFile.Read(
+        arguments.GetValue(Key)
+            ?? (!File.Exists(DefaultKey) && FleetProfile.Load()?.FleetDirectory is { } directory
+                ? Path.Combine(directory, RecoveryFile.Name)
+                : DefaultKey));
+
+    // Without the new key, the recovery file would not open the backups that are encrypted for it.
+    private static string AddToRecoveryFile(string key)
+    {
+        try
+        {
+            if (FleetProfile.Load()?.FleetDirectory is not { } directory)
+            {
+                return "Keep this key with your recovery file: only it opens the backups that are encrypted for it.\n";
+            }
+
+            Guard(directory, () => { RecoveryFile.Read(key).AddTo(directory); return 0; });
+            return $"The key was added to {Path.Combine(directory, RecoveryFile.Name)}. Replace your copies of that file.\n";
+        }
+        catch (OperatorException error)
+        {
+            return $"The key was not added to a recovery file, so keep it with that file. {error.Message}\n";
+        }
     }
 
     private static T Guard<T>(string file, Func<T> work)

@@ -1,12 +1,15 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Net;
+using System.Text;
 using NexaLoak.Orchestrator.Commands.Help;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
+using NexaLoak.Orchestrator.Recovery;
 using NexaLoak.Orchestrator.Remote;
 using NexaLoak.Orchestrator.Up;
 using NexaLoak.Orchestrator.Up.Preflight;
@@ -39,6 +42,17 @@ internal static class UpCommand
         "--token-file",
         $"File with a Cloudflare API token (Zone:Read and DNS:Edit). By default {PreflightCheck.TokenVariable}, or a prompt."
     );
+
+    private static readonly Option<string?> Restore = FileOption(
+        "--restore",
+        "A backup from which to rebuild a lost fleet on these servers. It has the domain and the token."
+    );
+
+    private static readonly Option<string[]> RecoveryFiles = new("--recovery-file")
+    {
+        Description = "The fleet's recovery file or a backup key, if this machine lacks them. May be repeated.",
+        HelpName = "FILE",
+    };
 
     private static readonly Option<string?> Package = FileOption(
         "--package",
@@ -93,7 +107,6 @@ internal static class UpCommand
 
     static UpCommand()
     {
-        Domain.Required = true;
         User.Validators.Add(static result =>
             CheckedOption.Require(result, UserCommands.IsName, $"is not a user name. Use 1 to {UserCommands.NameLength} characters.")
         );
@@ -118,6 +131,8 @@ internal static class UpCommand
             Domain,
             TokenFile,
             Agree,
+            Restore,
+            RecoveryFiles,
             DryRun,
             User,
             Preset,
@@ -130,11 +145,19 @@ internal static class UpCommand
             AcceptNewHostKeys,
             Out,
         };
+        command.Validators.Add(static result =>
+        {
+            if (result.GetResult(Domain) is null && result.GetResult(Restore) is null)
+            {
+                result.AddError($"Option '{Domain.Name}' is required.");
+            }
+        });
         command.SetAction(RunAsync);
         return command.WithExamples(
             "nexaloak up root@203.0.113.1 root@203.0.113.2 root@203.0.113.3 --domain vpn.example.com",
             "nexaloak up localhost --domain vpn.example.com",
-            "nexaloak up admin@203.0.113.4:2222 --domain vpn.example.com --dry-run"
+            "nexaloak up admin@203.0.113.4:2222 --domain vpn.example.com --dry-run",
+            "nexaloak up root@203.0.113.7 --restore fleet.backup --recovery-file recovery.pem"
         );
     }
 
@@ -201,13 +224,22 @@ internal static class UpCommand
             throw OperatorException.Invalid("V2Ray can't run the preset reality. Leave out --allow-v2ray or --preset.");
         }
 
-        return new UpRequest([.. targets], CheckedOption.ReadDomain(arguments.CommandResult, Domain))
+        string domain = CheckedOption.ReadDomain(arguments.CommandResult, Domain);
+        var keys = RecoveryFile.Read(arguments.GetValue(RecoveryFiles) ?? []);
+        OpenedBackup? backup = arguments.GetValue(Restore) is { } path
+            ? OpenedBackup.Read(path, keys.BackupKeys is [] ? ReadSavedKeys(arguments, domain) : keys, RecoveryFiles.Name)
+            : null;
+        return new UpRequest([.. targets], backup is null ? domain : RestoreCheck.NameOf(backup, domain))
         {
+            Keys = keys,
+            Backup = backup,
             Token =
                 arguments.GetValue(TokenFile) is { } file
                     ? new CloudflareToken(await TextInput.ReadAsync(file, "the token", cancellationToken), file)
                 : Environment.GetEnvironmentVariable(PreflightCheck.TokenVariable) is { Length: > 0 } token
                     ? new CloudflareToken(token, PreflightCheck.TokenVariable)
+                : backup?.Secret(SecretNames.Cloudflare) is { } saved
+                    ? new CloudflareToken(Encoding.UTF8.GetString(saved), "the backup (name a newer one with --token-file)")
                 : null,
             Package = arguments.GetValue(Package) is { } package ? Path.GetFullPath(package) : null,
             Engine = arguments.GetValue(Engine),
@@ -219,6 +251,15 @@ internal static class UpCommand
             Directory = arguments.GetValue(Out),
         };
     }
+
+    private static RecoveryFile ReadSavedKeys(ParseResult arguments, string domain) =>
+        (arguments.GetValue(Out) ?? (FleetProfile.Load(domain) ?? FleetProfile.Load())?.FleetDirectory) is { } directory
+        && RecoveryFile.In(directory) is { BackupKeys: [_, ..] } keys
+            ? keys
+            : throw new OperatorException(
+                $"No key for the backup was found. With --recovery-file, name your copy of {RecoveryFile.Name}, "
+                    + "or the key from 'nexaloak snapshot key'."
+            );
 
     private static async Task<bool> AskConsentAsync(CancellationToken cancellationToken)
     {

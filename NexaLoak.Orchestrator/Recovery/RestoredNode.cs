@@ -1,13 +1,12 @@
 using System.Collections.Immutable;
 using System.Net;
-using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
 using Google.Protobuf;
 using NexaLoak.Orchestrator.Configuration;
-using NexaLoak.Orchestrator.Features.Backups;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Hosting;
 using NexaLoak.Orchestrator.Protos;
@@ -18,40 +17,39 @@ using Raft.Core.Node.Recovery;
 using Raft.Storage.Faster;
 using Raft.Transport.Grpc.Security;
 
-namespace NexaLoak.Orchestrator.Commands;
+namespace NexaLoak.Orchestrator.Recovery;
 
-/// <summary>A fleet in a backup, on its operator's machine, which has all keys.</summary>
-/// <param name="file">The backup.</param>
-/// <param name="keyFile">The key that opens it.</param>
-/// <param name="authorityFolder">Folder of the cluster's authority.</param>
-internal sealed class SavedFleet(string file, string keyFile, string authorityFolder)
+/// <summary>Writes the files of a new server that continues alone with the state of a backup.</summary>
+internal sealed class RestoredNode(OpenedBackup backup, ClusterCertificateAuthority authority, string name, IPAddress address)
 {
     private const string DataFolder = "data";
 
-    /// <summary>Opens a backup.</summary>
-    /// <exception cref="OperatorException">It can't be opened.</exception>
-    public static FleetBackup Read(string file, string keyFile)
-    {
-        using ECDiffieHellman key = ReadKey(keyFile);
-        return Open(file, key);
-    }
+    /// <summary>The Cloudflare token; <c>null</c> to keep the backup's.</summary>
+    public string? Token { get; init; }
 
-    /// <summary>Writes the files of a server that goes on alone with the fleet's state.</summary>
-    /// <returns>What to do next.</returns>
-    /// <exception cref="OperatorException">A key does not fit, or something can't be written.</exception>
-    public async Task<string> RestoreAsync(string name, IPAddress address, string folder, string? token)
+    /// <summary>The highest term that the fleet is known to have reached after the backup.</summary>
+    public ulong LaterTerm { get; init; }
+
+    /// <summary>The addresses of the other empty servers that will join.</summary>
+    public IReadOnlyList<IPAddress> Joining { get; init; } = [];
+
+    /// <summary>Changes the node's configuration before it is written.</summary>
+    public Action<JsonObject>? Configure { get; init; }
+
+    /// <summary>Writes the files into an empty directory, and returns the node's state.</summary>
+    /// <exception cref="OperatorException">The CA or the name does not fit, or something can't be written.</exception>
+    public async Task<FleetData> WriteAsync(string folder)
     {
-        if (Directory.Exists(folder) && Directory.EnumerateFileSystemEntries(folder).Any())
+        if (authority.ClusterId != backup.Content.Cluster)
         {
-            throw new OperatorException($"{folder} already exists and is not empty. Specify a new directory with --out.");
+            throw new OperatorException(
+                $"The CA belongs to {authority.ClusterId}, but the backup to {backup.Content.Cluster}. "
+                    + "Specify the right directory with --authority."
+            );
         }
 
-        using ECDiffieHellman key = ReadKey(keyFile);
-        FleetBackup backup = Open(file, key);
-        using ClusterCertificateAuthority authority = LoadAuthority(backup.Cluster);
-        FleetData fleet = FleetSnapshotCodec.Decode(backup.State).Fleet;
-        var id = new NodeId(JoinCommands.NextId(fleet, fleet.Membership.Voters.IsEmpty ? 0 : fleet.Membership.Voters.Max));
-        FleetData restored = Restoration.Of(fleet, id.Value, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+        var id = new NodeId(JoinCommands.NextId(backup.Fleet, backup.Fleet.Membership.Voters.Max));
+        FleetData restored = StateFor(id);
         if (restored.Nodes.ContainsKey(name))
         {
             throw new OperatorException($"The backup has an exit node named {name}. Give the new server another name with --node.");
@@ -59,28 +57,29 @@ internal sealed class SavedFleet(string file, string keyFile, string authorityFo
 
         try
         {
+            using NodeCertificate issued = authority.IssueNode(id, [address.ToString()], FleetFolder.CertificateValidity);
             string data = Path.Combine(folder, DataFolder);
             PrivateFile.CreateFolder(folder);
             PrivateFile.CreateFolder(data);
             using (SealKey own = SealKey.In(data))
             {
-                restored = restored with { Secrets = Reseal(fleet.Secrets, backup, key, name, own, token) };
+                restored = restored with { Secrets = Reseal(backup.Fleet.Secrets, own) };
             }
 
-            WriteFiles(folder, backup, authority, restored, id, name, address);
-            if (!restored.Secrets.Secrets.ContainsKey(SecretNames.Cloudflare))
-            {
-                PrivateFile.Replace(Path.Combine(folder, FleetFolder.TokenFile), token is null ? "" : token + "\n");
-            }
-
+            WriteFiles(folder, restored, id, issued);
             NodeConfiguration node = NodeConfigurationReader.Read(Path.Combine(folder, FleetFolder.ConfigurationFile));
-            await using (FasterRaftStorage storage = FasterRaftStorage.Open(NodeServices.Storage(node)))
-            {
-                // Voters that turn up again are locked out, and their elections don't reach this far.
-                var last = new LogId(backup.Term + QuorumRecovery.TermGap, backup.State.AppliedIndex + 1);
-                var alone = new ClusterConfiguration([id], addresses: [KeyValuePair.Create(id, node.Self.RaftAddress)]);
-                await StateSeed.WriteAsync(storage, last, alone, content => SnapshotParts.Write(new FleetView(last.Index, restored), content));
-            }
+            await using FasterRaftStorage storage = FasterRaftStorage.Open(NodeServices.Storage(node));
+
+            // Voters that turn up again are locked out, and their elections don't reach this far.
+            ulong term = Math.Max(backup.Content.Term, LaterTerm) + QuorumRecovery.TermGap;
+            var last = new LogId(term, backup.Content.State.AppliedIndex + 1);
+            var alone = new ClusterConfiguration([id], addresses: [KeyValuePair.Create(id, node.Self.RaftAddress)]);
+            await StateSeed.WriteAsync(storage, last, alone, content => SnapshotParts.Write(new FleetView(last.Index, restored), content));
+            return restored;
+        }
+        catch (CertificateException error)
+        {
+            throw new OperatorException($"{error.Message} A restore does that once you have renamed the CA's directory.", error);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -89,26 +88,29 @@ internal sealed class SavedFleet(string file, string keyFile, string authorityFo
                 error
             );
         }
-
-        string others = restored.Membership.Unconfirmed.IsEmpty
-            ? ""
-            : "\n  3. The exit nodes reconnect within minutes. Remove those that are no longer yours, "
-                + $"then run 'nexaloak confirm' there: {string.Join(", ", restored.Membership.Unconfirmed)}.";
-        string missing = token is not null || restored.Secrets.Secrets.ContainsKey(SecretNames.Cloudflare)
-            ? ""
-            : $"  First put a Cloudflare API token into {Path.Combine(folder, FleetFolder.TokenFile)}: the backup has none.\n";
-        return $"{folder} contains {name}, restored from the backup of {Fleet.Monitoring.Summary.Words.Moment(backup.TimeUnixMs)}. "
-            + "All former voters are locked out.\n"
-            + "Users are as in the backup: repeat later removals, renewals of leaked links and --off edits.\nNext:\n"
-            + $"{missing}  1. With the Debian package and the VPN engine on the server, install the directory:\n"
-            + $"{InstallCommand.Steps(folder, name, address)}\n"
-            + $"     Without the package, run in that directory: nexaloak serve --config {FleetFolder.ConfigurationFile}\n"
-            + $"  2. Delete the directory here: it contains the fleet's secrets.{others}";
     }
 
-    private static void WriteFiles(string folder, FleetBackup backup, ClusterCertificateAuthority authority, FleetData fleet, NodeId id, string name, IPAddress address)
+    private FleetData StateFor(NodeId id)
     {
-        using NodeCertificate issued = authority.IssueNode(id, [address.ToString()], FleetFolder.CertificateValidity);
+        long now = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+        FleetData fleet = Restoration.Of(backup.Fleet, id.Value, now);
+
+        // An exit node whose address now belongs to an empty server was reinstalled.
+        foreach (FleetNode node in Joining.Append(address).Select(one => fleet.NodeByAddress(one.ToString())).OfType<FleetNode>())
+        {
+            FleetData due = fleet with { Nodes = fleet.Nodes.SetItem(node.Name, node with { RemovalDueUnixMs = 1 }) };
+            fleet = LeaveCommands.Forget(due, new ForgetNode { Name = node.Name }, new CommandOrigin(id.Value, 1, now)).Fleet;
+        }
+
+        // The certificates and revocations of another CA mean nothing to this one.
+        FleetMembership none = FleetMembership.None;
+        return backup.HasOtherAuthority(authority.Certificate)
+            ? fleet with { Membership = fleet.Membership with { Admissions = none.Admissions, Revocations = none.Revocations } }
+            : fleet;
+    }
+
+    private void WriteFiles(string folder, FleetData fleet, NodeId id, NodeCertificate issued)
+    {
         issued.Save(Path.Combine(folder, "node.crt"), Path.Combine(folder, "node.key"));
         File.WriteAllText(Path.Combine(folder, "node.revocation"), authority.Revoke(issued.Certificate));
         File.WriteAllText(Path.Combine(folder, "ca.crt"), authority.Certificate.ExportCertificatePem() + "\n");
@@ -116,7 +118,7 @@ internal sealed class SavedFleet(string file, string keyFile, string authorityFo
 
         JsonObject configuration = JoinedFolder.Configuration(new JoinedServer
         {
-            Name = name, RaftId = id.Value, Address = address, Shared = JsonNode.Parse(backup.Configuration)!.AsObject(),
+            Name = name, RaftId = id.Value, Address = address, Shared = backup.Configuration,
             Authority = "", Key = "", DataDirectory = DataFolder, HasAddress = true,
         });
         configuration["tls"]!["certificate"] = "node.crt";
@@ -126,95 +128,36 @@ internal sealed class SavedFleet(string file, string keyFile, string authorityFo
         if (!fleet.Secrets.Secrets.ContainsKey(SecretNames.Cloudflare))
         {
             configuration["dns"]!["tokenFile"] = FleetFolder.TokenFile;
+            PrivateFile.Replace(Path.Combine(folder, FleetFolder.TokenFile), Token is null ? "" : Token + "\n");
         }
 
+        Configure?.Invoke(configuration);
         File.WriteAllText(Path.Combine(folder, FleetFolder.ConfigurationFile), configuration.ToJsonString(ReadableJson.Options) + "\n");
     }
 
     // Whoever had the old state key can read nothing that is set from now on.
-    private static FleetSecrets Reseal(
-        FleetSecrets secrets, FleetBackup backup, ECDiffieHellman key, string name, SealKey own, string? token)
+    private FleetSecrets Reseal(FleetSecrets secrets, SealKey own)
     {
-        if (backup.KeyBox.IsEmpty)
+        if (backup.Content.KeyBox.IsEmpty)
         {
             return FleetSecrets.None;
         }
 
-        var old = StateKey.Open(secrets.KeyNumber, backup.KeyBox.Span, key, backup.Cluster, BackupMaker.Recipient);
+        string cluster = backup.Content.Cluster;
         var next = StateKey.Create(secrets.KeyNumber + 1);
+        var box = new KeyBox(ByteString.CopyFrom(own.Public), ByteString.CopyFrom(next.BoxFor(own.Public, cluster, name)));
         return new FleetSecrets
         {
             Version = secrets.Version + 1,
             KeyNumber = next.Number,
-            Boxes = FleetSecrets.None.Boxes.Add(name, new KeyBox(ByteString.CopyFrom(own.Public), ByteString.CopyFrom(next.BoxFor(own.Public, backup.Cluster, name)))),
+            Boxes = FleetSecrets.None.Boxes.Add(name, box),
             Secrets = secrets.Secrets.ToImmutableSortedDictionary(
                 secret => secret.Key,
-                secret => secret.Value with { Sealed = ByteString.CopyFrom(next.Seal(Content(secret.Key), backup.Cluster, secret.Key)) },
+                secret => secret.Value with { Sealed = ByteString.CopyFrom(next.Seal(Content(secret.Key), cluster, secret.Key)) },
                 StringComparer.Ordinal),
         };
 
-        byte[] Content(string secret) => secret == SecretNames.Cloudflare && token is not null
-            ? Encoding.UTF8.GetBytes(token)
-            : old.Unseal(secrets.Secrets[secret].Sealed.Span, backup.Cluster, secret);
-    }
-
-    private static ECDiffieHellman ReadKey(string keyFile)
-    {
-        var key = ECDiffieHellman.Create(ECCurve.NamedCurves.nistP256);
-        try
-        {
-            key.ImportFromPem(File.ReadAllText(keyFile));
-            return key;
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException or CryptographicException)
-        {
-            key.Dispose();
-            throw new OperatorException(
-                $"{keyFile} can't be used: {error.Message} Specify the file from 'nexaloak snapshot key' with --key.",
-                error
-            );
-        }
-    }
-
-    private static FleetBackup Open(string file, ECDiffieHellman key)
-    {
-        try
-        {
-            return FleetBackup.Parser.ParseFrom(BackupFile.Open(File.ReadAllBytes(file), key));
-        }
-        catch (Exception error) when (error is CryptographicException or InvalidProtocolBufferException)
-        {
-            throw new OperatorException($"{file} can't be opened: it is damaged, truncated, not a backup, or encrypted for another key. "
-                + "Check the file and --key.", error);
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            throw new OperatorException($"{file} can't be read: {error.Message} Check the path and its permissions.", error);
-        }
-    }
-
-    private ClusterCertificateAuthority LoadAuthority(string cluster)
-    {
-        try
-        {
-            var authority = ClusterCertificateAuthority.Load(Path.Combine(authorityFolder, "ca.crt"), Path.Combine(authorityFolder, "ca.key"));
-            if (authority.ClusterId == cluster)
-            {
-                return authority;
-            }
-
-            using (authority)
-            {
-                throw new OperatorException($"The CA in {authorityFolder} belongs to {authority.ClusterId}, but the backup to {cluster}. "
-                    + "Specify the right directory with --authority.");
-            }
-        }
-        catch (CertificateException error)
-        {
-            throw new OperatorException(
-                $"{error.Message} Run the command in the directory that has ca.key, or specify it with --authority.",
-                error
-            );
-        }
+        byte[] Content(string secret) =>
+            secret == SecretNames.Cloudflare && Token is not null ? Encoding.UTF8.GetBytes(Token) : backup.Secret(secret)!;
     }
 }

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Recovery;
 using Raft.Transport.Grpc.Security;
 
 namespace NexaLoak.Orchestrator.Up;
@@ -24,6 +25,9 @@ internal sealed class FleetDirectory(string location)
 
     /// <summary>The names that the fleet profile has ever listed. <c>up</c> never gives one of them to a new server.</summary>
     public IReadOnlyList<string> ServerNames => ReadList("server-names");
+
+    /// <summary>The ID of the last backup that <c>up</c> has begun to install; <c>null</c> for none.</summary>
+    public string? LastRestored => ReadList("restored").FirstOrDefault();
 
     /// <summary>Reads which fleet the directory is for; <c>null</c> if it is missing or empty.</summary>
     /// <exception cref="OperatorException">It holds something else.</exception>
@@ -88,9 +92,17 @@ internal sealed class FleetDirectory(string location)
     public string FounderFiles(string token, bool hasAddress, IPAddress? ipv6 = null)
     {
         string[] copied = ["ca.crt", "node.crt", "node.key", "node.revocation"];
-        Dictionary<string, string> files = copied.ToDictionary(name => name, name => File.ReadAllText(PathOf(Founder, name)));
-        files[FleetFolder.TokenFile] = $"{token}\n";
+        Dictionary<string, byte[]> files = copied.ToDictionary(name => name, name => File.ReadAllBytes(PathOf(Founder, name)));
         JsonObject configuration = JsonObject.Create(ConfigurationSource.Read(PathOf(Founder, FleetFolder.ConfigurationFile)).Root)!;
+        SetAddresses(configuration, hasAddress, ipv6);
+        files[FleetFolder.TokenFile] = Encoding.UTF8.GetBytes($"{token}\n");
+        files[FleetFolder.ConfigurationFile] = Encoding.UTF8.GetBytes($"{configuration}\n");
+        return Pack(files);
+    }
+
+    /// <summary>Adapts the first node's configuration to its server's interfaces.</summary>
+    public static void SetAddresses(JsonObject configuration, bool hasAddress, IPAddress? ipv6)
+    {
         if (!hasAddress)
         {
             (configuration["raft"] ??= new JsonObject())["listen"] ??= $"{IPAddress.Any}:{FleetPorts.Raft}";
@@ -100,9 +112,17 @@ internal sealed class FleetDirectory(string location)
         {
             configuration["ipv6"] ??= ipv6.ToString();
         }
+    }
 
-        files[FleetFolder.ConfigurationFile] = $"{configuration}\n";
-        return string.Concat(files.Select(file => $"{file.Key} {Convert.ToBase64String(Encoding.UTF8.GetBytes(file.Value))}\n")) + "end\n";
+    /// <summary>Files by their relative paths, as the step <c>found</c> reads them.</summary>
+    public static string Pack(Dictionary<string, byte[]> files) =>
+        string.Concat(files.Select(file => $"{file.Key} {Convert.ToBase64String(file.Value)}\n")) + "end\n";
+
+    /// <summary>Records that <c>up</c> installs a backup, and the names of its servers.</summary>
+    public void MarkRestored(OpenedBackup backup)
+    {
+        MarkNamed(backup.Fleet.Nodes.Keys);
+        PrivateFile.Replace(PathOf("restored"), $"{backup.Id}\n");
     }
 
     /// <summary>Records that the fleet runs.</summary>

@@ -1,5 +1,7 @@
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
+using NexaLoak.Orchestrator.Recovery;
 using NexaLoak.Orchestrator.Remote;
 using NexaLoak.Orchestrator.Up.Preflight;
 using NexaLoak.Orchestrator.Up.Stages;
@@ -38,8 +40,9 @@ internal sealed class FleetSetUp(UpPlan plan, FleetConnections connections, UpPr
                 voters.Length >= VoterStage.FaultTolerant ? ""
                 : status.Nodes.Count < VoterStage.FaultTolerant ? " Failover needs three: run the command with more servers."
                 : " Failover needs three: 'nexaloak status' shows what is missing.";
+            string recovery = await new BackupStage(plan, voter, progress).RunAsync(cancellationToken);
             progress.Line($"Done. Voters: {string.Join(", ", voters)}.{advice}");
-            PrintNextSteps();
+            PrintNextSteps(recovery, status);
             PrintAccess(user);
         }
         catch (OperatorException error)
@@ -86,19 +89,26 @@ internal sealed class FleetSetUp(UpPlan plan, FleetConnections connections, UpPr
         }
     }
 
-    private void PrintNextSteps()
+    private void PrintNextSteps(string recovery, NodeStatus status)
     {
         progress.Line();
         progress.Line("On this machine:");
         progress.Line("  nexaloak dashboard         open the dashboard");
         progress.Line("  nexaloak status            show the fleet");
         progress.Line("  nexaloak users add NAME    add a user");
-        progress.Line(
-            IsOnServer
-                ? $"This server holds the key of the fleet's CA, so whoever seizes it can add voters. Copy {plan.Directory.Location} "
-                    + "to your own machine."
-                : $"Back up {plan.Directory.Location}: it holds the key of the fleet's CA, which no server has."
-        );
+        progress.Line(recovery);
+        if (IsOnServer)
+        {
+            progress.Line("This server holds the key of the fleet's CA and the backup key, so whoever seizes it gets both.");
+        }
+
+        if (plan.Request.Backup is { } backup)
+        {
+            string[] exits = [.. status.Nodes.Select(node => node.Name).Where(backup.Fleet.Nodes.ContainsKey)];
+            bool awaitsFinish = exits.Length > 0 && CommandKinds.AwaitsFinish(backup.Fleet);
+            progress.Line(string.Join('\n', RestoreAdvice.Of(backup, plan.Directory.Location, exits, awaitsFinish)));
+        }
+
         if (plan.Servers is [{ IsNew: true, Facts.IsLocal: true, HasAddress: true }])
         {
             progress.Line($"If no app connects, allow TCP port {FleetPorts.Vpn} in the provider's firewall, which this server can't test.");

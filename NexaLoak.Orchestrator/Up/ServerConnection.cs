@@ -7,6 +7,7 @@ using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Features.Provisioning;
+using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Remote;
 using NexaLoak.Orchestrator.Up.Preflight;
 
@@ -61,15 +62,19 @@ internal sealed class ServerConnection(SshSession session) : IDisposable
     /// <param name="words">The command.</param>
     /// <param name="input">Its standard input, which may be a secret.</param>
     /// <param name="cancellationToken">Ends the wait. The step runs to its end.</param>
-    public async Task StepAsync(string task, IEnumerable<string> words, string input, CancellationToken cancellationToken)
+    public async Task<string> StepAsync(string task, IEnumerable<string> words, string input, CancellationToken cancellationToken)
     {
         using var content = new MemoryStream(Encoding.UTF8.GetBytes(input));
-        await RunAsync(task, ServerScripts.Call(words.Prepend("exclusively")), content, cancellationToken);
+        return await RunAsync(task, ServerScripts.Call(words.Prepend("exclusively")), content, cancellationToken);
     }
 
     /// <summary>Runs a command of <c>nexaloak</c> as a step.</summary>
     public Task ChangeAsync(string task, string[] words, CancellationToken cancellationToken) =>
         StepAsync(task, NodeCommand(words), "", cancellationToken);
+
+    /// <summary>Makes a Cloudflare token the fleet's.</summary>
+    public Task StoreTokenAsync(string token, CancellationToken cancellationToken) =>
+        StepAsync("store the token", NodeCommand(["secrets", "set", SecretNames.Cloudflare]), token, cancellationToken);
 
     /// <summary>Runs a command of <c>nexaloak</c>, and returns its output.</summary>
     public Task<string> AskAsync(string[] words, CancellationToken cancellationToken) =>

@@ -3,7 +3,7 @@ namespace NexaLoak.Orchestrator.Up;
 /// <summary>Prints the progress of <c>nexaloak up</c>. Thread-safe.</summary>
 internal sealed class UpProgress(TextWriter output)
 {
-    private const int Stages = 8;
+    private const int Stages = 9;
 
     private readonly TextWriter _output = TextWriter.Synchronized(output);
     private int _stage;

@@ -1,5 +1,6 @@
 using System.Net;
 using NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
+using NexaLoak.Orchestrator.Recovery;
 using NexaLoak.Orchestrator.Remote;
 
 namespace NexaLoak.Orchestrator.Up;
@@ -9,6 +10,15 @@ internal sealed record UpRequest(IReadOnlyList<SshTarget> Targets, string Domain
 {
     /// <summary>The Cloudflare token from a file or the environment.</summary>
     public CloudflareToken? Token { get; init; }
+
+    /// <summary>The backup to restore.</summary>
+    public OpenedBackup? Backup { get; init; }
+
+    /// <summary>The content of the recovery files that were named.</summary>
+    public RecoveryFile Keys { get; init; } = RecoveryFile.Empty;
+
+    /// <summary>The cluster that the backup or the recovery file is from.</summary>
+    public string? Cluster => Backup?.Content.Cluster ?? Keys.Authority?.Cluster;
 
     /// <summary>The file of the Debian package.</summary>
     public string? Package { get; init; }

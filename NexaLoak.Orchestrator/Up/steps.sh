@@ -58,16 +58,25 @@ install_engine() {
     nexaloak vpn engine install "$uploads/engine" --config "$configuration"
 }
 
-# found: reads the first node's files as lines of "NAME BASE64", and a last line "end".
+# found: reads the first node's files as lines of "PATH BASE64", and a last line "end".
 found() {
     local name content
     files="$(mktemp -d -p /run)"
     trap 'rm -rf "$files"' EXIT
     while read -r name content && [ "$name" != end ]; do
+        mkdir -p "$(dirname "$files/$name")"
         base64 -d <<<"$content" >"$files/$name"
     done
     [ "$name" = end ] || fail "the upload is incomplete."
     nexaloak install "$files"
+}
+
+# print_backup: prints a new backup as a line of Base64.
+print_backup() {
+    files="$(mktemp -d)"
+    trap 'rm -rf "$files"' EXIT
+    nexaloak snapshot save "$files/backup" --config "$configuration"
+    base64 -w0 "$files/backup"
 }
 
 # join_fleet OPTION...: reads the token.

@@ -25,11 +25,12 @@ public sealed partial class ArchitectureTests
         ["Commands"] =
         [
             "Api", "Compatibility", "Configuration", "Demo", "Doctor", "Features", "Fleet", "Hosting", "Probe", "Processes", "Providers",
-            "Remote", "Sealing", "Up",
+            "Recovery", "Remote", "Sealing", "Up",
         ],
+        ["Recovery"] = ["Configuration", "Features", "Fleet", "Hosting", "Sealing"],
         ["Remote"] = ["Api", "Configuration", "Processes"],
         ["Hosting"] = ["Api", "Compatibility", "Configuration", "Dashboard", "Features", "Fleet", "Providers", "Sealing"],
-        ["Up"] = ["Api", "Configuration", "Doctor.Firewall", "Features", "Fleet", "Processes", "Providers", "Remote"],
+        ["Up"] = ["Api", "Configuration", "Doctor.Firewall", "Features", "Fleet", "Processes", "Providers", "Recovery", "Remote", "Sealing"],
         ["Demo.Emulators"] = ["Providers"],
         ["Demo"] = ["Api", "Configuration", "Features", "Processes", "Providers"],
         ["Doctor"] = ["Api", "Configuration", "Features", "Hosting", "Processes", "Providers"],

@@ -1,10 +1,10 @@
 using System.Globalization;
 using System.IO.Compression;
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Commands;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Orchestrator.Recovery;
 using NUnit.Framework;
 using Raft.Core.Log;
 using Raft.Core.Node.Snapshots;
@@ -39,7 +39,8 @@ public sealed class ReleasedReplayTests
     public async Task The_backup_holds_the_same_state([Values(Version, ReleasedVersions.Last)] string version)
     {
         using var fleet = new ReleasedFleet(version);
-        FleetView view = FleetSnapshotCodec.Decode(SavedFleet.Read(fleet.PathOf("fleet.backup"), fleet.PathOf("backup.key")).State);
+        var backup = OpenedBackup.Read(fleet.PathOf("fleet.backup"), RecoveryFile.Read(fleet.PathOf("backup.key")), "--key");
+        FleetView view = FleetSnapshotCodec.Decode(backup.Content.State);
         ulong index = (ulong)ReleasedVersions.JsonOf(version, "answers/snapshot-inspect.json")["index"]!;
         Assert.That(view.StateHash, Is.EqualTo(await ReplayAsync(fleet, "n1", index)));
         IEnumerable<uint> kinds = version == Version ? CommandKinds.Baseline : CommandKinds.Known.Take(view.Fleet.AgreedKinds.Count);

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Api.Operator;
-using NexaLoak.Orchestrator.Commands;
+using NexaLoak.Orchestrator.Recovery;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NUnit.Framework;
 using NUnit.Framework.Interfaces;
@@ -94,7 +94,7 @@ internal abstract class SandboxedFleetTests(string version, string archive = "fl
         SettlesAsync(what, async () => await condition() ? [] : ["not reached"]);
 
     protected IEnumerable<uint> KindsIn(string backup) =>
-        SavedFleet.Read(Files.PathOf(backup), Files.PathOf("backup.key")).State.AgreedKinds;
+        OpenedBackup.Read(Files.PathOf(backup), RecoveryFile.Read(Files.PathOf("backup.key")), "--key").Content.State.AgreedKinds;
 
     protected async Task RequireAsync(params string[] programs)
     {

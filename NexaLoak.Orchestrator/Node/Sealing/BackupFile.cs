@@ -26,8 +26,11 @@ internal static class BackupFile
     {
         using var key = ECDiffieHellman.Create(ECCurve.NamedCurves.nistP256);
         PrivateFile.Create(file, key.ExportPkcs8PrivateKeyPem() + "\n");
-        return KeyPrefix + Base64Url.EncodeToString(key.ExportSubjectPublicKeyInfo());
+        return WriteKey(key.ExportSubjectPublicKeyInfo());
     }
+
+    /// <summary>The inverse of <see cref="ReadKey"/>.</summary>
+    public static string WriteKey(byte[] key) => KeyPrefix + Base64Url.EncodeToString(key);
 
     /// <summary>Reads the public key that <see cref="MakeKey"/> returned; <c>null</c> for anything else.</summary>
     public static byte[]? ReadKey(string text)
@@ -57,6 +60,22 @@ internal static class BackupFile
         using FileStream stream = File.OpenRead(file);
         Span<byte> beginning = stackalloc byte[BoxBytes];
         return Box.IsBeginning(beginning[..stream.ReadAtLeast(beginning, BoxBytes, throwOnEndOfStream: false)]);
+    }
+
+    /// <summary>Whether a backup is encrypted for a key.</summary>
+    /// <exception cref="CryptographicException">It is too short to tell.</exception>
+    public static bool IsFor(ReadOnlySpan<byte> file, ECDiffieHellman key)
+    {
+        RequireHeader(file);
+        try
+        {
+            _ = Box.Open(file[..BoxBytes], key, Context);
+            return true;
+        }
+        catch (Exception error) when (error is CryptographicException or ArgumentException)
+        {
+            return false;
+        }
     }
 
     /// <summary>Seals a backup as it is enumerated. Content and result are consecutive blocks of bytes.</summary>
@@ -97,11 +116,7 @@ internal static class BackupFile
     /// <exception cref="CryptographicException">It is damaged or cut, or for another key.</exception>
     public static byte[] Open(ReadOnlySpan<byte> file, ECDiffieHellman key)
     {
-        if (file.Length < BoxBytes + TagBytes)
-        {
-            throw new CryptographicException("The file is too short for a backup.");
-        }
-
+        RequireHeader(file);
         using var cipher = new AesGcm(Box.Open(file[..BoxBytes], key, Context), TagBytes);
         using var content = new MemoryStream(file.Length);
         byte[] text = new byte[PieceBytes];
@@ -121,6 +136,14 @@ internal static class BackupFile
         }
 
         return content.ToArray();
+    }
+
+    private static void RequireHeader(ReadOnlySpan<byte> file)
+    {
+        if (file.Length < BoxBytes + TagBytes)
+        {
+            throw new CryptographicException("The file is too short for a backup.");
+        }
     }
 
     private static byte[] Nonce(int piece, bool isLast)

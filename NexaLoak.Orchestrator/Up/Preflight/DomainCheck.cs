@@ -62,7 +62,13 @@ internal sealed record DomainCheck(string Domain, Zone Zone, IReadOnlyList<DnsRe
     public IEnumerable<string?> Clusters => Records.Select(OwnerOf);
 
     /// <summary>Whether a cluster has published a record.</summary>
-    public bool HasRecordOf(string? cluster) => Records.Any(record => OwnerOf(record) is { } owner && owner == cluster);
+    public bool HasRecordOf(string? cluster) => OwnersOf(cluster).Any();
+
+    /// <summary>The servers whose addresses a cluster has published.</summary>
+    public IEnumerable<string> ServersOf(string? cluster) => OwnersOf(cluster).Select(owner => owner.Node);
+
+    /// <summary>The highest Raft term in a cluster's records; 0 for none.</summary>
+    public ulong LastTermOf(string cluster) => OwnersOf(cluster).MaxBy(owner => owner.Term)?.Term ?? 0;
 
     /// <summary>Refuses a name that leads somewhere else already.</summary>
     /// <param name="cluster">The cluster whose records are expected; <c>null</c> for none.</param>
@@ -81,11 +87,17 @@ internal sealed record DomainCheck(string Domain, Zone Zone, IReadOnlyList<DnsRe
         string found = $"{Domain} is in use: its {foreign.Type} record points to {foreign.Content}";
         throw new OperatorException(
             OwnerOf(foreign) is { } other
-                ? $"{found}, and belongs to the fleet {other}. To extend that fleet, name its directory with --out. "
+                ? $"{found}, and belongs to the fleet {other}. To extend that fleet, name its directory with --out, "
+                    + "or add --recovery-file. If its servers are lost, rebuild it with --restore BACKUP. "
                     + "Otherwise choose another --domain, or delete the name's records at Cloudflare."
                 : $"{found}. Choose another --domain, or delete the name's records at Cloudflare."
         );
     }
+
+    private IEnumerable<RecordOwner> OwnersOf(string? cluster) =>
+        Records
+            .Select(record => RecordOwner.TryParse(record.Comment, out RecordOwner? owner) && owner.Cluster == cluster ? owner : null)
+            .OfType<RecordOwner>();
 
     private static string? OwnerOf(DnsRecord record) => RecordOwner.TryParse(record.Comment, out RecordOwner? owner) ? owner.Cluster : null;
 }

@@ -11,4 +11,7 @@ internal sealed record KnownFleet(string Directory, FleetIdentity? Identity, boo
 {
     /// <summary>The names of present and former members, such as the voters that were lost before a restore.</summary>
     public IReadOnlyList<string> UsedNames { get; init; } = [];
+
+    /// <summary>Whether the first server gets the state of a backup.</summary>
+    public bool IsToBeRestored { get; init; }
 }

@@ -1,6 +1,8 @@
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
+using NexaLoak.Orchestrator.Recovery;
 using NexaLoak.Orchestrator.Remote;
 
 namespace NexaLoak.Orchestrator.Up.Preflight;
@@ -21,17 +23,20 @@ internal sealed class PreflightCheck(FleetConnections connections, UpProgress pr
                 await (await connections.OpenAsync(target, cancellationToken)).InspectAsync(request.Address, cancellationToken)
             )
         );
-        (FleetDirectory directory, FleetProfile? profile) = FleetLocator.Find(request, facts.Select(server => server.Node?.Cluster));
-        request = request with { Token = request.Token ?? (directory.IsFounded ? null : await AskTokenAsync(cancellationToken)) };
+        IEnumerable<string?> clusters = request.Cluster is null ? facts.Select(server => server.Node?.Cluster) : [request.Cluster];
+        (FleetDirectory directory, FleetProfile? profile) = FleetLocator.Find(request, clusters);
+        OpenedBackup? backup = request.Backup;
+        bool needsToken = backup is not null || (!directory.IsFounded && request.Cluster is null);
+        request = request with { Token = request.Token ?? (needsToken ? await AskTokenAsync(cancellationToken) : null) };
         DomainCheck? domain = request.Token is null
             ? null
             : await DomainCheck.ReadAsync(new CloudflareOptions { Token = request.Token }, request.Domain, cancellationToken);
-        if (directory.Read() is null && domain is not null)
+        if (directory.Read() is null && domain is not null && request.Cluster is null)
         {
             (directory, profile) = FleetLocator.Find(request, domain.Clusters);
         }
 
-        FleetIdentity? identity = directory.Read();
+        FleetIdentity? identity = directory.Read() ?? (request.Cluster is { } cluster ? new FleetIdentity(cluster, null, null) : null);
 
         IReadOnlyList<FleetServer> known =
             identity is not null && profile is not null && (profile.FleetDirectory ?? directory.Location) == directory.Location
@@ -41,16 +46,25 @@ internal sealed class PreflightCheck(FleetConnections connections, UpProgress pr
         (ServerConnection Connection, NodeStatus Status)? voter = identity is null
             ? null
             : await connections.FindVoterAsync(nodes.Concat(known.Select(server => server.Target)), identity.Cluster, cancellationToken);
-        RequireName(request.Domain, directory, identity, voter?.Status);
+        if (backup is null)
+        {
+            RequireName(request.Domain, directory, identity, voter?.Status);
+        }
+
         bool isFounded = directory.IsFounded || domain?.HasRecordOf(identity?.Cluster) == true;
-        IReadOnlyList<PlannedServer> servers = ServerPlanner.Plan(
-            facts,
-            new KnownFleet(directory.Location, identity, isFounded, voter?.Status)
-            {
-                UsedNames = [.. directory.ServerNames, .. known.Select(server => server.Name)],
-            }
-        );
-        if (servers.Any(server => server.Founds))
+        var fleet = new KnownFleet(directory.Location, identity, isFounded, voter?.Status)
+        {
+            UsedNames =
+            [
+                .. directory.ServerNames,
+                .. known.Select(server => server.Name),
+                .. backup?.Fleet.Nodes.Keys ?? [],
+                .. domain?.ServersOf(identity?.Cluster) ?? [],
+            ],
+        };
+        bool restores = backup is not null && RestoreCheck.IsDue(backup, facts, fleet, directory.LastRestored);
+        IReadOnlyList<PlannedServer> servers = ServerPlanner.Plan(facts, fleet with { IsToBeRestored = restores });
+        if (backup is null && servers.Any(server => server.Founds))
         {
             domain!.RequireUnused(identity?.Cluster);
         }
@@ -66,13 +80,16 @@ internal sealed class PreflightCheck(FleetConnections connections, UpProgress pr
             Directory = directory,
             ProfileName = profile?.Domain ?? request.Domain,
             NewZone = identity is null ? domain!.Zone.Name : null,
+            Domain = domain,
             Servers = servers,
             KnownServers = known,
             Package = await ChoosePackageAsync(request, [.. servers.Where(server => server.IsNew)], cancellationToken),
-            NeedsCertificate = voter is { Status.Picture.Fresh: true, Connection: var connection }
-                ? (await connection.AskJsonAsync(["certificate"], cancellationToken))["expiresAt"] is null
+            NeedsCertificate =
+                voter is { Status.Picture.Fresh: true, Connection: var connection }
+                    ? (await connection.AskJsonAsync(["certificate"], cancellationToken))["expiresAt"] is null
+                : backup is not null ? backup.Secret(SecretNames.DomainTls) is null
                 : !isFounded || directory.AddedUsers.Count == 0,
-            NeedsConfig = voter?.Status.Vpn?.Document is null,
+            NeedsConfig = voter?.Status.Vpn?.Document is null && backup?.Fleet.Vpn.Version is null or 0,
         };
         return await new PortCheck(connections, progress).RunAsync(plan, hasUfw: false, cancellationToken);
     }

@@ -26,6 +26,8 @@ internal static class ServerPlanner
         ];
         return [.. servers.Zip(addresses, Place)];
 
+        string TakeName() => Enumerable.Range(1, int.MaxValue).Select(n => $"n{n}").First(taken.Add);
+
         PlannedServer Place(ServerFacts server, IPAddress address)
         {
             if (server.Node is { } node)
@@ -35,12 +37,12 @@ internal static class ServerPlanner
 
             if (address.Equals(founder))
             {
-                return new PlannedServer(server, FleetDirectory.Founder, address) { Founds = true };
+                return new PlannedServer(server, fleet.IsToBeRestored ? TakeName() : FleetDirectory.Founder, address) { Founds = true };
             }
 
             return fleet.Status?.Nodes.FirstOrDefault(member => member.Address == address.ToString()) switch
             {
-                null => new PlannedServer(server, Enumerable.Range(1, int.MaxValue).Select(n => $"n{n}").First(taken.Add), address),
+                null => new PlannedServer(server, TakeName(), address),
                 { Api.Length: 0 } unreported => new PlannedServer(server, unreported.Name, address) { IsHalfJoined = true },
                 var lost => throw new OperatorException(
                     $"The fleet lists {server.Host} as {lost.Name}, but the server has no node. If you have reinstalled it, "
@@ -66,8 +68,8 @@ internal static class ServerPlanner
             null => ServerRequirements.ProblemOf(server),
             var node when node.Cluster != fleet.Identity?.Cluster =>
                 $"{server.Host} is already the node {node.Name} of the fleet {node.Cluster} for {node.Domain}, whose CA is not in "
-                    + $"{fleet.Directory}. To extend that fleet, name its directory with --out. "
-                    + $"To discard the node, run '{ServerRequirements.Reset}' there.",
+                    + $"{fleet.Directory}. To extend that fleet, name its directory with --out, or add --recovery-file. "
+                    + $"To discard the node and its backups, run '{ServerRequirements.Reset}' there.",
             var node when fleet.Status is { Picture.Fresh: true, Servers: { } members } && !Lists(members, node) =>
                 $"{server.Host} was removed from the fleet, and still has the files of {node.Name}. "
                     + $"Leave it out, or run '{ServerRequirements.Reset}' there to let it join again.",
@@ -91,7 +93,7 @@ internal static class ServerPlanner
 
     private static IPAddress? FounderOf(IReadOnlyList<ServerFacts> servers, IPAddress[] addresses, KnownFleet fleet)
     {
-        if (fleet.Identity is null)
+        if (fleet.Identity is null || fleet.IsToBeRestored)
         {
             return addresses[0];
         }
@@ -104,8 +106,9 @@ internal static class ServerPlanner
         if (fleet.IsFounded || fleet.Identity.Founder is null || servers.Any(server => server.Node is not null))
         {
             throw new OperatorException(
-                $"{fleet.Directory} belongs to the fleet {fleet.Identity.Cluster}, but none of its voters answers. Name a running voter "
-                    + "too. If the fleet no longer exists, delete that directory and the fleet's DNS records to start over."
+                $"The fleet {fleet.Identity.Cluster} exists, but none of its voters answers. Name a running voter too. "
+                    + $"If all are lost, keep {fleet.Directory}, and rebuild the fleet with --restore BACKUP. "
+                    + "To start a fleet without its users instead, name a new directory with --out."
             );
         }
 
@@ -113,7 +116,7 @@ internal static class ServerPlanner
             ? fleet.Identity.Founder
             : throw new OperatorException(
                 $"{fleet.Directory} was written for a fleet that begins at {fleet.Identity.Founder}. "
-                    + "Name that server too, or delete the directory to start over."
+                    + "Name that server too, or a new directory with --out."
             );
     }
 }

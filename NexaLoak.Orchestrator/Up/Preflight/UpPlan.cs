@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Recovery;
 using NexaLoak.Orchestrator.Remote;
 
 namespace NexaLoak.Orchestrator.Up.Preflight;
@@ -17,6 +18,9 @@ internal sealed record UpPlan
 
     /// <summary>The zone for a directory that has yet to be written; <c>null</c> if it exists.</summary>
     public required string? NewZone { get; init; }
+
+    /// <summary>The domain at Cloudflare; <c>null</c> without a token.</summary>
+    public DomainCheck? Domain { get; init; }
 
     /// <summary>The servers that the operator has named.</summary>
     public required IReadOnlyList<PlannedServer> Servers { get; init; }
@@ -44,6 +48,12 @@ internal sealed record UpPlan
             yield return $"create the fleet's CA in {Directory.Location}";
         }
 
+        if (Request.Cluster is { } cluster && !SavedAuthority.IsIn(Directory.Location))
+        {
+            string origin = Request.Keys.Authority?.Cluster == cluster ? "the recovery file's" : "a new";
+            yield return $"save {origin} CA in {Directory.Location}";
+        }
+
         foreach (PlannedServer server in Servers)
         {
             string?[] steps =
@@ -51,7 +61,7 @@ internal sealed record UpPlan
                 server.IsNew && ServerPackage.IsNeededOn(server.Facts, Package) ? $"install nexaloak {Package!.Version}" : null,
                 server.IsNew ? "enable BBR" : null,
                 server.IsNew && server.Facts.Has("ufw") ? $"allow TCP ports {string.Join(", ", FleetPorts.Public)} in ufw" : null,
-                server.Founds ? "found the fleet"
+                server.Founds ? (Request.Backup is { } backup ? $"restore {backup.Title} and the engine" : "found the fleet")
                 : server.IsNew ? "join the fleet"
                 : server.IsStopped ? "start its node"
                 : "keep as it is",
@@ -76,5 +86,6 @@ internal sealed record UpPlan
 
         yield return $"publish the servers at {Request.Domain}, add the first user if needed, and print the subscription";
         yield return "admit up to five servers as voters and spares, unless that is done";
+        yield return "write the recovery file, schedule daily backups unless the fleet has them, and save a backup";
     }
 }

@@ -1,6 +1,4 @@
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Configuration;
-using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Up.Preflight;
 
 namespace NexaLoak.Orchestrator.Up.Stages;
@@ -14,7 +12,8 @@ internal sealed class CertificateStage(UpPlan plan, ServerConnection voter, UpPr
         if (certificate["expiresAt"] is { } expiry)
         {
             string renewal = certificate["renewedBy"] is null ? ", and the fleet does not renew it" : "";
-            progress.Begin("certificate", $"the fleet's certificate is valid until {expiry}{renewal}");
+            string state = (DateTimeOffset)expiry > DateTimeOffset.UtcNow ? "is valid until" : "expired at";
+            progress.Begin("certificate", $"the fleet's certificate {state} {expiry}{renewal}");
             return;
         }
 
@@ -27,8 +26,7 @@ internal sealed class CertificateStage(UpPlan plan, ServerConnection voter, UpPr
         if (plan.Request.Token is { } token && !plan.Servers.Any(server => server.Founds))
         {
             // An earlier run may have failed here because Cloudflare refused its token on the server.
-            string[] command = ["nexaloak", "secrets", "set", SecretNames.Cloudflare, "--config", PackageLayout.ConfigurationFile];
-            await voter.StepAsync("store the token", command, token.Value, cancellationToken);
+            await voter.StoreTokenAsync(token.Value, cancellationToken);
         }
 
         await voter.ChangeAsync("get the certificate", ["certificate", "get", "--agree"], cancellationToken);

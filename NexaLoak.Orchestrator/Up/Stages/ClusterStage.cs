@@ -1,4 +1,6 @@
 using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
+using NexaLoak.Orchestrator.Recovery;
 using NexaLoak.Orchestrator.Remote;
 using NexaLoak.Orchestrator.Up.Preflight;
 
@@ -12,7 +14,13 @@ internal sealed class ClusterStage(UpPlan plan, FleetConnections connections, Up
     public async Task<(ServerConnection Connection, NodeStatus Status)> RunAsync(CancellationToken cancellationToken)
     {
         PlannedServer? founder = plan.Servers.FirstOrDefault(server => server.Founds);
-        progress.Begin("cluster", founder is null ? "connecting to the fleet" : $"founding the fleet on {founder.Name}");
+        string task = plan.Request.Backup is { } backup ? $"restoring {backup.Title}" : "founding the fleet";
+        progress.Begin("cluster", founder is null ? "connecting to the fleet" : $"{task} on {founder.Name}");
+        if (plan.Request.Cluster is { } recovered)
+        {
+            SavedAuthority.Provide(plan.Directory.Location, recovered, plan.Request.Keys.Authority);
+        }
+
         if (founder is not null)
         {
             await FoundAsync(founder, cancellationToken);
@@ -39,6 +47,18 @@ internal sealed class ClusterStage(UpPlan plan, FleetConnections connections, Up
         }
 
         plan.Directory.MarkFounded();
+
+        // A backup of an older version leaves the new features off. Only its exit nodes may still run that version.
+        if (
+            founder is not null
+            && plan.Request.Backup is { Fleet: var saved }
+            && CommandKinds.AwaitsFinish(saved)
+            && voter.Value.Status.Nodes.All(node => node.Name == founder.Name)
+        )
+        {
+            await voter.Value.Connection.ChangeAsync("activate this version's features", ["upgrade", "finish"], cancellationToken);
+        }
+
         return voter.Value;
     }
 
@@ -51,7 +71,17 @@ internal sealed class ClusterStage(UpPlan plan, FleetConnections connections, Up
 
         plan.Directory.Protect();
         progress.Detail($"the fleet's CA is in {plan.Directory.Location}");
-        string files = plan.Directory.FounderFiles(plan.Request.Token!.Value, founder.HasAddress, founder.Ipv6);
+        string files;
+        if (plan.Request.Backup is { } backup)
+        {
+            files = await RestoredFounder.FilesAsync(plan, backup, founder);
+            plan.Directory.MarkRestored(backup);
+        }
+        else
+        {
+            files = plan.Directory.FounderFiles(plan.Request.Token!.Value, founder.HasAddress, founder.Ipv6);
+        }
+
         await connections[founder.Facts.Host].StepAsync("start the first node", ["found"], files, cancellationToken);
     }
 

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Fleet.Vpn;
 
 namespace NexaLoak.Orchestrator.Up.Stages;
 
@@ -9,6 +10,9 @@ internal sealed record CurrentEngine(string Name, bool IsDistributed)
 {
     /// <summary>Whether it is Xray.</summary>
     public bool IsXray => Name.StartsWith("Xray", StringComparison.Ordinal);
+
+    /// <summary>The version of its release, such as "26.7.28".</summary>
+    public string Version => EngineBuild.ReleaseOf(Name).Split(' ')[^1];
 
     /// <summary>Asks a voter.</summary>
     public static async Task<CurrentEngine> ReadAsync(ServerConnection voter, CancellationToken cancellationToken)

@@ -14,6 +14,12 @@ internal sealed class VpnStage(UpPlan plan, FleetConnections connections, Server
         progress.Begin("vpn", hasConfig ? "keeping the fleet's engine and VPN config" : "installing the engine and the VPN config");
         CurrentEngine engine = await CurrentEngine.ReadAsync(voter, cancellationToken);
         IEnumerable<ServerConnection> newServers = plan.NewServers.Select(server => connections[server.Facts.Host]);
+        if (hasConfig && plan.Request.Backup is not null)
+        {
+            await ReinstallAsync(cancellationToken);
+            return;
+        }
+
         if (hasConfig)
         {
             if ((plan.Request.Engine ?? plan.Request.Preset) is not null)
@@ -42,12 +48,43 @@ internal sealed class VpnStage(UpPlan plan, FleetConnections connections, Server
         }
     }
 
+    // A backup names the engine, but lacks its files.
+    private async Task ReinstallAsync(CancellationToken cancellationToken)
+    {
+        CurrentEngine engine = await CurrentEngine.ReadAsync(voter, cancellationToken);
+        if (plan.Request.Engine is { } file)
+        {
+            await UploadAsync(file, cancellationToken);
+        }
+        else if (engine.IsDistributed || engine.IsXray)
+        {
+            string[] command = ["vpn", "engine", "install", engine.Version, "--engine", engine.IsXray ? "xray" : "v2ray"];
+            try
+            {
+                await voter.ChangeAsync($"download {engine.Name}", command, cancellationToken);
+            }
+            catch (OperatorException error) when (error.Error != ApiError.Unavailable)
+            {
+                throw new OperatorException($"{error.Message} You can name the engine's zip with --engine.", error);
+            }
+        }
+
+        engine = await CurrentEngine.ReadAsync(voter, cancellationToken);
+        await SupplyAsync(engine, [.. plan.Servers.Select(server => connections[server.Facts.Host])], cancellationToken);
+        progress.Detail($"installed {engine.Name}");
+    }
+
+    private async Task UploadAsync(string file, CancellationToken cancellationToken)
+    {
+        await voter.UploadAsync(file, "engine", cancellationToken);
+        await voter.StepAsync($"install {file}", ["install_engine"], "", cancellationToken);
+    }
+
     private async Task InstallEngineAsync(CancellationToken cancellationToken)
     {
         if (plan.Request.Engine is { } file)
         {
-            await voter.UploadAsync(file, "engine", cancellationToken);
-            await voter.StepAsync($"install {file}", ["install_engine"], "", cancellationToken);
+            await UploadAsync(file, cancellationToken);
             return;
         }
 

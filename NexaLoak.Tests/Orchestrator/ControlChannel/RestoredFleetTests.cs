@@ -71,6 +71,31 @@ public sealed class RestoredFleetTests
         Assert.That((await fleet.StatusAsync(2))!.Leader, Is.EqualTo("n4"));
     }
 
+    [Test]
+    public async Task Without_the_CA_a_restore_creates_one_and_an_exit_node_follows_once_it_has_its_certificate()
+    {
+        await using GrowingFleet fleet = await GrowingFleet.StartAsync();
+        string key = Path.Combine(fleet.Root, "backup.key"), backup = Path.Combine(fleet.Root, "fleet.backup");
+        await fleet.AddAsync(2);
+        await fleet.CommandAsync(1, "snapshot", "schedule", "--key", await RunAsync("snapshot", "key", key));
+        await fleet.CommandAsync(1, "snapshot", "save", backup);
+        await fleet.CrashAsync(1);
+
+        string printed = await RunAsync(
+            "snapshot", "restore", backup, "--key", key, "--node", $"n4={fleet.AddressOf(4)}", "--out", fleet.FolderOf(4));
+        string certificate = Path.Combine($"{fleet.FolderOf(4)}-ca", "ca.crt");
+        Assert.That(printed, Does.Contain("a new CA").And.Contain($"ca.crt with {certificate}"));
+        await fleet.GiveRuntimeFolderAsync(4);
+        fleet.Start(4);
+        await Eventually.HoldsAsync(async () => await fleet.StatusAsync(4) is { Leader: "n4", Ready: true }, "n4 leads");
+        await fleet.CommandAsync(4, "confirm");
+
+        await fleet.RunOf(2).TerminateAsync();
+        File.Copy(certificate, Path.Combine(fleet.FolderOf(2), "ca.crt"), overwrite: true);
+        fleet.Start(2);
+        await Eventually.HoldsAsync(async () => await fleet.StatusAsync(2) is { Ready: true, Leader: "n4" }, "n2 has found the new voter");
+    }
+
     // Refuses the first file, as a server does that is being restarted.
     private static async Task<WebApplication> StartStoreAsync(ConcurrentQueue<string> uploads)
     {

@@ -1,4 +1,5 @@
 using System.Net.Http.Headers;
+using System.Security.Cryptography;
 using System.Text;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Configuration;
@@ -22,6 +23,9 @@ internal sealed partial class BackupController(
     /// <summary>Where they lie.</summary>
     public string Folder => Path.Combine(self.DataDirectory, "backups");
 
+    // Identifies the key and the upload URL of the newest backup.
+    private string TargetFile => Path.Combine(self.DataDirectory, "backup-target");
+
     /// <inheritdoc/>
     public override Placement Placement => Placement.Voters;
 
@@ -39,9 +43,10 @@ internal sealed partial class BackupController(
     protected override async Task ReconcileAsync(CancellationToken cancellationToken)
     {
         BackupPlan plan = plans.Current;
-        if (plan.Key.Length > 0 && raft.Status.IsReady && Time.GetUtcNow() - Newest() >= plan.Every)
+        if (plan.Key.Length > 0 && raft.Status.IsReady && (Time.GetUtcNow() - Newest() >= plan.Every || HasNewTarget(plan)))
         {
             string name = Save(plan);
+            PrivateFile.Replace(TargetFile, TargetOf(plan));
             _pendingUpload = raft.Status.Role == Role.Leader ? name : "";
         }
 
@@ -51,6 +56,11 @@ internal sealed partial class BackupController(
             _pendingUpload = "";
         }
     }
+
+    private static string TargetOf(BackupPlan plan) =>
+        Convert.ToHexString(HMACSHA256.HashData(plan.Key, Encoding.UTF8.GetBytes(plan.Upload?.Host + plan.Upload?.AbsolutePath)));
+
+    private bool HasNewTarget(BackupPlan plan) => !File.Exists(TargetFile) || File.ReadAllText(TargetFile) != TargetOf(plan);
 
     private string Save(BackupPlan plan)
     {

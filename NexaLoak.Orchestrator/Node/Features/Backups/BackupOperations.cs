@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Protos;
@@ -18,7 +19,7 @@ internal static class BackupOperations
         "GET /backup",
         Scopes.Admin,
         "Download a backup of the current state, encrypted for the backup key.",
-        (_, context) => CreateBackup(context.Get<BackupPlanReader>().Current, context.Get<BackupMaker>())
+        (_, context) => CreateBackup(context.Get<BackupPlanReader>().Require(), context.Get<BackupMaker>())
     )
     {
         MediaType = MediaType,
@@ -34,7 +35,7 @@ internal static class BackupOperations
         SetScheduleAsync
     )
     {
-        Recover = (request, _) => ToResponse(BackupPlanReader.Parse(request.Content)),
+        Recover = (request, context) => ToResponse(BackupPlanReader.Parse(context.Get<BackupPlanReader>().WithKey(request.Content))),
     };
 
     public static readonly ApiOperation<ServerConfirmationRequest, ServerConfirmationResponse> ConfirmServers = new(
@@ -54,11 +55,7 @@ internal static class BackupOperations
     public static void MapBackup(this IEndpointRouteBuilder routes) => routes.MapOperations(Download, SetSchedule, ConfirmServers);
 
     private static IResult CreateBackup(BackupPlan plan, BackupMaker maker) =>
-        plan.Key.Length > 0
-            ? Results.Stream(Sender(maker.Make(plan)), MediaType, maker.NameNow())
-            : throw new OperatorException(
-                "No backup key is set. Create one with 'nexaloak snapshot key', and set it with 'nexaloak snapshot schedule'."
-            );
+        Results.Stream(Sender(maker.Make(plan)), MediaType, maker.NameNow());
 
     private static Func<Stream, Task> Sender(IEnumerable<byte[]> backup) =>
         async body =>
@@ -71,8 +68,17 @@ internal static class BackupOperations
 
     private static async Task<BackupScheduleResponse> SetScheduleAsync(ContentRequest request, RequestContext context)
     {
-        BackupPlan plan = OperatorException.Validate(() => BackupPlanReader.Parse(request.Content));
-        await context.Get<IFleetSecrets>().SetAsync(SecretNames.Backup, request.Content, context.Caller.Name, context.Cancellation);
+        FleetData basis = context.Fleet;
+        string content = OperatorException.Validate(() => context.Get<BackupPlanReader>().WithKey(request.Content));
+        BackupPlan plan = OperatorException.Validate(() => BackupPlanReader.Parse(content));
+
+        // A replica that lags must not bring back a key that was replaced.
+        IFleetSecrets secrets = context.Get<IFleetSecrets>();
+        await (
+            content == request.Content
+                ? secrets.SetAsync(SecretNames.Backup, content, context.Caller.Name, context.Cancellation)
+                : secrets.ReplaceAsync(basis, SecretNames.Backup, content, context.Caller.Name, context.Cancellation)
+        );
         return ToResponse(plan);
     }
 

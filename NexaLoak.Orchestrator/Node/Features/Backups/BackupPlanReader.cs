@@ -1,3 +1,5 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Secrets;
@@ -26,6 +28,26 @@ internal sealed partial class BackupPlanReader(IFleetSecrets secrets, FleetState
         root.Close();
         return plan;
     }
+
+    /// <summary>A document with the current key, unless it names one.</summary>
+    /// <exception cref="OperatorException">It is not JSON, or there is no key.</exception>
+    public string WithKey(string text)
+    {
+        JsonElement root = ConfigurationSource.Parse("backup", text, "Correct it.").Root;
+        if (root.ValueKind != JsonValueKind.Object || root.TryGetProperty("key", out _))
+        {
+            return text;
+        }
+
+        JsonObject document = JsonObject.Create(root)!;
+        document["key"] = BackupFile.WriteKey(Require().Key);
+        return document.ToJsonString();
+    }
+
+    /// <summary>The current plan.</summary>
+    /// <exception cref="OperatorException">It has no key.</exception>
+    public BackupPlan Require() => Current is { Key.Length: > 0 } plan ? plan : throw new OperatorException(
+        "No backup key is set. Create one with 'nexaloak snapshot key', and set it with 'nexaloak snapshot schedule --key'.");
 
     /// <inheritdoc/>
     protected override BackupPlan Read(string text) => Parse(text);

@@ -1,0 +1,60 @@
+using System.Globalization;
+using System.Security.Cryptography;
+using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Fleet.Secrets;
+using NexaLoak.Orchestrator.Recovery;
+using NexaLoak.Orchestrator.Sealing;
+using NexaLoak.Orchestrator.Up.Preflight;
+
+namespace NexaLoak.Orchestrator.Up.Stages;
+
+/// <summary>Writes the recovery file, schedules backups unless the fleet has them, and checks that the file opens a new one.</summary>
+internal sealed class BackupStage(UpPlan plan, ServerConnection voter, UpProgress progress)
+{
+    /// <summary>Returns what the operator must do with the file.</summary>
+    public async Task<string> RunAsync(CancellationToken cancellationToken)
+    {
+        progress.Begin("backup", "writing the recovery file, and saving a backup");
+        string directory = plan.Directory.Location;
+        plan.Request.Keys.AddTo(directory);
+        JsonNode list = await voter.AskJsonAsync(["secrets", "list"], cancellationToken);
+        string?[] secrets = [.. list.AsArray().Select(secret => (string?)secret!["name"])];
+        if (!secrets.Contains(SecretNames.Cloudflare) && plan.Request.Token is { } token)
+        {
+            // A single server keeps its token in a file, which no backup contains.
+            await voter.StoreTokenAsync(token.Value, cancellationToken);
+        }
+
+        if (!secrets.Contains(SecretNames.Backup))
+        {
+            await ScheduleAsync(directory, cancellationToken);
+        }
+
+        string output = await voter.StepAsync("create a backup", ["print_backup"], "", cancellationToken);
+        byte[] backup = Convert.FromBase64String(output.TrimEnd().Split('\n')[^1]);
+        string saved = Path.Combine(
+            directory,
+            string.Create(CultureInfo.InvariantCulture, $"{DateTime.UtcNow:yyyyMMdd'T'HHmmss'Z'}.backup")
+        );
+        PrivateFile.Replace(saved, backup);
+        progress.Detail($"saved {saved}");
+
+        string file = Path.Combine(directory, RecoveryFile.Name);
+        using ECDiffieHellman? key = OpenedBackup.FindKey(backup, RecoveryFile.In(directory));
+        return key is not null
+            ? $"Copy {file} and a backup to a safe place. Together they rebuild the fleet after any loss, with 'nexaloak up --restore'."
+            : $"Warning: {file} does not open the fleet's backups, which are encrypted for a key from 'nexaloak snapshot key'. "
+                + "Run this command again with --recovery-file and that key's file. If it is lost, create and schedule a new one.";
+    }
+
+    // The key is saved before the first backup is encrypted for it.
+    private async Task ScheduleAsync(string directory, CancellationToken cancellationToken)
+    {
+        using var key = ECDiffieHellman.Create(ECCurve.NamedCurves.nistP256);
+        new RecoveryFile(Authority: null, [key.ExportPkcs8PrivateKeyPem()]).AddTo(directory);
+        string[] command = ["snapshot", "schedule", "--key", BackupFile.WriteKey(key.ExportSubjectPublicKeyInfo())];
+        await voter.ChangeAsync("schedule backups", command, cancellationToken);
+        progress.Detail("each voter keeps daily backups; to store them elsewhere too, run 'nexaloak snapshot schedule --upload URL'");
+    }
+}
