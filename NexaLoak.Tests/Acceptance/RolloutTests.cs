@@ -46,7 +46,7 @@ public sealed class RolloutTests : FleetFixture
 
     [Test]
     public Task Another_port_is_rolled_back() =>
-        AssertRolledBackAsync(config => config["inbounds"]![0]!["port"] = 4433, "port 443 (vpn.port) accepts no connection");
+        AssertRolledBackAsync(config => config["inbounds"]![0]!["port"] = 4433, "port 443 (vpn.port) accepts no connection", "--force");
 
     [Test]
     public async Task A_new_certificate_reaches_every_server()
@@ -71,7 +71,7 @@ public sealed class RolloutTests : FleetFixture
             })
         );
 
-    private async Task AssertRolledBackAsync(Action<JsonNode> spoil, string cause)
+    private async Task AssertRolledBackAsync(Action<JsonNode> spoil, string cause, string options = "")
     {
         using VpnClient first = await ConnectAsync("n1"),
             second = await ConnectAsync("n2"),
@@ -84,7 +84,7 @@ public sealed class RolloutTests : FleetFixture
         await N1.WriteAsync("bad.json", config.ToString());
 
         var watch = Stopwatch.StartNew();
-        await N1.RunAsync("nexaloak vpn set bad.json");
+        await N1.RunAsync($"nexaloak vpn set bad.json {options}");
         await World.WaitForDnsAsync("n2", "n3");
         Assert.That(canary.HasExited, Is.False, "the canary leaves DNS before its engine restarts");
         ProgramResult rollout = await N1.TryAsync("nexaloak vpn rollout --wait");

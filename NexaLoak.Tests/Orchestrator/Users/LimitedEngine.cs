@@ -197,7 +197,9 @@ internal sealed class LimitedEngine : IAsyncDisposable
                 """
             )
         );
-        ChildProcess client = await _launcher.StartAsync("a client", _shelf.Running!.Run(file));
+
+        // With several threads, Xray's XHTTP client can read a buffer's length after it has sent the buffer, and then sends it again.
+        ChildProcess client = await _launcher.StartAsync("a client", ["env", "GOMAXPROCS=1", .. _shelf.Running!.Run(file)]);
         _owned.Add(client);
         SslStream? connection = null;
         await Eventually.HoldsAsync(

@@ -86,6 +86,6 @@ internal sealed class HeldLinkCheck(
     private async Task<EndToEndResult> RequestAsync(string name, Tunnel tunnel, CancellationToken cancellationToken)
     {
         TunnelReply reply = await tunnel.GetAsync(site.Targets[0], address: null, options.RequestTimeout, cancellationToken);
-        return new EndToEndResult(name, "held link", reply.IsSuccess ? "" : $"the link that users hold for {name} loads no page");
+        return new EndToEndResult(name, CheckResults.HeldLink, reply.IsSuccess ? "" : $"the link that users hold for {name} loads no page");
     }
 }

@@ -9,6 +9,9 @@ namespace NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 /// <param name="Requests">The results of the end-to-end check.</param>
 internal sealed record CheckResults(string PortFailure, IReadOnlyList<EndToEndResult> Requests)
 {
+    /// <summary>The target of a check with a link that users hold.</summary>
+    public const string HeldLink = "held link";
+
     private const string Port = "vpn.port";
 
     /// <summary>Whether the server serves nobody.</summary>
@@ -26,13 +29,14 @@ internal sealed record CheckResults(string PortFailure, IReadOnlyList<EndToEndRe
             .Skip(PortFailure.Length > 0 ? 1 : 0)
             .Take(VpnStep.MaxChecks);
 
-    /// <summary>The first check that passed before and fails now; <c>null</c> if there is none.</summary>
+    /// <summary>The first check that passed before and fails now, or <c>null</c>. Held links come last, because they name no cause.</summary>
     /// <param name="baseline">The value of <see cref="Passed"/> before the change.</param>
     public string? FindRegression(IReadOnlyList<string> baseline) =>
         PortFailure.Length > 0 && baseline.Contains(Port)
             ? PortFailure
             : Requests
                 .Where(request => HasFailed(request) && (baseline.Contains(Key(request)) || IsTargetLost(request.Target, baseline)))
+                .OrderBy(request => request.Target == HeldLink)
                 .Select(request => request.Failure)
                 .FirstOrDefault();
 
