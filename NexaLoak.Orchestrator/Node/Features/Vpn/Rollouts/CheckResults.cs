@@ -29,7 +29,7 @@ internal sealed record CheckResults(string PortFailure, IReadOnlyList<EndToEndRe
             .Skip(PortFailure.Length > 0 ? 1 : 0)
             .Take(VpnStep.MaxChecks);
 
-    /// <summary>The first check that passed before and fails now, or <c>null</c>. Held links come last, because they name no cause.</summary>
+    /// <summary>The first check that passed before and fails now, or <c>null</c>. Held links name no cause, and come last.</summary>
     /// <param name="baseline">The value of <see cref="Passed"/> before the change.</param>
     public string? FindRegression(IReadOnlyList<string> baseline) =>
         PortFailure.Length > 0 && baseline.Contains(Port)
