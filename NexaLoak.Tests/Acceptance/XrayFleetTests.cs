@@ -78,7 +78,7 @@ public sealed class XrayFleetTests
     {
         // It logs each connection, and passes it on to the emulators' TLS server.
         using ProgramRun target = _world.Start("socat", "-d", "-d", "TCP4-LISTEN:8443,fork,reuseaddr", "TCP4:203.0.113.254:443");
-        await RollOutAsync($"nexaloak vpn preset reality --target {ThirdParty}");
+        await RollOutAsync($"nexaloak vpn preset reality --target {ThirdParty} --force");
         string printed = await _n1.RunAsync("nexaloak users add carol");
         using (VpnClient client = await VpnClient.SubscribeAsync(_world, FirstFleet.SubscriptionIn(printed), _n1.Address))
         {
