@@ -73,9 +73,17 @@ public sealed class OneLineTests
         await AssertRefusedAsync(first, "Debian 12 or Ubuntu 22.04");
         await first.RunAsync(Ubuntu2510);
 
-        ProgramResult refused = await first.TryAsync(Line);
+        // In a terminal, the line prompts for what it lacks.
+        ProgramResult refused = await first.TryAsync(
+            $$"""
+            await() { until grep -qsE "$1|Script done" terminal; do sleep 0.2; done; }
+            { await 'API token:'; cat token; await 'y/N'; echo y; await 'Script done'; } |
+                script --flush --return --command '{{Line.Replace(" --token-file token --agree", "", StringComparison.Ordinal)}}' terminal
+            """
+        );
 
-        Assert.That(refused.ErrorText, Does.Contain("but the tested release has").And.Contain("--allow-v2ray"), refused.Text);
+        Assert.That(refused.ExitCode, Is.EqualTo(1), refused.AllText);
+        Assert.That(refused.Text, Does.Contain("[y/N]").And.Contain("but the tested release has").And.Contain("--allow-v2ray"));
         Assert.That((await first.TryAsync("command -v v2ray || pgrep -x xray")).ExitCode, Is.EqualTo(1));
 
         // As after a first start that failed, the next run replaces the token.
