@@ -8,7 +8,7 @@ namespace NexaLoak.Tests.Acceptance;
 [Parallelizable(ParallelScope.All)]
 public sealed class UpFaultTests
 {
-    private const int Stages = 8;
+    private const int Stages = 9;
     private const int Killed = 137;
 
     [TestCase(2, false)]
