@@ -5,14 +5,15 @@ using Raft.Core.Sessions;
 
 namespace NexaLoak.Tests.Sessions;
 
-/// <summary>Two restores of one backup continue at the same index, so their sessions have the same IDs.</summary>
+/// <summary>Indexes, and so session IDs, repeat after a recovery, in a group that is created again, and in two restores.</summary>
 internal sealed class RestoredSessionTests
 {
-    [Test]
-    public async Task A_client_of_the_first_restore_expires_instead_of_getting_another_clients_reply()
+    [TestCase(0UL)]
+    [TestCase(ClusterBackup.IndexGap)]
+    public async Task A_client_of_a_lost_history_expires_instead_of_getting_another_clients_reply(ulong index)
     {
         var time = new ManualTimeProvider();
-        var first = new SessionReplica { Index = ClusterBackup.IndexGap };
+        var first = new SessionReplica { Index = index };
         SessionReplica second = first.Copy();
         using var earlier = new SessionClient(first.Apply(SessionClient.EncodeOpen(time)), time);
         time.Advance(TimeSpan.FromMinutes(1));
@@ -38,6 +39,20 @@ internal sealed class RestoredSessionTests
         cluster.Apply(client.EncodeKeepAlive());
 
         Assert.That((Encoding.UTF8.GetString(reply.Span), cluster.Machine.ReplyBytes), Is.EqualTo(("1:a", 0L)));
+    }
+
+    [Test]
+    public async Task A_late_reply_to_an_answered_command_does_not_end_the_session()
+    {
+        var cluster = new SessionReplica { Index = ClusterBackup.IndexGap };
+        using var client = new SessionClient(cluster.Apply(SessionClient.EncodeOpen()));
+        SessionRequest request = await client.BeginAsync(SessionReplica.Bytes("a"));
+        byte[] attempt = client.Encode(request);
+        client.TryComplete(request, cluster.Apply(attempt), out _);
+        await SendAsync(client, cluster, "b");
+
+        Assert.That(() => client.TryComplete(request, cluster.Apply(attempt), out _), Throws.InvalidOperationException);
+        Assert.That(await SendAsync(client, cluster, "c"), Is.EqualTo("3:c"));
     }
 
     private static async Task<string> SendAsync(SessionClient client, SessionReplica cluster, string text)

@@ -16,12 +16,13 @@ internal sealed class SessionClientTests
         using SessionClient client = Open();
         SessionRequest first = await client.BeginAsync(SessionReplica.Bytes("a"));
         SessionRequest second = await client.BeginAsync(SessionReplica.Bytes("b"));
+        ulong start = Decode(client.Encode(first)).Sequence;
         Assert.That(Complete(client, second), Is.EqualTo("1:b"));
-        Assert.That(Decode(client.Encode(first)), Is.EqualTo((first.Sequence, first.Sequence)));
+        Assert.That(Decode(client.Encode(first)), Is.EqualTo((start, start)));
         Assert.That(Complete(client, first), Is.EqualTo("2:a"));
 
         SessionRequest third = await client.BeginAsync(SessionReplica.Bytes("c"));
-        Assert.That(Decode(client.Encode(third)), Is.EqualTo((3UL, 3UL)));
+        Assert.That(Decode(client.Encode(third)), Is.EqualTo((start + 2, start + 2)));
         Assert.That(() => client.Encode(first), Throws.InvalidOperationException);
         _cluster.Apply(client.EncodeKeepAlive());
         Assert.That(_cluster.Machine.ReplyBytes, Is.Zero);
@@ -93,7 +94,7 @@ internal sealed class SessionClientTests
         SessionRequest mine = await client.BeginAsync(SessionReplica.Bytes("a"));
         Complete(other, await other.BeginAsync(SessionReplica.Bytes("b")));
         Complete(other, await other.BeginAsync(SessionReplica.Bytes("c")));
-        Assert.That(() => Complete(client, mine), Throws.InvalidOperationException);
+        Assert.That(() => Complete(client, mine), Throws.TypeOf<SessionExpiredException>());
     }
 
     private static (ulong Sequence, ulong Lowest) Decode(byte[] bytes)

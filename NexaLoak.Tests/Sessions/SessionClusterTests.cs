@@ -27,8 +27,8 @@ internal sealed class SessionClusterTests
         await cluster.StopAsync(first.Id);
 
         RaftNode second = await cluster.LeaderAsync();
+        byte[] again = client.Encode(request);
         Assert.That(client.TryComplete(request, await ProposeAsync(cluster, () => client.Encode(request)), out ReadOnlyMemory<byte> reply), Is.True);
-        byte[] again = SessionCodec.Encode(SessionCommand.Propose(DateTimeOffset.UtcNow, client.Id, request.Sequence, 1, NodeCluster.Command("x")));
         await cluster.StopAsync(second.Id);
         cluster.Start(second.Id);
         cluster.Start(first.Id);

@@ -1,5 +1,3 @@
-using Raft.Core.Node.Recovery;
-
 namespace Raft.Core.Sessions;
 
 /// <summary>
@@ -41,11 +39,9 @@ public sealed class SessionClient : IDisposable
         Limits = reply.Limits!;
         _time = time ?? TimeProvider.System;
 
-        // Two restores of one backup hand out the same IDs. Their clients number commands from the time of the opening, so neither can get
-        // the other's reply, and the cluster refuses the earlier one once the later has used the session.
-        _sequenceOffset = IsAfterRestore
-            ? (SessionCommand.Milliseconds(_time.GetUtcNow()) & MillisecondMask) << SequenceBitsPerMillisecond
-            : 0;
+        // IDs are log indexes, which repeat whenever a history is lost. Clients number commands from the time of the opening, so none can
+        // get another's reply, and the cluster refuses the earlier one once the later has used the session.
+        _sequenceOffset = (SessionCommand.Milliseconds(_time.GetUtcNow()) & MillisecondMask) << SequenceBitsPerMillisecond;
     }
 
     /// <summary>The session: the index of the entry that opened it.</summary>
@@ -132,8 +128,8 @@ public sealed class SessionClient : IDisposable
     /// <param name="request">The command.</param>
     /// <param name="bytes">The reply.</param>
     /// <param name="reply">The application's reply.</param>
-    /// <exception cref="SessionExpiredException">The session has expired.</exception>
-    /// <exception cref="InvalidOperationException">Somebody else uses the session, or the cluster is of an older version; the request is abandoned.</exception>
+    /// <exception cref="SessionExpiredException">The session has expired, or another client has taken it over.</exception>
+    /// <exception cref="InvalidOperationException">The request had ended before, or the cluster is of an older version.</exception>
     /// <exception cref="FormatException">The bytes are no reply; the request stays unanswered.</exception>
     public bool TryComplete(SessionRequest request, ReadOnlyMemory<byte> bytes, out ReadOnlyMemory<byte> reply)
     {
@@ -145,13 +141,13 @@ public sealed class SessionClient : IDisposable
             return false;
         }
 
-        Abandon(request);
+        bool wasUnanswered = Release(request);
         switch (decoded.Status)
         {
             case SessionStatus.Applied:
                 return true;
             case SessionStatus.SessionExpired:
-            case SessionStatus.StaleSequence when IsAfterRestore:
+            case SessionStatus.StaleSequence when wasUnanswered:
                 Expire();
                 throw new SessionExpiredException(Id, request.OutcomeUnknown);
             default:
@@ -178,18 +174,11 @@ public sealed class SessionClient : IDisposable
     public void Abandon(SessionRequest request)
     {
         ArgumentNullException.ThrowIfNull(request);
-        lock (_gate)
-        {
-            _unanswered.Remove(request.Sequence);
-            _room?.TrySetResult();
-            _room = null;
-        }
+        Release(request);
     }
 
     /// <inheritdoc/>
     public void Dispose() => _turn.Dispose();
-
-    private bool IsAfterRestore => Id >= ClusterBackup.IndexGap;
 
     private ulong LowestUnanswered => _unanswered.Count > 0 ? _unanswered.Min : _next;
 
@@ -212,6 +201,17 @@ public sealed class SessionClient : IDisposable
             room = Task.CompletedTask;
             _unanswered.Add(_next);
             return new SessionRequest(_next++, payload);
+        }
+    }
+
+    /// <returns>False if the request was answered or abandoned before.</returns>
+    private bool Release(SessionRequest request)
+    {
+        lock (_gate)
+        {
+            _room?.TrySetResult();
+            _room = null;
+            return _unanswered.Remove(request.Sequence);
         }
     }
 

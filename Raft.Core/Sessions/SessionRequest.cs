@@ -9,7 +9,7 @@ public sealed class SessionRequest
         Payload = payload;
     }
 
-    /// <summary>Its number in the session.</summary>
+    /// <summary>Its number in the session, from 1. The encoded command adds an offset.</summary>
     public ulong Sequence { get; }
 
     /// <summary>The application's command.</summary>
