@@ -25,6 +25,19 @@ internal sealed class IdentityRecordTests
             Enumerable.Range(0, bytes.Length).Select(length => IdentityRecord.Decode(bytes.AsSpan(0, length))?.Roster), Is.All.Null);
     }
 
+    [Test]
+    public void The_term_of_a_recovery_follows_the_record_of_older_versions([Values(0UL, 1_000_002UL)] ulong term, [Values] bool isCopied)
+    {
+        var older = new IdentityRecord(default, storage: 4, new StorageRoster([new Admission(One, 0, 4)])) { IsCopied = isCopied };
+        byte[] bytes = (older with { RecoveryTerm = term }).Encode();
+
+        IdentityRecord read = IdentityRecord.Decode(bytes)!.Value;
+
+        Assert.That((read.RecoveryTerm, read.IsCopied), Is.EqualTo(((ulong?)term, isCopied)));
+        Assert.That(bytes.Take(older.Encode().Length), Is.EqualTo(older.Encode()));
+        Assert.That(IdentityRecord.Decode(older.Encode())!.Value.RecoveryTerm, Is.Null);
+    }
+
     [TestCase(0UL, 7UL, 0UL, 7UL, TestName = "The_same_storage_stays")]
     [TestCase(0UL, 8UL, 0UL, 0UL, TestName = "Two_storages_in_one_generation_are_a_loss")]
     [TestCase(5UL, 8UL, 5UL, 8UL, TestName = "A_readmission_replaces_the_storage")]

@@ -14,12 +14,9 @@ internal readonly record struct Admission(NodeId Member, ulong Generation, ulong
 
     public bool IsLost => Storage == 0;
 
-    /// <summary>For a first storage, a term that lies after all logs from before the last recovery, and not after that recovery.</summary>
-    public ulong MinLogTerm => Generation % (1UL << IndexBits) == 0 ? (Generation >> IndexBits) * QuorumRecovery.TermGap : 0;
-
     /// <summary>
-    /// Each recovery skips <see cref="QuorumRecovery.TermGap"/> terms, and so begins a higher range of generations. What a node from before
-    /// the recovery remembers then loses every merge with a later admission.
+    /// Each recovery skips <see cref="QuorumRecovery.TermGap"/> terms, and so begins a higher range of generations. An earlier admission
+    /// then loses every merge with a later one, also after a restore, and on older versions, which keep it.
     /// </summary>
     /// <param name="term">The term of the admission.</param>
     /// <param name="index">0 for a member's first storage; else the index of the entry that readmitted it.</param>

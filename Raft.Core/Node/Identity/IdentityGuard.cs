@@ -194,7 +194,7 @@ internal sealed class IdentityGuard(RaftCore core, OwnIdentity own, Action<Messa
                 return verdict;
             }
 
-            own.Merge(record.Roster?.Admissions ?? []);
+            own.MergeRosterOf(record);
         }
 
         // A peer with an unexpected storage is told so, and declares the loss itself: a late message from its former storage then does no
@@ -257,7 +257,7 @@ internal sealed class IdentityGuard(RaftCore core, OwnIdentity own, Action<Messa
             }
         }
 
-        own.Adopt(theirs.Cluster);
+        own.Adopt(theirs.Cluster, HasHistory);
         return IdentityVerdict.Accepted;
     }
 }

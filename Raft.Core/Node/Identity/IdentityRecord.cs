@@ -5,7 +5,8 @@ namespace Raft.Core.Node.Identity;
 /// <summary>What a node stores about identities, and sends with every message.</summary>
 /// <remarks>
 /// A version byte, 1; then as LEB128 the cluster ID, its first term, the storage ID and the roster's digest. The roster may follow: a
-/// count, then member, generation and storage ID of each admission; then the state's flags, if any. Readers ignore further bytes.
+/// count, then member, generation and storage ID of each admission; then the state's flags and the term of the last recovery.
+/// Older versions end earlier. Readers ignore further bytes.
 /// </remarks>
 /// <param name="Cluster">The node's history.</param>
 /// <param name="Storage">The ID of its storage.</param>
@@ -28,9 +29,12 @@ internal readonly record struct IdentityRecord(ClusterIdentity Cluster, ulong St
     /// <summary>The state came from a snapshot, and no comparison has agreed since. Stored like <see cref="IsDiverged"/>.</summary>
     public bool IsCopied { get; init; }
 
+    /// <summary>The term of the last recovery, which began the roster anew; 0 if there was none. Older versions do not say.</summary>
+    public ulong? RecoveryTerm { get; init; }
+
     public byte[] Encode()
     {
-        byte[] bytes = new byte[2 + (Leb128.MaxBytes * (5 + (3 * (Roster?.Admissions.Count ?? 0))))];
+        byte[] bytes = new byte[2 + (Leb128.MaxBytes * (6 + (3 * (Roster?.Admissions.Count ?? 0))))];
         bytes[0] = Version;
         Span<byte> rest = bytes.AsSpan(1);
         Write(ref rest, Cluster.Id, Cluster.FirstTerm, Storage, RosterDigest);
@@ -42,9 +46,14 @@ internal readonly record struct IdentityRecord(ClusterIdentity Cluster, ulong St
                 Write(ref rest, member.Value, generation, storage);
             }
 
-            if (IsDiverged || IsCopied)
+            if (IsDiverged || IsCopied || RecoveryTerm is not null)
             {
                 Write(ref rest, (IsDiverged ? DivergedFlag : 0ul) | (IsCopied ? CopiedFlag : 0ul));
+            }
+
+            if (RecoveryTerm is { } recoveryTerm)
+            {
+                Write(ref rest, recoveryTerm);
             }
         }
 
@@ -67,7 +76,8 @@ internal readonly record struct IdentityRecord(ClusterIdentity Cluster, ulong St
         }
 
         StorageRoster? roster = DecodeRoster(ref rest);
-        int flags = rest.IsEmpty ? 0 : rest[0];
+        ulong flags = Leb128.TryRead(ref rest, out ulong read) ? read : 0;
+        record = record with { RecoveryTerm = Leb128.TryRead(ref rest, out ulong recoveryTerm) ? recoveryTerm : null };
         return roster is null ? null
             : record with { Roster = roster, IsDiverged = (flags & DivergedFlag) != 0, IsCopied = (flags & CopiedFlag) != 0 };
     }

@@ -23,6 +23,7 @@ internal sealed class OwnIdentity
             IdentityRecord record = IdentityRecord.Decode(stored)
                 ?? throw new StorageCorruptedException("The storage's identity record is damaged, or a newer version wrote it.");
             (Cluster, IsDiverged, IsCopied) = (record.Cluster, record.IsDiverged, record.IsCopied);
+            RecoveryTerm = record.RecoveryTerm ?? 0;
             SetRoster(Normalize(record.Roster ?? StorageRoster.Empty));
         }
     }
@@ -42,6 +43,13 @@ internal sealed class OwnIdentity
     /// <inheritdoc cref="IdentityRecord.IsCopied"/>
     public bool IsCopied { get; private set; }
 
+    /// <summary>The term of the last recovery that this node has heard of.</summary>
+    private ulong RecoveryTerm
+    {
+        get => _core.MinLogTerm;
+        set => _core.MinLogTerm = value;
+    }
+
     /// <summary>Grows with every change.</summary>
     public long Version { get; private set; }
 
@@ -53,7 +61,7 @@ internal sealed class OwnIdentity
             (_namingWrite, _short, _full) = (0, null, null);
         }
 
-        var record = new IdentityRecord(_namingWrite == 0 ? Cluster : default, Storage, Roster);
+        var record = new IdentityRecord(_namingWrite == 0 ? Cluster : default, Storage, Roster) { RecoveryTerm = RecoveryTerm };
         return withRoster ? _full ??= record.Encode() : _short ??= (record with { Roster = null }).Encode();
     }
 
@@ -64,9 +72,10 @@ internal sealed class OwnIdentity
         _namingWrite = Store();
     }
 
-    public void Adopt(ClusterIdentity cluster)
+    /// <summary>A recovery that a node without a history has heard of may belong to another cluster.</summary>
+    public void Adopt(ClusterIdentity cluster, bool hasHistory)
     {
-        Cluster = cluster;
+        (Cluster, RecoveryTerm) = (cluster, hasHistory ? RecoveryTerm : 0);
         Store();
     }
 
@@ -77,6 +86,24 @@ internal sealed class OwnIdentity
             (IsDiverged, IsCopied) = (isDiverged, isCopied);
             Store();
         }
+    }
+
+    /// <summary>Merges a peer's roster. A recovery voids all earlier admissions and losses, whichever of them a node hears first.</summary>
+    public void MergeRosterOf(IdentityRecord peer)
+    {
+        if (peer.Roster is not { } roster || peer.RecoveryTerm < RecoveryTerm)
+        {
+            return;
+        }
+
+        if (peer.RecoveryTerm > RecoveryTerm && peer.Cluster == Cluster)
+        {
+            RecoveryTerm = peer.RecoveryTerm.Value;
+            SetRoster(Normalize(roster));
+            Store();
+        }
+
+        Merge(roster.Admissions);
     }
 
     /// <summary>Merges admissions into the roster, and drops those of former members.</summary>
@@ -103,7 +130,6 @@ internal sealed class OwnIdentity
     {
         StorageRoster before = Roster;
         Roster = roster;
-        _core.MinLogTerm = roster.Find(_core.Id)?.MinLogTerm ?? 0;
         foreach (Admission admission in roster.Admissions.Where(static admission => admission.IsLost))
         {
             _core.Suspend(admission.Member);
@@ -119,6 +145,7 @@ internal sealed class OwnIdentity
     {
         (_short, _full) = (null, null);
         Version++;
-        return _core.WriteIdentity(new IdentityRecord(Cluster, Storage, Roster) { IsDiverged = IsDiverged, IsCopied = IsCopied }.Encode());
+        var record = new IdentityRecord(Cluster, Storage, Roster) { RecoveryTerm = RecoveryTerm };
+        return _core.WriteIdentity((record with { IsDiverged = IsDiverged, IsCopied = IsCopied }).Encode());
     }
 }

@@ -51,6 +51,9 @@ public static class QuorumRecovery
         ClusterConfiguration before = new ConfigurationHistory(ClusterConfiguration.Empty, found, commit).Current;
         RequireStored(before, survivor);
         RequireDecidable(configuration, survivor, allowOthers);
+
+        // The node may have heard of an earlier recovery without entering its term.
+        ulong term = Math.Max(Math.Max(found.HardState.Term, last.Term), IdentityRecord.Decode(found.Identity.Span)?.RecoveryTerm ?? 0);
         return new QuorumRecoveryPlan
         {
             Survivor = survivor,
@@ -58,7 +61,7 @@ public static class QuorumRecovery
             CommitIndex = commit,
             Before = before,
             After = configuration,
-            Appended = new LogId(checked(Math.Max(found.HardState.Term, last.Term) + TermGap), last.Index + 1),
+            Appended = new LogId(checked(term + TermGap), last.Index + 1),
         };
     }
 
@@ -107,7 +110,7 @@ public static class QuorumRecovery
             : IdentityRecord.Decode(storage.Recovered.Identity.Span)?.Cluster ?? default;
         ulong generation = Admission.GenerationAt(plan.Appended.Term, plan.Appended.Index);
         var roster = new StorageRoster([new Admission(plan.Survivor, generation, storage.StorageId)]);
-        return new IdentityRecord(cluster, storage.StorageId, roster).Encode();
+        return new IdentityRecord(cluster, storage.StorageId, roster) { RecoveryTerm = plan.Appended.Term }.Encode();
     }
 
     private static LogId LastIdOf(RecoveredState found)
