@@ -62,4 +62,25 @@ internal sealed class WorkingMajorityTests
             Is.EqualTo(ConfigurationStatus.NoWorkingMajority)
         );
     }
+
+    [Test]
+    public void The_links_of_voters_that_cannot_test_them_are_assumed_to_work()
+    {
+        TestCluster cluster = new TestCluster(3).Elect(1);
+        (RaftCore leader, ConfigurationChange change) = (cluster[1].Core, MembershipText.Change("r1"));
+        cluster.Loses = message => !message.LinkTarget.IsNone;
+        ulong marker = leader.AppendMarker();
+        leader.TestLinks(change, marker);
+        cluster.Settle();
+        Assert.That(Propose(), Is.EqualTo(ConfigurationStatus.NoWorkingMajority));
+
+        // An older version does not read the target.
+        leader.TestLinks(change, marker);
+        cluster.Post(cluster[1].Drain().Select(message => message with { LinkTarget = NodeId.None }));
+        cluster.Settle();
+
+        Assert.That(Propose(), Is.EqualTo(ConfigurationStatus.Appended));
+
+        ConfigurationStatus Propose() => leader.ProposeConfiguration(change, expectedIndex: null, marker, unreached: [], out _);
+    }
 }

@@ -71,6 +71,36 @@ internal sealed class SafeMembershipTests
     }
 
     [Test]
+    public void A_leader_keeps_its_vote_while_the_others_cannot_reach_each_other([Values("r", "l")] string kind, [Values] bool isOneWay)
+    {
+        using DurableCluster cluster = Running(out DurableHost leader, out DurableHost second, out DurableHost third);
+        cluster.Network.Cut(second.Id, third.Id, 20 * NodeWorld.Second);
+        cluster.Network.Cut(third.Id, second.Id, isOneWay ? 0 : 20 * NodeWorld.Second);
+
+        Assert.That(Refusal(cluster, leader, $"{kind}{leader.Id}"), Does.Contain($"node {second.Id} does not reach node {third.Id}"));
+        cluster.Propose(1);
+
+        cluster.Pass(seconds: 20);
+        Assert.That(cluster.Await(Change(leader, $"{kind}{leader.Id}")).Voters, Is.EqualTo(new[] { second.Id, third.Id }));
+        cluster.Propose(1);
+    }
+
+    [Test]
+    public void A_leader_leaves_if_some_of_the_others_can_elect_a_successor()
+    {
+        using DurableCluster cluster = new DurableCluster(4).Start();
+        DurableHost leader = cluster.Leader;
+        DurableHost[] others = [.. cluster.Hosts.Except([leader])];
+        cluster.Network.Cut(others[0].Id, others[1].Id, 1000 * NodeWorld.Second);
+        cluster.Network.Cut(others[0].Id, others[2].Id, 1000 * NodeWorld.Second);
+
+        cluster.Await(Change(leader, $"r{leader.Id}"));
+        leader.Crash();
+
+        cluster.Propose(1);
+    }
+
+    [Test]
     public void The_removal_of_a_stranger_names_the_cause()
     {
         using DurableCluster cluster = Running(out DurableHost leader, out _, out _);

@@ -107,6 +107,9 @@ public readonly record struct Message
     /// <summary>Vote and heartbeat responses: the sender's wall clock in milliseconds since 1970; 0 if absent.</summary>
     internal ulong WallClock { get => RejectHint; init => RejectHint = value; }
 
+    /// <summary>Read index messages with which a leader tests a link between two other members: the far end of the link.</summary>
+    internal NodeId LinkTarget { get => new(RejectHint); init => RejectHint = value.Value; }
+
     /// <summary>Heartbeat responses: 100 minus the sender's <see cref="RaftOptions.Priority"/>.</summary>
     internal ulong PriorityDeficit { get => LogTerm; init => LogTerm = value; }
 

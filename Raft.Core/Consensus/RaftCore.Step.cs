@@ -72,6 +72,12 @@ public sealed partial class RaftCore
             case MessageType.SnapshotResponse:
                 HandleSnapshotResponse(message);
                 break;
+            case MessageType.ReadIndexRequest when !message.LinkTarget.IsNone:
+                RelayLinkTest(message);
+                break;
+            case MessageType.ReadIndexResponse when message.Reject && message.From != Leader:
+                OnLinkTested(message);
+                break;
             case MessageType.ReadIndexRequest:
                 AnswerReadIndexRequest(message);
                 break;

@@ -58,12 +58,15 @@ public sealed partial class RaftCore
             return true;
         }
 
-        return Works(next.Voters) && (!next.VotersOutgoing.Any(unreached.Contains) || Works(next.VotersOutgoing));
+        bool hasSuccessor = marker is null || HasPossibleLeader(next, Working(next.Voters), marker);
+        return hasSuccessor && Works(next.Voters) && (!next.VotersOutgoing.Any(unreached.Contains) || Works(next.VotersOutgoing));
+
+        NodeId[] Working(IReadOnlyList<NodeId> voters) => [.. voters.Except(unreached).Where(id => WhyNotWorking(id, marker) is null)];
 
         // Witnesses alone commit nothing, so the majority must include a voter that stores commands.
         bool Works(IReadOnlyList<NodeId> voters)
         {
-            NodeId[] working = [.. voters.Except(unreached).Where(voter => WhyNotWorking(voter, marker) is null)];
+            NodeId[] working = Working(voters);
             bool trustsStrangers = marker is null && !voters.Except(working).Any(Configuration.Contains);
             return trustsStrangers || (working.Length >= MajorityQuorum.Size(voters.Count) && !working.All(next.IsWitness));
         }

@@ -102,8 +102,8 @@ public sealed partial class RaftGroups : IAsyncDisposable
     public RaftHealth GetHealth(RaftHealthLimits? limits = null) => Stopped() ?? _monitor.Evaluate(limits);
 
     /// <summary>
-    /// For a readiness probe: unhealthy until each replica has caught up once since this node's start, and while one rejoins after a loss
-    /// of data or has diverged. Otherwise healthy. The catalog has <see cref="RaftStatus.IsReady"/>.
+    /// For a readiness probe: unhealthy until each group that existed at this node's start has caught up once, and while one rejoins
+    /// or has diverged. Otherwise healthy. The catalog has <see cref="RaftStatus.IsReady"/>.
     /// </summary>
     public RaftHealth GetReadiness() => Stopped() ?? _readiness.Evaluate();
 

@@ -107,6 +107,7 @@ public sealed partial class RaftNode
         NoticeChange();
         NoticeRemoval();
         Publish(refreshPeers: ticks > 0);
+        NoteReadiness();
         _exports?.Update(_ticksSeen);
         HandToApply();
         _reads.OnApplied(_apply.Applied);
@@ -138,6 +139,11 @@ public sealed partial class RaftNode
         TickIdentity();
         TickDeadlines();
         AskStrangers();
+        foreach (MembershipCall call in _changes)
+        {
+            TestLinks(call);
+        }
+
         TickChecksums();
         WatchReplication();
     }

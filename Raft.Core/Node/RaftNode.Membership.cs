@@ -99,6 +99,7 @@ public sealed partial class RaftNode
                 return true;
             case ConfigurationStatus.NoWorkingMajority when call.Marker is null:
                 call.Marker = (_core.AppendMarker(), _ticksSeen);
+                TestLinks(call);
                 return true;
             case ConfigurationStatus.NoWorkingMajority when _ticksSeen - call.Marker?.Tick <= ForwardTicks:
             case ConfigurationStatus.NoCommitInTerm:
@@ -131,10 +132,22 @@ public sealed partial class RaftNode
         IEnumerable<string> problems = next.Voters.Union(call.Probes.Keys)
             .Select(voter => call.WhyUnreached(voter) is { } error ? $"node {voter} does not answer at {next.Addresses[voter]} ({error})"
                 : _core.WhyNotWorking(voter, call.Marker?.Index) is { } why ? $"node {voter} {why}"
+                : UnreachedBy(voter) is { IsNone: false } other ? $"node {voter} does not reach node {other}"
                 : null)
             .OfType<string>();
         return $"The change would stop the cluster, because the voters ({string.Join(' ', next.Voters)}) have no working majority: "
             + $"{string.Join(", ", problems)}. Try again when they work, or remove them first.";
+
+        NodeId UnreachedBy(NodeId voter) => _core.UnreachedBy(voter, next, call.Marker?.Index)
+            .FirstOrDefault(other => _core.WhyNotWorking(other, call.Marker?.Index) is null);
+    }
+
+    private void TestLinks(MembershipCall call)
+    {
+        if (call is { IsWaiting: true, Marker.Index: var marker })
+        {
+            _core.TestLinks(call.Step, marker);
+        }
     }
 
     /// <summary>A new witness cannot be a learner first, so the leader asks it each tick whether it runs, at the change's address.</summary>

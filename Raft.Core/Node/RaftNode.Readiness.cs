@@ -12,12 +12,18 @@ public sealed partial class RaftNode
     private ulong _tailRead;
     private ulong _tail = Unknown;
     private (ulong Commit, long Tick) _lastReplicated;
+    private volatile bool _wasReady;
+
+    /// <summary><see cref="RaftStatus.IsReady"/> is true, or has been since the start. Safe to read from any thread.</summary>
+    internal bool HasBeenReady => _wasReady || Status.IsReady;
 
     /// <summary>The last entry that was committed when this node found the leader that it has now; <c>null</c> until the leader has told.</summary>
     private ulong? Tail => Volatile.Read(ref _tail) is var tail && tail != Unknown ? tail : null;
 
     /// <summary>The leader has committed entries that this node lacks, and none has arrived for five election timeouts.</summary>
     private bool IsReplicationStalled => _ticksSeen - _lastReplicated.Tick > ForwardTicks;
+
+    private void NoteReadiness() => _wasReady = _wasReady || (_apply.Applied >= Tail && Status.IsReady);
 
     private void WatchReplication()
     {

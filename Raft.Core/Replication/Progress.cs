@@ -1,3 +1,5 @@
+using Raft.Core.Membership;
+
 namespace Raft.Core.Replication;
 
 /// <summary>
@@ -7,6 +9,7 @@ namespace Raft.Core.Replication;
 /// </summary>
 internal sealed class Progress(ulong next, Inflights inflights)
 {
+    private Dictionary<NodeId, ulong>? _links;
     private bool _appendDue;
     private bool _probeSent;
     private long _probeBytes;
@@ -111,6 +114,12 @@ internal sealed class Progress(ulong next, Inflights inflights)
     }
 
     public void OnResponse() => (RecentlyActive, SilentTicks) = (true, 0);
+
+    /// <summary>The newest marker after which the member has reached another.</summary>
+    public ulong LinkedAt(NodeId other) => Math.Max(_links?.GetValueOrDefault(other) ?? 0, _links?.GetValueOrDefault(NodeId.None) ?? 0);
+
+    /// <summary><see cref="NodeId.None"/> stands for all other members.</summary>
+    public void OnLinked(NodeId other, ulong marker) => (_links ??= [])[other] = Math.Max(LinkedAt(other), marker);
 
     public void OnGone() => SilentTicks = int.MaxValue;
 

@@ -42,12 +42,19 @@ internal sealed class GroupReadinessTests
     }
 
     [Test]
-    public async Task A_failed_or_new_group_does_not_take_a_ready_node_out_of_service()
+    public async Task A_failed_or_new_group_does_not_take_a_ready_node_out_of_service([Values] bool wasProbed)
     {
         await using var cluster = new GroupCluster();
         await cluster.StartAsync(1, 2, 3);
-        RaftGroup failing = await cluster[3].CreateAsync("orders");
-        await Eventually.Holds(() => cluster[3].GetReadiness().State == RaftHealthState.Healthy, "the groups are ready");
+        await cluster[3].CreateAsync("orders");
+        await cluster.StopAsync(3);
+        await cluster.StartAsync(3);
+        RaftGroup failing = (await cluster[3].GetAsync("orders"))!;
+        await cluster.WhenHealthyAsync(1);
+        if (wasProbed)
+        {
+            await Eventually.Holds(() => cluster[3].GetReadiness().State == RaftHealthState.Healthy, "the groups are ready");
+        }
         failing.GetStateMachine<WordSet>().IsPoisoned = true;
         cluster.Disks[3].Gate = new TaskCompletionSource().Task;
 

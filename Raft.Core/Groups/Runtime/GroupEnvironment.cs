@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Raft.Core.Groups.Catalog;
 using Raft.Core.Node;
 using Raft.Core.Node.Snapshots;
 
@@ -12,7 +13,7 @@ internal sealed class GroupEnvironment : IDisposable
     public GroupEnvironment(RaftGroupSetup setup)
     {
         Setup = setup;
-        CaughtUp = new TaskCompletionSource(setup.Scheduler.CompletionOptions);
+        CaughtUp = new TaskCompletionSource<CatalogState>(setup.Scheduler.CompletionOptions);
         Logger = setup.Loggers.CreateLogger<RaftGroups>();
         Catalog = new CatalogClient(setup, Logger);
         Metrics = new NodeMetrics(setup.Node.Id, setup.Node.ClusterId, BootTimeProvider.InPlaceOf(setup.Time), isShared: true);
@@ -57,7 +58,7 @@ internal sealed class GroupEnvironment : IDisposable
     /// Completes after this process's first linearizable read of the catalog. Until then the catalog may show a group whose replica this
     /// node has deleted or lost, so no empty replica may start.
     /// </summary>
-    public TaskCompletionSource CaughtUp { get; }
+    public TaskCompletionSource<CatalogState> CaughtUp { get; }
 
     /// <summary>Deletes a removed group's data, and retries until that succeeds.</summary>
     public async Task DeleteAsync(GroupId group, CancellationToken cancellationToken)

@@ -4,47 +4,34 @@ using Raft.Core.Node;
 namespace Raft.Core.Groups.Runtime;
 
 /// <summary>
-/// Decides whether this node's replicas have caught up since its start. From then on only a replica that lost data or has diverged makes
-/// the node unready: an election, a new group or one failed group must not take it out of service for all others. Thread-safe.
+/// A node is ready once its replicas of the groups that existed at its start have caught up. From then on only a replica that lost data or
+/// has diverged makes it unready: an election, a new group or one failed group must not take it out of service for all others. Thread-safe.
 /// </summary>
 internal sealed class GroupReadiness(GroupEnvironment shared, GroupSupervisor supervisor)
 {
-    private readonly Lock _gate = new();
-    private readonly HashSet<GroupId> _caughtUp = [];
-    private bool _wasReady;
-
     public RaftHealth Evaluate()
     {
-        if (!shared.CaughtUp.Task.IsCompleted)
+        if (shared.CaughtUp.Task is not { IsCompleted: true, Result: var atStart })
         {
             return GroupMonitor.CatalogNotRead;
         }
 
         GroupRecord[] groups = [.. shared.Catalog.Local.Groups.Values.Where(static group => group.Phase == GroupPhase.Active)];
-        lock (_gate)
+        GroupRecord[] awaited = [.. groups.Where(group => IsAwaited(group, atStart))];
+        if (awaited is not [var first, ..])
         {
-            GroupRecord[] awaited = [.. groups.Where(IsAwaited)];
-            if (awaited is [var first, ..])
-            {
-                string reason = $"{awaited.Length} of {groups.Length} groups are not ready. {first.Name}: {ReasonOf(first)}";
-                return new RaftHealth(RaftHealthState.Unhealthy, reason);
-            }
-
-            _wasReady = true;
-            _caughtUp.Clear();
             return new RaftHealth(RaftHealthState.Healthy, "");
         }
+
+        string reason = $"{awaited.Length} of {groups.Length} groups are not ready. {first.Name}: {ReasonOf(first)}";
+        return new RaftHealth(RaftHealthState.Unhealthy, reason);
     }
 
-    private bool IsAwaited(GroupRecord group)
+    private bool IsAwaited(GroupRecord group, CatalogState atStart)
     {
-        RaftStatus? status = supervisor.Find(group.Id)?.Group?.Raft.Status;
-        if (!_wasReady && status is { IsReady: true })
-        {
-            _caughtUp.Add(group.Id);
-        }
-
-        return status is { IsRejoining: true } or { IsStateDiverged: true } || !(_wasReady || _caughtUp.Contains(group.Id));
+        RaftNode? node = supervisor.Find(group.Id)?.Group?.Node;
+        return node?.Status is { IsRejoining: true } or { IsStateDiverged: true }
+            || (atStart.Find(group.Name, group.Id) is { Phase: GroupPhase.Active } && node?.HasBeenReady != true);
     }
 
     private string ReasonOf(GroupRecord group) =>

@@ -35,7 +35,7 @@ internal sealed class GroupSupervisor(GroupEnvironment shared)
     public async Task CleanUpAsync(IReadOnlySet<GroupId> stored, CancellationToken stop)
     {
         CatalogState catalog = await shared.Catalog.ReadAsync(stop).ConfigureAwait(false);
-        shared.CaughtUp.SetResult();
+        shared.CaughtUp.SetResult(catalog);
         GroupId[] unlisted = [.. stored.Except(catalog.Groups.Values.Select(static group => group.Id))];
         if (unlisted.Except(catalog.Removed).ToArray() is [var first, ..] unknown)
         {
