@@ -45,12 +45,12 @@ internal sealed class NodeSimulationTests
         int likely = mutant switch
         {
             NodeMutant.ClusterIdDropped => 18,
-            NodeMutant.StorageIdReused => 10,
-            NodeMutant.RestoreReusesIndexes => 26,
-            NodeMutant.SequencesRepeat => 326,
-            NodeMutant.ClientClockTrusted => 23,
-            NodeMutant.LeaderClockTrusted => 14,
-            NodeMutant.LeaseAssumed => 257,
+            NodeMutant.StorageIdReused => 2,
+            NodeMutant.RestoreReusesIndexes => 14,
+            NodeMutant.SequencesRepeat => 23,
+            NodeMutant.ClientClockTrusted => 9,
+            NodeMutant.LeaderClockTrusted => 6,
+            NodeMutant.LeaseAssumed => 59,
             _ => 0,
         };
         SimulationResult? found = Enumerable.Range(0, 2_000).OrderBy(seed => seed != likely)

@@ -1,4 +1,5 @@
 using Raft.Core.Consensus;
+using Raft.Core.Membership;
 
 namespace Raft.Jepsen.Simulation.Nodes;
 
@@ -21,7 +22,7 @@ internal sealed class AimedFaults
 
     public bool IsArmed { get; set; } = true;
 
-    /// <summary>The time by which every state machine works again.</summary>
+    /// <summary>The time by which every state machine and link works again.</summary>
     public long OverAt { get; private set; }
 
     public void HangMachine()
@@ -32,6 +33,23 @@ internal sealed class AimedFaults
         _world.Log($"the state machine of node {host.Id} hangs for {duration / NodeWorld.Millisecond} ms");
         host.MachineHungUntil = _world.Now + duration;
         OverAt = Math.Max(OverAt, host.MachineHungUntil);
+        if (_world.OneIn(2))
+        {
+            // The node falls behind meanwhile, so a snapshot may overtake the work that waits for the state machine.
+            long delay = _world.Random.Between(0, duration / 2);
+            _world.In(delay, () => _faults.Partition(host, _world.Random.Between(0, duration - delay)));
+        }
+    }
+
+    /// <summary>Two nodes lose each other, and both still reach the rest.</summary>
+    public void CutLink()
+    {
+        (NodeId one, NodeId other) = (_world.Pick(_cluster.Hosts).Id, _world.Pick(_cluster.Hosts).Id);
+        long duration = _world.Random.Between(100_000, 10 * NodeWorld.Second);
+        _world.Log($"the link from node {one} to node {other} is cut for {duration / NodeWorld.Millisecond} ms");
+        _cluster.Network.Cut(one, other, duration);
+        _cluster.Network.Cut(other, one, _world.Pick([0, duration]));
+        OverAt = Math.Max(OverAt, _world.Now + duration);
     }
 
     private void OnMachineWorks(NodeHost host, bool isRare)

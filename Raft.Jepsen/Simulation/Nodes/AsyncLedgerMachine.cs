@@ -43,6 +43,7 @@ internal class AsyncLedgerMachine(MachineSite site) : LedgerMachine(site), IAsyn
     {
         BeginCall();
         LedgerState restored = LedgerState.Read(content);
+        restored.RequireCoveredBy(position.Index, World);
         Store(default, default);
         await WorkAsync(isRare: true);
         Store(restored, position);

@@ -20,18 +20,23 @@ internal sealed class BackupOperator(NodeWorld world, NodeCluster cluster, NodeC
 
     public void RequestSnapshot()
     {
-        if (
-            cluster.PickProcess() is { Replicas: { Count: > 0 } replicas } process
-            && world.Pick(replicas).Node is { Status.AppliedIndex: > 0 } node
-        )
+        if (cluster.PickProcess() is { } process)
+        {
+            RequestSnapshot(process, world.Pick<IRaft>([process.Node, .. process.Replicas.Select(static replica => replica.Node)]));
+        }
+    }
+
+    public void RequestSnapshot(RunningNode process, IRaft node)
+    {
+        if (node.Status.AppliedIndex > 0)
         {
             calls.Track("a snapshot", process, TakeSnapshotAsync(node), Limit);
         }
     }
 
-    public void BackUp()
+    public void BackUp(RunningNode? process)
     {
-        if (cluster.PickProcess() is { Node.Status.AppliedIndex: > 0 } process)
+        if (process is { Node.Status.AppliedIndex: > 0 })
         {
             calls.Track("a backup", process, BackUpAsync(process), Limit);
         }
@@ -43,6 +48,8 @@ internal sealed class BackupOperator(NodeWorld world, NodeCluster cluster, NodeC
         host.Wipe();
         host.Disk.Prepare(storage => WriteAsync(Kept!.File, host, storage, members));
     }
+
+    private static ulong IndexOf(byte[] file) => LedgerMachine.Decode(file.AsSpan(16));
 
     private async Task TakeSnapshotAsync(IRaft node)
     {
@@ -76,7 +83,9 @@ internal sealed class BackupOperator(NodeWorld world, NodeCluster cluster, NodeC
             byte[] bytes = file.ToArray();
             if (!cluster.Plan.HasGroups)
             {
-                commands[GroupId.Default] = LedgerState.Decode(bytes.AsSpan()[^LedgerState.Bytes..]).Count;
+                LedgerState state = LedgerState.Decode(bytes.AsSpan()[^LedgerState.Bytes..]);
+                state.RequireCoveredBy(IndexOf(bytes), world);
+                commands[GroupId.Default] = state.Count;
             }
 
             world.Log($"node {process.Node.Id} has written a backup");
@@ -105,7 +114,7 @@ internal sealed class BackupOperator(NodeWorld world, NodeCluster cluster, NodeC
             return ClusterBackup.RestoreAsync(new MemoryStream(file), storage, members);
         }
 
-        var next = new LogId(LedgerMachine.Decode(file.AsSpan(8)) + QuorumRecovery.TermGap, LedgerMachine.Decode(file.AsSpan(16)) + 1);
+        var next = new LogId(LedgerMachine.Decode(file.AsSpan(8)) + QuorumRecovery.TermGap, IndexOf(file) + 1);
         return StateSeed.WriteAsync(storage, next, members, content => content.Write(file.AsSpan(BackupHeaderBytes + 1)));
     }
 }

@@ -1,4 +1,5 @@
 using Raft.Core.Groups;
+using Raft.Core.Membership;
 
 namespace Raft.Jepsen.Simulation.Nodes;
 
@@ -11,6 +12,7 @@ internal sealed class CommandLedger(NodeWorld world, GroupId group)
     private readonly Dictionary<ulong, int> _positions = [];
     private readonly List<long> _issuedAt = [];
     private readonly HashSet<ulong> _refused = [];
+    private readonly HashSet<ulong> _sessions = [];
     private readonly List<(long Time, int Length)> _acknowledged = [(0, 0)];
     private (ulong Term, long Time, DateTimeOffset LogTime) _firstOfTerm;
     private ulong _lastAllowed = ulong.MaxValue;
@@ -24,6 +26,9 @@ internal sealed class CommandLedger(NodeWorld world, GroupId group)
 
     /// <summary>How many commands a linearizable read that begins now must see.</summary>
     public int Acknowledged => _acknowledged[^1].Length;
+
+    /// <summary>The nodes that have deleted the group's data.</summary>
+    public HashSet<NodeId> DeletedBy { get; } = [];
 
     public int AcknowledgedBy(long time) => _acknowledged.FindLast(known => known.Time <= time).Length;
 
@@ -98,6 +103,17 @@ internal sealed class CommandLedger(NodeWorld world, GroupId group)
         OnSeen(position + 1);
         return position;
     }
+
+    public void OnSessionOpened(ulong id)
+    {
+        if (!_sessions.Add(id))
+        {
+            world.Violate("N3 true outcomes", $"session {id} was opened twice");
+        }
+    }
+
+    /// <summary>The IDs so far may repeat. Their clients must still get no wrong reply.</summary>
+    public void ForgetSessions() => _sessions.Clear();
 
     public void OnRefused(ulong command)
     {

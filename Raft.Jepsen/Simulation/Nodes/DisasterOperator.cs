@@ -40,11 +40,11 @@ internal sealed class DisasterOperator(
         bool mayAct = _isSettled && !membership.IsBusy;
         if (mayAct && world.OneIn(4) && cluster.Plan.Founding != Founding.Bootstrap)
         {
-            LoseMajority(world.OneIn(2) ? BeginChange() ?? host : host);
+            LoseMajority(world.OneIn(2) ? BeginChange() ?? host : InterruptCreations(host));
         }
         else if (!mayAct || backups.Kept is null)
         {
-            backups.BackUp();
+            backups.BackUp(cluster.PickProcess());
         }
         else if (_restoredWith is not null ? !world.OneIn(3) : world.OneIn(2))
         {
@@ -77,6 +77,19 @@ internal sealed class DisasterOperator(
             : null;
     }
 
+    /// <summary>The host may be left with a catalog that lists groups of which it has nothing.</summary>
+    private NodeHost InterruptCreations(NodeHost host)
+    {
+        if (cluster.Plan.HasGroups && !host.IsWitness)
+        {
+            groups.CreateEach(host);
+            world.Run(world.Random.Between(0, 20 * NodeWorld.Millisecond));
+            Restart(host);
+        }
+
+        return host;
+    }
+
     /// <summary>The survivor is a founder that stores commands, so the wiped nodes found no new cluster while it is out of reach.</summary>
     private void LoseMajority(NodeHost survivor)
     {
@@ -88,17 +101,13 @@ internal sealed class DisasterOperator(
         world.Count(NodeOccurrence.MajorityLost);
         world.Log($"all nodes but {survivor.Id} are wiped");
         faults.Partition(survivor, world.Random.Between(0, 4 * NodeWorld.Second));
-        WipeAllBut(survivor);
-        RepairLater(backups.Kept is not null && world.OneIn(3) ? RestoreAll : () => Recover(survivor), seconds: 5);
-    }
-
-    private void WipeAllBut(NodeHost survivor)
-    {
         foreach (NodeHost host in cluster.Hosts.Where(host => host != survivor))
         {
             host.Wipe();
             Restart(host);
         }
+
+        RepairLater(backups.Kept is not null && world.OneIn(3) ? RestoreAll : () => Recover(survivor), seconds: 5);
     }
 
     private void Restart(NodeHost host) => faults.Crash(host, world.Random.Between(100_000, NodeWorld.Second));
@@ -156,12 +165,23 @@ internal sealed class DisasterOperator(
             static replica => replica.Count
         );
         Restart(survivor);
-        WipeAllBut(survivor);
+        foreach (NodeHost host in cluster.Hosts.Where(host => host != survivor))
+        {
+            Restart(host);
+
+            // A node without a log may keep what it heard before the recovery.
+            if (cluster.Plan.HasGroups || host.Disk.Recovered.LastIndex > 0 || world.OneIn(2))
+            {
+                host.Wipe();
+            }
+        }
+
         survivor.Disk.Prepare(storage => RecoverAsync(survivor, storage));
         Rewind(new KeptState(groups.Kept.Where(group => applied.ContainsKey(group.Value)).ToDictionary(), applied));
         foreach (CommandLedger ledger in cluster.Ledgers)
         {
             ledger.ForgetRefusals();
+            ledger.ForgetSessions();
         }
 
         (backups.Kept, _restoredWith) = (null, null);
@@ -207,6 +227,12 @@ internal sealed class DisasterOperator(
         foreach (CommandLedger ledger in cluster.Ledgers)
         {
             ledger.Rewind(kept.Commands.GetValueOrDefault(ledger.Group));
+
+            // A restore skips the indexes of the backup's own history, but not those of another restore.
+            if (cluster.Rewinds > 1)
+            {
+                ledger.ForgetSessions();
+            }
         }
     }
 }

@@ -42,7 +42,7 @@ internal sealed class DivergenceDrill(NodeWorld world, NodeCluster cluster, Node
         }
     }
 
-    private IRaft? NodeOf(NodeHost host) => host.Process?.Replicas.FirstOrDefault(replica => replica.Ledger.Group == group)?.Node;
+    private IRaft? NodeOf(NodeHost host) => host.Process?.NodeOf(group);
 
     private Task Settle(ValueTask call)
     {

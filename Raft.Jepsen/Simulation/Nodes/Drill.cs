@@ -29,6 +29,15 @@ internal abstract class Drill(NodeWorld world, NodeCluster cluster, string prope
 
     protected bool Leads(NodeHost? host, ulong term) => cluster.Leader == host && host?.Process!.Node.Status.Term == term;
 
+    protected void Isolate(NodeId id, long duration)
+    {
+        foreach (NodeHost other in cluster.Hosts)
+        {
+            cluster.Network.Cut(id, other.Id, duration);
+            cluster.Network.Cut(other.Id, id, duration);
+        }
+    }
+
     /// <summary>Proposes a command that no state machine counts.</summary>
     protected Task Write() => cluster.Leader!.Process!.Node.ProposeAsync(default).AsTask();
 

@@ -1,4 +1,5 @@
 using Raft.Core.Consensus;
+using Raft.Core.Membership;
 
 namespace Raft.Jepsen.Simulation.Nodes;
 
@@ -16,7 +17,7 @@ internal sealed class ElectionDrill(NodeWorld world, NodeCluster cluster, NodeFa
     {
         messages.Campaigns.Clear();
         bool isLeaderSpare = IsSpare(Leader) && Successors.Length > 0;
-        switch (World.Random.Below(6))
+        switch (World.Random.Below(7))
         {
             case 0 when isLeaderSpare:
                 CrashLeader();
@@ -29,6 +30,9 @@ internal sealed class ElectionDrill(NodeWorld world, NodeCluster cluster, NodeFa
                 break;
             case 4 when Successors.Where(IsSpare).ToArray() is { Length: > 0 } spare:
                 RequireRandomTimeouts(World.Pick(spare));
+                break;
+            case 5 when isLeaderSpare:
+                LoseCandidate();
                 break;
             default:
                 DisturbFollower();
@@ -63,14 +67,14 @@ internal sealed class ElectionDrill(NodeWorld world, NodeCluster cluster, NodeFa
         );
     }
 
-    /// <summary>Cuts a follower off until two of its waits differ by more than the phase of its ticks explains.</summary>
+    /// <summary>Cuts a follower off until its waits differ by more than the phase of its ticks explains, and one is long.</summary>
     private void RequireRandomTimeouts(NodeHost follower)
     {
         World.Log($"drill: node {follower.Id} is cut off repeatedly");
         List<long> waits = [];
         do
         {
-            Require(waits.Count < 40, $"the election timeout of node {follower.Id} is not random");
+            Require(waits.Count < 100, $"the election timeouts of node {follower.Id} do not vary over their range");
             (long began, long duration) = (World.Now, LatestCampaign(follower));
             messages.Campaigns.Clear();
             faults.Partition(follower, duration);
@@ -78,7 +82,7 @@ internal sealed class ElectionDrill(NodeWorld world, NodeCluster cluster, NodeFa
             Require(messages.Campaigns.TryGetValue(follower.Id, out long campaign), $"node {follower.Id} does not campaign");
             Require(Leads(Leader, Term), $"node {follower.Id} alone caused an election");
             waits.Add(campaign - began);
-        } while (waits.Max() - waits.Min() < 3 * Tick / 2);
+        } while (waits.Max() - waits.Min() < 3 * Tick / 2 || waits.Max() < (3 * follower.ElectionTimeout / 2) - (Tick / 2));
     }
 
     private void ReportLeaderGone(SimulatedHost follower, long duration) => Cluster.Network.ReportGone(follower.Id, Leader.Id);
@@ -87,12 +91,7 @@ internal sealed class ElectionDrill(NodeWorld world, NodeCluster cluster, NodeFa
     {
         World.Log("drill: the leader is cut off");
         long began = World.Now;
-        foreach (NodeHost other in Others)
-        {
-            Cluster.Network.Cut(Leader.Id, other.Id, ElectionLimit);
-            Cluster.Network.Cut(other.Id, Leader.Id, ElectionLimit);
-        }
-
+        Isolate(Leader.Id, ElectionLimit);
         Require(
             World.Run(Successors.Min(LatestCampaign), () => Successors.Any(host => messages.Campaigns.ContainsKey(host.Id))),
             "no follower campaigns within its election timeout"
@@ -110,6 +109,22 @@ internal sealed class ElectionDrill(NodeWorld world, NodeCluster cluster, NodeFa
         World.Run(began + (2 * Leader.ElectionTimeout) + (2 * Tick) - World.Now);
         Require(Leader.Process!.Node.Status.Role != Role.Leader, "a leader without a majority does not step down");
         RequireUndisturbed(began + ElectionLimit);
+    }
+
+    /// <summary>A voter gives its candidate a whole election timeout, even if it never hears of it again.</summary>
+    private void LoseCandidate()
+    {
+        World.Log("drill: the leader is cut off, and then the first candidate");
+        long end = World.Now + ElectionLimit + NodePlan.MaxElectionTimeout;
+        Isolate(Leader.Id, end - World.Now);
+        messages.LastVote = null;
+        Require(World.Run(ElectionLimit, () => messages.LastVote is not null), "no candidate gets a vote");
+        (NodeId voter, NodeId candidate) = messages.LastVote!.Value;
+        Isolate(candidate, end - World.Now);
+        messages.Campaigns.Clear();
+        World.Run(Cluster.Find(voter)!.ElectionTimeout - (3 * Tick / 2));
+        Require(!messages.Campaigns.ContainsKey(voter), $"node {voter} campaigns within an election timeout of its vote");
+        World.Run(end - World.Now);
     }
 
     private void CrashLeader()

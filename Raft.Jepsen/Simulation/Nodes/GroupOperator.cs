@@ -1,5 +1,6 @@
 using Raft.Core.Groups;
 using Raft.Core.Groups.Runtime;
+using Raft.Core.Membership;
 using Raft.Core.Node;
 
 namespace Raft.Jepsen.Simulation.Nodes;
@@ -69,7 +70,7 @@ internal sealed class GroupOperator(NodeWorld world, NodeCluster cluster, NodeCa
     {
         NodeHost lagging = world.Pick([.. cluster.Hosts.Where(static host => !host.IsWitness)]);
         cluster.Network.DropLargeMessages(lagging.Id, 5 * NodePlan.Tick);
-        Array.ForEach(_names, name => Open(cluster.Leader!, name, create: true));
+        CreateEach(cluster.Leader!);
         world.Run(4 * NodePlan.Tick);
         Array.ForEach(_names, name => Open(lagging, name, create: false));
     }
@@ -83,6 +84,8 @@ internal sealed class GroupOperator(NodeWorld world, NodeCluster cluster, NodeCa
             _names[i] = new GroupName(name) { Kept = kept.TryGetValue(name, out GroupId id) ? (id, world.Now) : null };
         }
     }
+
+    public void CreateEach(NodeHost host) => Array.ForEach(_names, name => Open(host, name, create: true));
 
     /// <summary>Makes sure that clients have a group.</summary>
     public void Create(NodeHost host) => Open(host, world.Pick(_names), create: true);
@@ -148,11 +151,7 @@ internal sealed class GroupOperator(NodeWorld world, NodeCluster cluster, NodeCa
     private async Task RemoveAsync(GroupsProcess process, GroupName name)
     {
         world.Log($"node {process.Node.Id} removes group {name.Text}");
-        (GroupId[] doomed, bool mustExist, int changes) = (
-            [.. name.Known],
-            name.Kept is not null,
-            membership.IsBusy ? -1 : membership.Requests
-        );
+        (GroupId[] doomed, GroupId? kept, int changes) = ([.. name.Known], name.Kept?.Id, membership.IsBusy ? -1 : membership.Requests);
         int removal = ++name.Removals;
         (name.Kept, name.IsCertain) = (null, false);
         name.RemovalsUnderWay++;
@@ -166,9 +165,14 @@ internal sealed class GroupOperator(NodeWorld world, NodeCluster cluster, NodeCa
             }
 
             name.IsCertain = isAlone && removal == name.Removals;
-            if (mustExist && name.IsCertain && !existed)
+            if (kept is not null && name.IsCertain && !existed)
             {
                 world.Violate(Property, $"node {process.Node.Id} has lost group {name.Text}");
+            }
+
+            if (kept is { } id && changes == membership.Requests)
+            {
+                RequireDeleted(id);
             }
 
             OnRemoved(name, doomed, commitsNothing: changes == membership.Requests);
@@ -176,6 +180,15 @@ internal sealed class GroupOperator(NodeWorld world, NodeCluster cluster, NodeCa
         finally
         {
             name.RemovalsUnderWay--;
+        }
+    }
+
+    private void RequireDeleted(GroupId group)
+    {
+        NodeId[] voters = GroupMembers.VotersOf(membership.Members);
+        if (2 * voters.Count(cluster.LedgerOf(group).DeletedBy.Contains) <= voters.Length)
+        {
+            world.Violate(Property, $"the removal of group {group} ends before a majority has deleted it");
         }
     }
 

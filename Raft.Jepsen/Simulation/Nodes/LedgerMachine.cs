@@ -84,7 +84,7 @@ internal abstract class LedgerMachine(MachineSite site) : IStateMachineWrapper, 
         if (!command.Payload.IsEmpty && !site.HasEnded)
         {
             Ledger.OnApplied(State.Count, Decode(command.Payload.Span), command.Term, logTime);
-            State = new LedgerState(State.Count + 1, logTime);
+            State = new LedgerState(State.Count + 1, logTime, command.Index);
         }
     }
 

@@ -32,6 +32,10 @@ internal sealed class MembershipDrill(NodeWorld world, NodeCluster cluster, Node
         {
             RequestOnHungDisk(change);
         }
+        else if (kept != Leader.Id && World.OneIn(2))
+        {
+            RequestWithoutLink(failed, kept, change);
+        }
         else
         {
             RequestWithoutFollower(failed, change);
@@ -56,11 +60,23 @@ internal sealed class MembershipDrill(NodeWorld world, NodeCluster cluster, Node
         World.Run(Leader.Disk.HungUntil - World.Now);
     }
 
+    /// <summary>The leader reaches both new voters, but they could not elect its successor.</summary>
+    private void RequestWithoutLink(NodeHost failed, NodeId kept, ConfigurationChange change)
+    {
+        Cluster.Network.Cut(failed.Id, kept, Limit);
+        RequireRefusal(failed, change);
+    }
+
     private void RequestWithoutFollower(NodeHost failed, ConfigurationChange change)
     {
         long wait = World.Pick([0, World.Random.Between(0, 2 * NodeWorld.Second)]);
         World.Pick<Action<NodeHost, long>>([faults.Crash, faults.Partition, KeepBehind, Wipe, Wipe])(failed, wait + Limit);
         World.Run(wait);
+        RequireRefusal(failed, change);
+    }
+
+    private void RequireRefusal(NodeHost failed, ConfigurationChange change)
+    {
         Require(
             Request(change).Exception?.InnerException is MembershipChangeException && Leads(Leader, Term),
             $"a change that needs node {failed.Id} is not refused"

@@ -19,6 +19,9 @@ internal sealed class MessageChecks
     /// <summary>When each node first asked for votes in the cluster's own group, since this was cleared. Transfers do not count.</summary>
     public Dictionary<NodeId, long> Campaigns { get; } = [];
 
+    /// <summary>The last vote that was granted in the cluster's own group.</summary>
+    public (NodeId Voter, NodeId Candidate)? LastVote { get; set; }
+
     /// <summary>No fault is in effect, so in no group may a node campaign by itself.</summary>
     public bool IsCalm { get; set; }
 
@@ -40,6 +43,10 @@ internal sealed class MessageChecks
         if (message is { Type: MessageType.PreVoteRequest or MessageType.VoteRequest, LeadershipTransfer: false })
         {
             OnCampaign(message);
+        }
+        else if (message is { Type: MessageType.VoteResponse, Reject: false, Group.IsDefault: true })
+        {
+            LastVote = (message.From, message.To);
         }
 
         if (!_cluster.Plan.HasWitnesses)

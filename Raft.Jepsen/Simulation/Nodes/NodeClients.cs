@@ -79,6 +79,10 @@ internal sealed class NodeClients(NodeWorld world, NodeCluster cluster, NodeCall
             {
                 ProposalResult opened = await replica.Node.ForwardAsync(SessionClient.EncodeOpen(process.Clock));
                 _idleSessions.Add((replica.Ledger, new SessionClient(opened.Reply, _remoteClock)));
+                if (!process.HasEnded)
+                {
+                    replica.Ledger.OnSessionOpened(_idleSessions[^1].Session.Id);
+                }
             }
             catch (Exception error) when (IsRefusal(error) || error is OutcomeUnknownException)
             {
@@ -139,10 +143,13 @@ internal sealed class NodeClients(NodeWorld world, NodeCluster cluster, NodeCall
     private async Task ReadAsync(Target target)
     {
         LedgerReplica replica = target.Replica;
-        int required = replica.Ledger.Acknowledged;
+        ReadConsistency consistency = world.OneIn(4)
+            ? world.Pick([ReadConsistency.Leader, ReadConsistency.BoundedStale])
+            : ReadConsistency.Linearizable;
+        int required = replica.Ledger.AcknowledgedBy(world.Now - (consistency == ReadConsistency.BoundedStale ? NodePlan.MaxStaleness : 0));
         try
         {
-            await replica.Node.ReadBarrierAsync(ReadConsistency.Linearizable);
+            await replica.Node.ReadBarrierAsync(consistency);
             world.Count(NodeOccurrence.ReadServed);
             if (!target.Process.HasEnded)
             {

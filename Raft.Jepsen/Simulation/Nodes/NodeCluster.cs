@@ -47,6 +47,11 @@ internal sealed class NodeCluster
     /// <summary>Told when a host's state machine begins to wait for I/O, and whether that kind of call is rare.</summary>
     public Action<NodeHost, bool>? OnMachineWorks { get; set; }
 
+    public Action<NodeHost>? OnStarts { get; set; }
+
+    /// <summary>Told when a host begins to delete a group's data. Returns the microseconds that faults add.</summary>
+    public Func<NodeHost, long>? OnDeletesGroup { get; set; }
+
     /// <summary>The leader of the highest term; with groups, of the catalog.</summary>
     public NodeHost? Leader => SimulatedHost.LeaderOf(Hosts);
 
@@ -73,6 +78,7 @@ internal sealed class NodeCluster
             Configuration = founders,
             WaitForAllFounders = Plan.Founding == Founding.Poll,
             Raft = Plan.Options ?? NodePlan.DrawOptions(_world),
+            MaxStaleness = TimeSpan.FromMicroseconds(NodePlan.MaxStaleness),
             ChecksumInterval = TimeSpan.FromMicroseconds(Plan.ChecksumInterval),
             Snapshots = new SnapshotPolicy { Entries = (ulong)_world.Random.Between(20, _world.Pick([100, 1_000])) },
         };

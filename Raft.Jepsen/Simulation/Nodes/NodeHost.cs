@@ -41,8 +41,12 @@ internal sealed class NodeHost(NodeWorld world, NodeCluster cluster, RaftNodeOpt
 
     public NodeDisk OpenGroup(GroupId group) => _groupDisks[group] = DiskOf(group) ?? new NodeDisk(World, World.Random.Next() | 1, Disk);
 
+    /// <returns>The microseconds that faults add.</returns>
+    public long BeginDeletion() => cluster.OnDeletesGroup?.Invoke(this) ?? 0;
+
     public void DeleteGroup(GroupId group)
     {
+        cluster.LedgerOf(group).DeletedBy.Add(Id);
         _groupDisks.Remove(group);
         _stores.Remove(group);
     }
@@ -95,6 +99,7 @@ internal sealed class NodeHost(NodeWorld world, NodeCluster cluster, RaftNodeOpt
             World.Count(NodeOccurrence.FoundersPolled);
         }
 
+        cluster.OnStarts?.Invoke(this);
         return process;
     }
 

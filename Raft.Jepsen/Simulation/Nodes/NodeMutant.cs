@@ -14,7 +14,7 @@ internal enum NodeMutant
     /// <summary>A restore continues at the next index, so session IDs repeat.</summary>
     RestoreReusesIndexes,
 
-    /// <summary>Clients number their commands alike after each restore of one backup.</summary>
+    /// <summary>Clients number their commands alike, also where a session ID repeats.</summary>
     SequencesRepeat,
 
     /// <summary>The leader does not replace the time in commands.</summary>

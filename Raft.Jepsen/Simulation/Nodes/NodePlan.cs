@@ -8,6 +8,7 @@ internal sealed record NodePlan
     public const int MaxElectionTicks = 12;
     public const long Tick = 100 * NodeWorld.Millisecond;
     public const long MaxElectionTimeout = MaxElectionTicks * Tick;
+    public const long MaxStaleness = 3 * Tick;
 
     /// <summary>About 25 commands.</summary>
     public const long SmallBudget = 1_500;

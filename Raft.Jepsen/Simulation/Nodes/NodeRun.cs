@@ -16,6 +16,7 @@ internal sealed class NodeRun
     private readonly NodeFaults _faults;
     private readonly AimedFaults _aimedFaults;
     private readonly NodeOperator _operator;
+    private readonly AimedActions _aimedActions;
     private readonly MessageChecks _messages;
     private readonly StatusChecks _status;
     private bool _isLoaded = true;
@@ -30,7 +31,9 @@ internal sealed class NodeRun
         _faults = new NodeFaults(_world, _cluster.Hosts, _cluster.Network) { BreaksClocks = _cluster.Plan.MinVoters >= 3 };
         _aimedFaults = new AimedFaults(_world, _cluster, _faults);
         _operator = new NodeOperator(_world, _cluster, _faults, _calls);
+        _aimedActions = new AimedActions(_world, _cluster, _faults, _operator.Backups);
         _messages = new MessageChecks(_world, _cluster);
+        _ = new PromiseChecks(_world, _cluster);
         _status = new StatusChecks(_world, _cluster, _operator.Groups);
     }
 
@@ -93,14 +96,14 @@ internal sealed class NodeRun
         {
             _world.Run(_world.Random.Between(LookInterval, 2 * gap));
             Action next = _world.OneIn(3) ? _operator.Act : _faults.Inject;
-            (_world.OneIn(20) ? _aimedFaults.HangMachine : next)();
+            (_world.OneIn(8) ? _world.Pick<Action>([_aimedFaults.HangMachine, _aimedFaults.CutLink]) : next)();
         }
     }
 
     private void Recover()
     {
         _world.Log("no further faults");
-        (_cluster.Network.IsNoisy, _aimedFaults.IsArmed) = (false, false);
+        (_cluster.Network.IsNoisy, _aimedFaults.IsArmed, _aimedActions.IsArmed) = (false, false, false);
         _operator.Disasters.Repair();
         _world.Run(Math.Max(0, Math.Max(_faults.OverAt, _aimedFaults.OverAt) - _world.Now) + NodeWorld.Second);
         _isLoaded = false;
@@ -159,6 +162,12 @@ internal sealed class NodeRun
         int before = _cluster.Ledgers.Sum(static ledger => ledger.Length);
         for (int i = 0; i < 3; i++)
         {
+            // Disks of different speeds reorder the steps of a transfer.
+            foreach (NodeHost host in _cluster.Hosts)
+            {
+                host.Disk.ExtraLatency = _world.Pick([0, 20 * NodeWorld.Millisecond]);
+            }
+
             _clients.Burst(_world.Pick(_cluster.Hosts), 10);
             _world.Run(_world.Random.Wait(2 * NodeWorld.Millisecond));
             new TransferDrill(_world, _cluster, _faults).RunCalm();
@@ -234,7 +243,7 @@ internal sealed class NodeRun
     /// <summary>A node that is not stopped stays registered with the process's metrics.</summary>
     private void EndAll()
     {
-        _aimedFaults.IsArmed = false;
+        (_aimedFaults.IsArmed, _aimedActions.IsArmed) = (false, false);
         foreach (NodeHost host in _cluster.Hosts)
         {
             host.Crash();

@@ -1,3 +1,4 @@
+using Raft.Core.Groups;
 using Raft.Core.Node;
 
 namespace Raft.Jepsen.Simulation.Nodes;
@@ -18,4 +19,6 @@ internal abstract record RunningNode(RaftNode Node, NodeProcessClock Clock, Simu
     public virtual bool IsReady => Node.Status.IsReady;
 
     public virtual RaftHealth Health => RaftHealth.Evaluate(Node.Status);
+
+    public IRaft? NodeOf(GroupId group) => group.IsDefault ? Node : Replicas.FirstOrDefault(replica => replica.Ledger.Group == group)?.Node;
 }

@@ -15,7 +15,7 @@ internal sealed class SimulatedGroupStorage(NodeWorld world, NodeHost host, Node
 
     public async Task<IRaftStorage> OpenAsync(GroupId group, ILogger logger, CancellationToken cancellationToken)
     {
-        await WorkAsync(cancellationToken);
+        await WorkAsync(delay: 0, cancellationToken);
         return host.OpenGroup(group);
     }
 
@@ -26,16 +26,16 @@ internal sealed class SimulatedGroupStorage(NodeWorld world, NodeHost host, Node
             world.Violate("N12 state machine calls", $"node {host.Id} deletes the data of group {group} under its state machine");
         }
 
-        await WorkAsync(cancellationToken);
+        await WorkAsync(clock is null ? 0 : host.BeginDeletion(), cancellationToken);
         host.DeleteGroup(group);
     }
 
     public string? StateDirectoryOf(GroupId group) => null;
 
     /// <summary>A crash cancels the token.</summary>
-    private async Task WorkAsync(CancellationToken cancellationToken)
+    private async Task WorkAsync(long delay, CancellationToken cancellationToken)
     {
-        await (clock?.DelayAsync(host.Disk.ExtraLatency + world.Random.Wait(10 * NodeWorld.Millisecond)) ?? Task.CompletedTask);
+        await (clock?.DelayAsync(delay + host.Disk.ExtraLatency + world.Random.Wait(10 * NodeWorld.Millisecond)) ?? Task.CompletedTask);
         cancellationToken.ThrowIfCancellationRequested();
     }
 }

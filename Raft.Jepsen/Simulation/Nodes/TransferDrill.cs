@@ -33,7 +33,7 @@ internal sealed class TransferDrill(NodeWorld world, NodeCluster cluster, NodeFa
         }
 
         NodeHost target = World.Pick(spare);
-        switch (World.Random.Below(3))
+        switch (World.Random.Below(4))
         {
             case 0 when Successors.Length > 1:
                 PassOver(target);
@@ -43,6 +43,9 @@ internal sealed class TransferDrill(NodeWorld world, NodeCluster cluster, NodeFa
                 Cluster.Network.DropLargeMessages(target.Id, Leader.ElectionTimeout + (4 * Tick));
                 RequireWrite($"without node {target.Id}");
                 RequireAbandoned(target);
+                break;
+            case 2 when IsSpare(Leader):
+                DelayRequest(target);
                 break;
             default:
                 World.Log($"drill: a transfer to node {target.Id}, whose request to campaign is lost");
@@ -72,6 +75,23 @@ internal sealed class TransferDrill(NodeWorld world, NodeCluster cluster, NodeFa
         Task call = Transfer(absent);
         Require(World.Run(Tick, () => IsRefused(call)), "a transfer to a node that does not answer is not refused");
         RequireTransfer(target: null);
+    }
+
+    /// <summary>The target campaigns after the leader has given up the transfer, and the leader does not hear of it.</summary>
+    private void DelayRequest(NodeHost target)
+    {
+        World.Log($"drill: a transfer to node {target.Id}, whose request to campaign arrives late");
+        long delay = Leader.ElectionTimeout + (3 * Tick);
+        faults.Pause(target, delay);
+        Task call = Transfer(target);
+        World.Run(delay - 1);
+        Require(IsRefused(call), "a transfer to a paused node does not end after an election timeout");
+        Isolate(Leader.Id, Limit + Tick);
+        if (World.Run(Limit, () => Cluster.Leader is { } next && next != Leader && next.Process!.Node.Status.IsReady))
+        {
+            Task read = Leader.Process!.Node.ReadBarrierAsync(ReadConsistency.Linearizable).AsTask();
+            Require(!World.Run(Tick / 2, () => read.IsCompletedSuccessfully), "the former leader serves a read beside the new one");
+        }
     }
 
     private void RequireAbandoned(NodeHost target)
