@@ -82,7 +82,10 @@ internal sealed class Users : IScenario
             try
             {
                 string text = await app.GetStringAsync(new Uri($"https://{server.VpnEndPoint}/{token}"), cancellationToken);
-                return Encoding.UTF8.GetString(Convert.FromBase64String(text)).Split('\n').Length;
+                string[] links = Encoding.UTF8.GetString(Convert.FromBase64String(text)).Split('\n', StringSplitOptions.RemoveEmptyEntries);
+
+                // The entry by name is no further server.
+                return links.Count(link => new Uri(link).HostNameType != UriHostNameType.Dns);
             }
             catch (HttpRequestException)
             {
