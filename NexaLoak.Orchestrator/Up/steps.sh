@@ -58,16 +58,17 @@ install_engine() {
     nexaloak vpn engine install "$uploads/engine" --config "$configuration"
 }
 
-# found: reads the first node's files as lines of "PATH BASE64", and a last line "end".
+# found: reads the first node's files as lines of "PATH BASE64", and a last line "end". It unpacks those named *.gz.
 found() {
     local name content
-    files="$(mktemp -d -p /run)"
+    files="$(mktemp -d -p /dev/shm)"
     trap 'rm -rf "$files"' EXIT
     while read -r name content && [ "$name" != end ]; do
         mkdir -p "$(dirname "$files/$name")"
         base64 -d <<<"$content" >"$files/$name"
     done
     [ "$name" = end ] || fail "the upload is incomplete."
+    find "$files" -name '*.gz' -exec gunzip {} +
     nexaloak install "$files"
 }
 

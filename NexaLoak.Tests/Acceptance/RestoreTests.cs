@@ -12,7 +12,9 @@ public sealed class RestoreTests
     private const string Directory = $".config/nexaloak/fleets/{World.Domain}";
     private const string Restore = "--restore fleet.backup --recovery-file recovery.pem";
 
+    /// <summary>It runs alone, because other worlds would take its CPU.</summary>
     [Test]
+    [NonParallelizable]
     public async Task After_the_loss_of_all_machines_one_command_serves_the_old_subscription_within_five_minutes()
     {
         Prerequisites.Program("xray");

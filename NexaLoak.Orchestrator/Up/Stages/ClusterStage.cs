@@ -16,8 +16,9 @@ internal sealed class ClusterStage(UpPlan plan, FleetConnections connections, Up
         PlannedServer? founder = plan.Servers.FirstOrDefault(server => server.Founds);
         string task = plan.Request.Backup is { } backup ? $"restoring {backup.Title}" : "founding the fleet";
         progress.Begin("cluster", founder is null ? "connecting to the fleet" : $"{task} on {founder.Name}");
-        if (plan.Request.Cluster is { } recovered)
+        if (plan.Request.Cluster is { } recovered && !SavedAuthority.IsIn(plan.Directory.Location))
         {
+            progress.Detail(plan.Request.Keys.Authority?.Cluster == recovered ? "using the recovery file's CA" : "creating a new CA");
             SavedAuthority.Provide(plan.Directory.Location, recovered, plan.Request.Keys.Authority);
         }
 

@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Recovery;
 using NexaLoak.Orchestrator.Up.Preflight;
@@ -33,7 +34,8 @@ internal static class RestoredFounder
             return FleetDirectory.Pack(
                 scratch
                     .EnumerateFiles("*", SearchOption.AllDirectories)
-                    .ToDictionary(file => Path.GetRelativePath(scratch.FullName, file.FullName), file => File.ReadAllBytes(file.FullName))
+                    .Where(file => file.Length > 0)
+                    .ToDictionary(file => $"{Path.GetRelativePath(scratch.FullName, file.FullName)}.gz", Compress)
             );
         }
         finally
@@ -43,6 +45,18 @@ internal static class RestoredFounder
                 scratch.Delete(recursive: true);
             }
         }
+    }
+
+    // The Raft log is 16 MiB, nearly all zeros.
+    private static byte[] Compress(FileInfo file)
+    {
+        using var packed = new MemoryStream();
+        using (var zip = new GZipStream(packed, CompressionLevel.Optimal))
+        {
+            zip.Write(File.ReadAllBytes(file.FullName));
+        }
+
+        return packed.ToArray();
     }
 
     // The configured name is the fleet's first, whose zone may be gone by now.
