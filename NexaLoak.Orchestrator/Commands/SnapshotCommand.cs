@@ -260,7 +260,7 @@ internal static class SnapshotCommand
         {
             if (FleetProfile.Load()?.FleetDirectory is not { } directory)
             {
-                return "Keep this key with your recovery file: only it opens the backups that are encrypted for it.\n";
+                return "";
             }
 
             Guard(directory, () => { RecoveryFile.Read(key).AddTo(directory); return 0; });
