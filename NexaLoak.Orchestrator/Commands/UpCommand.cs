@@ -43,10 +43,11 @@ internal static class UpCommand
         $"File with a Cloudflare API token (Zone:Read and DNS:Edit). By default {PreflightCheck.TokenVariable}, or a prompt."
     );
 
-    private static readonly Option<string?> Restore = FileOption(
-        "--restore",
-        "A backup from which to rebuild a lost fleet on these servers. It has the domain and the token."
-    );
+    private static readonly Option<string?> Restore = new("--restore")
+    {
+        Description = "A backup from which to rebuild a lost fleet on these servers. It has the domain and the token.",
+        HelpName = "FILE",
+    };
 
     private static readonly Option<string[]> RecoveryFiles = new("--recovery-file")
     {

@@ -69,7 +69,7 @@ internal sealed class OpenedBackup
         {
             throw new OperatorException($"{file} is truncated or damaged. Copy it again, or use another backup.", error);
         }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
         {
             throw new OperatorException($"{file} can't be read: {error.Message} Check the path and its permissions.", error);
         }
