@@ -84,6 +84,7 @@ internal sealed class ProvisioningTour : ITour
             new(DnsOperations.SetName, """{ "name": "No Name" }""", Invalid),
             new(DnsOperations.SetName, """{ "name": "vpn.other.test" }""", Invalid),
             new(DnsOperations.SetName, """{ "name": "standby.example.com" }"""),
+            new(DnsOperations.Retire, """{ "name": "standby.example.com" }"""),
             new(DnsOperations.Retire, """{ "name": "other.example.com" }""", NotFound),
             new(CertificateOperations.Get) { Contains = "\"expiresAt\":null" },
             new(CertificateOperations.Issue, """{ "authority": "http://127.0.0.1/" }""", Invalid) { IsDryRunOnly = true },
