@@ -120,6 +120,7 @@ internal static class CommandLine
         SnapshotCommand.Build(),
         SnapshotCommand.BuildConfirm(),
         RecoverCommand.Build(),
+        RejoinCommand.Build(),
         DemoCommand.Build(),
         EmulateCommand.Build(),
         HelpCommand.Build(),

@@ -16,7 +16,8 @@ internal static class UsersCommand
     private static readonly Option<bool> Off = new("--disable", "--off") { Description = "Disable the user." };
     private static readonly Option<bool> On = new("--enable", "--on") { Description = "Enable the user." };
 
-    private static readonly Option<string> Days = new Option<string>("--days")
+    /// <summary>The grace period of a renewal.</summary>
+    public static readonly Option<string> Days = new Option<string>("--days")
     {
         Description = "Days for which the old links work and the old subscription returns the new ones. Use 0 for a leaked link.",
         HelpName = "N",
@@ -137,7 +138,8 @@ internal static class UsersCommand
         return command;
     }
 
-    private static int? ReadDays(string typed) =>
+    /// <summary>The value of <see cref="Days"/>; <c>null</c> if it is invalid.</summary>
+    public static int? ReadDays(string typed) =>
         (TypedText.ReadQuantity(typed) is (0, "" or "d" or "days") ? 0 : TypedDuration.ReadDays(typed)) is <= UserService.MaxGraceDays and { } days
         && double.IsInteger(days)
             ? (int)days

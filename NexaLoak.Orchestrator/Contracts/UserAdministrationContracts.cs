@@ -11,7 +11,7 @@ internal sealed record ExtendUserRequest(
 );
 
 /// <summary>One change to the users who match all the given conditions.</summary>
-internal sealed record BulkUsersRequest([property: OneOf("extend", "enable", "disable", "reset", "edit", "delete")] string Action)
+internal sealed record BulkUsersRequest([property: OneOf("extend", "enable", "disable", "reset", "edit", "delete", "renew")] string Action)
     : UserSettings
 {
     public IReadOnlyList<string>? Names { get; init; }
@@ -48,6 +48,12 @@ internal sealed record BulkUsersRequest([property: OneOf("extend", "enable", "di
 
     [Description("For extend, as in extendUser.")]
     public string? By { get; init; }
+
+    [Description("For renew, as in rotateUserLinks.")]
+    public int? GraceDays { get; init; }
+
+    [Description("For renew: only the users whose credentials a compromised server held.")]
+    public bool? Exposed { get; init; }
 }
 
 internal sealed record BulkUsersResponse(
@@ -56,7 +62,8 @@ internal sealed record BulkUsersResponse(
     [property: Description("Number of those on whom the change has an effect.")] int Changed,
     [property: Description("The first 20 users on whom it has an effect.")] IReadOnlyList<string> Names,
     [property: Description("Send it with the same request to apply the change. Null except in a dry run.")] string? Selection,
-    [property: Description("Null if no user is affected.")] AccessImpact? Impact = null
+    [property: Description("Null if no user is affected.")] AccessImpact? Impact = null,
+    [property: Description("For renew: what it costs users, and what it leaves open.")] string? Notice = null
 );
 
 internal sealed record UserUsageResponse(

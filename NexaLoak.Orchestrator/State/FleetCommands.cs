@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
+using NexaLoak.Orchestrator.Fleet.Secrets.Exposure;
 using NexaLoak.Orchestrator.Fleet.Webhooks;
 using NexaLoak.Orchestrator.Protos;
 
@@ -26,7 +27,8 @@ internal static class FleetCommands
             return Transition.Refused(fleet, $"The command was proposed in term {command.Term} and committed in term {committedTerm}.");
         }
 
-        return RequestCommands.ApplyOnce(fleet, command, () => WebhookCommands.Observe(fleet, CarryOut(fleet, command, committedTerm), command));
+        return RequestCommands.ApplyOnce(fleet, command, () =>
+            WebhookCommands.Observe(fleet, Leaks.Observe(fleet, CarryOut(fleet, command, committedTerm), command), command));
     }
 
     private static Transition CarryOut(FleetData fleet, Command command, ulong committedTerm)

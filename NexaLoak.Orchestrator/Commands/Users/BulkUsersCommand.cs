@@ -22,6 +22,7 @@ internal static class BulkUsersCommand
     };
 
     private static readonly Option<bool> All = new("--all") { Description = "Select all users." };
+    private static readonly Option<bool> Exposed = new("--exposed") { Description = "Select the users whom a compromised server exposed." };
     private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Only show who would be changed." };
 
     private static readonly Option<string?> By = new Option<string?>("--by")
@@ -41,6 +42,7 @@ internal static class BulkUsersCommand
             Build("enable", "Enable the selected users.", "alice bob"),
             Build("disable", "Disable the selected users.", "--inactive 90d"),
             Build("reset", "Reset the used traffic of the selected users.", "--all"),
+            Build("renew", "Replace the links of the selected users.", "--exposed --days 7 --dry-run", UsersCommand.Days, Exposed),
             Build("remove", "Remove the selected users.", "--state expired --dry-run"),
         }.WithExamples("nexaloak users bulk extend --state active --by 3d");
 
@@ -54,7 +56,7 @@ internal static class BulkUsersCommand
         command.Validators.Add(UserOptions.CheckHold);
         command.Validators.Add(result =>
         {
-            bool hasFilter = FilterOptions.All.Append(All).Any(option => result.GetResult(option) is { Implicit: false });
+            bool hasFilter = FilterOptions.All.Append(All).Append(Exposed).Any(option => result.GetResult(option) is { Implicit: false });
             if (!hasFilter && result.GetResult(Names) is not { Tokens.Count: > 0 })
             {
                 result.AddError("No users are selected. Give names, a filter such as --state expired, or --all.");
@@ -78,6 +80,8 @@ internal static class BulkUsersCommand
             ExpiringDays = filter.ExpiringDays,
             InactiveDays = filter.InactiveDays,
             By = arguments.GetValue(By),
+            GraceDays = action == "renew" ? UsersCommand.ReadDays(arguments.GetRequiredValue(UsersCommand.Days)) : null,
+            Exposed = arguments.GetValue(Exposed) ? true : null,
             Force = ImpactOptions.IsForced(arguments),
         };
         return UserOptions.AddTo(request, arguments);

@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Secrets.Exposure;
 using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Fleet.Vpn.Keys;
 using NexaLoak.Orchestrator.Protos;
@@ -32,7 +33,9 @@ internal static class LeaveCommands
     {
         if (!fleet.Nodes.TryGetValue(remove.Name, out FleetNode? node))
         {
-            return Unknown(fleet, remove.Name);
+            return remove.IsSeized && fleet.Leaks.Departures.FirstOrDefault(server => server.Server == remove.Name) is { } departed
+                ? Transition.Accepted(Seize(fleet, departed, origin))
+                : Unknown(fleet, remove.Name);
         }
 
         if (fleet.Membership.Voters.Count == 1 && fleet.Membership.Votes(node))
@@ -71,6 +74,11 @@ internal static class LeaveCommands
             return Transition.Refused(fleet, $"{node.Name} is not scheduled for removal, or is still a voter.");
         }
 
+        if (Leaks.AreRecorded(fleet) && !SeizedTraffic.IsSeized(fleet, node))
+        {
+            fleet = Leaks.NoteDeparture(fleet, Access(fleet, node, origin.TimeUnixMs));
+        }
+
         FleetData cleared = StateParts.All.Aggregate(fleet, (data, part) => part.RemoveServer(data, node, origin));
         return Transition.Accepted((cleared with
         {
@@ -84,13 +92,27 @@ internal static class LeaveCommands
         }).WithIncident(IncidentKind.Removed, origin.TimeUnixMs, node.Name, node.Address));
     }
 
+    /// <summary>Whose credentials a server can read until a time.</summary>
+    public static ExposureRecord Access(FleetData fleet, FleetNode node, long untilUnixMs) => new()
+    {
+        Server = node.Name,
+        RaftId = node.RaftId,
+        WasVoter = fleet.Membership.Votes(node) || fleet.Membership.Admissions.ContainsKey(node.Name),
+        TimeUnixMs = untilUnixMs,
+    };
+
     // Whoever has the server has what it knew, and its certificate: that is refused at once, before the server has left in order.
     private static FleetData LockOut(FleetData fleet, FleetNode node, CommandOrigin origin)
     {
-        bool wasTrusted = fleet.Membership.Votes(node) || fleet.Membership.Admissions.ContainsKey(node.Name);
-        fleet = RealityKeyCommands.Compromise(fleet, node.Name, origin.TimeUnixMs);
-        FleetMembership revoked = Revoke(fleet.Membership, node);
-        return fleet with { Mesh = fleet.Mesh.Without(node.RaftId), Membership = revoked with { Seizures = revoked.Seizures.SetItem(node.Name, new Seizure(origin.TimeUnixMs, wasTrusted)) } };
+        fleet = Seize(fleet, Access(fleet, node, long.MaxValue), origin);
+        return fleet with { Mesh = fleet.Mesh.Without(node.RaftId), Membership = Revoke(fleet.Membership, node) };
+    }
+
+    private static FleetData Seize(FleetData fleet, ExposureRecord server, CommandOrigin origin)
+    {
+        fleet = Leaks.Record(RealityKeyCommands.Compromise(fleet, server.Server, origin.TimeUnixMs), server, origin.TimeUnixMs);
+        var seizure = new Seizure(origin.TimeUnixMs, server.WasVoter);
+        return fleet with { Membership = fleet.Membership with { Seizures = fleet.Membership.Seizures.SetItem(server.Server, seizure) } };
     }
 
     private static FleetMembership Revoke(FleetMembership membership, FleetNode node)

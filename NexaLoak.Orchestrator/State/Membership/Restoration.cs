@@ -1,6 +1,7 @@
 using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Provisioning;
+using NexaLoak.Orchestrator.Fleet.Secrets.Exposure;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Membership;
@@ -22,6 +23,7 @@ internal static class Restoration
         FleetData alone = fleet with { Membership = fleet.Membership with { Voters = [voter], Offers = FleetMembership.None.Offers }, Rollout = null, Access = fleet.Access with { Tokens = FleetAccess.None.Tokens } };
         FleetData left = lost.Aggregate(alone, (state, node) => LeaveCommands.Forget(
             state with { Nodes = state.Nodes.SetItem(node.Name, node with { RemovalDueUnixMs = 1 }) }, new ForgetNode { Name = node.Name }, origin).Fleet);
+        left = lost.Aggregate(left, (state, node) => Leaks.NoteDeparture(state, LeaveCommands.Access(fleet, node, nowUnixMs)));
         return left with
         {
             // A promotion in progress would give the new state key to a server that is not confirmed yet.

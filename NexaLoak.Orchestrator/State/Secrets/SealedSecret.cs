@@ -12,11 +12,25 @@ internal sealed record SealedSecret(ByteString Sealed, string Author, long SetUn
     /// <summary>Identifies a REALITY key without revealing it; empty for other secrets.</summary>
     public string Fingerprint { get; init; } = "";
 
+    /// <summary>Fingerprints of the credentials in it; <c>null</c> if an earlier version set it.</summary>
+    public ByteString? Values { get; init; }
+
     /// <summary>What a snapshot holds of it.</summary>
-    public SecretRecord ToRecord(string name) =>
-        new() { Name = name, Sealed = Sealed, Author = Author, SetUnixMs = SetUnixMs, Fingerprint = Fingerprint };
+    public SecretRecord ToRecord(string name)
+    {
+        var record = new SecretRecord { Name = name, Sealed = Sealed, Author = Author, SetUnixMs = SetUnixMs, Fingerprint = Fingerprint };
+        if (Values is not null)
+        {
+            record.Values = Values;
+        }
+
+        return record;
+    }
 
     /// <summary>The secret that <see cref="ToRecord"/> was called on.</summary>
-    public static SealedSecret From(SecretRecord record) =>
-        new(record.Sealed, record.Author, record.SetUnixMs) { Fingerprint = record.Fingerprint };
+    public static SealedSecret From(SecretRecord record) => new(record.Sealed, record.Author, record.SetUnixMs)
+    {
+        Fingerprint = record.Fingerprint,
+        Values = record.HasValues ? record.Values : null,
+    };
 }

@@ -36,15 +36,20 @@ internal static class SecretNames
     /// <summary>The passwords of the mesh's manage API, and what its guests get in their files.</summary>
     public const string ManageApi = "manage-api";
 
-    /// <summary>The command by which an operator sets one.</summary>
+    /// <summary>Whether it holds keys by which another panel signed subscription URLs, one on each line.</summary>
+    public static bool IsPanelKey(string name) => name == Marzban || name.StartsWith("panel-", StringComparison.Ordinal);
+
+    /// <summary>The command by which an operator replaces one.</summary>
     public static string CommandFor(string name) => name switch
     {
         Clouds => "nexaloak clouds FILE",
         Observers => "nexaloak ban observers FILE",
         Alerts => "nexaloak alerts set FILE",
         Backup => "nexaloak snapshot schedule",
-        Acme => "nexaloak certificate get",
+        Acme => "nexaloak certificate get --agree",
         ManageApi => "nexaloak mesh manage FILE",
+        _ when IsPanelKey(name) => $"nexaloak secrets remove {name}",
+        _ when name.StartsWith("webhook-", StringComparison.Ordinal) => "nexaloak webhooks set",
         _ => $"nexaloak secrets set {name}",
     };
 }

@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Users;
@@ -5,6 +6,9 @@ namespace NexaLoak.Orchestrator.Fleet.Users;
 /// <summary>Applies one change to one user or many. Extensions are relative, so concurrent ones add up.</summary>
 internal static class UserChanges
 {
+    /// <summary>The length of a renewal's seed.</summary>
+    public const int SeedBytes = 32;
+
     private static readonly long MaxUnixMs = DateTimeOffset.MaxValue.ToUnixTimeMilliseconds();
 
     /// <summary>Changes all the users of the command, or none.</summary>
@@ -21,16 +25,31 @@ internal static class UserChanges
             return Transition.NotFound(fleet, UserCommands.NoUser(name));
         }
 
-        FleetUser[] users = change.Selection is { } selection
-            ? [.. selection.Numbers().Distinct().Select(number => fleet.Users.ByNumber.GetValueOrDefault(number)).OfType<FleetUser>()]
-            : [fleet.Users.Users[name]];
+        FleetUser[] users = change.Selection is { } selection ? Select(fleet, selection) : [fleet.Users.Users[name]];
         long now = origin.TimeUnixMs;
         if (change.ExpectedState.Length > 0 && Array.Find(users, user => UserStates.Of(user, now) != change.ExpectedState) is { } other)
         {
             return Transition.Refused(fleet, $"The state of {other.Name} has just changed, so nothing was done. Try again.");
         }
 
-        return change.Removes ? Transition.Accepted(UserCommands.Without(fleet, users)) : Save(fleet, users, change, now);
+        return change.Removes
+            ? Transition.Accepted(UserCommands.Without(fleet, users))
+            : Save(fleet, users, user => Apply(user.ToRecord(), change, now), now);
+    }
+
+    /// <summary>Renews all the users of the command, or none.</summary>
+    public static Transition Renew(FleetData fleet, RenewUsers renew, CommandOrigin origin) =>
+        renew is { Seed.Length: SeedBytes, Selection.Steps.Count: <= UserCommands.MostUsers }
+            ? Save(fleet, Select(fleet, renew.Selection), user => Renew(user, renew, origin.TimeUnixMs), origin.TimeUnixMs)
+            : Transition.Invalid(fleet, "The seed or the selection of the renewal is malformed.");
+
+    private static UserRecord Renew(FleetUser user, RenewUsers renew, long nowUnixMs)
+    {
+        byte[] random = HMACSHA256.HashData(renew.Seed.Span, BitConverter.GetBytes(user.Number));
+        var patch = new PatchUser { NewId = ToUuid(random.AsSpan(0, 16)), GraceDays = renew.GraceDays };
+        UserRecord renewed = Patches.Apply(user.ToRecord(), patch, nowUnixMs);
+        renewed.Token = ToUuid(random.AsSpan(16));
+        return renewed;
     }
 
     /// <summary>The user after the change.</summary>
@@ -65,12 +84,22 @@ internal static class UserChanges
         return user;
     }
 
-    private static Transition Save(FleetData fleet, FleetUser[] users, ChangeUsers change, long nowUnixMs)
+    // Marks it as random: version 4.
+    private static string ToUuid(Span<byte> random)
+    {
+        (random[6], random[8]) = ((byte)((random[6] & 0x0f) | 0x40), (byte)((random[8] & 0x3f) | 0x80));
+        return new Guid(random, bigEndian: true).ToString();
+    }
+
+    private static FleetUser[] Select(FleetData fleet, UserSelection selection) =>
+        [.. selection.Numbers().Distinct().Select(number => fleet.Users.ByNumber.GetValueOrDefault(number)).OfType<FleetUser>()];
+
+    private static Transition Save(FleetData fleet, FleetUser[] users, Func<FleetUser, UserRecord> change, long nowUnixMs)
     {
         var batch = new UserBatch(fleet, nowUnixMs);
         foreach (FleetUser user in users)
         {
-            UserRecord changed = Apply(user.ToRecord(), change, nowUnixMs);
+            UserRecord changed = change(user);
             if (!UserCommands.IsValid(changed))
             {
                 return Transition.Invalid(fleet, $"A new value for {user.Name} is malformed or out of range, so nothing was done.");

@@ -1,3 +1,4 @@
+using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Features.ControlChannel.Exit;
@@ -32,15 +33,12 @@ internal sealed class ExitStartTests : IDisposable
     public void Dispose() => _directory.Dispose();
 
     [Test]
-    public async Task A_bootstrapped_node_serves_but_takes_no_voters_or_promotion_and_a_session_replaces_its_state()
+    public async Task A_bootstrapped_node_serves_but_takes_no_voters_and_a_session_replaces_its_state()
     {
-        SessionNews stale = News("stale");
-        stale.Certificate = "a promotion";
-
-        Assert.That(_cluster.TryBootstrap(stale), Is.True);
+        Assert.That(_cluster.TryBootstrap(News("stale")), Is.True);
 
         await _cluster.ReadBarrierAsync(ReadConsistency.Linearizable);
-        Assert.That((Id, _cluster.Pem, _cluster.Certificate, _cluster.Status.IsReady), Is.EqualTo(("stale", "tls", "", false)));
+        Assert.That((Id, _cluster.Pem, _cluster.Status.IsReady), Is.EqualTo(("stale", "tls", false)));
         Assert.That(_voters.Current, Is.Empty);
 
         Take(News("current"));
@@ -77,6 +75,7 @@ internal sealed class ExitStartTests : IDisposable
         DirectoryInfo obstacle = Directory.CreateDirectory(Path.Combine(_directory.Path, "voters.json.new"));
 
         Take(News("current"));
+        _voters.Set([new KnownVoter("n1", 1, new IPEndPoint(IPAddress.Loopback, 7401))]);
 
         Assert.That((Id, _voters.Current.Length), Is.EqualTo(("current", 1)));
         Assert.That(_voters.Save, Throws.InstanceOf<SystemException>());

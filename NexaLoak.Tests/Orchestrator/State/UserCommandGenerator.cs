@@ -1,5 +1,6 @@
 using FsCheck;
 using FsCheck.Fluent;
+using Google.Protobuf;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Tests.Orchestrator.State;
@@ -10,7 +11,8 @@ internal static class UserCommandGenerator
     private static readonly Gen<string> Name = Gen.Elements("anna", "Anna", "Анна", " anna", "", "two\nlines", "bob");
 
     /// <summary>Users that are added, changed and removed, and come and go.</summary>
-    public static Gen<Command> Users() => Gen.OneOf(Save(), Save(), Patch(), Change(), Import(), Renew(), Remove(), Report(), Traffic(), Correct());
+    public static Gen<Command> Users() =>
+        Gen.OneOf(Save(), Save(), Patch(), Change(), Import(), Renew(), RenewMany(), Remove(), Report(), Traffic(), Correct());
 
     private static Gen<Command> Correct() => Gen.Constant(new Command { CorrectTimes = new CorrectTimes() });
 
@@ -83,6 +85,13 @@ internal static class UserCommandGenerator
         from token in Gen.Elements("x", "00000000-0000-4000-8000-000000000009", "00000000-0000-4000-8000-00000000000a")
         from days in Gen.Elements(0U, 3U, uint.MaxValue)
         select new Command { RenewUser = new RenewUser { Name = name, NewId = id, NewToken = token, GraceDays = days } };
+
+    private static Gen<Command> RenewMany() =>
+        from length in Gen.Elements(0, 32, 32)
+        from step in Gen.Elements(0UL, 1UL, ulong.MaxValue)
+        from days in Gen.Elements(0U, 3U, uint.MaxValue)
+        let selection = step == 0 ? null : new UserSelection { Steps = { 1UL, step, 0UL } }
+        select new Command { RenewUsers = new() { Selection = selection, Seed = ByteString.CopyFrom(new byte[length]), GraceDays = days } };
 
     private static Gen<Command> Traffic() =>
         from epoch in Gen.Choose(1, 2)

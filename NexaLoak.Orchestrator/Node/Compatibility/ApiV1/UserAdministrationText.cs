@@ -53,6 +53,7 @@ internal static class UserAdministrationText
             "edit" => "changed",
             "reset" => "reset to zero usage",
             "delete" => "removed",
+            "renew" => "renewed",
             var action => $"{action}d",
         };
         string verb =
@@ -65,6 +66,7 @@ internal static class UserAdministrationText
             + (result.Changed == 0 ? "" : $": {string.Join(", ", result.Names)}")
             + (unnamed == 0 ? "." : $" and {unnamed} more.")
             + (unchanged == 0 ? "" : $" Skipped {Plural.Of(unchanged, "user")}: {reason}.")
-            + ImpactText.Describe(result.Impact);
+            + ImpactText.Describe(result.Impact)
+            + (result.Notice is null ? "" : $"\n{result.Notice}");
     }
 }

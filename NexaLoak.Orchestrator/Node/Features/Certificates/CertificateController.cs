@@ -2,6 +2,7 @@ using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Dns;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Secrets;
+using NexaLoak.Orchestrator.Fleet.Secrets.Exposure;
 using NexaLoak.Orchestrator.Protos;
 using Raft.Core.Node;
 
@@ -83,7 +84,7 @@ internal sealed partial class CertificateController(
         OperatorException? failure = null;
         try
         {
-            if (fleet.Membership.IsKnownToTaker(fleet.Secrets.Secrets.GetValueOrDefault(SecretNames.Acme)?.SetUnixMs ?? long.MaxValue))
+            if (Leaks.IsExposed(fleet, SecretNames.Acme))
             {
                 account = CertificateAccount.Create(account.Authority, account.Email);
                 await secrets.ReplaceAsync(fleet, SecretNames.Acme, account.ToString(), "the fleet", lost).ConfigureAwait(false);

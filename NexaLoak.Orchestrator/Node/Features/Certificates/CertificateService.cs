@@ -4,9 +4,9 @@ using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Dns;
-using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Secrets;
+using NexaLoak.Orchestrator.Fleet.Secrets.Exposure;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Providers.Certificates;
 using NexaLoak.Orchestrator.Providers.Dns;
@@ -73,7 +73,7 @@ internal sealed class CertificateService(
     public bool IsDue(CertificateRenewal renewal) =>
         Account is not null
         && !WasJustRolledBack
-        && (IsKnownOutside(state.View.Fleet)
+        && (Leaks.IsExposed(state.View.Fleet, SecretNames.DomainTls)
             || Current is not { } certificate
             || !WithWildcards(Domains).All(certificate.Names.Contains)
             || certificate.RenewsAt(TimeOf(renewal.SuggestedUnixMs)) <= time.GetUtcNow());
@@ -82,7 +82,9 @@ internal sealed class CertificateService(
     /// <exception cref="OperatorException">There is none.</exception>
     public async Task<DomainCertificateResponse> BeginAsync(Uri place, string email, string author, CancellationToken cancellationToken)
     {
-        CertificateAccount account = Account is { } known && known.Authority == place ? known with { Email = email } : CertificateAccount.Create(place, email);
+        CertificateAccount account = Account is { } known && known.Authority == place && !Leaks.IsExposed(state.View.Fleet, SecretNames.Acme)
+            ? known with { Email = email }
+            : CertificateAccount.Create(place, email);
         if (!FleetRequests.IsDryRun)
         {
             await RenewAsync(account, cancellationToken).ConfigureAwait(false);
@@ -191,8 +193,4 @@ internal sealed class CertificateService(
     }
 
     private static DateTimeOffset? TimeOf(long unixMs) => unixMs == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds(unixMs);
-
-    // Every server has the key, so whoever has taken one has it too.
-    private static bool IsKnownOutside(FleetData fleet) => fleet.Secrets.Secrets.GetValueOrDefault(RevisionSecrets.Latest(fleet, SecretNames.DomainTls)) is { } secret
-        && fleet.Membership.Seizures.Values.Any((Seizure seizure) => secret.SetUnixMs < seizure.TimeUnixMs);
 }

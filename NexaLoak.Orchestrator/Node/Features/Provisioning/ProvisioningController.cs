@@ -6,6 +6,7 @@ using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Provisioning;
 using NexaLoak.Orchestrator.Fleet.Secrets;
+using NexaLoak.Orchestrator.Fleet.Secrets.Exposure;
 using NexaLoak.Orchestrator.Protos;
 using Raft.Core.Node;
 
@@ -77,7 +78,7 @@ internal sealed partial class ProvisioningController(
 
         await ledger.SetLimitAsync(plan.DeletionsPerHour ?? FleetDeletions.DefaultPerHour, term, lost).ConfigureAwait(false);
         FleetData fleet = state.View.Fleet;
-        if (!keys.AreThere || fleet.Membership.IsKnownToTaker(fleet.Secrets.Secrets.GetValueOrDefault(SecretNames.SetUp)?.SetUnixMs ?? long.MaxValue))
+        if (!keys.AreThere || Leaks.IsExposed(fleet, SecretNames.SetUp))
         {
             try
             {

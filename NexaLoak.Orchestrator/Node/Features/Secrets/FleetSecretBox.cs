@@ -1,6 +1,9 @@
 using Google.Protobuf;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Secrets;
+using NexaLoak.Orchestrator.Fleet.Vpn.Keys;
+using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.Secrets;
@@ -29,15 +32,28 @@ internal sealed class FleetSecretBox(SecretStore store, FleetRequests requests) 
         string name, string text, Func<ulong, ByteString, Command> toCommand, CancellationToken cancellationToken)
     {
         await requests.WaitForAgreementAsync(Command.KindOneofCase.SetSecret, cancellationToken);
+        if (!await requests.WaitAsync(fleet => !RealityKeyCommands.IsStateKeySeized(fleet), Patience, cancellationToken))
+        {
+            throw OperatorException.Unavailable(
+                "A compromised voter could still read the secret, so it was not changed. Check 'nexaloak status', and try again.");
+        }
+
         await requests.WaitAsync(_ => store.Seal(name, text) is not null, Patience, cancellationToken);
         for (int tries = 1; ; tries++)
         {
             (ulong keyNumber, ByteString sealedText) = store.Seal(name, text)
                 ?? throw new OperatorException(
                     "This server has no state key; only voters receive it from the leader. Run the command on a voter.");
+            Command command = toCommand(keyNumber, sealedText);
+            command.SecretValues = name == SecretNames.RealityKey ? null : new SecretValues
+            {
+                Name = name,
+                Current = SecretFingerprints.Of(name, text),
+                Replaced = SecretFingerprints.Of(name, store.Read(RevisionSecrets.Latest(requests.Fleet, name))),
+            };
             try
             {
-                await requests.SendAsync(toCommand(keyNumber, sealedText), cancellationToken);
+                await requests.SendAsync(command, cancellationToken);
                 return;
             }
             catch (OperatorException) when (tries < Tries && store.Seal(name, text)?.KeyNumber != keyNumber)

@@ -1,6 +1,8 @@
+using Google.Protobuf;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Secrets;
+using NexaLoak.Orchestrator.Fleet.Secrets.Exposure;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Providers.Dns;
 using Raft.Core.Node;
@@ -9,7 +11,8 @@ namespace NexaLoak.Orchestrator.Features.Secrets;
 
 /// <summary>
 /// While this node leads, gives the fleet the DNS provider's token out of its own file as soon as a server has joined, which has no such file and may come to vote. In a fleet
-/// whose servers were all founded with one, the files go on to count.
+/// whose servers were all founded with one, the files go on to count, until a voter is compromised: only a secret shows whether the token
+/// has been replaced.
 /// </summary>
 internal sealed partial class TokenSharer(
     IRaft raft, FleetState state, FleetProposer proposer, SecretStore store, TokenFile file, TimeProvider time,
@@ -34,7 +37,9 @@ internal sealed partial class TokenSharer(
         if (IsNeeded(fleet) && await ReadAsync(token, lost).ConfigureAwait(false) is { } text && store.Seal(SecretNames.Cloudflare, text) is { } secret)
         {
             var set = new SetSecret { Name = SecretNames.Cloudflare, Author = "the founders", KeyNumber = secret.KeyNumber, Sealed = secret.Sealed };
-            await proposer.ProposeAsync(new Command { SetSecret = set }.BasedOn(fleet), term, lost).ConfigureAwait(false);
+            ByteString fingerprint = SecretFingerprints.Of(set.Name, text);
+            var values = new SecretValues { Name = set.Name, Current = fingerprint, Replaced = fingerprint };
+            await proposer.ProposeAsync(new Command { SetSecret = set, SecretValues = values }.BasedOn(fleet), term, lost).ConfigureAwait(false);
             LogShared(token.Source);
         }
     }
@@ -42,7 +47,8 @@ internal sealed partial class TokenSharer(
     private static bool IsNeeded(FleetData fleet) =>
         CommandKinds.IsAgreed(fleet, Command.KindOneofCase.SetSecret)
         && !fleet.Secrets.Secrets.ContainsKey(SecretNames.Cloudflare)
-        && fleet.Nodes.Values.Any(node => node.RaftAddress.Length > 0);
+        && (fleet.Nodes.Values.Any(node => node.RaftAddress.Length > 0)
+            || (Leaks.AreRecorded(fleet) && Leaks.IsExposed(fleet, SecretNames.Cloudflare)));
 
     // A file that can't be used is complained about where it is needed.
     private static async Task<string?> ReadAsync(IProviderToken token, CancellationToken cancellationToken)

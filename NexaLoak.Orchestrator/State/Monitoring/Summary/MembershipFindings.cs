@@ -1,6 +1,4 @@
-using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
-using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
@@ -12,7 +10,7 @@ internal static class MembershipFindings
     public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view) =>
         fleet.Membership.Voters.IsEmpty ? [] :
         [
-            .. ProviderFindings.Of(fleet, view), .. Promotions(fleet), .. Contests(fleet), .. Seizures(fleet),
+            .. ProviderFindings.Of(fleet, view), .. Promotions(fleet), .. Contests(fleet), .. SeizureFindings.Of(fleet, view),
             .. Leaving(fleet), .. Unconfirmed(fleet), .. SpareFindings.Of(fleet, view),
         ];
 
@@ -47,30 +45,6 @@ internal static class MembershipFindings
             offer.ContestedUnixMs,
             $"The token was already used from {offer.UsedFrom}, and is no longer valid.",
             $"If the server at {offer.UsedFrom} is not yours, run 'nexaloak remove {offer.Node} --seized'.");
-
-    // What a taker has read stays known to him until it is replaced.
-    private static IEnumerable<Verdict> Seizures(FleetData fleet)
-    {
-        foreach ((string node, Seizure seizure) in fleet.Membership.Seizures)
-        {
-            // The fleet itself sees to the one that it has set itself.
-            string[] known =
-            [
-                .. fleet.Secrets.Secrets.Where(secret => secret.Key != SecretNames.SetUp && secret.Value.SetUnixMs < seizure.TimeUnixMs && (seizure.WasVoter || secret.Key == SecretNames.DomainTls))
-                    .Where(secret => secret.Value.Fingerprint.Length == 0) // REALITY keys have findings of their own.
-                    .Select(secret => secret.Key),
-            ];
-            if (known.Length > 0)
-            {
-                yield return new Verdict(
-                    VerdictLevel.NeedsYou,
-                    $"The compromised server {node} had access to {Words.List(known)}",
-                    seizure.TimeUnixMs,
-                    "",
-                    $"Rotate these secrets, and set the new values with '{SecretNames.CommandFor(known[0])}'.");
-            }
-        }
-    }
 
     private static IEnumerable<Verdict> Leaving(FleetData fleet)
     {

@@ -1,4 +1,3 @@
-using System.Net;
 using System.Runtime.CompilerServices;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Users;
@@ -48,18 +47,6 @@ internal sealed class RemoteCluster(ulong raftId, FleetState state, VoterList vo
             lock (_gate)
             {
                 return _news.DomainTls;
-            }
-        }
-    }
-
-    /// <summary>The certificate with which this server is to vote; empty while it is not to.</summary>
-    public string Certificate
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _news.Certificate;
             }
         }
     }
@@ -144,6 +131,9 @@ internal sealed class RemoteCluster(ulong raftId, FleetState state, VoterList vo
         }
     }
 
+    /// <inheritdoc cref="RosterVote.Dissents"/>
+    public bool Dissents(Roster roster) => RosterVote.Dissents(roster, voters.Current);
+
     /// <summary>Makes a session the one that the server's extract comes through, unless there is one.</summary>
     /// <returns>Whether it is.</returns>
     public bool TryChoose(VoterSession session)
@@ -194,7 +184,6 @@ internal sealed class RemoteCluster(ulong raftId, FleetState state, VoterList vo
             _news = news;
         }
 
-        voters.Set(news.Voters.Select(voter => new KnownVoter(voter.Name, voter.RaftId, IPEndPoint.Parse(voter.FleetAddress))));
         state.Show(news.Extract, users);
 
         // Whoever waits for the fleet looks at its state next. To an empty one it would seem that there are no users any more.

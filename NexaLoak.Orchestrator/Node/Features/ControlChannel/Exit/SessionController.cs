@@ -5,7 +5,7 @@ using Grpc.Core;
 using Grpc.Net.Client;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Configuration;
-using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.ControlChannel.Exit;
 
@@ -14,7 +14,7 @@ namespace NexaLoak.Orchestrator.Features.ControlChannel.Exit;
 /// is to vote, and when it does not belong to the fleet any more.
 /// </summary>
 internal sealed partial class SessionController(
-    ExitSite site, RemoteCluster cluster, VoterList voters, FleetState state, Standing standing, RecentLog log,
+    ExitSite site, RemoteCluster cluster, VoterList voters, Standing standing, RecentLog log,
     MeetingPlace meeting, IHostApplicationLifetime lifetime, TimeProvider time, ILogger<SessionController> logger)
     : Controller(time, logger)
 {
@@ -26,8 +26,11 @@ internal sealed partial class SessionController(
 
     private readonly ConcurrentDictionary<KnownVoter, (Task Task, CancellationTokenSource End)> _links = new();
     private readonly ConcurrentDictionary<KnownVoter, bool> _refusals = new();
+    private readonly ConcurrentDictionary<KnownVoter, VoterSession> _sessions = new();
+    private readonly RosterVote _vote = new(time);
     private readonly X509Certificate2 _own = LinkKey.Read(site.KeyFile);
     private long? _heard;
+    private bool _hasDnsAnswered;
 
     /// <summary>Whether the fleet said that this server does not belong to it any more.</summary>
     public bool IsRemoved { get; private set; }
@@ -60,17 +63,24 @@ internal sealed partial class SessionController(
             return;
         }
 
+        Roster? roster = _vote.Decide(
+            voters.Current, [.. voters.Current.Select(voter => _sessions.GetValueOrDefault(voter)?.Roster).OfType<Roster>()]);
+        if (roster is not null)
+        {
+            voters.Set(roster.Voters.Select(voter => new KnownVoter(voter.Name, voter.RaftId, IPEndPoint.Parse(voter.FleetAddress))));
+        }
+
         await FollowAsync();
-        KeepRevocations();
-        if (cluster.Certificate is { Length: > 0 } certificate)
+        KeepRevocations(roster);
+        if (roster?.Certificate is { Length: > 0 } certificate)
         {
             standing.Rise(certificate);
             LogVotes(site.Node);
             StopNode();
         }
-        else if (cluster.Status.IsReady)
+        else if (cluster.Status.IsReady || _vote.HasMajority)
         {
-            _heard = Time.GetTimestamp();
+            (_heard, _hasDnsAnswered) = (Time.GetTimestamp(), false);
         }
         else if (_heard is { } heard && Time.GetElapsedTime(heard) > Loneliness)
         {
@@ -99,11 +109,15 @@ internal sealed partial class SessionController(
     private async Task MeetAsync(CancellationToken stopping)
     {
         IReadOnlyList<KnownVoter> named = await meeting.FindAsync(stopping);
-        if (named.Count > 0 && !named.SequenceEqual(voters.Current))
+
+        // Any voter can write that record. The first answer shows only that the network is back, so the known voters get more time.
+        if (_hasDnsAnswered && named.Count > 0 && !named.SequenceEqual(voters.Current))
         {
             LogMet(string.Join(", ", named.Select(voter => voter.Name)));
             voters.Set(named);
         }
+
+        _hasDnsAnswered = named.Count > 0;
     }
 
     // Sessions outlive a failed run: the fleet would otherwise take this server for silent.
@@ -126,6 +140,7 @@ internal sealed partial class SessionController(
             await link.Task;
             link.End.Dispose();
             _refusals.TryRemove(voter, out _);
+            _sessions.TryRemove(voter, out _);
         }
     }
 
@@ -142,7 +157,8 @@ internal sealed partial class SessionController(
                 // The authority's file and the revocations of now count for each connection.
                 var authority = LinkAuthority.Read(site.AuthorityFile);
                 using GrpcChannel channel = LinkChannel.Open(voter.Place, authority.Names[0], _own, shown => authority.IsMember(shown, site.ReadRevocations()));
-                await new VoterSession(cluster, log, Time).RunAsync(channel, stopping);
+                VoterSession session = _sessions[voter] = new VoterSession(cluster, log, Time);
+                await session.RunAsync(channel, stopping);
                 trouble = "it ended the session.";
             }
             catch (Exception error) when (error is RpcException or OperatorException)
@@ -172,12 +188,10 @@ internal sealed partial class SessionController(
     }
 
     // On the disk, because a voter that was locked out shall not be believed after the next start either.
-    private void KeepRevocations()
+    private void KeepRevocations(Roster? roster)
     {
-        // A bootstrapped state may lack revocations that the file has.
-        FleetView view = state.View;
-        string published = string.Join('\n', view.Fleet.Membership.Revocations);
-        if (published.Length > 0 && !cluster.IsBootstrapped && view == state.View && published != site.ReadRevocations())
+        string published = string.Join('\n', roster?.Revocations ?? []);
+        if (published.Length > 0 && published != site.ReadRevocations())
         {
             PrivateFile.Replace(site.RevocationFile, published);
         }

@@ -10,7 +10,8 @@ namespace NexaLoak.Orchestrator.Features.ControlChannel.Exit;
 /// <summary>Where the voters are, as they said last. It is on the disk too: those that the configuration names may all have been replaced by the next start.</summary>
 internal sealed partial class VoterList
 {
-    private const string FileName = "voters.json";
+    /// <summary>The list's file in the data directory.</summary>
+    public const string FileName = "voters.json";
 
     private readonly string _file;
     private ImmutableArray<KnownVoter> _voters;
@@ -62,9 +63,13 @@ internal sealed partial class VoterList
             return;
         }
 
-        PrivateFile.Replace(_file, JsonSerializer.Serialize([.. next.Select(voter => new Entry(voter.Name, voter.RaftId, voter.Place.ToString()))], Json.Default.EntryArray));
+        PrivateFile.Replace(_file, Format(next));
         _saved = next;
     }
+
+    /// <summary>The content of the file.</summary>
+    public static string Format(IEnumerable<KnownVoter> voters) => JsonSerializer.Serialize(
+        [.. voters.Select(voter => new Entry(voter.Name, voter.RaftId, voter.Place.ToString()))], Json.Default.EntryArray);
 
     private static KnownVoter[] Parse(byte[] content) =>
     [

@@ -19,8 +19,13 @@ internal sealed class VoterSession(RemoteCluster cluster, RecentLog log, TimePro
         Channel.CreateBounded<Command>(new BoundedChannelOptions(64) { FullMode = BoundedChannelFullMode.DropWrite });
 
     private volatile bool _wantsLog;
+    private volatile bool _isFollowed;
+    private volatile Roster? _roster;
 
-    /// <summary>Whether it has ended. Until it has noticed that itself it still asks to be the one that counts.</summary>
+    /// <summary>What the voter said last; <c>null</c> before that, and after the session.</summary>
+    public Roster? Roster => _roster;
+
+    /// <summary>Whether it can no longer be the one that counts: it has ended, or its voter has dissented.</summary>
     public bool IsOver { get; set; }
 
     /// <summary>Sends a report soon; false when too many wait.</summary>
@@ -40,20 +45,40 @@ internal sealed class VoterSession(RemoteCluster cluster, RecentLog log, TimePro
         {
             while (await NextAsync(call.ResponseStream, round.Token))
             {
-                _wantsLog |= call.ResponseStream.Current.WantsLog;
-                if (cluster.TryChoose(this))
+                SessionNews news = call.ResponseStream.Current;
+                _wantsLog |= news.WantsLog;
+                _roster = news.Roster ?? RosterOfExtract(news) ?? _roster;
+                _isFollowed = _roster is not { } roster || !cluster.Dissents(roster);
+                if (!_isFollowed)
                 {
-                    cluster.Take(this, call.ResponseStream.Current);
+                    cluster.Leave(this);
+                }
+                else if (IsOver)
+                {
+                    // The extracts that were ignored meanwhile come again only in a new session.
+                    return;
+                }
+                else if (cluster.TryChoose(this))
+                {
+                    cluster.Take(this, news);
                 }
             }
         }
         finally
         {
+            _roster = null;
             cluster.Leave(this);
             await round.CancelAsync();
             await reporting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
+
+    private static Roster? RosterOfExtract(SessionNews news) => news.Extract is null ? null : new Roster
+    {
+        Voters = { news.Voters },
+        Revocations = { news.Extract.Membership?.Revocations ?? [] },
+        Certificate = news.Certificate,
+    };
 
     private async Task<bool> NextAsync(IAsyncStreamReader<SessionNews> news, CancellationToken end)
     {
@@ -73,7 +98,7 @@ internal sealed class VoterSession(RemoteCluster cluster, RecentLog log, TimePro
     {
         while (true)
         {
-            var next = new SessionReport { WantsExtract = cluster.TryChoose(this), TakesUserParts = true };
+            var next = new SessionReport { WantsExtract = cluster.TryChoose(this), TakesUserParts = true, IsUndecided = !_isFollowed };
             if (_reports.Reader.TryRead(out Command? report))
             {
                 next.Report = report;

@@ -22,12 +22,29 @@ internal sealed class ExtractFeed(string server, IRaft raft, IDomainCertificate 
     private VpnDocument? _document;
     private FleetUsers? _users;
 
+    /// <summary>The voters, the revocations, and the server's promotion.</summary>
+    public Roster RosterIn(FleetData fleet) => new()
+    {
+        Voters =
+        {
+            fleet.ReachableVoters
+                .Select(node => new VoterPlace { Name = node.Name, RaftId = node.RaftId, FleetAddress = node.Profile.FleetAddress }),
+        },
+        Revocations = { fleet.Membership.Revocations },
+        Certificate = fleet.Nodes[server].SummonedUnixMs != 0 ? fleet.Membership.Admissions[server].Certificate : "",
+    };
+
     /// <summary>The next message; <c>null</c> when there is nothing new.</summary>
     public SessionNews? Next(FleetView view) => Next(view, takesParts: false).SingleOrDefault();
 
     /// <summary>The next messages. For a server that takes parts, none of them is large, however many users have changed.</summary>
     public IEnumerable<SessionNews> Next(FleetView view, bool takesParts)
     {
+        if (SeizedTraffic.IsSeized(view.Fleet, view.Fleet.Nodes[server]))
+        {
+            view = new FleetView(view.AppliedIndex, view.Fleet with { Users = FleetUsers.None });
+        }
+
         FleetUsers? known = _users;
         if (WithoutUsers(view) is not { } news)
         {
@@ -73,6 +90,7 @@ internal sealed class ExtractFeed(string server, IRaft raft, IDomainCertificate 
 
         // A seized server keeps its session until it is forgotten, and must not learn the secrets that replace its own.
         bool isSeized = SeizedTraffic.IsSeized(fleet, self);
+        Roster roster = RosterIn(fleet);
         var news = new SessionNews
         {
             Extract = FleetSnapshotCodec.Encode(new FleetView(0, extract with { Vpn = VpnDocument.None })),
@@ -81,10 +99,9 @@ internal sealed class ExtractFeed(string server, IRaft raft, IDomainCertificate 
             Term = status.Term,
             DomainTls = isSeized ? "" : certificate.PemOn(fleet, server),
             RealityKey = isSeized ? "" : reality.KeyOn(server),
-            Certificate = self.SummonedUnixMs != 0 ? fleet.Membership.Admissions[server].Certificate : "",
+            Certificate = roster.Certificate,
+            Voters = { roster.Voters },
         };
-        news.Voters.AddRange(fleet.ReachableVoters
-            .Select(node => new VoterPlace { Name = node.Name, RaftId = node.RaftId, FleetAddress = node.Profile.FleetAddress }));
         byte[] bytes = news.ToByteArray();
         bool isNewDocument = _document != extract.Vpn;
         if (!isNewDocument && _users == fleet.Users && _sent.AsSpan().SequenceEqual(bytes))

@@ -78,8 +78,12 @@ internal sealed class SessionHost(
                 throw Stranger();
             }
 
-            contacts.Hear(node.RaftId);
             SessionReport report = reports.Current;
+            if (!report.IsUndecided)
+            {
+                contacts.Hear(node.RaftId);
+            }
+
             wish.TakesUserParts |= report.TakesUserParts;
             wish.IsExtract |= report.WantsExtract;
             if (report.Log is { } log)
@@ -97,6 +101,7 @@ internal sealed class SessionHost(
     private async Task WriteAsync(string server, ByteString key, ExtractFeed feed, Wish wish, IServerStreamWriter<SessionNews> news, CancellationToken end)
     {
         long beat = 0;
+        Roster? sent = null;
         while (true)
         {
             if (!await majority.IsCurrentAsync(end))
@@ -105,17 +110,20 @@ internal sealed class SessionHost(
             }
 
             FleetView view = state.View;
-            if (Find(key)?.Name != server)
+            if (view.Fleet.Nodes.GetValueOrDefault(server)?.Profile.Key != key)
             {
                 throw Stranger();
             }
 
             IEnumerable<SessionNews> messages = wish.IsExtract ? feed.Next(view, wish.TakesUserParts) : [];
             bool wantsLog = logs.IsWanted(server);
-            foreach (SessionNews next in wantsLog || time.GetElapsedTime(beat) >= Beat ? messages.DefaultIfEmpty(new SessionNews()) : messages)
+            Roster roster = feed.RosterIn(view.Fleet);
+            bool isDue = wantsLog || !roster.Equals(sent) || time.GetElapsedTime(beat) >= Beat;
+            foreach (SessionNews next in isDue ? messages.DefaultIfEmpty(new SessionNews()) : messages)
             {
                 beat = time.GetTimestamp();
                 (next.WantsLog, wantsLog) = (wantsLog, false);
+                (next.Roster, sent) = (roster.Equals(sent) ? null : roster, roster);
                 await news.WriteAsync(next, end);
             }
 

@@ -18,6 +18,11 @@ internal static class BulkChanges
     {
         long now = context.NowUnixMs;
         ChangeUsers change = ToChange(request, now);
+        if (request.Action == "renew")
+        {
+            return await BulkRenewal.RunAsync(request, context);
+        }
+
         await context.Get<FleetRequests>().WaitForAgreementAsync(Command.KindOneofCase.ChangeUsers, context.Cancellation);
         FleetData fleet = await context.Get<FleetUpdates>().ReadAsync(context.Cancellation);
         FleetUser[] matched = Select(request, fleet, context);
@@ -31,9 +36,18 @@ internal static class BulkChanges
             await context.SendAsync(new Command { ChangeUsers = change });
         }
 
+        return Describe(request, matched, changed, context) with
+        {
+            Impact = impact,
+        };
+    }
+
+    /// <summary>The response, without the impact.</summary>
+    public static BulkUsersResponse Describe(BulkUsersRequest request, FleetUser[] matched, FleetUser[] changed, RequestContext context)
+    {
         string[] names = [.. changed.Take(MaxNamesShown).Select(user => user.Name)];
-        string? selection = context.IsDryRun ? SelectionToken.Write(change.Selection) : null;
-        return new BulkUsersResponse(request.Action, matched.Length, changed.Length, names, selection, impact);
+        string? selection = context.IsDryRun ? SelectionToken.Write(UserSelections.Of(changed)) : null;
+        return new BulkUsersResponse(request.Action, matched.Length, changed.Length, names, selection);
     }
 
     private static ChangeUsers ToChange(BulkUsersRequest request, long nowUnixMs)
@@ -52,18 +66,20 @@ internal static class BulkChanges
             request is { Action: "extend" } or { Days: null, Bytes: null, By: null },
             "'days', 'bytes' and 'by' need the action 'extend'."
         );
+        Require(request is { Action: "renew" } or { GraceDays: null, Exposed: null }, "'graceDays' and 'exposed' need the action 'renew'.");
         return request.Action switch
         {
-            "edit" => edit,
+            "edit" or "renew" => edit,
             "extend" => ChangeMapping.ForExtension(request.Days, request.Bytes, request.By),
             "enable" or "disable" => new ChangeUsers { Patch = new PatchUser { IsOff = request.Action == "disable" } },
             "reset" => new ChangeUsers { Patch = new PatchUser { ResetsUsage = true } },
             "delete" => new ChangeUsers { Removes = true, ExpectedState = request.State ?? "" },
-            _ => throw Unreadable(request.Action, "is not an action. Use extend, enable, disable, reset, edit or delete."),
+            _ => throw Unreadable(request.Action, "is not an action. Use extend, enable, disable, reset, edit, renew or delete."),
         };
     }
 
-    private static FleetUser[] Select(BulkUsersRequest request, FleetData fleet, RequestContext context)
+    /// <summary>The users who meet the request's names, filters and selection.</summary>
+    public static FleetUser[] Select(BulkUsersRequest request, FleetData fleet, RequestContext context)
     {
         // An unset variable in a script must not widen the selection.
         Require(
@@ -77,7 +93,10 @@ internal static class BulkChanges
             InactiveDays = request.InactiveDays,
         };
         UserFilter filter = UserQueries.Filter(conditions, fleet, context);
-        Require(request.Names is not null || request.All is true || !filter.IsEmpty, "Select the users: give names, a filter, or 'all'.");
+        Require(
+            request is { Names: not null } or { All: true } or { Exposed: true } || !filter.IsEmpty,
+            "Select the users: give names, a filter, or 'all'."
+        );
         Require(request.Names is not { Count: > UserCommands.MostUsers }, $"Give at most {UserCommands.MostUsers} names.");
         Require(
             request.Names is not null || request.Selection is not null || context.IsDryRun,

@@ -20,9 +20,6 @@ internal sealed class RealityKeyService(
 {
     private const string Name = SecretNames.RealityKey;
 
-    // After a voter's seizure the leader replaces the state key within seconds.
-    private static readonly TimeSpan StateKeyTimeout = TimeSpan.FromSeconds(10);
-
     /// <summary>The public keys.</summary>
     /// <exception cref="OperatorException">The fleet has no key.</exception>
     public RealityKeyResponse Get()
@@ -81,7 +78,6 @@ internal sealed class RealityKeyService(
 
     private async Task SendAsync(RealityKey key, string author, bool onlyIfAbsent, CancellationToken cancellationToken)
     {
-        await requests.WaitAsync(fleet => !RealityKeyCommands.IsStateKeySeized(fleet), StateKeyTimeout, cancellationToken);
         await sealer.SendSealedAsync(
             Name,
             key.PrivateKey,

@@ -1,0 +1,71 @@
+using NexaLoak.Orchestrator.Fleet.Vpn;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Fleet.Secrets.Exposure;
+
+/// <summary>Something that an operator replaces with one command, other than users' links and REALITY keys.</summary>
+/// <param name="Name">Its name in messages.</param>
+/// <param name="Remedy">The command, in quotes.</param>
+/// <param name="SinceUnixMs">When it was set; 0 if that is not known.</param>
+/// <param name="Values">Fingerprints of the values in it.</param>
+/// <param name="ExitNode">The Raft ID of the exit node that has it besides the voters, or <see cref="AllExitNodes"/>; 0 for none.</param>
+internal sealed record Credential(string Name, string Remedy, long SinceUnixMs, ulong[] Values, ulong ExitNode = 0)
+{
+    private const ulong AllExitNodes = ulong.MaxValue;
+
+    private static readonly string[] VpnFields =
+    [
+        .. "id password pass psk preSharedKey key privateKey secretKey seed mldsa65Seed echServerKeys decryption secret token".Split(' '),
+    ];
+
+    /// <summary>All that the fleet has. Without a secret, its Cloudflare token is in a file on each voter.</summary>
+    public static IEnumerable<Credential> In(FleetData fleet) =>
+        [
+            .. fleet
+                .Secrets.Secrets.Where(secret => secret.Value.Fingerprint.Length == 0)
+                .Select(secret => secret.Key)
+                .Union([SecretNames.Cloudflare])
+                .Select(name => OfSecret(fleet, name)),
+            Of(fleet.Vpn),
+            Of(fleet.LatestDocument),
+            .. fleet.Mesh.IsOn
+                ? [new("the mesh's keys", "'nexaloak mesh off', then 'on'", 0, [Fingerprints.Of(fleet.Mesh.Keys.Secret.ToBase64())])]
+                : (Credential[])[],
+            .. fleet.Guests.Values.Select(guest => new Credential(
+                $"the key of the external peer {guest.Name}",
+                "'nexaloak mesh guests remove', then 'add'",
+                guest.AddedUnixMs,
+                [Fingerprints.Of(guest.SharedKey.ToBase64())],
+                guest.Gate
+            )),
+            .. fleet.Relays.Relays.Values.Select(relay => new Credential(
+                $"the keys of the relay {relay.Entry}",
+                "'nexaloak relay stop', then 'serve'",
+                0,
+                [Fingerprints.Of(relay.Secret.ToBase64())]
+            )),
+        ];
+
+    /// <summary>A secret by its stored name. If its values are not known, the time at which it was set stands in for them.</summary>
+    public static Credential OfSecret(FleetData fleet, string storedName)
+    {
+        SealedSecret? secret = fleet.Secrets.Secrets.GetValueOrDefault(storedName);
+        (string name, long since) = (storedName.Split('.')[0], secret?.SetUnixMs ?? 0);
+        ulong[] values = secret?.Values is { } known ? Fingerprints.Unpack(known) : [Fingerprints.Of($"{name} {(ulong)since}")];
+        return new(name, $"'{SecretNames.CommandFor(name)}'", since, values, name == SecretNames.DomainTls ? AllExitNodes : 0);
+    }
+
+    /// <summary>What is written into a VPN config.</summary>
+    public static Credential Of(VpnDocument config) =>
+        new(
+            "the keys and passwords in the VPN config",
+            "'nexaloak vpn set FILE'",
+            0,
+            [.. Fingerprints.FieldsOf(config.Text, VpnFields).Select(Fingerprints.Of)],
+            AllExitNodes
+        );
+
+    /// <summary>Whether a server had it before the record's time.</summary>
+    public bool WasOn(ExposureRecord server) =>
+        SinceUnixMs < server.TimeUnixMs && (server.WasVoter || ExitNode == AllExitNodes || (ExitNode != 0 && ExitNode == server.RaftId));
+}
