@@ -32,6 +32,7 @@ internal static class LeaveCommands
         command.WithExamples("nexaloak remove n4", "nexaloak remove n4 --seized");
         command.Add(Seized);
         command.Add(Wait);
+        command.Add(AuthorityOption.Option);
         return command;
     }
 
@@ -43,8 +44,10 @@ internal static class LeaveCommands
             string? seized = verb == "remove" && arguments.GetValue(Seized) ? arguments.GetRequiredValue(Name) : null;
             using OperatorClient node = LocalNode.Connect(arguments, distrusted: seized);
             string path = $"servers/{Uri.EscapeDataString(arguments.GetRequiredValue(Name))}/{verb}";
+            string? signature = seized is null ? null : await SeizureSigner.TrySignAsync(arguments, node, seized, cancellation);
             string route = verb == "remove"
-                ? V1Url.Of(path, ("seized", arguments.GetValue(Seized)), ("waitSeconds", arguments.GetValue(Wait)))
+                ? V1Url.Of(
+                    path, ("seized", arguments.GetValue(Seized)), ("waitSeconds", arguments.GetValue(Wait)), ("signature", signature))
                 : path;
             await arguments.InvocationConfiguration.Output.WriteLineAsync(await node.PostAsync(route, "", cancellation));
             LocalNode.Forget(arguments, seized);

@@ -43,7 +43,7 @@ internal static class RejoinCommand
         }
 
         // No later command may go to a removed server. A voter of another fleet must not empty the profile.
-        FleetServer[] members = [.. profile.Servers.Where(server => status.Nodes.Any(node => node.Name == server.Name))];
+        FleetServer[] members = [.. profile.Servers.Where(server => Find(status, server.Name) is not null)];
         if (members.Contains(voter))
         {
             (profile with { Servers = members }).Save();
@@ -83,12 +83,11 @@ internal static class RejoinCommand
         return 0;
     }
 
+    private static ServerStatus? Find(NodeStatus status, string name) =>
+        status.Servers?.FirstOrDefault(server => server.Id == name && !server.Leaving);
+
     private static FleetNodeStatus[] Silent(NodeStatus status) =>
-        [
-            .. status.Nodes.Where(node =>
-                node.Control != "reachable" && status.Servers!.Any(one => one.Id == node.Name && one.Role == "exit")
-            ),
-        ];
+        [.. status.Nodes.Where(node => node.Control != "reachable" && Find(status, node.Name) is { Role: "exit" })];
 
     private static FleetServer LoginOf(FleetNodeStatus node, FleetServer[] members, FleetServer voter) =>
         Array.Find(members, server => server.Name == node.Name && members.Contains(voter))

@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json.Nodes;
 using Google.Protobuf;
 using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Features.Secrets;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
@@ -153,7 +154,13 @@ internal sealed class RestoredNode(OpenedBackup backup, ClusterCertificateAuthor
             Boxes = FleetSecrets.None.Boxes.Add(name, box),
             Secrets = secrets.Secrets.ToImmutableSortedDictionary(
                 secret => secret.Key,
-                secret => secret.Value with { Sealed = ByteString.CopyFrom(next.Seal(Content(secret.Key), cluster, secret.Key)) },
+                secret => secret.Value with
+                {
+                    Sealed = ByteString.CopyFrom(next.Seal(Content(secret.Key), cluster, secret.Key)),
+                    Values = secret is { Key: SecretNames.Cloudflare, Value.Values: not null } && Token is not null
+                        ? SecretFingerprints.Of(secret.Key, Token)
+                        : secret.Value.Values,
+                },
                 StringComparer.Ordinal),
         };
 

@@ -39,6 +39,9 @@ internal sealed record ServerStatus
     /// <summary>Names of the servers that lead its users there, where only those do.</summary>
     public IReadOnlyList<string> Through { get; init; } = [];
 
+    /// <summary>Whether it is being removed from the fleet.</summary>
+    public bool Leaving { get; init; }
+
     /// <summary>Whether it leads the users of others on.</summary>
     public bool Relays { get; init; }
 

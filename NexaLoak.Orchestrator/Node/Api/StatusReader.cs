@@ -156,6 +156,7 @@ internal sealed class StatusReader(
             Id = server.Name,
             Address = server.Address,
             Ipv6 = fleet.Ipv6.GetValueOrDefault(server.Name),
+            Leaving = node is { RemovalDueUnixMs: not 0 },
             Role = server.Name == NameOf(status.Leader) ? "leader"
                 : Members(status).Any(member => NameOf(member) == server.Name) ? "voter"
                 : node is not null ? "exit" : null,

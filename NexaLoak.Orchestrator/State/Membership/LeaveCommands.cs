@@ -58,6 +58,11 @@ internal static class LeaveCommands
             RemovalDueUnixMs = node.RemovalDueUnixMs == 0 ? due : Math.Min(due, node.RemovalDueUnixMs),
         };
         FleetData next = fleet with { Nodes = fleet.Nodes.SetItem(node.Name, leaving) };
+        if (remove is { IsSeized: true, Signature.Length: > 0 and <= FleetLimits.KeyBytes } && Leaks.AreRecorded(fleet))
+        {
+            next = Leaks.Expel(next, new Expulsion { Server = node.Name, RaftId = node.RaftId, Signature = remove.Signature });
+        }
+
         return Transition.Accepted(remove.IsSeized ? SeizedTraffic.Undo(LockOut(next, node, origin), node, origin.TimeUnixMs) : next);
     }
 

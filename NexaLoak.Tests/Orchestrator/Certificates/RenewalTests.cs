@@ -48,6 +48,21 @@ public sealed class RenewalTests
 
     private CertificateRenewal Renewal => Fleet.DomainHealth.Renewal;
 
+    [TestCase(false)]
+    [TestCase(true)]
+    public async Task Getting_a_certificate_keeps_the_account_key_unless_a_compromised_voter_had_it(bool isSeized)
+    {
+        Begin(age: TimeSpan.Zero);
+        _log.AddHealthyNodes(2);
+        _log.Send(new Command { SetSecret = new SetSecret { Name = SecretNames.Acme, Sealed = ByteString.CopyFromUtf8("sealed") } });
+        _log.Send(new Command { RemoveNode = new RemoveNode { Name = "n2", IsSeized = isSeized } });
+        string key = _service.Account!.Key;
+
+        await _service.BeginAsync(Directory, "", "root", CancellationToken.None);
+
+        Assert.That(_service.Account!.Key != key, Is.EqualTo(isSeized));
+    }
+
     [TestCase(100, "vpn.example.com vpn.example.org")]
     [TestCase(145, "vpn.example.com")]
     public async Task Names_of_all_zones_are_ordered_until_a_lost_zone_would_let_the_certificate_expire(int ageHours, string domains)

@@ -16,7 +16,7 @@ public sealed class SplitVotersTests
     public async Task An_exit_node_stays_with_the_majority_and_is_named_until_the_operator_rejoins_it()
     {
         Prerequisites.Program("/usr/sbin/sshd");
-        await using GrowingFleet fleet = await SplitAsync();
+        await using GrowingFleet fleet = await SplitAsync(isSigned: false);
 
         // The lone voter is the first to answer.
         await fleet.RunOf(4).TerminateAsync();
@@ -60,12 +60,13 @@ public sealed class SplitVotersTests
         Assert.That(await File.ReadAllTextAsync(machine.PathOf(profile)), Does.Contain("\"n4\"").And.Not.Contain("\"n1\""));
     }
 
-    [Test]
-    public async Task An_exit_node_follows_the_survivor_by_itself_once_the_majority_is_off()
+    [TestCase(true)]
+    [TestCase(false)]
+    public async Task An_exit_node_follows_the_survivor_by_itself_if_the_removals_are_signed_or_the_majority_is_off(bool isSigned)
     {
-        await using GrowingFleet fleet = await SplitAsync();
+        await using GrowingFleet fleet = await SplitAsync(isSigned);
 
-        await Task.WhenAll(fleet.CrashAsync(1), fleet.CrashAsync(2));
+        await Task.WhenAll(isSigned ? [] : [fleet.CrashAsync(1), fleet.CrashAsync(2)]);
 
         await Eventually.HoldsAsync(
             async () => await fleet.StatusAsync(4) is { Ready: true, Leader: "n3", Term: > 1_000_000 },
@@ -74,7 +75,7 @@ public sealed class SplitVotersTests
         await Eventually.HoldsAsync(async () => !await IsNamedAsync(fleet), "n3 hears n4");
     }
 
-    private static async Task<GrowingFleet> SplitAsync()
+    private static async Task<GrowingFleet> SplitAsync(bool isSigned)
     {
         GrowingFleet fleet = await GrowingFleet.StartAsync();
         try
@@ -91,8 +92,9 @@ public sealed class SplitVotersTests
             await fleet.CommandAsync(3, "recover", "--yes-i-lost-the-quorum");
             fleet.Start(3);
             await Eventually.HoldsAsync(async () => await fleet.StatusAsync(3) is { Role: "leader", Ready: true }, "n3 leads alone");
-            await fleet.CommandAsync(3, "remove", "n1", "--seized");
-            await fleet.CommandAsync(3, "remove", "n2", "--seized");
+            string[] authority = isSigned ? [] : ["--authority", fleet.FolderOf(3)];
+            await fleet.CommandAsync(3, ["remove", "n1", "--seized", .. authority]);
+            await fleet.CommandAsync(3, ["remove", "n2", "--seized", .. authority]);
             return fleet;
         }
         catch (Exception)

@@ -11,6 +11,7 @@ internal static class Leaks
 {
     private const int MaxHistory = 256;
     private const int MaxDepartures = 64;
+    private const int MaxExpulsions = 32;
 
     /// <summary>Whether values are recorded. Until an upgrade is finished, whatever is older than a seizure counts as exposed.</summary>
     public static bool AreRecorded(FleetData fleet) => CommandKinds.IsAgreed(fleet, Command.KindOneofCase.RenewUsers);
@@ -78,6 +79,19 @@ internal static class Leaks
         };
     }
 
+    /// <summary>Keeps an expulsion for the exit nodes, which verify it.</summary>
+    public static FleetData Expel(FleetData fleet, Expulsion expulsion)
+    {
+        LeaksRecord leaks = fleet.Leaks.Clone();
+        leaks.Expulsions.Add(expulsion);
+        if (leaks.Expulsions.Count > MaxExpulsions)
+        {
+            leaks.Expulsions.RemoveAt(0);
+        }
+
+        return fleet with { Leaks = leaks };
+    }
+
     /// <summary>Keeps the fingerprints that came with a command, and records earlier seizures when an upgrade is finished.</summary>
     public static Transition Observe(FleetData before, Transition done, Command command) =>
         !done.Reply.Accepted || !AreRecorded(done.Fleet) ? done
@@ -124,5 +138,6 @@ internal static class Leaks
             Exposures = { leaks.Exposures },
             Departures = { leaks.Departures.Where(server => server.Server != departed) },
             History = { leaks.History },
+            Expulsions = { leaks.Expulsions },
         };
 }

@@ -3,8 +3,8 @@ using NexaLoak.Orchestrator.Protos;
 namespace NexaLoak.Orchestrator.Features.ControlChannel.Exit;
 
 /// <summary>
-/// Decides whose <see cref="Roster"/> an exit node adopts. Any voter can recover alone and revoke the others, so a survivor cannot be
-/// told from a compromised voter. The majority of the known voters therefore decides, for as long as it answers. Not thread-safe.
+/// Decides whose <see cref="Roster"/> an exit node adopts. Any voter can recover alone and revoke the others, so only an
+/// <see cref="Expulsion"/> tells a survivor from a compromised voter. Otherwise the known voters' majority decides. Not thread-safe.
 /// </summary>
 internal sealed class RosterVote(TimeProvider time)
 {

@@ -63,13 +63,7 @@ internal sealed partial class SessionController(
             return;
         }
 
-        Roster? roster = _vote.Decide(
-            voters.Current, [.. voters.Current.Select(voter => _sessions.GetValueOrDefault(voter)?.Roster).OfType<Roster>()]);
-        if (roster is not null)
-        {
-            voters.Set(roster.Voters.Select(voter => new KnownVoter(voter.Name, voter.RaftId, IPEndPoint.Parse(voter.FleetAddress))));
-        }
-
+        Roster? roster = UpdateVoters();
         await FollowAsync();
         KeepRevocations(roster);
         if (roster?.Certificate is { Length: > 0 } certificate)
@@ -97,6 +91,20 @@ internal sealed partial class SessionController(
     {
         await Task.WhenAll(_links.Keys.Select(EndAsync));
         voters.Save();
+    }
+
+    // The operator's word counts from any voter, and takes the expelled ones out of the vote.
+    private Roster? UpdateVoters()
+    {
+        Roster[] heard = Heard();
+        voters.Set(Expulsions.Remaining(voters.Current, heard, site.AuthorityFile));
+        Roster? roster = _vote.Decide(voters.Current, Heard());
+        IEnumerable<KnownVoter> listed = roster?.Voters
+            .Select(voter => new KnownVoter(voter.Name, voter.RaftId, IPEndPoint.Parse(voter.FleetAddress))) ?? [];
+        voters.Set(Expulsions.Remaining(listed, heard, site.AuthorityFile));
+        return roster;
+
+        Roster[] Heard() => [.. voters.Current.Select(voter => _sessions.GetValueOrDefault(voter)?.Roster).OfType<Roster>()];
     }
 
     private void StopNode()

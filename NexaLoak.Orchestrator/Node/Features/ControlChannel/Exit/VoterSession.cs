@@ -41,13 +41,15 @@ internal sealed class VoterSession(RemoteCluster cluster, RecentLog log, TimePro
         // observing the call's once the voter has ended the call. A write in progress could then wait for flow-control credit forever.
         using AsyncDuplexStreamingCall<SessionReport, SessionNews> call = new FleetLink.FleetLinkClient(channel).Session(new CallOptions());
         Task reporting = ReportAsync(call.RequestStream, round.Token);
+        bool sendsRosters = false;
         try
         {
             while (await NextAsync(call.ResponseStream, round.Token))
             {
                 SessionNews news = call.ResponseStream.Current;
                 _wantsLog |= news.WantsLog;
-                _roster = news.Roster ?? RosterOfExtract(news) ?? _roster;
+                sendsRosters |= news.Roster is not null;
+                _roster = (sendsRosters ? news.Roster : RosterOfExtract(news)) ?? _roster;
                 _isFollowed = _roster is not { } roster || !cluster.Dissents(roster);
                 if (!_isFollowed)
                 {

@@ -31,6 +31,7 @@ internal sealed class ExtractFeed(string server, IRaft raft, IDomainCertificate 
                 .Select(node => new VoterPlace { Name = node.Name, RaftId = node.RaftId, FleetAddress = node.Profile.FleetAddress }),
         },
         Revocations = { fleet.Membership.Revocations },
+        Expulsions = { fleet.Leaks.Expulsions },
         Certificate = fleet.Nodes[server].SummonedUnixMs != 0 ? fleet.Membership.Admissions[server].Certificate : "",
     };
 

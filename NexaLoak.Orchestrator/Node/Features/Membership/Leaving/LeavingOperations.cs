@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet;
@@ -69,6 +70,12 @@ internal static class LeavingOperations
             throw OperatorException.Invalid("'waitSeconds' must not be negative. Use 0 to remove the server at once.");
         }
 
+        string signature = request.Signature ?? "";
+        if (signature.Length % 2 != 0 || !signature.All(char.IsAsciiHexDigit))
+        {
+            throw OperatorException.Invalid("'signature' is not hexadecimal. Leave it out, or use 'nexaloak remove'.");
+        }
+
         // A crashed server has no users to wait for.
         bool isSeized = request.Seized ?? false;
         bool isCrashed = context.Fleet.Nodes.GetValueOrDefault(request.Name) is { Health: NodeHealth.Crashed };
@@ -82,6 +89,7 @@ internal static class LeavingOperations
                     Name = request.Name,
                     IsSeized = isSeized,
                     DueUnixMs = due,
+                    Signature = ByteString.CopyFrom(Convert.FromHexString(signature)),
                 },
             }
         );
