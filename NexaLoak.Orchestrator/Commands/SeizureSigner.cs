@@ -11,7 +11,12 @@ namespace NexaLoak.Orchestrator.Commands;
 internal static class SeizureSigner
 {
     /// <summary>The signature; <c>null</c> without the CA's key. A failure is only a warning, because the lockout is urgent.</summary>
-    public static async Task<string?> TrySignAsync(ParseResult arguments, OperatorClient node, string server, CancellationToken cancellation)
+    public static async Task<string?> TrySignAsync(
+        ParseResult arguments,
+        OperatorClient node,
+        string server,
+        CancellationToken cancellation
+    )
     {
         try
         {
@@ -44,9 +49,12 @@ internal static class SeizureSigner
             return AuthorityOption.Read(arguments);
         }
 
-        string? beside = arguments.GetValue(LocalNode.Config) is { } path ? Path.GetFullPath($"{path}/{(File.Exists(path) ? "../.." : "..")}") : null;
+        string? beside = arguments.GetValue(LocalNode.Config) is { } path
+            ? Path.GetFullPath($"{path}/{(File.Exists(path) ? "../.." : "..")}")
+            : null;
         return WithKey(beside) ?? WithKey(AuthorityOption.Read(arguments));
 
-        static string? WithKey(string? directory) => directory is not null && File.Exists(Path.Combine(directory, "ca.key")) ? directory : null;
+        static string? WithKey(string? directory) =>
+            directory is not null && File.Exists(Path.Combine(directory, "ca.key")) ? directory : null;
     }
 }

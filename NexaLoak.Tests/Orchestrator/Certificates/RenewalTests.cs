@@ -54,8 +54,18 @@ public sealed class RenewalTests
     {
         Begin(age: TimeSpan.Zero);
         _log.AddHealthyNodes(2);
-        _log.Send(new Command { SetSecret = new SetSecret { Name = SecretNames.Acme, Sealed = ByteString.CopyFromUtf8("sealed") } });
-        _log.Send(new Command { RemoveNode = new RemoveNode { Name = "n2", IsSeized = isSeized } });
+        _log.Send(
+            new Command
+            {
+                SetSecret = new SetSecret { Name = SecretNames.Acme, Sealed = ByteString.CopyFromUtf8("sealed") },
+            }
+        );
+        _log.Send(
+            new Command
+            {
+                RemoveNode = new RemoveNode { Name = "n2", IsSeized = isSeized },
+            }
+        );
         string key = _service.Account!.Key;
 
         await _service.BeginAsync(Directory, "", "root", CancellationToken.None);

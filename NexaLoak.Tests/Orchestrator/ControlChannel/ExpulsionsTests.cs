@@ -15,7 +15,8 @@ internal sealed class ExpulsionsTests
     public void Only_the_signature_of_the_CA_for_this_very_voter_counts()
     {
         using var directory = new TempDirectory();
-        using ClusterCertificateAuthority own = ClusterCertificateAuthority.Create("c1"), other = ClusterCertificateAuthority.Create("c1");
+        using ClusterCertificateAuthority own = ClusterCertificateAuthority.Create("c1"),
+            other = ClusterCertificateAuthority.Create("c1");
         string file = Path.Combine(directory.Path, "ca.crt");
         File.WriteAllText(file, own.Certificate.ExportCertificatePem());
         KnownVoter[] voters = [.. Enumerable.Range(1, 6).Select(n => new KnownVoter($"n{n}", (ulong)n, new(IPAddress.Loopback, 1)))];
@@ -36,5 +37,10 @@ internal sealed class ExpulsionsTests
     }
 
     private static Expulsion Of(string server, ulong raftId, byte[] signature) =>
-        new() { Server = server, RaftId = raftId, Signature = ByteString.CopyFrom(signature) };
+        new()
+        {
+            Server = server,
+            RaftId = raftId,
+            Signature = ByteString.CopyFrom(signature),
+        };
 }

@@ -33,7 +33,8 @@ internal static class Expulsions
         return authorities.Any(authority =>
         {
             using ECDsa? key = authority.GetECDsaPublicKey();
-            return key?.VerifyData(Statement(expulsion.Server, expulsion.RaftId), expulsion.Signature.Span, HashAlgorithmName.SHA256) is true;
+            return key?.VerifyData(Statement(expulsion.Server, expulsion.RaftId), expulsion.Signature.Span, HashAlgorithmName.SHA256)
+                is true;
         });
     }
 

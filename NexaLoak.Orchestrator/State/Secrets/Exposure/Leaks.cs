@@ -89,7 +89,10 @@ internal static class Leaks
             leaks.Expulsions.RemoveAt(0);
         }
 
-        return fleet with { Leaks = leaks };
+        return fleet with
+        {
+            Leaks = leaks,
+        };
     }
 
     /// <summary>Keeps the fingerprints that came with a command, and records earlier seizures when an upgrade is finished.</summary>
