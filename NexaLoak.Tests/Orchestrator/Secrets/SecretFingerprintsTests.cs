@@ -53,7 +53,9 @@ internal sealed class SecretFingerprintsTests
         using ECDsa key = ECDsa.Create(ECCurve.NamedCurves.nistP256),
             other = ECDsa.Create(ECCurve.NamedCurves.nistP256);
 
-        Assert.That(Issue(key), Is.EqualTo(Issue(key)).And.Not.EqualTo(Issue(other)));
+        ulong first = Issue(key);
+
+        Assert.That(first, Is.EqualTo(Issue(key)).And.Not.EqualTo(Issue(other)));
 
         static ulong Issue(ECDsa key)
         {
