@@ -31,8 +31,13 @@ public sealed class RestoreTests
 
         await workstation.RunAsync($"scp {Directory}/recovery.pem old.pem fleet.backup {n7.Address}:");
         await n1.CutPowerAsync();
-        await workstation.RunAsync($"rm -r .config/nexaloak *.pem backup.key fleet.backup token; scp '{n7.Address}:*.pem' {n7.Address}:fleet.backup .");
-        await AssertRefusedAsync(workstation, $"nexaloak up root@{n7.Address} --restore fleet.backup --recovery-file old.pem", "another key");
+        await workstation.RunAsync($"rm -r .config/nexaloak *.pem backup.key fleet.backup token");
+        await workstation.RunAsync($"scp '{n7.Address}:*.pem' {n7.Address}:fleet.backup .");
+        await AssertRefusedAsync(
+            workstation,
+            $"nexaloak up root@{n7.Address} --restore fleet.backup --recovery-file old.pem",
+            "another key"
+        );
 
         long began = Stopwatch.GetTimestamp();
         string printed = await world.FollowAsync(Page, "restore");
