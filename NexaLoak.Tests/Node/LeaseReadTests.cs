@@ -17,6 +17,9 @@ internal sealed class LeaseReadTests
         RaftNode leader = await cluster.LeaderAsync();
         await Eventually.Holds(() => IsServedAtOnce(leader, consistency), "the lease holds");
         RaftNode follower = cluster.Nodes.First(node => node.Status.Role == Role.Follower);
+
+        // Otherwise the leader could answer while this thread is descheduled.
+        cluster.Network.Isolate(follower.Id, cluster.Ids);
         Assert.That(IsServedAtOnce(follower), Is.False);
     }
 

@@ -52,7 +52,8 @@ internal sealed class PortGateTests
         // The voters pass each other's closed gates.
         await fleet.StopNodeAsync(2);
         await fleet.StartNodeAsync(2);
-        ApiReply reply = await fleet.Connect(voter: 2).V2Async("POST", "users", """{ "name": "anna" }""");
+        string token = await fleet.CreateTokenAsync("later", "admin");
+        ApiReply reply = await fleet.Connect(voter: 2, token).V2Async("POST", "users", """{ "name": "anna" }""");
         Assert.That(reply.Status, Is.LessThan(300), reply.ToString());
     }
 
