@@ -5,6 +5,7 @@ namespace NexaLoak.Tests.Acceptance;
 
 /// <summary>The install script on an empty server, with what other supported systems do differently.</summary>
 [Acceptance]
+[FaultCampaign]
 [Parallelizable(ParallelScope.All)]
 public sealed class OneLineTests
 {
