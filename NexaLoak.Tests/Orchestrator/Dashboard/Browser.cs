@@ -83,13 +83,7 @@ internal sealed class Browser : IAsyncDisposable
 
     /// <summary>Waits until the page shows a text.</summary>
     public Task ShowsAsync(string text) =>
-        Eventually.HoldsAsync(async () => (await TextAsync()).Contains(text, StringComparison.Ordinal), $"the page shows '{text}'");
-
-    /// <summary>Presses a button or link by its text, the foremost one, as soon as it is there.</summary>
-    public Task PressAsync(string text) => Eventually.HoldsAsync(
-        async () => (await EvaluateAsync(
-            $"(() => {{ const found = [...document.querySelectorAll('button, a')].findLast(one => one.innerText.trim() === {JsonSerializer.Serialize(text)} && one.checkVisibility() && !one.disabled); found?.click(); return !!found }})()")).GetBoolean(),
-        $"there is '{text}' to press");
+        Eventually.ReadsAsync(TextAsync, shown => shown.Contains(text, StringComparison.Ordinal), $"the page shows '{text}'");
 
     /// <summary>Takes a picture of the whole page.</summary>
     public async Task<byte[]> PhotographAsync()

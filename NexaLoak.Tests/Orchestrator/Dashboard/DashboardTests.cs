@@ -54,17 +54,20 @@ public sealed class DashboardTests
 
     private static async Task DrainAsync(Browser browser, string server)
     {
-        await browser.PressAsync(server);
-        await browser.PressAsync($"Drain {server}");
-        await browser.ShowsAsync("Cancel");
-        await browser.PressAsync($"Drain {server}");
-        await browser.ShowsAsync($"Undrain {server}");
+        // As on a slow link, the page sees each change before the dialog gets its response.
+        await browser.EvaluateAsync(
+            "{ const send = fetch; window.fetch = (path, options) => send(path, options).then(response => "
+                + "new Promise(resolve => setTimeout(resolve, options?.method === 'POST' ? 1000 : 0, response))) }");
+        var driver = new DashboardDriver(browser, 1280);
+        await driver.TapAsync(server);
+        await driver.TapAsync($"Drain {server}");
+        await driver.AnswerAsync($"Drain {server}");
+        await driver.ShowsAsync($"Undrain {server}");
         await SaveAsync(browser, "drained");
-        await browser.PressAsync($"Undrain {server}");
-        await browser.ShowsAsync("Cancel");
-        await browser.PressAsync($"Undrain {server}");
-        await browser.ShowsAsync($"Drain {server}");
-        await browser.PressAsync("Close");
+        await driver.TapAsync($"Undrain {server}");
+        await driver.AnswerAsync($"Undrain {server}");
+        await driver.ShowsAsync($"Drain {server}");
+        await driver.TapAsync("Close");
         await browser.ShowsAsync($"servers/{server}/undrain");
         await browser.ShowsAsync("All well: 3 of 3 servers serve");
     }
