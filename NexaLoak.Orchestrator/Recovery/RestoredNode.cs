@@ -136,7 +136,7 @@ internal sealed class RestoredNode(OpenedBackup backup, ClusterCertificateAuthor
         File.WriteAllText(Path.Combine(folder, FleetFolder.ConfigurationFile), configuration.ToJsonString(ReadableJson.Options) + "\n");
     }
 
-    // Whoever had the old state key can read nothing that is set from now on.
+    // The old state key decrypts nothing that is set from now on.
     private FleetSecrets Reseal(FleetSecrets secrets, SealKey own)
     {
         if (backup.Content.KeyBox.IsEmpty)

@@ -99,7 +99,7 @@ internal sealed class FleetSetUp(UpPlan plan, FleetConnections connections, UpPr
         progress.Line(recovery);
         if (IsOnServer)
         {
-            progress.Line("This server holds the key of the fleet's CA and the backup key, so whoever seizes it gets both.");
+            progress.Line("This server holds the key of the fleet's CA and the backup key, so a seizure exposes both.");
         }
 
         if (plan.Request.Backup is { } backup)

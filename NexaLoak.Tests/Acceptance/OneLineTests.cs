@@ -60,7 +60,6 @@ public sealed class OneLineTests
     }
 
     [Test]
-    [FaultCampaign]
     public async Task Another_Xray_is_refused_and_the_server_then_resumes_and_adds_others()
     {
         await using World world = await World.StartAsync(debian13: "n1");

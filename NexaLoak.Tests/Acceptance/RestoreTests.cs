@@ -31,7 +31,7 @@ public sealed class RestoreTests
 
         await workstation.RunAsync($"scp {Directory}/recovery.pem old.pem fleet.backup {n7.Address}:");
         await n1.CutPowerAsync();
-        await workstation.RunAsync($"rm -r .config/nexaloak *.pem backup.key fleet.backup token");
+        await workstation.RunAsync("rm -r .config/nexaloak *.pem backup.key fleet.backup token");
         await workstation.RunAsync($"scp '{n7.Address}:*.pem' {n7.Address}:fleet.backup .");
         await AssertRefusedAsync(
             workstation,

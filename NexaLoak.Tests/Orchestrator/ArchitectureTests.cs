@@ -30,7 +30,7 @@ public sealed partial class ArchitectureTests
         ["Recovery"] = ["Configuration", "Features", "Fleet", "Hosting", "Sealing"],
         ["Remote"] = ["Api", "Configuration", "Processes"],
         ["Hosting"] = ["Api", "Compatibility", "Configuration", "Dashboard", "Features", "Fleet", "Providers", "Sealing"],
-        ["Up"] = ["Api", "Configuration", "Doctor.Firewall", "Features", "Fleet", "Processes", "Providers", "Recovery", "Remote", "Sealing"],
+        ["Up"] = ["Api", "Configuration", "Features", "Fleet", "Processes", "Providers", "Recovery", "Remote", "Sealing"],
         ["Demo.Emulators"] = ["Providers"],
         ["Demo"] = ["Api", "Configuration", "Features", "Processes", "Providers"],
         ["Doctor"] = ["Api", "Configuration", "Features", "Hosting", "Processes", "Providers"],

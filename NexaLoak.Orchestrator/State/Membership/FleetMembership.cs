@@ -34,7 +34,7 @@ internal sealed record FleetMembership
     /// <summary>Whether a registered server votes.</summary>
     public bool Votes(FleetNode node) => Voters.IsEmpty || Voters.Contains(node.RaftId);
 
-    /// <summary>Whether somebody who has seized a voter knows the keys of a server that was ordered at a time.</summary>
+    /// <summary>Whether a seized voter held the keys of a server that was ordered at a time.</summary>
     public bool IsKnownToTaker(long orderedUnixMs) => Seizures.Values.Any(seizure => seizure.WasVoter && orderedUnixMs < seizure.TimeUnixMs);
 
     /// <summary>What a snapshot holds of it; <c>null</c> for <see cref="None"/>.</summary>

@@ -28,7 +28,7 @@ internal sealed class SeizureCommandTests
         FleetUser anna = fleet.State.Users.Users["anna"];
         string preview = await RunAsync("users", "bulk", "renew", "--exposed", "--days", "1w", "--dry-run");
         Assert.That(preview, Does.StartWith("1 user would be renewed: anna.\nGrace period: 7 days."));
-        Assert.That(preview, Does.Contain("Whoever has stolen an old URL").And.Contain("The alternative: Without a grace period"));
+        Assert.That(preview, Does.Contain("Anyone who has stolen an old URL").And.Contain("The alternative: Without a grace period"));
         Assert.That(fleet.State.Users.Users["anna"], Is.EqualTo(anna));
 
         await RunAsync("users", "bulk", "renew", "--exposed", "--days", "7", "--yes");

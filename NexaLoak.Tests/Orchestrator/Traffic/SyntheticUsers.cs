@@ -109,7 +109,7 @@ internal sealed class SyntheticUsers
         List<int> online = [];
         for (int user = 1; user <= _isOnline.Length; user++)
         {
-            // Each user decides anew about every 20 minutes.
+            // Each user decides again about every 20 minutes.
             ref bool isOnline = ref _isOnline[user - 1];
             isOnline = share > 0 && (_random.Next(4) == 0 ? _random.NextDouble() < share : isOnline);
             if ((isOnline || (user == 1 && _habit == Habit.Home)) && Connects(user))

@@ -78,12 +78,12 @@ internal sealed class PeerBudget(long limit, TimeProvider time)
         long change = unacknowledged - share.Unacknowledged;
         if (change != 0)
         {
-            bool countsAnew = change > 0 || share.IsOverdue;
+            bool restartsCount = change > 0 || share.IsOverdue;
             _counted -= share.Counted;
             (share.Unacknowledged, share.IsOverdue) = (unacknowledged, false);
             share.Settled += Math.Max(0, -change);
             _counted += share.Counted;
-            if (countsAnew)
+            if (restartsCount)
             {
                 _sent.Enqueue((share, share.Settled + unacknowledged, now));
             }

@@ -29,7 +29,7 @@ internal readonly record struct IdentityRecord(ClusterIdentity Cluster, ulong St
     /// <summary>The state came from a snapshot, and no comparison has agreed since. Stored like <see cref="IsDiverged"/>.</summary>
     public bool IsCopied { get; init; }
 
-    /// <summary>The term of the last recovery, which began the roster anew; 0 if there was none. Older versions do not say.</summary>
+    /// <summary>The term of the last recovery, which reset the roster; 0 if there was none. Older versions do not say.</summary>
     public ulong? RecoveryTerm { get; init; }
 
     public byte[] Encode()

@@ -75,7 +75,7 @@ internal sealed class NodeMembership(NodeWorld world, NodeCluster cluster, NodeC
         }
     }
 
-    /// <summary>The cluster has these members, and its terms may begin anew.</summary>
+    /// <summary>The cluster has these members, and its terms may restart.</summary>
     public void Reset(ClusterConfiguration members)
     {
         (_possible, _lastTerm) = ([members], 0);

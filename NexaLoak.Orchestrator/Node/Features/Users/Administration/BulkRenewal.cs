@@ -13,13 +13,13 @@ namespace NexaLoak.Orchestrator.Features.Users.Administration;
 internal static class BulkRenewal
 {
     private const string WithoutGrace =
-        "Without a grace period, every link and subscription URL that these users have stops working at once, also for whoever has "
+        "Without a grace period, every link and subscription URL that these users have stops working at once, also for anyone who has "
         + "stolen it. A user stays offline until you send the new URL.";
 
     private const string WithGrace =
         "With a grace period, the old links and URL work until it ends. An app that updates meanwhile gets new links, which keep "
         + "working, but it needs the new URL for later updates. All other users go offline at the end, until you send the new URL. "
-        + "Whoever has stolen an old URL can also use it meanwhile, get the new URL from it, and so keep access.";
+        + "Anyone who has stolen an old URL can also use it meanwhile, get the new URL from it, and so keep access.";
 
     public static async Task<BulkUsersResponse> RunAsync(BulkUsersRequest request, RequestContext context)
     {
