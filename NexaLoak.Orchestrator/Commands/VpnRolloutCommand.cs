@@ -15,7 +15,8 @@ internal static class VpnRolloutCommand
 
     private static readonly Option<bool> Wait = new("--wait")
     {
-        Description = "Print the progress until the rollout ends. "
+        Description =
+            "Print the progress until the rollout ends. "
             + "Exit with 1 after a rollback, a cancel, a minute without a leader, or when a new name needs your action.",
     };
 

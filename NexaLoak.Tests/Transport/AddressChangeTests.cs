@@ -2,6 +2,7 @@ using NUnit.Framework;
 using Raft.Core.Consensus;
 using Raft.Core.Membership;
 using Raft.Core.Node;
+using Raft.Core.Replication;
 
 namespace NexaLoak.Tests.Transport;
 
@@ -52,6 +53,31 @@ internal sealed class AddressChangeTests
         await cluster.StartAsync(moved);
         await cluster.WriteAsync("after");
         await cluster.AllHold(["before", "after"]);
+    }
+
+    [Test]
+    public async Task A_learner_with_a_wrong_address_becomes_a_voter_at_the_right_one([Values] bool isSeparateStep)
+    {
+        await using var cluster = new HostedCluster(3);
+        int learner = (await StartAsync(cluster) % 3) + 1;
+        var id = new NodeId((ulong)learner);
+        string address = $"https://{cluster.Addresses[learner]}";
+        await ChangeAsync(cluster, ConfigurationChange.Empty.AddLearner(id, $"https://{LoopbackPort.Reserve()}"));
+        await cluster.WriteAsync("missed");
+        await Eventually.HoldsAsync(
+            async () =>
+                cluster.Node(await cluster.LeaderAsync()).Status.Peers.Any(peer => peer.Id == id && peer.State != ProgressState.Replicate),
+            "the leader notices that the learner does not respond"
+        );
+
+        ConfigurationChange none = ConfigurationChange.Empty;
+        ClusterConfiguration members = await ChangeAsync(
+            cluster,
+            isSeparateStep ? none.AddVoter(id).UpdateAddress(id, address) : none.AddVoter(id, address)
+        );
+
+        Assert.That((members.IsVoter(id), members.Addresses[id]), Is.EqualTo((true, address)));
+        await cluster.AllHold(["before", "missed"]);
     }
 
     [Test]

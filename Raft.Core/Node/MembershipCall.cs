@@ -41,14 +41,15 @@ internal sealed class MembershipCall(
     public string? WhyUnreached(NodeId member)
         => !Probes.TryGetValue(member, out Task<string?>? probe) ? null : probe.IsCompletedSuccessfully ? probe.Result : "timed out";
 
-    /// <summary>The nodes that the change makes voters of, and that are no members yet, become learners before it.</summary>
-    public void AddLearnersFirst(ClusterConfiguration current)
+    /// <summary>Before the change, each new voter becomes a learner at the address that the change gives it, to catch up there.</summary>
+    public void AddLearnersFirst(ClusterConfiguration current, ClusterConfiguration next)
     {
-        foreach (ConfigurationOperation operation in Change.Operations)
+        foreach (NodeId voter in next.Voters.Where(voter => !current.IsVoter(voter) && !next.IsWitness(voter)))
         {
-            if (operation.Kind == ConfigurationOperationKind.AddVoter && !current.Contains(operation.Id))
+            string? address = next.Addresses.GetValueOrDefault(voter);
+            if (!current.Contains(voter) || address != current.Addresses.GetValueOrDefault(voter))
             {
-                Step = (IsLastStep ? ConfigurationChange.Empty : Step).AddLearner(operation.Id, operation.Address);
+                Step = (IsLastStep ? ConfigurationChange.Empty : Step).AddLearner(voter, address);
             }
         }
     }

@@ -35,7 +35,7 @@ public sealed partial class RaftNode
 
         if (ConfigurationChanger.Apply(_core.Configuration, call.Change, out ClusterConfiguration next) is null)
         {
-            call.AddLearnersFirst(_core.Configuration);
+            call.AddLearnersFirst(_core.Configuration, next);
             ProbeNewAddresses(call, next);
         }
 

@@ -75,7 +75,7 @@ public sealed partial class RaftNode
     private static LeadershipTransferException NoTransfer(TransferStatus status, NodeId target) => new((status, target.IsNone) switch
     {
         (TransferStatus.NoTarget, true) => "There is no other voter to lead.",
-        (TransferStatus.NoTarget, false) => $"Node {target} can't take over: it is this node, or does not vote, or has diverged.",
+        (TransferStatus.NoTarget, false) => $"Node {target} can't take over: it is this node, a witness, not a voter, or diverged.",
         (_, true) => "No other voter answers; this node leads on.",
         (_, false) => $"Node {target} can't take over: it does not answer.",
     });
