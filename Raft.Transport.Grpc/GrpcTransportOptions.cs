@@ -61,7 +61,8 @@ public sealed class GrpcTransportOptions
 
     /// <summary>
     /// Reach a member at its address among the application's peers, even if the log has another one. For a cluster whose members have
-    /// moved, and so cannot elect the leader that could change the log.
+    /// moved, and so cannot elect the leader that could change the log. A member that is not among the peers is reached at the address
+    /// that it gives when it calls.
     /// </summary>
     public bool PreferPeers { get; set; }
 

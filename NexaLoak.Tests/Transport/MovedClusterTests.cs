@@ -31,6 +31,33 @@ internal sealed class MovedClusterTests
     }
 
     [Test]
+    public async Task A_node_that_lists_only_itself_joins_a_moved_cluster_and_returns_after_a_restart()
+    {
+        await using var cluster = new HostedCluster(2)
+        {
+            Configure = options =>
+            {
+                (options.Join, options.Transport.PreferPeers) = (options.NodeId == 2, true);
+                options.Peers.Remove(options.NodeId == 1 ? "2" : "1");
+            },
+        };
+        await cluster.StartAsync(1);
+        await cluster.WriteAsync("before");
+        await cluster.StopAsync(1);
+        cluster.Addresses[1] = cluster.EndPoints[1] = LoopbackPort.Reserve();
+        await cluster.StartAsync();
+        await cluster.LeaderAsync();
+
+        ConfigurationChange add = ConfigurationChange.Empty.AddVoter(new NodeId(2), $"https://{cluster.Addresses[2]}");
+        await cluster.Node(1).ChangeMembershipAsync(add).AsTask().WaitAsync(Eventually.Limit);
+        await cluster.StopAsync(2);
+        await cluster.StartAsync(2);
+
+        await cluster.WriteAsync("after");
+        await cluster.AllHold(["before", "after"]);
+    }
+
+    [Test]
     public async Task A_peer_that_is_no_member_is_reported_and_can_be_added_as_a_witness()
     {
         bool listsSecond = false;

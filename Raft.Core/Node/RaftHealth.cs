@@ -5,7 +5,8 @@ namespace Raft.Core.Node;
 /// <param name="Reason">What is wrong, in words; empty when all is well.</param>
 public sealed record RaftHealth(RaftHealthState State, string Reason)
 {
-    private const string RebuildRemedy = "Stop that node, delete the replica's Raft storage and state, and let it rejoin.";
+    private const string RebuildRemedy
+        = "While the other voters run, stop that node, delete the replica's Raft storage and state, and let it rejoin.";
 
     private const string NoMajorityRemedy
         = "If no majority of the voters is intact, run QuorumRecovery (with groups, GroupRecovery) on an intact node, or restore a backup.";

@@ -98,7 +98,7 @@ internal sealed class PeerDirectory : IAsyncDisposable
                 return;
             }
 
-            if (address is not null && !_known.ContainsKey(peer))
+            if (address is not null && (!_known.ContainsKey(peer) || PrefersOwnAddress(peer)))
             {
                 Learn(peer, address);
             }
@@ -146,6 +146,9 @@ internal sealed class PeerDirectory : IAsyncDisposable
         await _givenUp.ConfigureAwait(false);
     }
 
+    /// <summary>After a move, the log has old addresses. A node that the application does not list is reached where it says.</summary>
+    private bool PrefersOwnAddress(NodeId peer) => _self.Options.PreferPeers && !_configured.ContainsKey(peer);
+
     private void ReadAddresses()
     {
         var unusable = new Dictionary<NodeId, string>();
@@ -155,7 +158,11 @@ internal sealed class PeerDirectory : IAsyncDisposable
             if (address is not null)
             {
                 _known[member] = address;
-                _learnt.Remove(member);
+                if (!PrefersOwnAddress(member))
+                {
+                    _learnt.Remove(member);
+                }
+
                 continue;
             }
 
@@ -191,7 +198,7 @@ internal sealed class PeerDirectory : IAsyncDisposable
     /// <summary>Makes sure that a node whose address is known has a sender for it. What waits for the address before is lost.</summary>
     private void Connect(NodeId peer)
     {
-        Uri? address = _known.GetValueOrDefault(peer) ?? _learnt.GetValueOrDefault(peer);
+        Uri? address = _learnt.GetValueOrDefault(peer) ?? _known.GetValueOrDefault(peer);
         PeerSender? before = Find(peer);
         if (address is null || address == before?.Address || peer == _self.Identity.NodeId)
         {
