@@ -27,6 +27,16 @@ internal sealed class RaftHealthTests
         yield return Case("no leader for a moment", Well with { Leader = NodeId.None }, RaftHealthState.Degraded, "no leader at the moment");
         yield return Case("silence", Well with { SinceLeaderContact = TimeSpan.FromSeconds(6) }, RaftHealthState.Unhealthy, "6.0 s");
         yield return Case("never heard of one", Well with { SinceLeaderContact = null }, RaftHealthState.Unhealthy, "since its start");
+        yield return Case(
+            "no leader with a witness",
+            Well with
+            {
+                Leader = NodeId.None,
+                RejoiningMembers = [new NodeId(2)],
+                Configuration = new ClusterConfiguration(Well.Configuration.Voters, witnesses: [new NodeId(3)]),
+            },
+            RaftHealthState.Unhealthy,
+            "behind a witness cannot lead");
         yield return Case("slow state machine", Well with { AppliedIndex = 9_999 }, RaftHealthState.Degraded, "10001 entries");
         yield return Case("entries missing", Well with { LeaderCommitIndex = 1_000_000 }, RaftHealthState.Degraded, "980001 entries");
         yield return Case(

@@ -11,6 +11,9 @@ public sealed record RaftHealth(RaftHealthState State, string Reason)
     private const string NoMajorityRemedy
         = "If no majority of the voters is intact, run QuorumRecovery (with groups, GroupRecovery) on an intact node, or restore a backup.";
 
+    private const string WitnessAdvice
+        = " A voter that is behind a witness cannot lead. Start the last leader; if its data is lost, run QuorumRecovery on another voter.";
+
     /// <summary>Judges a node by its status. Depends on nothing else, so it can be asked anywhere and at any time.</summary>
     /// <param name="status">What the node shows of itself.</param>
     /// <param name="limits">From when on a state is worth a word; <c>null</c> for the defaults.</param>
@@ -20,6 +23,7 @@ public sealed record RaftHealth(RaftHealthState State, string Reason)
         limits ??= new RaftHealthLimits();
         ulong committed = Math.Max(status.CommitIndex, status.LeaderCommitIndex);
         ulong lag = committed - Math.Min(status.AppliedIndex, committed);
+        string witness = status is { Leader.IsNone: true, Configuration.Witnesses.Count: > 0 } ? WitnessAdvice : "";
         return status switch
         {
             { Failure: { } failure } => new(RaftHealthState.Unhealthy, $"The node has stopped: {failure.Message}"),
@@ -30,7 +34,7 @@ public sealed record RaftHealth(RaftHealthState State, string Reason)
                 $"This replica's state differs from the majority's, so it serves no reads and does not lead. {RebuildRemedy}"),
             { IsRejoining: true } => new(
                 RaftHealthState.Unhealthy,
-                $"This node lost data. It votes again once it has caught up. {NoMajorityRemedy}"),
+                $"This node lost data. It votes again once it has caught up. {NoMajorityRemedy}{witness}"),
             { IdentityConflict: { } conflict } when status.Leader.IsNone || status.HasDiverged => new(RaftHealthState.Unhealthy, conflict),
             { Leader.IsNone: true, Configuration.IsJoint: true } when !(status.SinceLeaderContact <= limits.MaxLeaderSilence) => new(
                 RaftHealthState.Unhealthy,
@@ -38,14 +42,14 @@ public sealed record RaftHealth(RaftHealthState State, string Reason)
                     + "Start the missing nodes. If they lost their data, undo the change with QuorumRecovery."),
             { Leader.IsNone: true, RejoiningMembers.Count: > 0 } => new(
                 RaftHealthState.Unhealthy,
-                $"There is no leader, and members lost data: {string.Join(", ", status.RejoiningMembers)}. {NoMajorityRemedy}"),
+                $"There is no leader, and members lost data: {string.Join(", ", status.RejoiningMembers)}. {NoMajorityRemedy}{witness}"),
             { AwaitedFounders.Count: > 0 } => new(
                 RaftHealthState.Unhealthy,
                 $"This node has no data, and waits for these founders to answer: {string.Join(", ", status.AwaitedFounders)}. "
                     + "Start them, or check their addresses and certificates."),
-            { SinceLeaderContact: null } => new(RaftHealthState.Unhealthy, "The node has not heard of a leader since its start."),
+            { SinceLeaderContact: null } => new(RaftHealthState.Unhealthy, $"The node has not heard of a leader since its start.{witness}"),
             { SinceLeaderContact: { } age } when age > limits.MaxLeaderSilence
-                => new(RaftHealthState.Unhealthy, $"The node has heard of no leader for {age.TotalSeconds:F1} s."),
+                => new(RaftHealthState.Unhealthy, $"The node has heard of no leader for {age.TotalSeconds:F1} s.{witness}"),
             { IsStateDisputed: true } => new(
                 RaftHealthState.Degraded,
                 "The replicas' states differ, and no checksum has a majority. Find the cause, transfer leadership to the replica that you "

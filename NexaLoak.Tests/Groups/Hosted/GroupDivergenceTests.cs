@@ -28,7 +28,7 @@ internal sealed class GroupDivergenceTests
         orders.GetStateMachine<Counter>().Count = 7;
         await Eventually.Holds(() => orders.Raft.Status is { IsStateDiverged: true, Role: Role.Follower }, "the replica notices");
 
-        Assert.That(cluster[3].GetHealth().Reason, Does.Contain("orders: This replica's state differs"));
+        Assert.That(cluster[3].GetHealth().Reason, Does.Contain("orders: This replica's state differs").And.Contain($"group {orders.Id}"));
         Assert.That(cluster[3].GetReadiness().Reason, Does.Contain("not ready. orders: This replica's state differs"));
         foreach (Func<Task> call in new Func<Task>[] { () => cluster[3].BackupAsync(Stream.Null), () => cluster[3].GetAsync("orders") })
         {

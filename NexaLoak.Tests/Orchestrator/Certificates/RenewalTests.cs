@@ -104,6 +104,10 @@ public sealed class RenewalTests
         DateTimeOffset due = Now.AddMinutes(5);
         string? old = Begin(age: (ScriptedAuthority.Lifetime * 2 / 3) - TimeSpan.FromMinutes(5));
         Assert.That(CertificatesV1.DescribeRenewal(_service.Describe()), Is.EqualTo("\nNext renewal: 2030-01-01 00:05 UTC."));
+        Assert.That(
+            CertificatesV1.DescribeRenewal(_service.Describe() with { RenewedBy = null, RenewsAt = null }),
+            Does.Contain("does not renew")
+        );
 
         await using (Lead(1))
         {

@@ -97,7 +97,7 @@ internal sealed class LeaksTests
         Assert.That(ExposedUsers.Of(_fleet).Current.Select(user => user.Name), Is.EqualTo((string[])["anna"]), "the token is unchanged");
 
         Renew(days: 7);
-        Assert.That(Status, Does.StartWith("The compromised links of 1 user work until").And.Not.Contain(Users));
+        Assert.That(Status, Does.StartWith("The compromised UUIDs and URLs of 1 user are valid until").And.Not.Contain(Users));
         Assert.That(_fleet.Users.Find(anna.Token, _now)?.Token, Is.Not.Null.And.Not.EqualTo(anna.Token));
 
         _now += 7 * TimeSpan.MillisecondsPerDay;

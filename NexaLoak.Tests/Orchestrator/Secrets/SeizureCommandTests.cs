@@ -29,6 +29,7 @@ internal sealed class SeizureCommandTests
         string preview = await RunAsync("users", "bulk", "renew", "--exposed", "--days", "1w", "--dry-run");
         Assert.That(preview, Does.StartWith("1 user would be renewed: anna.\nGrace period: 7 days."));
         Assert.That(preview, Does.Contain("Anyone who has stolen an old URL").And.Contain("The alternative: Without a grace period"));
+        Assert.That(preview, Does.Contain("unless the REALITY key is rotated"));
         Assert.That(fleet.State.Users.Users["anna"], Is.EqualTo(anna));
 
         await RunAsync("users", "bulk", "renew", "--exposed", "--days", "7", "--yes");

@@ -69,20 +69,29 @@ internal sealed class GroupMonitor(GroupEnvironment shared, GroupSupervisor supe
             (_, { Failure: { } failure }) => new(RaftHealthState.Unhealthy, $"The replica has failed: {failure.Message}"),
             (GroupPhase.Creating, _) when 2 * group.Nodes.Count(cluster.Contains) <= group.Nodes.Length => Degraded(FoundersLeft),
             (GroupPhase.Creating, _) => Degraded("The group is being created."),
-            (_, { Group.Raft.Status: { } status }) => Evaluate(status, cluster, limits),
+            (_, { Group.Raft.Status: { } status }) => Evaluate(group.Id, status, cluster, limits),
             _ => Degraded("The replica is being opened."),
         };
 
-    private static RaftHealth Evaluate(RaftStatus status, ClusterConfiguration cluster, RaftHealthLimits? limits) =>
+    private static RaftHealth Evaluate(GroupId id, RaftStatus status, ClusterConfiguration cluster, RaftHealthLimits? limits) =>
         RaftHealth.Evaluate(status, limits) switch
         {
-            { State: not RaftHealthState.Healthy } health => health,
+            { State: not RaftHealthState.Healthy } health => health with { Reason = health.Reason + Advice(id, status, cluster) },
             _ when !status.IsReady => Degraded("The replica is catching up."),
             _ when !GroupMembers.Match(status.Configuration, cluster) || status.ConfigurationIndex > status.CommitIndex => Degraded(
                 "The group has not adopted the cluster's members yet."
             ),
             var health => health,
         };
+
+    private static string Advice(GroupId id, RaftStatus status, ClusterConfiguration cluster)
+    {
+        NodeId[] removed = [.. status.Configuration.Members.Where(node => status.Configuration.IsVoter(node) && !cluster.Contains(node))];
+        return status.IsStateDiverged || status.DivergedMembers.Count > 0 ? $" Delete only the data of group {id}."
+            : status.Leader.IsNone && removed.Length > 0
+                ? $" The group still counts voters that the cluster has removed: {string.Join(", ", removed)}."
+            : "";
+    }
 
     private static RaftHealth Degraded(string reason) => new(RaftHealthState.Degraded, reason);
 }

@@ -38,6 +38,7 @@ internal static class CertificatesV1
             { RenewalError: { } error, FailingSince: { } since, RenewsAt: { } retry } =>
                 $"\nRenewal has been failing since {Moment(since)}: {Words.Sentence(error)}\nNext attempt: {Moment(retry)}.",
             { RenewsAt: { } next } => $"\nNext renewal: {Moment(next)}.",
+            { ExpiresAt: not null, RenewedBy: null } => "\nThe fleet does not renew it. 'nexaloak certificate get --agree' turns that on.",
             _ => "",
         };
 

@@ -69,7 +69,7 @@ internal static class SeizureFindings
         {
             yield return new Verdict(
                 VerdictLevel.Handled,
-                $"The compromised links of {Plural.Of(renewed.Length, "user")} work until "
+                $"The compromised UUIDs and URLs of {Plural.Of(renewed.Length, "user")} are valid until "
                     + Words.Moment(renewed.Max(user => user.LastIdUntilUnixMs)),
                 0,
                 "Until then, anyone with an old subscription URL can get the new one.",

@@ -17,8 +17,9 @@ internal static class BulkRenewal
         + "stolen it. A user stays offline until you send the new URL.";
 
     private const string WithGrace =
-        "With a grace period, the old links and URL work until it ends. An app that updates meanwhile gets new links, which keep "
-        + "working, but it needs the new URL for later updates. All other users go offline at the end, until you send the new URL. "
+        "With a grace period, the old URL works until it ends. So do the old links, unless the REALITY key is rotated. "
+        + "An app that updates meanwhile gets new links, which keep working, but it needs the new URL for later updates. "
+        + "All other users go offline at the end, until you send the new URL. "
         + "Anyone who has stolen an old URL can also use it meanwhile, get the new URL from it, and so keep access.";
 
     public static async Task<BulkUsersResponse> RunAsync(BulkUsersRequest request, RequestContext context)
