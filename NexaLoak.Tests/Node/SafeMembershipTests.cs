@@ -150,6 +150,33 @@ internal sealed class SafeMembershipTests
         Assert.That(cluster.Hosts.Select(host => host.Node.Status.Configuration), Is.All.EqualTo(before));
     }
 
+    [Test]
+    public void A_change_whose_new_voters_are_lost_before_its_final_entry_commits_is_undone(
+        [Values("r", "l")] string kind,
+        [Range(1, 5)] int seed
+    )
+    {
+        using DurableCluster cluster = Running(out DurableHost leader, out _, out _, seed);
+        DurableHost[] old = [.. cluster.Hosts];
+        DurableHost lost = cluster.Add(ClusterConfiguration.Empty);
+        lost.Start();
+        Task<ClusterConfiguration> change = Change(leader, $"v4 {kind}1 {kind}2 {kind}3");
+        cluster.Until(() => leader.Node.Status.Configuration is { IsJoint: false, Voters.Count: 1 }, "the final entry is appended");
+        lost.Wipe();
+        Assert.Throws<OutcomeUnknownException>(() => cluster.Await(change));
+        cluster.Pass(seconds: 20);
+
+        cluster.Hosts.ForEach(host => host.Crash());
+        QuorumRecoveryPlan plan = old.Select(host => QuorumRecovery.Plan(host.Disk, host.Id, new ClusterConfiguration([host.Id])))
+            .MaxBy(found => found.Last)!;
+        old.Single(host => host.Id == plan.Survivor)
+            .Disk.Prepare(storage => QuorumRecovery.RecoverAsync(storage, plan.Survivor, plan.NonJoint, allowOthers: true));
+        cluster.Start().Propose(1);
+
+        cluster.Until(() => cluster.Hosts.All(host => host.Node.Status.IsReady && host.Lines.Count == 4), "all have every command");
+        Assert.That(cluster.Hosts.Select(host => host.Node.Status.Configuration), Is.All.EqualTo(MembershipText.Members("v1 v2 v3 l4")));
+    }
+
     [TestCase(2, "v1=a v2=b w3=c l4=d")]
     [TestCase(4, "v1=a l2=b v4=d w5=e")]
     public void A_recovery_keeps_the_voters_among_which_the_survivor_is(int survivor, string expected)

@@ -68,6 +68,12 @@ internal sealed class ConfigurationHistory
         return false;
     }
 
+    /// <summary>The configuration in force, or the one before it if a change that may not be committed has dropped the node.</summary>
+    public ClusterConfiguration NewestWith(NodeId id)
+        => _points.FindLast(point => point.Configuration.IsVoter(id)).Configuration
+            ?? _points.FindLast(point => point.Configuration.Contains(id)).Configuration
+            ?? Current;
+
     public void Append(ulong index, ClusterConfiguration configuration)
     {
         RaftInvariantException.Require(index > CurrentIndex, "configurations ascend along the log");

@@ -48,7 +48,7 @@ public static class QuorumRecovery
         }
 
         ulong commit = Math.Max(found.HardState.Commit, Math.Max(found.Base.Index, found.Snapshot?.Id.Index ?? 0));
-        ClusterConfiguration before = new ConfigurationHistory(ClusterConfiguration.Empty, found, commit).Current;
+        ClusterConfiguration before = new ConfigurationHistory(ClusterConfiguration.Empty, found, commit).NewestWith(survivor);
         RequireStored(before, survivor);
         RequireDecidable(configuration, survivor, allowOthers);
 

@@ -22,7 +22,10 @@ public sealed record QuorumRecoveryPlan
     /// <summary>How many entries are taken for committed that were not known to be.</summary>
     public ulong Uncommitted => Last.Index - CommitIndex;
 
-    /// <summary>The configuration that was in force and has no majority any more.</summary>
+    /// <summary>
+    /// The configuration that was in force and has no majority any more. If that one removes or demotes the survivor and is not known to be
+    /// committed, it is the one before it.
+    /// </summary>
     public required ClusterConfiguration Before { get; init; }
 
     /// <summary>
