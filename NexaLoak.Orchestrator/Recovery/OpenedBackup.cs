@@ -6,6 +6,7 @@ using NexaLoak.Orchestrator.Features.Backups;
 using NexaLoak.Orchestrator.Features.ControlChannel;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Fleet.Secrets.Exposure;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Sealing;
 
@@ -39,6 +40,9 @@ internal sealed class OpenedBackup
 
     /// <summary>The fleet's names, the main one first.</summary>
     public string[] Names => [.. Fleet.CommonNames.Prepend(Fleet.MainName((string)Configuration["dns"]!["domain"]!)).Distinct()];
+
+    /// <summary>The names of its servers, and of those that have left or were compromised.</summary>
+    public string[] ServerNames => [.. Fleet.Nodes.Keys, .. Leaks.FormerServers(Fleet)];
 
     /// <summary>A copy of the settings that all servers had in common.</summary>
     public JsonObject Configuration => JsonNode.Parse(Content.Configuration)!.AsObject();

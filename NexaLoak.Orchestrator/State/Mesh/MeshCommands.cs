@@ -1,6 +1,8 @@
 using System.Net;
 using Google.Protobuf;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Secrets.Exposure;
+using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Mesh;
@@ -28,7 +30,8 @@ internal static class MeshCommands
             return Transition.Refused(fleet, "The mesh is off, or the server is not registered.");
         }
 
-        if (fleet.Membership.Seizures.ContainsKey(node.Name))
+        // Earlier versions also refuse a new server that has the name of a compromised one.
+        if (Leaks.AreRecorded(fleet) ? SeizedTraffic.IsSeized(fleet, node) : fleet.Membership.Seizures.ContainsKey(node.Name))
         {
             return Transition.Refused(fleet, "The server was removed as compromised.");
         }

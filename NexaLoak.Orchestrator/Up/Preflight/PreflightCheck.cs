@@ -58,7 +58,7 @@ internal sealed class PreflightCheck(FleetConnections connections, UpProgress pr
             [
                 .. directory.ServerNames,
                 .. known.Select(server => server.Name),
-                .. backup?.Fleet.Nodes.Keys ?? [],
+                .. backup?.ServerNames ?? [],
                 .. domain?.ServersOf(identity?.Cluster) ?? [],
             ],
         };

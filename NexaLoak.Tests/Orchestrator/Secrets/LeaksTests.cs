@@ -3,6 +3,7 @@ using NexaLoak.Orchestrator.Features.ControlChannel.Voter;
 using NexaLoak.Orchestrator.Features.Secrets;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Secrets.Exposure;
 using NexaLoak.Orchestrator.Fleet.Users;
@@ -155,6 +156,25 @@ internal sealed class LeaksTests
 
         Assert.That(Status, Does.Contain(Users).And.Not.Contain("domain-tls"));
         Assert.That(ExposedUsers.Of(_fleet).Current.Single().Name, Is.EqualTo("anna"));
+    }
+
+    [Test]
+    public void A_new_server_with_the_name_of_a_compromised_one_is_not_taken_for_it()
+    {
+        Set("domain-tls", TestCertificates.Create("a.test"));
+        Send(KeyLog.Seize("n4"));
+        Assert.That(Status, Does.Contain("The compromised server n4 had access to domain-tls"));
+        Send(new Command { ForgetNode = new ForgetNode { Name = "n4" } });
+        Assert.That(Leaks.FormerServers(_fleet), Is.EqualTo(["n4"]));
+        SwitchMesh(1);
+
+        FleetNode successor = _fleet.Nodes["n3"] with { Name = "n4", RaftId = 9, RegisteredUnixMs = ++_now };
+        _fleet = _fleet with { Nodes = _fleet.Nodes.Add("n4", successor) };
+
+        Assert.That(Status, Does.Contain("A compromised earlier server named n4 had access to domain-tls"));
+        Command report = Mesh.MeshFleet.Report(9);
+        (report.Proposer, report.Term, report.TimeUnixMs) = (9, 1, ++_now);
+        Assert.That(FleetCommands.Apply(_fleet, report, committedTerm: 1).Reply.Reason, Is.Empty);
     }
 
     [Test]

@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Fleet.Secrets.Exposure;
+using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
@@ -12,6 +13,12 @@ internal static class SeizureFindings
 
     public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view) =>
         fleet.Membership.Seizures.IsEmpty ? [] : [.. ExitNodes(fleet, view), .. Credentials(fleet), .. Users(fleet, view.NowUnixMs)];
+
+    /// <summary>Names a compromised server at the start of a sentence. A present server may have the same name.</summary>
+    public static string Subject(FleetData fleet, string server) =>
+        fleet.Nodes.GetValueOrDefault(server) is { } node && !SeizedTraffic.IsSeized(fleet, node)
+            ? $"A compromised earlier server named {server}"
+            : $"The compromised server {server}";
 
     private static IEnumerable<Verdict> ExitNodes(FleetData fleet, NodeView view)
     {
@@ -44,7 +51,7 @@ internal static class SeizureFindings
         let all = held.Select(one => one.credential).DistinctBy(credential => credential.Name).ToArray()
         select new Verdict(
             VerdictLevel.NeedsYou,
-            $"The compromised server {held.Key} had access to {Words.List([.. all.Select(credential => credential.Name)])}",
+            $"{Subject(fleet, held.Key)} had access to {Words.List([.. all.Select(credential => credential.Name)])}",
             held.First().server.TimeUnixMs,
             "",
             $"Revoke the old values, and set new ones: {string.Join("; ", all.Select(one => $"{one.Name} with {one.Remedy}"))}."

@@ -79,7 +79,9 @@ internal static class ServerFindings
             $"The fleet has lost contact with {Names(servers)}",
             Since(servers),
             Whereabouts(fleet, servers) + (serving.Count == 0 ? "" : $" The VPN service of {Names(serving)} answers."),
-            $"Check nexaloak and the network of {Names(servers)}.");
+            servers.TrueForAll(server => fleet.Membership.Unconfirmed.Contains(server.Name))
+                ? $"After the restore, confirm {Names(servers)} with 'nexaloak confirm'."
+                : $"Check nexaloak and the network of {Names(servers)}.");
     }
 
     private static Verdict Missing(List<ServerSummary> servers) => new(

@@ -27,6 +27,10 @@ internal static class Leaks
                 TimeUnixMs = seizure.Value.TimeUnixMs,
             });
 
+    /// <summary>The names that refer to a compromised server, or to one that has left and can still be declared so.</summary>
+    public static IEnumerable<string> FormerServers(FleetData fleet) =>
+        fleet.Membership.Seizures.Keys.Union(fleet.Leaks.Departures.Select(server => server.Server));
+
     /// <summary>The first compromised server that held one of its values; <c>null</c> for none.</summary>
     public static ExposureRecord? Find(FleetData fleet, Credential credential) =>
         Servers(fleet)

@@ -14,7 +14,7 @@ internal static class RealityKeyFindings
         {
             yield return new Verdict(
                 VerdictLevel.NeedsYou,
-                $"The compromised server {seizure.Server} had access to the fleet's REALITY key",
+                $"{SeizureFindings.Subject(fleet, seizure.Server)} had access to the fleet's REALITY key",
                 seizure.TimeUnixMs,
                 "",
                 "Run 'nexaloak vpn key rotate'. All REALITY links change."
@@ -28,7 +28,7 @@ internal static class RealityKeyFindings
         {
             yield return new Verdict(
                 VerdictLevel.NeedsYou,
-                $"The compromised server {known.Server} had access to a REALITY key that servers read from a file",
+                $"{SeizureFindings.Subject(fleet, known.Server)} had access to a REALITY key that servers read from a file",
                 known.TimeUnixMs,
                 "",
                 $"Run 'nexaloak vpn key rotate', then {UseFleetKey}. All REALITY links change."

@@ -22,6 +22,8 @@ internal static class BulkRenewal
         + "All other users go offline at the end, until you send the new URL. "
         + "Anyone who has stolen an old URL can also use it meanwhile, get the new URL from it, and so keep access.";
 
+    private const string CutShort = "Those who still use the URL from before it cannot update until you send the new URL.";
+
     public static async Task<BulkUsersResponse> RunAsync(BulkUsersRequest request, RequestContext context)
     {
         int days = request.GraceDays ?? -1;
@@ -53,7 +55,7 @@ internal static class BulkRenewal
         int cutShort = users.Count(user => context.NowUnixMs < user.LastIdUntilUnixMs);
         string notice =
             $"Grace period: {Plural.Of(days, "day")}. {chosen}"
-            + (cutShort == 0 ? "" : $"\nThe earlier grace period of {Plural.Of(cutShort, "user")} ends at once.")
+            + (cutShort == 0 ? "" : $"\nThe earlier grace period of {Plural.Of(cutShort, "user")} ends at once. {CutShort}")
             + (context.IsDryRun ? $"\nThe alternative: {other}" : "\n'nexaloak users show NAME' prints a user's new URL.");
         return BulkChanges.Describe(request, users, users, context) with { Notice = users.Length == 0 ? null : notice };
     }
