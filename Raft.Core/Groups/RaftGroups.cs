@@ -32,6 +32,7 @@ public sealed partial class RaftGroups : IAsyncDisposable
         _readiness = new GroupReadiness(_shared, _supervisor);
         _released = new TaskCompletionSource(setup.Scheduler.CompletionOptions);
         _monitor.AddGauges();
+        (setup.CatalogNode as RaftNode)?.ChangeGuard = new MembershipGuard(_shared, _supervisor).FindObjection;
     }
 
     /// <summary>The groups that run on this node now, ordered by name. See <see cref="Find"/>.</summary>

@@ -72,6 +72,11 @@ public sealed record RaftHealth(RaftHealthState State, string Reason)
             { SnapshotFailures: > 0 and int failures } => new(
                 RaftHealthState.Degraded,
                 $"No snapshot could be taken, {failures} in a row by now, and the log grows: {status.SnapshotFailure?.Message}"),
+            { IsApplyDelayed: true } => new(
+                RaftHealthState.Degraded,
+                lag > 0
+                    ? $"The state machine is slow, and {lag} entries behind what is committed."
+                    : "Entries are not being committed. Check the members' disks, and the links and their MTU."),
             _ => new(RaftHealthState.Healthy, string.Empty),
         };
     }

@@ -10,6 +10,9 @@ public sealed partial class RaftNode
     private readonly List<MembershipCall> _changes = [];
     private bool _transportKnowsStrangers;
 
+    /// <summary>Given the present and the next members, says why the change must wait; <c>null</c> if it need not.</summary>
+    internal Func<ClusterConfiguration, ClusterConfiguration, string?>? ChangeGuard { get; set; }
+
     /// <inheritdoc/>
     public async ValueTask<ClusterConfiguration> ChangeMembershipAsync(
         ConfigurationChange change, ulong? expectedIndex = null, CancellationToken cancellationToken = default)
@@ -35,6 +38,12 @@ public sealed partial class RaftNode
 
         if (ConfigurationChanger.Apply(_core.Configuration, call.Change, out ClusterConfiguration next) is null)
         {
+            if (_core.Role == Role.Leader && ChangeGuard?.Invoke(_core.Configuration, next) is { } reason)
+            {
+                call.Fail(new MembershipChangeException(ConfigurationStatus.ChangeInFlight, reason));
+                return;
+            }
+
             call.AddLearnersFirst(_core.Configuration, next);
             ProbeNewAddresses(call, next);
         }

@@ -22,10 +22,15 @@ public sealed partial class RaftNode
     private long _stepsSeen;
     private long _stepSeenAt;
     private bool _toldOfStep;
+    private bool _endedCallsInStep;
+    private (ulong Index, long Tick) _awaitedEntry;
 
     private bool IsStorageStalled => _writes.TryPeek(out WriteUnderWay oldest) && _ticksSeen - oldest.Tick > _options.MaxWriteStallTicks;
 
     private bool IsStateMachineStalled => _turnsTicked - _stepSeenAt > _options.MaxApplyStallTicks;
+
+    /// <summary>An entry of the log waits long to be committed or applied, although no single step may have stalled.</summary>
+    private bool IsApplyDelayed => _turnsTicked - _awaitedEntry.Tick > Math.Max(ForwardTicks, _options.MaxApplyStallTicks / 2);
 
     private string WhyNobodyTookOver
         => _core.LaggingTarget.IsNone
@@ -49,6 +54,7 @@ public sealed partial class RaftNode
         _turnsTicked += hasTicked ? 1 : 0;
         _ticksBefore = _ticksSeen;
         WatchStateMachine();
+        EndCallsIfStepHangs();
         _snapshotSaver.GiveUpWhatHangs(_turnsTicked, SavePatience * _options.MaxApplyStallTicks);
         AskForTail();
         if (IsStorageStalled)
@@ -76,6 +82,11 @@ public sealed partial class RaftNode
     private void WatchStateMachine()
     {
         _core.OnApplied(_apply.Applied);
+        if (_apply.Applied >= Math.Min(_awaitedEntry.Index, _core.LastLogId.Index))
+        {
+            _awaitedEntry = (_core.LastLogId.Index, _turnsTicked);
+        }
+
         long steps = _apply.Steps;
         if (steps != _stepsSeen || !_apply.IsBusy)
         {
@@ -122,7 +133,10 @@ public sealed partial class RaftNode
     {
         if (_core.Role != Role.Leader)
         {
-            WithdrawWithStateMachine();
+            if (!_core.IsWithdrawn)
+            {
+                _core.Withdraw();
+            }
         }
         else if (_core.TransferTarget.IsNone && _core.IsOutrun)
         {
@@ -141,14 +155,15 @@ public sealed partial class RaftNode
     }
 
     /// <summary>What waits here for the state machine can be had elsewhere.</summary>
-    private void WithdrawWithStateMachine()
+    private void EndCallsIfStepHangs()
     {
-        if (_core.IsWithdrawn)
+        _endedCallsInStep &= IsStateMachineStalled;
+        if (_endedCallsInStep || !IsStateMachineStalled || _core.Role == Role.Leader)
         {
             return;
         }
 
-        _core.Withdraw();
+        _endedCallsInStep = true;
         _proposals.Abandon(
             after: 0, upTo: ulong.MaxValue, leadingTerm: 0, "The state machine does not return, and another node leads; the command may or may not be carried out.");
         _reads.FailAll(() => new NotLeaderException(_core.Leader));

@@ -107,7 +107,7 @@ public sealed partial class RaftNode
             && ReferenceEquals(view.Configuration, _isRemoved ? _core.KnownMembers : _core.Configuration) && view.ConfigurationIndex == _core.ConfigurationIndex
             && view.BaseIndex == _core.LogBase.Index && view.SnapshotIndex == (_core.Snapshot?.Id.Index ?? 0)
             && view.ClusterIdentity == (_identity?.Own.Cluster.Id ?? 0) && view.IsRejoining == _core.IsRejoining
-            && view.IsReplicationStalled == IsReplicationStalled
+            && view.IsReplicationStalled == IsReplicationStalled && view.IsApplyDelayed == IsApplyDelayed
             && view.IsStateDiverged == _core.IsStateDiverged && view.IsStateDisputed == IsStateDisputed
             && ReferenceEquals(view.DivergedMembers, _divergedMembers)
             && view.IsOverloaded == IsOverloaded && view.HasDiverged != _core.DivergentLeader.IsNone
@@ -126,6 +126,7 @@ public sealed partial class RaftNode
             IsRemoved = _isRemoved,
             IsOverloaded = IsOverloaded,
             IsReplicationStalled = IsReplicationStalled,
+            IsApplyDelayed = IsApplyDelayed,
             ClusterIdentity = _identity?.Own.Cluster.Id ?? 0,
             StorageId = _storage.StorageId,
             IsRejoining = _core.IsRejoining,

@@ -89,6 +89,9 @@ public sealed record RaftStatus
     /// <summary>The <see cref="IdentityConflict"/> is with the leader that this node follows.</summary>
     internal bool HasDiverged { get; init; }
 
+    /// <summary>An entry of its log has waited for several election timeouts to be committed or applied.</summary>
+    internal bool IsApplyDelayed { get; init; }
+
     /// <summary>Index of the last entry in its log.</summary>
     public required ulong LastIndex { get; init; }
 

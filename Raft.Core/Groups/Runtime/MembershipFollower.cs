@@ -39,7 +39,7 @@ internal sealed class MembershipFollower(GroupEnvironment shared, GroupSuperviso
         using var end = CancellationTokenSource.CreateLinkedTokenSource(stop, timeout.Token);
         try
         {
-            await ChangeAsync(replica.Group!.Raft, end.Token).ConfigureAwait(false);
+            await ChangeAsync(replica, end.Token).ConfigureAwait(false);
         }
         catch (Exception reason)
             when (reason
@@ -55,9 +55,41 @@ internal sealed class MembershipFollower(GroupEnvironment shared, GroupSuperviso
         }
     }
 
-    /// <summary>The group is read first and the cluster second, so that an old view of the cluster cannot revert a newer change.</summary>
-    private async Task ChangeAsync(IRaft group, CancellationToken cancellationToken)
+    /// <summary>A removed node learns of no later change, so it leaves the group to a member if one can lead it.</summary>
+    private async Task<bool> TryHandOverAsync(GroupReplica replica, ClusterConfiguration cluster, CancellationToken cancellationToken)
     {
+        IRaft group = replica.Group!.Raft;
+        if (FindSuccessor(group.Status, cluster) is not { } successor)
+        {
+            return false;
+        }
+
+        try
+        {
+            await group.TransferLeadershipAsync(successor.Id, cancellationToken).ConfigureAwait(false);
+            return true;
+        }
+        catch (LeadershipTransferException reason)
+        {
+            replica.Logger.LeaderNotMoved(successor.Id, reason.Message);
+            return false;
+        }
+    }
+
+    private PeerStatus? FindSuccessor(RaftStatus group, ClusterConfiguration cluster) =>
+        group.Peers.FirstOrDefault(peer =>
+            cluster.Contains(peer.Id)
+            && group.Configuration.Voters.Contains(peer.Id)
+            && peer.SinceContact < shared.Setup.ElectionTimeout / 2
+            && peer.Match >= group.CommitIndex
+            && !group.RejoiningMembers.Contains(peer.Id)
+            && !group.DivergedMembers.Contains(peer.Id)
+        );
+
+    /// <summary>The group is read first and the cluster second, so that an old view of the cluster cannot revert a newer change.</summary>
+    private async Task ChangeAsync(GroupReplica replica, CancellationToken cancellationToken)
+    {
+        IRaft group = replica.Group!.Raft;
         RaftStatus before = group.Status;
 
         // A removed node cannot read any more. A group that it still leads has adopted nothing newer than its removal.
@@ -67,6 +99,11 @@ internal sealed class MembershipFollower(GroupEnvironment shared, GroupSuperviso
         }
 
         RaftStatus cluster = Cluster.Status;
+        if (cluster.IsRemoved && await TryHandOverAsync(replica, cluster.Configuration, cancellationToken).ConfigureAwait(false))
+        {
+            return;
+        }
+
         bool isSettled = !cluster.Configuration.IsJoint && (cluster.IsRemoved || cluster.ConfigurationIndex <= cluster.CommitIndex);
         if (isSettled && GroupMembers.Difference(before.Configuration, cluster.Configuration) is { Operations.Count: > 0 } change)
         {

@@ -17,6 +17,8 @@ internal sealed class DivergenceDrill(NodeWorld world, NodeCluster cluster, Node
 
     public void Run()
     {
+        // A replica that was copied from another counts as independent only after it has agreed in one comparison.
+        World.Run(Limit);
         NodeHost damaged = (World.OneIn(2) ? GroupLeader : null) ?? World.Pick(Holders);
         int agreeing = Members.Voters.Count(voter => voter != damaged.Id && Members.IsFullVoter(voter));
         if (agreeing == 0)
