@@ -14,9 +14,9 @@ namespace Raft.Core.Node.Identity;
 /// </remarks>
 internal sealed class FounderPoll
 {
+    public const ulong Question = 1;
     public const ulong NoHistory = 2;
 
-    private const ulong Question = 1;
     private const ulong History = 3;
 
     private readonly RaftCore _core;

@@ -20,6 +20,9 @@ internal sealed class PromiseChecks
     /// <summary>The voter's node, if it was rejoining when the candidate first asked.</summary>
     private readonly Dictionary<(GroupId Group, ulong Term, NodeId Candidate, NodeId Voter), IRaft?> _rejoining = [];
 
+    /// <summary>The asked node's disk, if it had a history when a founder first asked. A shared transport delays the answer.</summary>
+    private readonly Dictionary<(GroupId Group, NodeId Founder, NodeId Asked, ulong Token), NodeDisk?> _histories = [];
+
     public PromiseChecks(NodeWorld world, NodeCluster cluster)
     {
         (_world, _cluster) = (world, cluster);
@@ -46,7 +49,10 @@ internal sealed class PromiseChecks
             case { Type: MessageType.PreVoteResponse or MessageType.VoteResponse, Reject: false }:
                 RequireAdmitted(message);
                 break;
-            case { Type: MessageType.HeartbeatResponse, Term: 0, LogIndex: FounderPoll.NoHistory } when StoredBySender(message) > 1:
+            case { Type: MessageType.HeartbeatResponse, Term: 0, LogIndex: FounderPoll.Question }:
+                OnQuestion(message);
+                break;
+            case { Type: MessageType.HeartbeatResponse, Term: 0, LogIndex: FounderPoll.NoHistory } when HadHistory(message):
                 _world.Violate(Property, $"node {message.From} tells a founder that it has no history");
                 break;
             default:
@@ -59,6 +65,16 @@ internal sealed class PromiseChecks
 
     private void OnAcknowledged(in Message response, NodeId member) =>
         _acknowledged[(response.Group, response.Term, member)] = Math.Max(AcknowledgedBy(member, response), response.LogIndex);
+
+    private void OnQuestion(in Message question) =>
+        _histories.TryAdd(
+            (question.Group, question.From, question.To, question.LogTerm),
+            _cluster.Find(question.To)?.DiskOf(question.Group) is { Recovered.LastIndex: > 1 } disk ? disk : null
+        );
+
+    private bool HadHistory(in Message answer) =>
+        _histories.GetValueOrDefault((answer.Group, answer.To, answer.From, answer.LogTerm)) is { } disk
+        && disk == _cluster.Find(answer.From)?.DiskOf(answer.Group);
 
     private ulong StoredBySender(in Message message) => _cluster.Find(message.From)?.DiskOf(message.Group)?.Recovered.LastIndex ?? 0;
 
