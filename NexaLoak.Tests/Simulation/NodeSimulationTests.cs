@@ -23,6 +23,11 @@ internal sealed class NodeSimulationTests
     }
 
     [Test]
+    [Slow]
+    public void A_rebuilt_replica_is_not_judged_by_its_former_checksum() =>
+        Assert.That(new NodeRun(6_003_324, NodeMutant.None).Run(Duration).Failure, Is.Null);
+
+    [Test]
     public void A_seed_replays_identically([Range(0, 3)] int seed)
     {
         SimulationResult Run() => new NodeRun((ulong)seed, NodeMutant.None).Run(Duration / 2);

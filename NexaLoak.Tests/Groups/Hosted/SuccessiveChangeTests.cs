@@ -24,7 +24,7 @@ internal sealed class SuccessiveChangeTests
 
         await Assert.ThatAsync(
             () => fourth.ChangeMembershipAsync(second).AsTask(),
-            Throws.TypeOf<MembershipChangeException>().With.Message.Contains("Group g0 has not adopted the last change")
+            Throws.TypeOf<MembershipChangeException>().With.Message.Contains("Group g0 has no leader or has not adopted")
         );
 
         open.SetResult();
@@ -47,6 +47,33 @@ internal sealed class SuccessiveChangeTests
 
         await HasVotersAsync(cluster, others[0], others);
     }
+
+    [Test]
+    public async Task A_group_without_a_leader_keeps_its_majority_in_the_cluster()
+    {
+        await using GroupCluster cluster = await StartAsync(Task.CompletedTask);
+        await cluster.StopAsync(2, 3);
+        cluster.Disks[2].Gate = cluster.Disks[3].Gate = new TaskCompletionSource().Task;
+        await cluster.StartAsync(2, 3);
+        await Eventually.Holds(() => cluster[1].Find("g0")!.Raft.Status.Leader.IsNone, "the group has no leader");
+        ConfigurationChange change = ConfigurationChange.Empty.Remove(NodeOf(2)).Remove(NodeOf(3));
+
+        string? objection = cluster.Services(1).GetRequiredService<RaftNode>().ChangeGuard!(Founders, Apply(change));
+
+        Assert.That(objection, Does.StartWith("Group g0 has no leader"));
+        Assert.That(
+            cluster.Services(1).GetRequiredService<RaftNode>().ChangeGuard!(Founders, Apply(ConfigurationChange.Empty.Remove(NodeOf(3)))),
+            Is.Null
+        );
+
+        static ClusterConfiguration Apply(ConfigurationChange change)
+        {
+            Assert.That(ConfigurationChanger.Apply(Founders, change, out ClusterConfiguration next), Is.Null);
+            return next;
+        }
+    }
+
+    private static ClusterConfiguration Founders => new([NodeOf(1), NodeOf(2), NodeOf(3)]);
 
     private static ConfigurationChange Add(int node) => ConfigurationChange.Empty.AddVoter(NodeOf(node), $"http://127.0.0.1:{node}");
 

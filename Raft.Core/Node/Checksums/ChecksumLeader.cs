@@ -46,7 +46,7 @@ internal sealed class ChecksumLeader(RaftCore core, ChecksumReplica own, Action<
         _waitedTicks += own.IsComputing ? 0 : 1;
         if (Round is { } open && _closedAt is null)
         {
-            Decide(open);
+            Decide(open, answered: NodeId.None);
         }
 
         core.HoldsSnapshots = Round is null || !(_ticks - _closedAt <= electionTicks);
@@ -75,7 +75,7 @@ internal sealed class ChecksumLeader(RaftCore core, ChecksumReplica own, Action<
             round.Copies.Add(response.From);
         }
 
-        Decide(round);
+        Decide(round, response.From);
     }
 
     private bool IsRoundDue() =>
@@ -83,10 +83,11 @@ internal sealed class ChecksumLeader(RaftCore core, ChecksumReplica own, Action<
 
     private bool HasState(NodeId member) => core.Configuration.Contains(member) && !core.Configuration.IsWitness(member);
 
-    private void Decide(ChecksumRound round)
+    private void Decide(ChecksumRound round, NodeId answered)
     {
         bool isOver = _waitedTicks > AnswerElections * electionTicks;
-        if (round.Decide(core.Configuration, isOver))
+        bool isNew = round.Decide(core.Configuration, isOver);
+        if (isNew)
         {
             Announce(round);
         }
@@ -94,7 +95,10 @@ internal sealed class ChecksumLeader(RaftCore core, ChecksumReplica own, Action<
         if (round.Verdict == ChecksumVerdict.Agreed)
         {
             // The others first, so that a leader that has diverged hands over to none of them.
-            foreach ((NodeId member, ulong checksum) in round.Checksums.Where(known => known.Key != core.Id))
+            // Each answer is judged once, because its sender may have been rebuilt since.
+            foreach (
+                (NodeId member, ulong checksum) in round.Checksums.Where(known => isNew ? known.Key != core.Id : known.Key == answered)
+            )
             {
                 core.SetDiverged(member, checksum != round.Majority);
             }

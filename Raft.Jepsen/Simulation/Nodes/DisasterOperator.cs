@@ -190,7 +190,7 @@ internal sealed class DisasterOperator(
     private Task RecoverAsync(NodeHost survivor, IRaftStorage storage)
     {
         QuorumRecoveryPlan plan = QuorumRecovery.Plan(storage, survivor.Id, new ClusterConfiguration([survivor.Id]));
-        ClusterConfiguration members = plan.NonJoint;
+        ClusterConfiguration members = WithoutRetired(plan.NonJoint);
         if (!members.IsVoter(survivor.Id))
         {
             members = new ClusterConfiguration(
@@ -217,6 +217,17 @@ internal sealed class DisasterOperator(
                 allowOthers: true
             )
             : QuorumRecovery.RecoverAsync(storage, survivor.Id, members, allowOthers: true);
+    }
+
+    /// <summary>A survivor that has missed a change still lists nodes that no longer exist.</summary>
+    private ClusterConfiguration WithoutRetired(ClusterConfiguration members)
+    {
+        NodeId[] hosts = [.. cluster.Hosts.Select(static host => host.Id)];
+        return new ClusterConfiguration(
+            members.Voters.Intersect(hosts),
+            learners: members.Learners.Intersect(hosts),
+            witnesses: members.Witnesses.Intersect(hosts)
+        );
     }
 
     private void Rewind(KeptState kept)
