@@ -45,7 +45,7 @@ public sealed class VpnStepRunnerTests : IDisposable
     {
         await ServeAsync(servers);
         _log.SetDocument(Document("broken"));
-        await UntilAsync(() => Fleet.VpnRollout.Rollback is not null && IsSettled(1), "the canary is rolled back");
+        await UntilAsync(IsRolledBack, "the canary is rolled back");
         Assert.That(Starts, Is.EqualTo("311"[..servers]));
         Assert.That(Fleet.VpnRollout.Rollback!.Cause, Does.StartWith("n1 failed a check").And.EndWith("egress: no answer"));
 
@@ -135,7 +135,7 @@ public sealed class VpnStepRunnerTests : IDisposable
         await Eventually.Holds(() => Starts == "21", "the canary runs the candidate");
         await _servers[0].StartAsync();
         _raft.Lead(2);
-        await UntilAsync(() => Fleet.VpnRollout.Rollback is not null && IsSettled(1), "the canary is rolled back");
+        await UntilAsync(IsRolledBack, "the canary is rolled back");
         Assert.That(_servers[0].Host.Starts[^1], Does.Not.Contain("broken"));
         Assert.That(_servers[1].Host.Starts, Has.Count.EqualTo(1));
     }
@@ -250,6 +250,10 @@ public sealed class VpnStepRunnerTests : IDisposable
             .Select(index => _log.Entries[index].Command ?? [])
             .Select(bytes => Command.Parser.ParseFrom(bytes))
             .Any(command => command.Proposer == (ulong)node && command.DrainForRestart is { IsOver: false });
+
+    // A canary that returns by itself reports the stable version before its engine has restarted.
+    private bool IsRolledBack() =>
+        Fleet.VpnRollout.Rollback is not null && IsSettled(1) && !_servers[0].IsBroken(_servers[0].Host.Starts[^1]);
 
     private bool IsSettled(ulong version) =>
         !Fleet.VpnRollout.IsActive
