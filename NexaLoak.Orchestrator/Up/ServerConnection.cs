@@ -76,6 +76,10 @@ internal sealed class ServerConnection(SshSession session) : IDisposable
     public Task StoreTokenAsync(string token, CancellationToken cancellationToken) =>
         StepAsync("store the token", NodeCommand(["secrets", "set", SecretNames.Cloudflare]), token, cancellationToken);
 
+    /// <summary>Sets a secret of the fleet.</summary>
+    public Task StoreSecretAsync(string name, string value, CancellationToken cancellationToken) =>
+        StepAsync($"store the secret {name}", NodeCommand(["secrets", "set", name]), value, cancellationToken);
+
     /// <summary>Runs a command of <c>nexaloak</c>, and returns its output.</summary>
     public Task<string> AskAsync(string[] words, CancellationToken cancellationToken) =>
         RunAsync($"run 'nexaloak {words[0]}'", ServerScripts.Command(NodeCommand(words)), input: null, cancellationToken);

@@ -53,6 +53,8 @@ public sealed class OneLineTests
         Assert.That(printed, Does.Contain("This server holds the key of the fleet's CA").And.Not.Contain("no server has"));
         await WaitForIpv6Async(world, "2001:db8:1::1");
 
+        Assert.That(await server.RunAsync("nexaloak secrets list"), Does.Contain("ca-key-on-n1"));
+
         const string DescribeNode = "systemctl show --property=MainPID nexaloak; sha256sum /etc/nexaloak/*; pgrep -x xray";
         string before = await server.RunAsync(DescribeNode);
         Assert.That(FirstFleet.SubscriptionIn(await server.RunAsync(Line)), Is.EqualTo(FirstFleet.SubscriptionIn(printed)));

@@ -36,6 +36,12 @@ internal static class SecretNames
     /// <summary>The passwords of the mesh's manage API, and what its guests get in their files.</summary>
     public const string ManageApi = "manage-api";
 
+    /// <summary>Prefix of a record that the named server has the CA's key. The value is the CA's certificate.</summary>
+    public const string AuthorityPrefix = "ca-key-on-";
+
+    /// <summary>The name of that record for a server.</summary>
+    public static string AuthorityOn(string server) => string.Concat((AuthorityPrefix + server).Take(FleetLimits.NameLength));
+
     /// <summary>Whether it holds keys by which another panel signed subscription URLs, one on each line.</summary>
     public static bool IsPanelKey(string name) => name == Marzban || name.StartsWith("panel-", StringComparison.Ordinal);
 

@@ -26,6 +26,16 @@ internal sealed class BackupStage(UpPlan plan, ServerConnection voter, UpProgres
             await voter.StoreTokenAsync(token.Value, cancellationToken);
         }
 
+        if (
+            plan.Servers.FirstOrDefault(server => server.Facts.IsLocal) is { } local
+            && !secrets.Contains(SecretNames.AuthorityOn(local.Name))
+        )
+        {
+            // If this server is seized, the status must name the keys in this directory.
+            string authority = await File.ReadAllTextAsync(Path.Combine(directory, "ca.crt"), cancellationToken);
+            await voter.StoreSecretAsync(SecretNames.AuthorityOn(local.Name), authority, cancellationToken);
+        }
+
         if (!secrets.Contains(SecretNames.Backup))
         {
             await ScheduleAsync(directory, cancellationToken);

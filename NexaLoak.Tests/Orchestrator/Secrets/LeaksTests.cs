@@ -178,6 +178,20 @@ internal sealed class LeaksTests
     }
 
     [Test]
+    public void The_recovery_file_is_named_only_for_the_server_that_has_it()
+    {
+        Set("ca-key-on-n1", "certificate");
+        Send(KeyLog.Seize("n2"));
+        Assert.That(Status, Does.Not.Contain("recovery file").And.Not.Contain("ca-key"));
+
+        Send(KeyLog.Seize("n1"));
+        Assert.That(Status, Does.Contain("n1 had access to the keys in the recovery file"));
+
+        Set("ca-key-on-n1", "");
+        Assert.That(Status, Does.Not.Contain("recovery file"));
+    }
+
+    [Test]
     public void A_seized_exit_node_is_sent_no_renewed_credentials()
     {
         var log = new FakeLog();

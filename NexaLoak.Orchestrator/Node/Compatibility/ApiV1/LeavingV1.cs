@@ -29,8 +29,7 @@ internal static class LeavingV1
             },
             new V1Route<ServerRemovalRequest, ServerRemovalResponse>(LeavingOperations.Remove, "POST /servers/{name}/remove", (server, _) =>
                 server.Seized
-                    ? $"{server.Name} is locked out. 'nexaloak status' lists the secrets that it had access to: rotate them. "
-                        + "It cannot list files that you kept there: after 'up localhost', those include ca.key and the recovery file."
+                    ? $"{server.Name} is locked out. 'nexaloak status' lists the secrets that it had access to: rotate them."
                     : $"{server.Name} is removed from DNS now, and from the fleet {At(server)}. After that, every server rejects it."
                         + LastServerWarning(server)
             )

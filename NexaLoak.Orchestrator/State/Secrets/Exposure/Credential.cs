@@ -18,6 +18,9 @@ internal sealed record Credential(string Name, string Remedy, long SinceUnixMs, 
         .. "id password pass psk preSharedKey key privateKey secretKey seed mldsa65Seed echServerKeys decryption secret token".Split(' '),
     ];
 
+    /// <summary>The secret that names the only server with this file; <c>null</c> for what the fleet distributes.</summary>
+    private string? AuthorityRecord { get; init; }
+
     /// <summary>All that the fleet has. Without a secret, its Cloudflare token is in a file on each voter.</summary>
     public static IEnumerable<Credential> In(FleetData fleet) =>
         [
@@ -52,6 +55,12 @@ internal sealed record Credential(string Name, string Remedy, long SinceUnixMs, 
         SealedSecret? secret = fleet.Secrets.Secrets.GetValueOrDefault(storedName);
         (string name, long since) = (storedName.Split('.')[0], secret?.SetUnixMs ?? 0);
         ulong[] values = secret?.Values is { } known ? Fingerprints.Unpack(known) : [Fingerprints.Of($"{name} {(ulong)since}")];
+        if (name.StartsWith(SecretNames.AuthorityPrefix, StringComparison.Ordinal))
+        {
+            string remedy = $"'nexaloak snapshot key' and a restore without the old CA, then 'nexaloak secrets remove {name}'";
+            return new("the keys in the recovery file", remedy, since, values) { AuthorityRecord = name };
+        }
+
         return new(name, $"'{SecretNames.CommandFor(name)}'", since, values, name == SecretNames.DomainTls ? AllExitNodes : 0);
     }
 
@@ -67,5 +76,10 @@ internal sealed record Credential(string Name, string Remedy, long SinceUnixMs, 
 
     /// <summary>Whether a server had it before the record's time.</summary>
     public bool WasOn(ExposureRecord server) =>
-        SinceUnixMs < server.TimeUnixMs && (server.WasVoter || ExitNode == AllExitNodes || (ExitNode != 0 && ExitNode == server.RaftId));
+        SinceUnixMs < server.TimeUnixMs
+        && (
+            AuthorityRecord is null
+                ? server.WasVoter || ExitNode == AllExitNodes || (ExitNode != 0 && ExitNode == server.RaftId)
+                : AuthorityRecord == SecretNames.AuthorityOn(server.Server)
+        );
 }
