@@ -74,7 +74,7 @@ internal sealed class ServerConnection(SshSession session) : IDisposable
 
     /// <summary>Makes a Cloudflare token the fleet's.</summary>
     public Task StoreTokenAsync(string token, CancellationToken cancellationToken) =>
-        StepAsync("store the token", NodeCommand(["secrets", "set", SecretNames.Cloudflare]), token, cancellationToken);
+        StoreSecretAsync(SecretNames.Cloudflare, token, cancellationToken);
 
     /// <summary>Sets a secret of the fleet.</summary>
     public Task StoreSecretAsync(string name, string value, CancellationToken cancellationToken) =>
