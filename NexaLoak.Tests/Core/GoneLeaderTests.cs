@@ -34,6 +34,20 @@ internal sealed class GoneLeaderTests
     }
 
     [Test]
+    public void A_request_from_before_the_last_entries_is_not_refused_in_a_later_campaign()
+    {
+        TestCluster cluster = new TestCluster(3).Elect(1);
+        cluster[2].Core.OnGone(new NodeId(1));
+        cluster.Pass(2).Propose(1);
+        cluster.Pass(1).Loses = message => TestCluster.Touches(message, 1);
+
+        cluster[3].Core.OnGone(new NodeId(1));
+        cluster[2].Core.OnGone(new NodeId(1));
+
+        Assert.That(cluster.Settle()[2].Core.Role, Is.EqualTo(Role.Leader));
+    }
+
+    [Test]
     public void When_the_next_is_dead_too_the_one_after_it_has_its_turn()
     {
         TestCluster cluster = new TestCluster(5).Elect(1);

@@ -27,7 +27,8 @@ internal sealed class ForwardingLoadTests
         var load = new ForwardingLoad();
         var first = new ForwardedProposals(seed: 1, load);
 
-        Fill(first, commandBytes: 1).ForEach(sent => first.OnAnswer(sent with { Type = MessageType.ProposalResponse, From = sent.To }));
+        Fill(first, commandBytes: 1)
+            .ForEach(sent => first.OnAnswer(sent with { Type = MessageType.ProposalResponse, From = sent.To }, tick: 0));
 
         Assert.That((load.Commands, load.Bytes), Is.EqualTo((0L, 0L)));
     }

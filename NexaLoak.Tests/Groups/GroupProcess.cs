@@ -3,6 +3,7 @@ using Raft.Core.Consensus;
 using Raft.Core.Groups;
 using Raft.Core.Membership;
 using Raft.Core.Node;
+using Raft.Core.Node.Scheduling;
 using Raft.Core.Storage;
 using Raft.Core.Transport;
 
@@ -11,19 +12,23 @@ namespace NexaLoak.Tests.Groups;
 /// <summary>The nodes of one process, one of each group, on one carrier and one ticker.</summary>
 internal sealed class GroupProcess : IAsyncDisposable
 {
+    public static readonly TimeSpan Tick = TimeSpan.FromMilliseconds(50);
+
     private readonly SharedTransport _shared;
     private readonly SharedTicker _ticker;
     private readonly IRaftTransport[] _transports;
 
-    public GroupProcess(NodeId id, int groups, ClusterConfiguration configuration, IRaftTransport carrier)
+    public GroupProcess(NodeId id, int groups, ClusterConfiguration configuration, IRaftTransport carrier, NodeScheduler? scheduler = null)
     {
+        scheduler ??= NodeScheduler.Default;
         _shared = new SharedTransport(carrier);
-        _ticker = new SharedTicker(TimeSpan.FromMilliseconds(50));
+        _ticker = new SharedTicker(Tick, scheduler.AwakeTime);
         var options = new RaftNodeOptions { Id = id, Configuration = configuration, Ticker = _ticker };
         Storages = [.. Enumerable.Range(0, groups).Select(_ => new HangingStorage(new MemoryStorage()))];
         Machines = [.. Enumerable.Range(0, groups).Select(_ => new JournalMachine())];
         _transports = [.. Enumerable.Range(0, groups).Select(group => _shared.CreateTransport(new GroupId((ulong)group)))];
-        Nodes = [.. Enumerable.Range(0, groups).Select(group => new RaftNode(options, Storages[group], _transports[group], Machines[group]))];
+        Nodes = [.. Enumerable.Range(0, groups).Select(group =>
+            new RaftNode(options, Storages[group], _transports[group], Machines[group], scheduler.AwakeTime, logger: null, scheduler))];
     }
 
     public RaftNode[] Nodes { get; }

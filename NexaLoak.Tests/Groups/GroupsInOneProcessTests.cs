@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
+using NexaLoak.Tests.Node;
 using NexaLoak.Tests.Transport;
 using NUnit.Framework;
 using Raft.Core.Consensus;
@@ -17,6 +18,28 @@ public sealed class GroupsInOneProcessTests
     private static readonly NodeId[] _ids = [new(1), new(2), new(3)];
 
     [Test]
+    public async Task Processes_that_start_together_share_the_leadership_of_their_groups()
+    {
+        var network = new InMemoryNetwork();
+        var scheduler = new ManualScheduler();
+        GroupProcess[] processes =
+            [.. _ids.Select(id => new GroupProcess(id, 100, new ClusterConfiguration(_ids), network.CreateTransport(id), scheduler))];
+        GroupProcess.StartAll(processes);
+        for (int tick = 0; tick < 50; tick++)
+        {
+            scheduler.Advance(GroupProcess.Tick);
+        }
+
+        int[] led = [.. processes.Select(static process => process.Nodes.Count(static node => node.Status.Role == Role.Leader))];
+        Task stopping = StopAll(processes);
+        await scheduler.AdvanceUntilAsync(GroupProcess.Tick, () => stopping.IsCompleted, "the nodes stop");
+        await stopping;
+
+        Assert.That(led.Sum(), Is.EqualTo(100));
+        Assert.That(led, Is.All.LessThan(50));
+    }
+
+    [Test]
     public async Task A_hundred_groups_elect_and_commit_each_for_itself_and_the_failure_of_one_is_its_own()
     {
         const int Groups = 100;
@@ -29,10 +52,6 @@ public sealed class GroupsInOneProcessTests
             GroupProcess.StartAll(processes);
             await GroupProcess.AllAreLedAsync(processes);
             await CommitInAll(processes, "before", except: -1);
-            Assert.That(
-                processes.Select(static process => process.Nodes.Count(static node => node.Status.Role == Role.Leader)),
-                Is.All.LessThan(Groups * 3 / 4),
-                "no process leads nearly all groups");
 
             GroupProcess leader = Array.Find(processes, static process => process.Nodes[Failed].Status.Role == Role.Leader)!;
             leader.Storages[Failed].OnFailed(new IOException("The disk of one group fails."));

@@ -1,3 +1,4 @@
+using Raft.Core.Log;
 using Raft.Core.Membership;
 using Raft.Core.Replication;
 
@@ -43,8 +44,9 @@ public sealed partial class RaftCore
         {
             EndWait();
         }
-        else if (_early.Term == Term + 1)
+        else if (_early.Term == Term + 1 && new LogId(_early.LogTerm, _early.LogIndex) >= _log.LastId)
         {
+            // The request may be old, and its refusal would count in the sender's next campaign.
             AnswerVoteRequest(_early);
         }
     }

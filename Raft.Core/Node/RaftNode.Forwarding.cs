@@ -68,8 +68,9 @@ public sealed partial class RaftNode
 
     private void ExpireForwarded()
     {
-        // A command that is sent keeps at least half of its time for the answer.
-        while (_unsent.HasOlderThan(_ticksSeen - (ForwardTicks / 2)))
+        // A command that is sent keeps at least half of its time for the answer, and more while the leader answers slowly.
+        long reserved = Math.Clamp(3 * _forwarded.AnswerTicks, ForwardTicks / 2, ForwardTicks);
+        while (_unsent.HasOlderThan(_ticksSeen - (ForwardTicks - reserved)))
         {
             Refuse(_unsent.Take().Proposer, ProposalOutcome.Dropped, new ProposalDroppedException(ProposalStatus.Overloaded));
         }
@@ -93,7 +94,7 @@ public sealed partial class RaftNode
 
                 return true;
             case MessageType.ProposalResponse:
-                _forwarded.OnAnswer(message);
+                _forwarded.OnAnswer(message, _ticksSeen);
                 return true;
             default:
                 return false;

@@ -11,5 +11,8 @@ internal readonly record struct ForwardedCall(ReadOnlyMemory<byte> Command, Pool
     /// <summary>The caller's line of <see cref="Tracing.TraceContextCodec"/>; <c>null</c> if it is not traced.</summary>
     public string? TraceContext { get; init; }
 
+    /// <summary>When the node sent it.</summary>
+    public long SentTick { get; init; }
+
     public long Size => Command.Length + Entry.Overhead + (TraceContext?.Length ?? 0);
 }

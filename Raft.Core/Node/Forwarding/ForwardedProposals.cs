@@ -31,6 +31,9 @@ internal sealed class ForwardedProposals(ulong seed, ForwardingLoad? groups)
 
     public bool IsIdle => _asked.Count == 0 && _answered.Count == 0;
 
+    /// <summary>Ticks that the latest answer took.</summary>
+    public long AnswerTicks { get; private set; }
+
     /// <summary>Takes the next message's worth of commands from the queue; false when it is empty or the window is full.</summary>
     public bool TryTakeBatch(ForwardQueue queue, RaftCore core, long maxBatchBytes, long tick, out Message message)
     {
@@ -51,7 +54,7 @@ internal sealed class ForwardedProposals(ulong seed, ForwardingLoad? groups)
         do
         {
             ForwardedCall call = queue.Take();
-            _asked.Add(_next++, (core.Leader, call));
+            _asked.Add(_next++, (core.Leader, call with { SentTick = tick }));
             _askedBytes += call.Size;
             groups?.Add(1, call.Size);
             bytes += call.Size;
@@ -87,7 +90,7 @@ internal sealed class ForwardedProposals(ulong seed, ForwardingLoad? groups)
         }
     }
 
-    public void OnAnswer(in Message answer)
+    public void OnAnswer(in Message answer, long tick)
     {
         if (!_asked.TryGetValue(answer.ReadContext, out (NodeId Leader, ForwardedCall Call) asked) || asked.Leader != answer.From)
         {
@@ -95,6 +98,7 @@ internal sealed class ForwardedProposals(ulong seed, ForwardingLoad? groups)
         }
 
         Remove(answer.ReadContext, asked.Call);
+        AnswerTicks = tick - asked.Call.SentTick;
         _mayBatch |= answer.AcceptsBatches && answer.From == _asking.Leader;
         if (answer.Reject)
         {
