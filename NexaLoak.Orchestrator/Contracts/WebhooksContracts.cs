@@ -19,7 +19,7 @@ internal sealed record WebhookResponse(
     IReadOnlyList<uint> DaysLeft,
     [property: Description("Empty for all.")] IReadOnlyList<string> Events,
     int Queued,
-    [property: Description("Events that were lost because the queue was full.")] ulong Dropped,
+    [property: Description("Events that were lost because the queue was full, or were rejected for good.")] ulong Dropped,
     [property: Description("Why the last attempt failed. Null if it succeeded.")] string? Error
 );
 

@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Compatibility.ExitController;
 using NexaLoak.Orchestrator.Compatibility.Marzban;
+using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Webhooks;
 using NexaLoak.Orchestrator.Hosting;
 
@@ -9,7 +10,14 @@ namespace NexaLoak.Orchestrator.Compatibility;
 internal sealed class CompatibilityModule : IFeatureModule
 {
     /// <inheritdoc/>
-    public void AddServices(NodeBuilder node) => node.OnVoters(services => services.AddSingleton<IWebhookFormat, MarzbanWebhookFormat>());
+    public void AddServices(NodeBuilder node) =>
+        node.OnVoters(services =>
+            services
+                .AddSingleton<IWebhookFormat, MarzbanWebhookFormat>()
+                .AddSingleton<MarzbanSubscriptions>()
+                .AddSingleton<ISubscriptions>(all => all.GetRequiredService<MarzbanSubscriptions>())
+                .AddController<LostReadGuard>()
+        );
 
     /// <inheritdoc/>
     public void MapVoterRoutes(IEndpointRouteBuilder routes)

@@ -6,6 +6,7 @@ using NexaLoak.Orchestrator.Api.OpenApi;
 using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Compatibility.ApiV1;
+using NexaLoak.Orchestrator.Compatibility.Marzban;
 using NexaLoak.Orchestrator.Dashboard;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Bans.Page;
@@ -81,6 +82,7 @@ internal static partial class NodeServices
         app.UsePage();
         app.UseOlderPaths();
         app.UseProblemDetails();
+        app.UseMarzbanErrors();
         app.UseRouting();
         app.UseGate();
         app.MapStatus();

@@ -2,6 +2,7 @@ using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Provisioning;
 using NexaLoak.Orchestrator.Fleet.Secrets.Exposure;
+using NexaLoak.Orchestrator.Fleet.Webhooks;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Membership;
@@ -24,7 +25,7 @@ internal static class Restoration
         FleetData left = lost.Aggregate(alone, (state, node) => LeaveCommands.Forget(
             state with { Nodes = state.Nodes.SetItem(node.Name, node with { RemovalDueUnixMs = 1 }) }, new ForgetNode { Name = node.Name }, origin).Fleet);
         left = lost.Aggregate(left, (state, node) => Leaks.NoteDeparture(state, LeaveCommands.Access(fleet, node, nowUnixMs)));
-        return left with
+        return WebhookCommands.AfterRestore(left, nowUnixMs) with
         {
             // A promotion in progress would give the new state key to a server that is not confirmed yet.
             Nodes = left.Nodes.SetItems(left.Nodes.Select(node => KeyValuePair.Create(node.Key, node.Value with { SummonedUnixMs = 0 }))),

@@ -9,7 +9,7 @@ internal sealed record Webhook(WebhookSettings Settings)
     /// <summary>Room for a bulk change of all users, with two events for each.</summary>
     public const int MaxQueued = 200_000;
 
-    /// <summary>After this many failures in a row, the status shows the webhook, and a rejected event lets the others pass.</summary>
+    /// <summary>After this many failures in a row, of the receiver or of its oldest event, the status shows the webhook.</summary>
     public const int PersistentFailures = 5;
 
     public ImmutableList<WebhookEvent> Queue { get; init; } = [];
@@ -19,21 +19,27 @@ internal sealed record Webhook(WebhookSettings Settings)
 
     public ulong LastId { get; init; }
 
-    /// <summary>Events that were lost because the queue was full.</summary>
+    /// <summary>Events that were lost because the queue was full, or because the receiver kept rejecting them.</summary>
     public ulong Dropped { get; init; }
 
-    /// <summary>Failed attempts since the last delivery.</summary>
+    /// <summary>Consecutive attempts that did not reach the receiver.</summary>
     public uint Failures { get; init; }
 
     public string Error { get; init; } = "";
 
     public long FailedUnixMs { get; init; }
 
+    /// <summary>When the receiver last accepted an event.</summary>
+    public long AcceptedUnixMs { get; init; }
+
     /// <summary>The name of the sealed secret.</summary>
     public static string SecretName(string name) => $"webhook-{name}";
 
     /// <summary>Whether the receiver has subscribed to the event's action.</summary>
     public bool Wants(WebhookEvent item) => Settings.Actions.Count == 0 || Settings.Actions.Contains(item.Action);
+
+    /// <summary>Makes new IDs follow the time, so that none repeats after a loss of recent state.</summary>
+    public Webhook WithIdsFrom(long nowUnixMs) => this with { LastId = Math.Max(LastId, (ulong)nowUnixMs * 1_000) };
 
     /// <summary>Appends the wanted events. A full queue drops its oldest.</summary>
     public Webhook Enqueue(IEnumerable<WebhookEvent> events)

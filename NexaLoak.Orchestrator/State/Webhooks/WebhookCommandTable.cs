@@ -17,5 +17,8 @@ internal static class WebhookCommandTable
             CommandDefinition.FromLeader(Command.KindOneofCase.ReportDelivery, (fleet, command, origin) =>
                 WebhookCommands.Report(fleet, command.ReportDelivery, origin)
             ),
+            CommandDefinition.FromLeader(Command.KindOneofCase.ReportAttempts, (fleet, command, origin) =>
+                WebhookCommands.Report(fleet, command.ReportAttempts, origin)
+            ),
         ];
 }

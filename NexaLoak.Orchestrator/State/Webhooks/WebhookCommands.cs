@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Protos;
 
@@ -32,18 +33,57 @@ internal static class WebhookCommands
             return Transition.Refused(fleet, $"The fleet has {MaxWebhooks} webhooks, which is the limit. Remove one first.");
         }
 
-        // IDs start from the time, so that a webhook that is removed and added again repeats none.
-        known ??= new Webhook(settings) { CheckedUnixMs = origin.TimeUnixMs, LastId = (ulong)origin.TimeUnixMs * 1_000 };
+        known ??= new Webhook(settings) { CheckedUnixMs = origin.TimeUnixMs }.WithIdsFrom(origin.TimeUnixMs);
         (secret.KeyNumber, secret.Sealed) = (set.KeyNumber, set.SealedSecret);
         Transition stored = SecretCommands.Set(fleet, secret, origin);
 
-        // New thresholds apply from now on.
+        // New thresholds apply from now on, and failed events start afresh.
+        known = known with { Queue = known.Queue.ConvertAll(item => item with { Failures = 0, FailedUnixMs = 0 }) };
         Webhook hook = Advance(fleet, known, origin.TimeUnixMs) with { Settings = settings, Failures = 0, Error = "" };
         return stored.Reply.Accepted ? Save(stored.Fleet, set.Name, hook) : stored;
     }
 
     public static Transition QueueDue(FleetData fleet, CommandOrigin origin) =>
         Transition.Accepted(ChangeAll(fleet, hook => Advance(fleet, hook, origin.TimeUnixMs)));
+
+    /// <summary>Whether the fleet records failures for each event. Until an upgrade is finished, it delivers strictly in order.</summary>
+    public static bool TracksEvents(FleetData fleet) => CommandKinds.IsAgreed(fleet, Command.KindOneofCase.ReportAttempts);
+
+    public static Transition Report(FleetData fleet, ReportAttempts report, CommandOrigin origin)
+    {
+        if (!fleet.Webhooks.TryGetValue(report.Name, out Webhook? hook))
+        {
+            return Transition.Accepted(fleet);
+        }
+
+        HashSet<ulong> finished = [.. report.Accepted, .. report.Dropped];
+        HashSet<ulong> unseen = [.. finished, .. report.Failed];
+        ImmutableList<WebhookEvent>.Builder queue = hook.Queue.ToBuilder();
+        for (int index = 0; index < queue.Count && unseen.Count > 0; index++)
+        {
+            WebhookEvent item = queue[index];
+            if (unseen.Remove(item.Id))
+            {
+                queue[index] = item with { Failures = item.Failures + 1, FailedUnixMs = origin.TimeUnixMs };
+                if (finished.Contains(item.Id))
+                {
+                    queue.RemoveAt(index--);
+                }
+            }
+        }
+
+        bool hasAccepted = report.Accepted.Count > 0;
+        hook = hook with
+        {
+            Queue = queue.ToImmutable(),
+            Dropped = hook.Dropped + (ulong)report.Dropped.Count,
+            Failures = report.IsOutage ? (hasAccepted ? 0 : hook.Failures) + 1 : 0,
+            FailedUnixMs = report.IsOutage ? origin.TimeUnixMs : 0,
+            AcceptedUnixMs = hasAccepted ? origin.TimeUnixMs : hook.AcceptedUnixMs,
+            Error = report.Error.Length == 0 && queue is [{ Failures: > 0 }, ..] ? hook.Error : FleetRules.ToText(report.Error),
+        };
+        return Save(fleet, report.Name, hook);
+    }
 
     public static Transition Report(FleetData fleet, ReportDelivery report, CommandOrigin origin)
     {
@@ -82,14 +122,22 @@ internal static class WebhookCommands
             ? done
             : done with
             {
-                Fleet = ChangeAll(done.Fleet, hook => hook.Enqueue(UserEvents.Of(hook, before, done.Fleet, command))),
+                Fleet = ChangeAll(done.Fleet, hook =>
+                    Enqueue(before, hook, UserEvents.Of(hook, before, done.Fleet, command), command.TimeUnixMs)
+                ),
             };
 
+    /// <summary>The state of a backup, in which no new event gets an ID that was sent after the backup.</summary>
+    public static FleetData AfterRestore(FleetData fleet, long nowUnixMs) => ChangeAll(fleet, hook => hook.WithIdsFrom(nowUnixMs));
+
     private static Webhook Advance(FleetData fleet, Webhook hook, long nowUnixMs) =>
-        hook.Enqueue(ExpiryEvents.Due(hook, fleet.Users, nowUnixMs)) with
+        Enqueue(fleet, hook, ExpiryEvents.Due(hook, fleet.Users, nowUnixMs), nowUnixMs) with
         {
             CheckedUnixMs = nowUnixMs,
         };
+
+    private static Webhook Enqueue(FleetData fleet, Webhook hook, IEnumerable<WebhookEvent> events, long nowUnixMs) =>
+        (TracksEvents(fleet) ? hook.WithIdsFrom(nowUnixMs) : hook).Enqueue(events);
 
     private static FleetData ChangeAll(FleetData fleet, Func<Webhook, Webhook> change) =>
         fleet with

@@ -20,4 +20,9 @@ internal sealed record WebhookEvent(string Action, ulong User, string UserName, 
 
     /// <summary>Identifies the event in every attempt to deliver it.</summary>
     public ulong Id { get; init; }
+
+    /// <summary>Failed attempts to deliver it.</summary>
+    public uint Failures { get; init; }
+
+    public long FailedUnixMs { get; init; }
 }

@@ -28,6 +28,7 @@ internal sealed class WebhooksStatePart : IStatePart
             Failures = hook.Failures,
             Error = hook.Error,
             FailedUnixMs = hook.FailedUnixMs,
+            AcceptedUnixMs = hook.AcceptedUnixMs,
         };
 
     private static WebhookEventRecord ToRecord(WebhookEvent item) =>
@@ -40,6 +41,8 @@ internal sealed class WebhooksStatePart : IStatePart
             Author = item.Author,
             TimeUnixMs = item.TimeUnixMs,
             Value = item.Value,
+            Failures = item.Failures,
+            FailedUnixMs = item.FailedUnixMs,
         };
 
     private static Webhook From(WebhookRecord hook) =>
@@ -52,8 +55,14 @@ internal sealed class WebhooksStatePart : IStatePart
             Failures = hook.Failures,
             Error = hook.Error,
             FailedUnixMs = hook.FailedUnixMs,
+            AcceptedUnixMs = hook.AcceptedUnixMs,
         };
 
     private static WebhookEvent From(WebhookEventRecord item) =>
-        new(item.Action, item.User, item.UserName, item.Author, item.TimeUnixMs, item.Value) { Id = item.Id };
+        new(item.Action, item.User, item.UserName, item.Author, item.TimeUnixMs, item.Value)
+        {
+            Id = item.Id,
+            Failures = item.Failures,
+            FailedUnixMs = item.FailedUnixMs,
+        };
 }

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using System.Net.Http.Headers;
 using System.Text.Json;
@@ -39,8 +40,10 @@ public sealed class ApiAccessTests
 
         // From the page of somebody else, whose name leads to this machine; too often; far too much.
         Assert.That((await AskAsync(files, HttpMethod.Get, "tokens", all, host: "evil.example.net")).Status, Is.EqualTo(HttpStatusCode.MisdirectedRequest));
+        long begun = Stopwatch.GetTimestamp();
         HttpStatusCode[] often = [.. (await Task.WhenAll(Enumerable.Range(0, 5).Select(_ => AskAsync(files, HttpMethod.Get, "bans", slow)))).Select(answer => answer.Status)];
-        Assert.That(often, Has.Some.EqualTo(HttpStatusCode.TooManyRequests));
+        Assert.That(often, Is.All.EqualTo(HttpStatusCode.OK));
+        Assert.That(Stopwatch.GetElapsedTime(begun), Is.GreaterThan(TimeSpan.FromSeconds(2)), "they are delayed");
         Assert.That((await AskAsync(files, HttpMethod.Post, "vpn", all, body: new string('x', 20 << 20))).Status, Is.EqualTo(HttpStatusCode.RequestEntityTooLarge));
 
         // What it is for.

@@ -25,6 +25,17 @@ internal static class WebhookCommandGenerator
             new Command { QueueDueEvents = new() },
             new Command
             {
+                ReportAttempts = new()
+                {
+                    Name = name,
+                    Accepted = { (FleetBuilder.Time * 1_000ul) + number },
+                    Failed = { (FleetBuilder.Time * 1_000ul) + 1 },
+                    Error = error,
+                    IsOutage = number == 3,
+                },
+            },
+            new Command
+            {
                 ReportDelivery = new()
                 {
                     Name = name,

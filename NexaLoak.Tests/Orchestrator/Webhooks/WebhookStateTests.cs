@@ -97,7 +97,7 @@ public sealed class WebhookStateTests
 
     [TestCase(false, "user_created user_deleted")]
     [TestCase(true, "user_deleted user_created")]
-    public void Failures_show_in_the_status_and_a_rejected_event_lets_others_pass(bool isRejected, string order)
+    public void Reports_in_the_log_of_an_earlier_version_keep_their_meaning(bool isRejected, string order)
     {
         Send(new() { RemoveUsers = new() { Names = { "anna" } } });
         for (int attempt = 0; attempt < Webhook.PersistentFailures; attempt++)

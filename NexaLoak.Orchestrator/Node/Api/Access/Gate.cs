@@ -24,10 +24,11 @@ internal sealed class Gate(NodeDescription node, FleetState state, IRaft raft, F
     private static readonly TimeSpan MaxStaleness = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan LeaderTimeout = TimeSpan.FromSeconds(5);
 
+    private readonly RequestPacer _pacer = new(time);
+
     /// <summary>Handles a request of a route that says whom it lets in.</summary>
     public Task HandleAsync(HttpContext context, Admission admission, RequestDelegate next)
     {
-        bool isRead = HttpMethods.IsGet(context.Request.Method) || HttpMethods.IsHead(context.Request.Method);
         if (OperatorSocket.IsOperator(context))
         {
             return AdmitAsync(context, new Principal(AuthorOf(context.Request), ScopeWords.All), next);
@@ -67,23 +68,25 @@ internal sealed class Gate(NodeDescription node, FleetState state, IRaft raft, F
         {
             // Whoever tries one after the other has none.
             return floods.Look($"stranger {context.Connection.RemoteIpAddress}", StrangersPerSecond, StrangersAtOnce) is { IsWelcome: false } guessing
-                ? RefuseFloodAsync(context, guessing, "Too many invalid tokens were sent from this address.")
+                ? RefuseFloodAsync(context, guessing)
                 : RefuseStrangerAsync(context);
         }
 
-        if (floods.Look($"token {name}", token.RequestsPerSecond, (int)token.RequestsPerSecond) is { IsWelcome: false } flood)
-        {
-            return RefuseFloodAsync(context, flood, "This token has exceeded its rate limit.");
-        }
+        return AuthorizeAsync(context, admission, name, token, next);
+    }
 
+    private async Task AuthorizeAsync(HttpContext context, Admission admission, string name, ApiToken token, RequestDelegate next)
+    {
+        await Task.Delay(_pacer.Reserve(name, token.RequestsPerSecond), time, context.RequestAborted);
+        bool isRead = HttpMethods.IsGet(context.Request.Method) || HttpMethods.IsHead(context.Request.Method);
         var caller = new Principal(name, token.Scopes);
         Scopes needed = isRead ? admission.Read : admission.Write;
-        return !caller.May(needed)
+        await (!caller.May(needed)
             ? RefuseAsync(context, ApiError.Forbidden, $"The token needs the scope {string.Join(" or ", ScopeWords.Of(needed))}.")
             : context.Request.ContentLength > admission.MaxRequestBodySize
                 ? RefuseAsync(context, ApiError.TooLarge, $"The request is too large. The limit is {admission.MaxRequestBodySize} bytes.")
             : !isRead || needed.HasFlag(Scopes.Read) || IsCurrent() ? AdmitAsync(context, caller, next)
-            : AdmitWhenCurrentAsync(context, name, hash, () => AdmitAsync(context, caller, next));
+            : AdmitWhenCurrentAsync(context, name, token.Hash, () => AdmitAsync(context, caller, next)));
     }
 
     private bool IsCurrent() => raft.Status is var status && (status.IsReady || status.SinceLeaderContact < MaxStaleness);
@@ -120,7 +123,7 @@ internal sealed class Gate(NodeDescription node, FleetState state, IRaft raft, F
         return RefuseAsync(context, ApiError.Unauthorized, "This request needs an API token in the Authorization header.");
     }
 
-    private static Task RefuseFloodAsync(HttpContext context, FloodVerdict flood, string why)
+    private static Task RefuseFloodAsync(HttpContext context, FloodVerdict flood)
     {
         context.Response.Headers.RetryAfter = flood.Seconds.ToString(CultureInfo.InvariantCulture);
         if (flood.Stage != FloodStage.Refused && context.Request.Protocol == HttpProtocol.Http11)
@@ -128,7 +131,8 @@ internal sealed class Gate(NodeDescription node, FleetState state, IRaft raft, F
             context.Response.Headers.Connection = "close";
         }
 
-        return RefuseAsync(context, ApiError.RateLimited, string.Create(CultureInfo.InvariantCulture, $"{why} Try again in {(flood.Seconds == 1 ? "a second" : $"{flood.Seconds} seconds")}."));
+        string pause = flood.Seconds == 1 ? "a second" : $"{flood.Seconds} seconds";
+        return RefuseAsync(context, ApiError.RateLimited, $"Too many invalid tokens were sent from this address. Try again in {pause}.");
     }
 
     // What was sent behind a refused request is not read.

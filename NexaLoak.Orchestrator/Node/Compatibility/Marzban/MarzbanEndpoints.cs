@@ -23,6 +23,8 @@ internal static class MarzbanEndpoints
     {
         routes.Add("POST /api/admin/token", LogInAsync).WithMetadata(Anyone, new ErrorFormat(MarzbanErrors.RenderLogin));
         routes.AddRead("/api/admin", context => MarzbanValues.Admin(context.Caller.Name));
+        routes.AddRead("/api/admins", context => new JsonArray(MarzbanValues.Admin(context.Caller.Name)));
+        routes.Add("GET /sub/{token}/info", DescribeSubscriberAsync).WithMetadata(Anyone, new ErrorFormat(MarzbanErrors.Render));
         routes.AddRead("/api/system", MarzbanSystem.Statistics);
         routes.AddRead("/api/inbounds", context => MarzbanInbound.ByProtocol(Inbounds(context), inbound => inbound.ToSummary()));
         routes.AddRead("/api/core/config", context => new JsonObject
@@ -31,7 +33,18 @@ internal static class MarzbanEndpoints
         });
         routes.AddRead(UserPath, context => Describe(NameIn(context), context));
         routes.AddCurrent("GET /api/users", MarzbanUserList.WriteAsync);
+        routes.AddRead("/api/users/expired", MarzbanExpiredUsers.List);
+        routes.AddCurrent("DELETE /api/users/expired", async context =>
+            await WriteAsync(context, await MarzbanExpiredUsers.DeleteAsync(context))
+        );
         routes.AddCurrent("POST /api/user", CreateAsync);
+
+        // Users have no owner, and the only admin that a bot can choose is itself.
+        routes.AddCurrent($"PUT {UserPath}/set-owner", context =>
+            context.Http.Request.Query["admin_username"] == context.Caller.Name
+                ? WriteAsync(context, Describe(NameIn(context), context))
+                : throw MarzbanErrors.Missing("Admin not found")
+        );
         routes.AddCurrent($"PUT {UserPath}", UpdateAsync);
         routes.AddCurrent($"POST {UserPath}/reset", context =>
             ChangeAsync(UserOperations.ResetUsage, new NameRequest(NameIn(context)), context)
@@ -91,6 +104,13 @@ internal static class MarzbanEndpoints
         await context.Get<Gate>().HandleAsync(context.Http, Users, _ => WriteAsync(context, session));
     }
 
+    private static Task DescribeSubscriberAsync(RequestContext context) =>
+        WriteAsync(
+            context,
+            context.Get<MarzbanSubscriptions>().Describe((string)context.Http.Request.RouteValues["token"]!)
+                ?? throw MarzbanErrors.Missing("Not Found")
+        );
+
     private static async Task CreateAsync(RequestContext context)
     {
         JsonObject body = await V2Input.ReadBodyAsync(context.Http.Request);
@@ -101,7 +121,9 @@ internal static class MarzbanEndpoints
     {
         JsonObject body = await V2Input.ReadBodyAsync(context.Http.Request);
         FleetUser user = UserLookup.Get(context.Fleet.Users, NameIn(context));
-        await SaveAsync(UserOperations.Update, MarzbanRequests.ToUpdate(body, user, Inbounds(context), context.NowUnixMs), context.Http);
+        UserRequest request = MarzbanRequests.ToUpdate(body, user, Inbounds(context), context.NowUnixMs);
+        context.Get<LostReadGuard>().Check(request, user, context.Fleet);
+        await SaveAsync(UserOperations.Update, request, context.Http);
     }
 
     private static Task SaveAsync(ApiOperation<UserRequest, UserResponse> operation, UserRequest request, HttpContext http)

@@ -1,4 +1,7 @@
 using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.WebUtilities;
+using NexaLoak.Orchestrator.Api.Access;
+using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
 
 namespace NexaLoak.Orchestrator.Compatibility.Marzban;
@@ -11,6 +14,28 @@ internal static class MarzbanErrors
     /// <summary>A validation error. Its code names the field.</summary>
     public static OperatorException Invalid(string field, string message) =>
         new(message) { Error = ApiError.InvalidRequest with { Code = field, Status = Unprocessable } };
+
+    /// <summary>An error for something missing that is not a user.</summary>
+    public static OperatorException Missing(string message) => new(message) { Error = ApiError.NotFound with { Code = "missing" } };
+
+    /// <summary>Gives unknown routes and methods a JSON body, because clients decode every response. Needed before routing.</summary>
+    public static void UseMarzbanErrors(this IApplicationBuilder app) =>
+        app.Use(
+            static async (http, next) =>
+            {
+                await next(http);
+                PathString path = http.Request.Path;
+                if (
+                    http.Response is { HasStarted: false, StatusCode: 404 or 405 }
+                    && (path.StartsWithSegments("/api") || path.StartsWithSegments("/sub"))
+                    && !path.StartsWithSegments(CommandRoutes.Prefix)
+                    && !path.StartsWithSegments(ApiV2.Prefix)
+                )
+                {
+                    await Detail(ReasonPhrases.GetReasonPhrase(http.Response.StatusCode), http.Response.StatusCode).ExecuteAsync(http);
+                }
+            }
+        );
 
     public static IResult Render(ApiError error, string message)
     {

@@ -3,6 +3,9 @@ namespace NexaLoak.Orchestrator.Features.Subscriptions;
 /// <summary>Finds the token and the format in a URL. Other panels let operators choose any prefix, so only the end counts.</summary>
 internal static class SubscriptionPath
 {
+    /// <summary>The suffix that asks for the account instead of a profile.</summary>
+    public const string Info = "info";
+
     private const int MaxSegments = 16;
     private const int MaxTokenLength = 512;
 
@@ -27,7 +30,7 @@ internal static class SubscriptionPath
 
         if (
             segments is [.., var token, var form]
-            && (form == ServerAssignment.Form || SubscriptionForms.For(new SubscriptionQuery(token) { Form = form }) is not null)
+            && (form is ServerAssignment.Form or Info || SubscriptionForms.For(new SubscriptionQuery(token) { Form = form }) is not null)
         )
         {
             Add(readings, token, form);

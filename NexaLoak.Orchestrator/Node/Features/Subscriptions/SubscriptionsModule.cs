@@ -13,7 +13,7 @@ internal sealed class SubscriptionsModule : IFeatureModule
     public void AddServices(NodeBuilder node)
     {
         node.OnEveryNode(services => services.AddSingleton<ServerWays>().AddSingleton<ServerAssignment>());
-        node.OnVoters(services => services.AddSingleton<ISubscriptions, SubscriptionDesk>());
+        node.OnVoters(services => services.AddSingleton<SubscriptionDesk>());
         node.OnExitNodes(services => services.AddSingleton(new SubscriptionCache()).AddSingleton<ISubscriptions, ExitSubscriptions>());
         if (node.Configuration.Vpn.Run is not VpnRun.Elsewhere)
         {

@@ -5,7 +5,7 @@ using Raft.Core.Node;
 
 namespace NexaLoak.Orchestrator.Features.Webhooks;
 
-/// <summary>Delivers queued events. An event leaves the replicated queue only after the receiver has accepted it.</summary>
+/// <summary>Delivers queued events. The queue is replicated, so a new leader continues where the last one stopped.</summary>
 internal sealed class WebhookController(
     IRaft raft,
     FleetState state,
@@ -15,8 +15,6 @@ internal sealed class WebhookController(
     ILogger<WebhookController> logger
 ) : LeaderController(raft, time, logger)
 {
-    private const long MaxBackoffMs = 5 * TimeSpan.MillisecondsPerMinute;
-
     // Bounds the range that each pass scans, and follows a clock that was set back.
     private const long MaxUncheckedMs = TimeSpan.MillisecondsPerHour;
 
@@ -37,13 +35,14 @@ internal sealed class WebhookController(
             await proposer.ProposeAsync(new Command { QueueDueEvents = new QueueDueEvents() }, term, lost);
         }
 
-        await Task.WhenAll(fleet.Webhooks.Where(hook => IsReady(hook.Value, now)).Select(hook => DeliverAsync(hook.Key)));
+        await Task.WhenAll(fleet.Webhooks.Keys.Select(DeliverAsync));
 
-        async Task DeliverAsync(string name) =>
-            await proposer.ProposeAsync(new Command { ReportDelivery = await sender.SendAsync(name, fleet, lost) }, term, lost);
+        async Task DeliverAsync(string name)
+        {
+            if (await sender.SendAsync(name, fleet, lost) is { } outcome)
+            {
+                await proposer.ProposeAsync(outcome, term, lost);
+            }
+        }
     }
-
-    private static bool IsReady(Webhook hook, long nowUnixMs) =>
-        !hook.Queue.IsEmpty
-        && (hook.Failures == 0 || Math.Abs(nowUnixMs - hook.FailedUnixMs) >= Math.Min(MaxBackoffMs, 500 * Math.Pow(2, hook.Failures)));
 }

@@ -6,7 +6,7 @@ using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.Webhooks;
 
-/// <summary>Posts the head of a webhook's queue, in order. Thread-safe.</summary>
+/// <summary>Posts a webhook's events, one at a time. Thread-safe.</summary>
 internal sealed class WebhookSender(IFleetSecrets secrets, IWebhookFormat format, TimeProvider time) : IDisposable
 {
     // A batch needs one log entry, and is what a new leader may send again.
@@ -28,49 +28,79 @@ internal sealed class WebhookSender(IFleetSecrets secrets, IWebhookFormat format
     /// <summary>Whether the text fits in a header.</summary>
     public static bool IsSecret(string text) => text.Length > 0 && FleetRules.IsText(text) && text.All(char.IsAscii);
 
-    /// <summary>Sends events until one fails or the batch's time is over.</summary>
-    public async Task<ReportDelivery> SendAsync(string name, FleetData fleet, CancellationToken cancellationToken)
+    /// <summary>Sends the events that are due, until the batch's time is over.</summary>
+    /// <returns>The command that records the outcome; <c>null</c> if no event was due.</returns>
+    public async Task<Command?> SendAsync(string name, FleetData fleet, CancellationToken cancellationToken)
     {
         (Webhook hook, long started) = (fleet.Webhooks[name], time.GetTimestamp());
-        var report = new ReportDelivery { Name = name };
-        if (secrets.Read(Webhook.SecretName(name)) is not { } secret || !IsSecret(secret))
+        var round = new DeliveryRound(name, hook, time.GetUtcNow().ToUnixTimeMilliseconds());
+        bool tracksEvents = WebhookCommands.TracksEvents(fleet);
+        foreach (WebhookEvent item in round.Events)
         {
-            report.Error = "The secret is missing or invalid. Run 'nexaloak webhooks set' again.";
-            return report;
-        }
-
-        try
-        {
-            foreach (WebhookEvent item in hook.Queue.TakeWhile((_, index) => index == 0 || time.GetElapsedTime(started) < BatchTime))
+            (string? error, bool isOutage) = await TrySendAsync(name, item, fleet, cancellationToken);
+            if (error is null)
             {
-                string body = format.Write(item, fleet, report.Delivered == 0 ? hook.Failures : 0);
-                int status = await PostAsync(hook.Settings.Url, secret, item.Id, body, cancellationToken);
-                if (status is < 200 or > 299)
-                {
-                    (report.Error, report.IsRejected) = (
-                        $"The receiver answered HTTP {status}.",
-                        status is 400 or 404 or 409 or 422 or 500
-                    );
-                    break;
-                }
+                round.Accept(item);
+            }
+            else if (isOutage || !tracksEvents)
+            {
+                round.Interrupt(item, error);
+            }
+            else
+            {
+                round.Reject(item, error);
+            }
 
-                report.Delivered = item.Id;
+            if (time.GetElapsedTime(started) >= BatchTime)
+            {
+                break;
             }
         }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            report.Error = $"The receiver did not answer within {_http.Timeout.TotalSeconds:0} s.";
-        }
-        catch (Exception error) when (error is HttpRequestException or OperatorException)
-        {
-            report.Error = FleetRules.ToText($"The request failed: {error.GetBaseException().Message}");
-        }
 
-        return report;
+        ReportAttempts report = round.Report;
+        return report.Accepted.Count + report.Failed.Count == 0 ? null
+            : tracksEvents ? new Command { ReportAttempts = report }
+            : new Command
+            {
+                ReportDelivery = new()
+                {
+                    Name = name,
+                    Delivered = report.Accepted.LastOrDefault(),
+                    Error = report.Error,
+                },
+            };
     }
 
     /// <inheritdoc/>
     public void Dispose() => _http.Dispose();
+
+    private async Task<(string? Error, bool IsOutage)> TrySendAsync(
+        string name,
+        WebhookEvent item,
+        FleetData fleet,
+        CancellationToken cancellationToken
+    )
+    {
+        if (secrets.Read(Webhook.SecretName(name)) is not { } secret || !IsSecret(secret))
+        {
+            return ("The secret is missing or invalid. Run 'nexaloak webhooks set' again.", true);
+        }
+
+        try
+        {
+            string body = format.Write(item, fleet, item.Failures);
+            int status = await PostAsync(fleet.Webhooks[name].Settings.Url, secret, item.Id, body, cancellationToken);
+            return (status is >= 200 and <= 299 ? null : $"The receiver answered HTTP {status}.", status is 429 or > 501);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return ($"The receiver did not answer within {_http.Timeout.TotalSeconds:0} s.", true);
+        }
+        catch (Exception error) when (error is HttpRequestException or OperatorException)
+        {
+            return (FleetRules.ToText($"The request failed: {error.GetBaseException().Message}"), true);
+        }
+    }
 
     private async Task<int> PostAsync(string url, string secret, ulong id, string body, CancellationToken cancellationToken)
     {

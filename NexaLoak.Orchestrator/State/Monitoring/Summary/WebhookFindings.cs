@@ -7,7 +7,7 @@ internal static class WebhookFindings
 {
     public static IEnumerable<Verdict> Of(FleetData fleet) =>
         from hook in fleet.Webhooks
-        let isFailing = hook.Value.Failures >= Webhook.PersistentFailures
+        let isFailing = Math.Max(hook.Value.Failures, hook.Value.Queue.FirstOrDefault()?.Failures ?? 0) >= Webhook.PersistentFailures
         where isFailing || (hook.Value.Dropped > 0 && hook.Value.Queue.Count > Webhook.MaxQueued / 2)
         select new Verdict(
             VerdictLevel.NeedsYou,

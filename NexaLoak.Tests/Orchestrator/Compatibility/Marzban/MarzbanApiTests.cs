@@ -1,5 +1,8 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Microsoft.Extensions.DependencyInjection;
+using NexaLoak.Orchestrator.Features;
+using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Tests.Orchestrator.Api;
 using NexaLoak.Tests.Orchestrator.Webhooks;
@@ -59,6 +62,13 @@ public sealed class MarzbanApiTests
     [TestCase("PUT user/taken", "{'expire':1900000000000}", 422, "less than or equal to")]
     [TestCase("PUT user/taken", "{'status':'on_hold'}", 422, "without a valid on_hold_expire_duration")]
     [TestCase("GET users?sort=age", null, 400, "\"age\" is not a valid sort option")]
+    [TestCase("GET user_template", null, 404, "Not Found")]
+    [TestCase("PATCH user/taken", "{}", 405, "Method Not Allowed")]
+    [TestCase("GET ../sub/unknown/info", null, 404, "Not Found")]
+    [TestCase("PUT user/taken/set-owner?admin_username=other", null, 404, "Admin not found")]
+    [TestCase("DELETE users/expired?expired_before=", null, 422, "valid datetime")]
+    [TestCase("DELETE users/expired?expired_before=01/02/2020", null, 422, "valid datetime")]
+    [TestCase("DELETE users/expired?expired_before=1960-01-01", null, 404, "No expired users found")]
     public async Task Errors_have_the_shape_that_bots_expect(string route, string? body, int status, string detail)
     {
         ApiReply reply = await SendAsync(route, body);
@@ -133,6 +143,68 @@ public sealed class MarzbanApiTests
 
         Assert.That($"{page["total"]} {page["users"]!.AsArray().Single()!["username"]}", Is.EqualTo("3 list3"));
         Assert.That((int)(await CallAsync("GET users?username=list1&username=list4"))["total"]!, Is.EqualTo(2));
+    }
+
+    [TestCase("2001-09-09T01:46:41")]
+    [TestCase("2001-09-09%2001:46:41.123456")]
+    [TestCase("2001-09-09T05:16:41+03:30")]
+    [TestCase("2001-09-09T01:47Z")]
+    [TestCase("1000000001")]
+    public async Task Expired_users_are_listed_and_deleted_by_period(string before)
+    {
+        await CallAsync("POST user", "{'username':'lapsed','expire':1000000000}");
+        await CallAsync("POST user", "{'username':'later','expire':1000000060}");
+        await CallAsync("POST user", "{'username':'paused','expire':1000000000,'status':'disabled'}");
+        string route = $"users/expired?expired_after=2001-01-01&expired_before={before}";
+
+        Assert.That((await CallAsync($"GET {route}")).ToJsonString(), Is.EqualTo("""["lapsed"]"""));
+        Assert.That((await CallAsync($"DELETE {route}")).ToJsonString(), Is.EqualTo("""["lapsed"]"""));
+
+        Assert.That((await SendAsync("GET user/lapsed")).Status, Is.EqualTo(404));
+        await CallAsync("DELETE user/later");
+        await CallAsync("DELETE user/paused");
+    }
+
+    [Test]
+    public async Task A_bot_is_the_only_admin_and_finds_a_customer_by_the_subscription_token()
+    {
+        await CallAsync("POST user", "{'username':'linked','note':'private'}");
+        string token = _fleet.State.Users.Users["linked"].SubscriptionToken;
+
+        Assert.That($"{(await CallAsync("GET admins")).AsArray().Single()!["username"]}", Is.EqualTo("shop"));
+        Assert.That($"{(await CallAsync("PUT user/linked/set-owner?admin_username=shop"))["username"]}", Is.EqualTo("linked"));
+        ApiReply info = await SendAsync($"GET ../sub/{token}/info", token: "");
+        Assert.That(info.Body, Does.StartWith("""{"username":"linked","status":"active",""").And.Not.Contain("private"));
+        SubscriptionQuery onTheSite = SubscriptionPath.Read($"/sub/{token}/info")[0];
+        Subscription? answer = await _fleet.Node.Services.GetRequiredService<ISubscriptions>().FindAsync(onTheSite, default);
+        Assert.That(answer?.Body, Is.EqualTo(info.Body));
+    }
+
+    [Test]
+    public async Task Without_a_bot_a_subscription_token_reveals_no_name()
+    {
+        await using EmbeddedFleet fleet = await EmbeddedFleet.StartAsync();
+        await fleet.Connect().V2Async("POST", "users", """{ "name": "anna" }""");
+
+        string path = $"sub/{fleet.State.Users.Users["anna"].SubscriptionToken}/info";
+
+        Assert.That((await fleet.Connect(token: "").SendAsync("GET", path)).Status, Is.EqualTo(404));
+    }
+
+    [Test]
+    public async Task Just_after_a_failover_a_bot_can_raise_limits_but_not_lower_them()
+    {
+        await CallAsync("POST user", "{'username':'regular','expire':4000000000,'data_limit':100}");
+        await CallAsync("PUT user/regular", "{'expire':3000000000,'data_limit':10}");
+
+        await _fleet.StopNodeAsync(0);
+        await _fleet.StartNodeAsync(0);
+        await Eventually.HoldsAsync(async () => (await SendAsync("GET admin")).Status == 200, "the voter is back");
+
+        Assert.That((await SendAsync("PUT user/regular", "{'expire':2000000000}")).Status, Is.EqualTo(503));
+        Assert.That((await SendAsync("PUT user/regular", "{'data_limit':1}")).Body, Does.Contain("repeat it in a minute"));
+        JsonNode user = await CallAsync("PUT user/regular", "{'expire':3000000001,'data_limit':0}");
+        Assert.That((long)user["expire"]!, Is.EqualTo(3_000_000_001));
     }
 
     [Test]
