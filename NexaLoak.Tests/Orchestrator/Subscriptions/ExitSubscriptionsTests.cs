@@ -102,6 +102,18 @@ internal sealed class ExitSubscriptionsTests : IVoterSubscriptions
     }
 
     [Test]
+    public async Task Each_system_has_its_own_page()
+    {
+        Know(Anna);
+        foreach (string agent in (string[])["Mozilla/5.0 (Linux; Android 10; K)", "Mozilla/5.0 (iPhone)"])
+        {
+            _answer = Links with { Body = agent };
+            var page = new SubscriptionQuery("id") { Accept = "text/html", Agent = agent };
+            Assert.That((await _subscriptions.FindAsync(page, default))!.Body, Is.EqualTo(agent));
+        }
+    }
+
+    [Test]
     public async Task Strangers_who_wait_for_a_slow_voter_neither_delay_cached_answers_nor_displace_users()
     {
         await ServeOnceAsync(Anna, "id");

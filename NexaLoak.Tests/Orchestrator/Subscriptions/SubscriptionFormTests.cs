@@ -11,8 +11,10 @@ public sealed class SubscriptionFormTests
 {
     private const string Id = "3f0c7b4e-7e1c-4b0c-9d6e-0a4b5a0f9f11";
 
-    [TestCase("v2rayNG/1.9.30", "*/*", "", 0)]
-    [TestCase("HiddifyNext/2.5.7 (android) like ClashMeta v2ray sing-box", "*/*", "", 0)]
+    [TestCase("v2rayNG/1.9.30", "*/*", "", 3)]
+    [TestCase("HiddifyNext/2.5.7 (android) like ClashMeta v2ray sing-box", "*/*", "", 7)]
+    [TestCase("v2rayNG/1.9.30", "*/*", "links", 0)]
+    [TestCase("HiddifyNext/4.1.1 (ios) like ClashMeta v2ray sing-box", "*/*", "v2ray", 7)]
     [TestCase("", "", "", 0)]
     [TestCase("SFA/1.12.0 (Build 1; sing-box 1.12.0)", "*/*", "", 1)]
     [TestCase("SFA/1.14.0 (660; sing-box 1.14.0; language en_US)", "*/*", "", 5)]

@@ -56,7 +56,7 @@ internal sealed class UserPageTests
     public void An_inactive_user_sees_why_and_where_to_get_help_but_no_servers(FleetUser user, string reason) =>
         Assert.That(
             UserPage.Of(Page with { User = user }, "en"),
-            Does.Match(reason).And.Contain("href=\"https://t.me/acme\"").And.Not.Contain("Install").And.Not.Contain(Server.Host)
+            Does.Match(reason).And.Contain("href=\"https://t.me/acme\"").And.Not.Contain("Download").And.Not.Contain(Server.Host)
         );
 
     [Test]

@@ -13,7 +13,7 @@ internal static partial class ClashProfile
 {
     /// <summary>The profile. YAML lacks one thing that JSON has: a sign in two halves, as flags are written.</summary>
     public static string Write(IReadOnlyList<ClientServer> servers, DirectSites direct) => Halves().Replace(
-        Of(ProfilePlan.For(ClientApp.Clash, servers, direct)).ToJsonString(ReadableJson.Options),
+        Of(ProfilePlan.For(ClientCore.Clash, servers, direct)).ToJsonString(ReadableJson.Options),
         halves => string.Concat(halves.Groups[1].Captures.Concat(halves.Groups[2].Captures).Select(half => (char)ushort.Parse(half.ValueSpan, NumberStyles.HexNumber, CultureInfo.InvariantCulture))));
 
     private static JsonObject Of(ProfilePlan plan) => new()

@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Features.Subscriptions.Apps;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Users;
 
@@ -27,7 +28,8 @@ internal sealed class ExitSubscriptions(IVoterSubscriptions voters, Subscription
     {
         // The network is not part of the key: a phone changes networks, and any order of the servers is better than none.
         SubscriptionForm? form = SubscriptionForms.For(query);
-        string key = $"{query.Token}/{form}/{(form is SubscriptionForm.Page ? query.Language : "")}";
+        string variant = form is SubscriptionForm.Page ? $"{query.Language}/{ClientSystem.Of(query.Agent)?.Name}" : "";
+        string key = $"{query.Token}/{form}/{variant}";
         string origin = $"{query.Host}/{query.Network}/{query.Country}/{query.MayNeedIpv6}";
 
         // Read before the call, so that a change during the call invalidates the entry.

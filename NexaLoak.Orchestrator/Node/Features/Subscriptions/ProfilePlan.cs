@@ -31,32 +31,23 @@ internal sealed record ProfilePlan(
 
     private static readonly string[] LocalDomains = ["localhost", "local", "lan", "home.arpa"];
 
-    // Apps refuse a profile without a server. This one never answers, so no traffic leaves without the VPN.
-    private static readonly ClientServer Nothing = new()
-    {
-        Title = "No server supports this app. Use an app with Xray",
-        Protocol = "vless",
-        Host = "127.0.0.1",
-        Port = 1,
-        Id = Guid.Empty.ToString(),
-    };
-
     /// <summary>The networks that are never sent through the VPN.</summary>
     public static IReadOnlyList<string> PrivateNetworks { get; } =
     ["10.0.0.0/8", "127.0.0.0/8", "169.254.0.0/16", "172.16.0.0/12", "192.168.0.0/16", "::1/128", "fc00::/7", "fe80::/10"];
 
-    /// <summary>The plan for an app. A pure function.</summary>
-    /// <param name="app">The app.</param>
+    /// <summary>The plan for a core. A pure function.</summary>
+    /// <param name="core">The core.</param>
     /// <param name="servers">All entries, the best first.</param>
     /// <param name="direct">The operator's list.</param>
-    public static ProfilePlan For(ClientApp app, IEnumerable<ClientServer> servers, DirectSites direct)
+    public static ProfilePlan For(ClientCore core, IEnumerable<ClientServer> servers, DirectSites direct)
     {
         HashSet<string> titles = new(StringComparer.Ordinal) { Auto, Selector, "direct", "DIRECT", "REJECT", "GLOBAL" };
+        string remedy = core == ClientCore.Xray ? "Use the links" : "Use an app with Xray";
         ClientServer[] usable =
         [
             .. servers
-                .Where(server => AppSupport.WhyNot(app, server) is null)
-                .DefaultIfEmpty(app is ClientApp.Xray ? Nothing with { Title = "No server supports this app. Use the links" } : Nothing)
+                .Where(core.CanUse)
+                .DefaultIfEmpty(NoticeEntry.Of($"No server supports this app. {remedy}"))
                 .Select(server => server with { Title = Unique(server.Title) }),
         ];
         IGrouping<string, ClientServer>[] countries =

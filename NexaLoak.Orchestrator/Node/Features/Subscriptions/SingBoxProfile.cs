@@ -17,7 +17,7 @@ internal static class SingBoxProfile
     /// <param name="hasHandshakeTimeout">Whether to shorten the TLS handshake timeout from 15 s to 5 s. This needs sing-box 1.14.</param>
     public static JsonObject Of(IReadOnlyList<ClientServer> servers, DirectSites direct, bool hasHandshakeTimeout = false)
     {
-        ProfilePlan plan = ProfilePlan.For(ClientApp.SingBox, servers, direct);
+        ProfilePlan plan = ProfilePlan.For(ClientCore.SingBox, servers, direct);
         return new JsonObject
         {
             ["dns"] = new JsonObject

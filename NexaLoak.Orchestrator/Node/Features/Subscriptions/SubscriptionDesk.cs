@@ -4,6 +4,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Compatibility.Panels;
+using NexaLoak.Orchestrator.Features.Subscriptions.Apps;
 using NexaLoak.Orchestrator.Features.Subscriptions.Page;
 using NexaLoak.Orchestrator.Features.Traffic;
 using NexaLoak.Orchestrator.Features.Users;
@@ -28,9 +29,6 @@ internal sealed class SubscriptionDesk(
 
     // What apps show of it.
     private const int AnnouncementLength = 200;
-
-    // Apps want a server in any case, and this one never answers.
-    private const string Nowhere = "00000000-0000-0000-0000-000000000000";
 
     private const string NoServer = "No server is set up for this account. Contact your provider";
 
@@ -65,7 +63,7 @@ internal sealed class SubscriptionDesk(
         IReadOnlyList<ClientServer> all = CdnWays.Add(direct, order, fleet.Names.Proxied);
         bool hasAccess = user.IsServed(now) && all.Count > 0;
         string WhyNot() => user.IsServed(now) ? NoServer : StateOf(user, fleet.Traffic, now);
-        IReadOnlyList<ClientServer> servers = hasAccess ? all : [new ClientServer { Title = WhyNot(), Protocol = "vless", Host = "127.0.0.1", Port = 1, Id = Nowhere }];
+        IReadOnlyList<ClientServer> servers = hasAccess ? all : [NoticeEntry.Of(WhyNot())];
 
         // Where a name is blocked, another one that the fleet serves may not be.
         string host = query.Host.Split(':')[0].ToLowerInvariant();
@@ -76,14 +74,19 @@ internal sealed class SubscriptionDesk(
         (string type, string body) = form switch
         {
             SubscriptionForm.Page => ("text/html; charset=utf-8", UserPage.Of(
-                new PageContent(TitleOr(domain), fleet.Branding.SupportUrl, address, news, all, user, up + down, now), query.Language)),
+                new PageContent(TitleOr(domain), fleet.Branding.SupportUrl, address, news, all, user, up + down, now)
+                {
+                    System = ClientSystem.Of(query.Agent),
+                },
+                query.Language)),
             SubscriptionForm.Outline => ("application/json; charset=utf-8", OutlineProfile.Of(servers).ToJsonString(Readable)),
             SubscriptionForm.SingBox or SubscriptionForm.SingBoxWithTimeout => (
                 "application/json; charset=utf-8",
                 SingBoxProfile.Of(servers, config.Direct, form == SubscriptionForm.SingBoxWithTimeout).ToJsonString(Readable)),
             SubscriptionForm.Clash => ("text/yaml; charset=utf-8", ClashProfile.Write(servers, config.Direct)),
             SubscriptionForm.Xray => ("application/json; charset=utf-8", XrayProfile.Of(servers, config.Direct).ToJsonString(Readable)),
-            _ => ("text/plain; charset=utf-8", Convert.ToBase64String(Encoding.UTF8.GetBytes(string.Join('\n', servers.Select(ClientLinks.Of))))),
+            SubscriptionForm.SingBoxLinks => ("text/plain; charset=utf-8", LinkList.ForSingBox(servers)),
+            _ => ("text/plain; charset=utf-8", LinkList.Of(servers)),
         };
         string title = Convert.ToBase64String(Encoding.UTF8.GetBytes(FleetRules.ToText(TitleOr(main), TitleLength)));
 

@@ -23,4 +23,7 @@ internal enum SubscriptionForm
 
     /// <summary>A dynamic access key for Outline.</summary>
     Outline,
+
+    /// <summary>Links for an app that is based on sing-box.</summary>
+    SingBoxLinks,
 }

@@ -1,25 +1,34 @@
 using System.Text.RegularExpressions;
+using NexaLoak.Orchestrator.Features.Subscriptions.Apps;
+using NexaLoak.Orchestrator.Features.Users.Links;
 
 namespace NexaLoak.Orchestrator.Features.Subscriptions;
 
 /// <summary>Finds the form for whoever asks.</summary>
 internal static partial class SubscriptionForms
 {
-    /// <summary>The form: the one that the path names, or else by what the app says of itself. Some name all others further on, so only the beginning counts.</summary>
-    /// <returns><c>null</c> when the path names none that there is.</returns>
+    /// <summary>The form that the path names, or else the best one for the app.</summary>
+    /// <returns><c>null</c> if the path names an unknown form.</returns>
     public static SubscriptionForm? For(SubscriptionQuery query) => query.Form.ToLowerInvariant().Replace('_', '-') switch
     {
-        "links" or "links-base64" or "v2ray" => SubscriptionForm.Links,
+        "links" or "links-base64" or "v2ray" => LinksFor(query.Agent),
         "sing-box" or "singbox" or "singbox-legacy" => SingBoxFor(query.Agent),
         "clash" or "clash-meta" or "mihomo" or "stash" => SubscriptionForm.Clash,
         "xray" or "v2ray-json" or "json" => SubscriptionForm.Xray,
         "outline" => SubscriptionForm.Outline,
-        "" => query.Accept.Contains("text/html", StringComparison.OrdinalIgnoreCase) ? SubscriptionForm.Page
-            : Clash().IsMatch(query.Agent) ? SubscriptionForm.Clash
-            : SingBox().IsMatch(query.Agent) ? SingBoxFor(query.Agent)
-            : SubscriptionForm.Links,
+        "" => query.Accept.Contains("text/html", StringComparison.OrdinalIgnoreCase) ? SubscriptionForm.Page : BestFor(query.Agent),
         _ => null,
     };
+
+    private static SubscriptionForm BestFor(string agent) => ClientApps.Find(agent)?.FormFor(UserAgent.Parse(agent).Version) switch
+    {
+        null or SubscriptionForm.Links => LinksFor(agent),
+        SubscriptionForm.SingBox => SingBoxFor(agent),
+        { } form => form,
+    };
+
+    private static SubscriptionForm LinksFor(string agent) =>
+        ClientApps.Find(agent)?.Core == ClientCore.SingBox ? SubscriptionForm.SingBoxLinks : SubscriptionForm.Links;
 
     // Only the official apps report the version of their own core. A prerelease may lack the option.
     private static SubscriptionForm SingBoxFor(string agent) =>
@@ -29,10 +38,4 @@ internal static partial class SubscriptionForms
 
     [GeneratedRegex(@"\ASF[AIMT]/[^;]*; sing-box ([0-9]{1,4}\.[0-9]{1,4})\.[0-9]+[;)]")]
     private static partial Regex OfficialSingBox();
-
-    [GeneratedRegex(@"\A(flclash|stash|koala-clash|mihomo|clash(-verge|[-.]?meta|x meta))", RegexOptions.IgnoreCase)]
-    private static partial Regex Clash();
-
-    [GeneratedRegex(@"\A(sfa|sfi|sfm|sft|karing|sing-?box)", RegexOptions.IgnoreCase)]
-    private static partial Regex SingBox();
 }

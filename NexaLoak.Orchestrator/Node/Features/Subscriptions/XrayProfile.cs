@@ -18,7 +18,7 @@ internal static class XrayProfile
     /// <summary>The configs.</summary>
     public static JsonArray Of(IReadOnlyList<ClientServer> servers, DirectSites direct)
     {
-        ProfilePlan plan = ProfilePlan.For(ClientApp.Xray, servers, direct);
+        ProfilePlan plan = ProfilePlan.For(ClientCore.Xray, servers, direct);
         return new JsonArray(
         [
             .. plan.Groups.Where(_ => plan.Servers.Count > 1).Select(group => Configure(group.Name, group.Members, plan.Direct)),

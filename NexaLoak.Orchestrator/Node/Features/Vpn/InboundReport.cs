@@ -57,15 +57,15 @@ internal sealed class InboundReport(JsonObject root, string address, string doma
             HasUsers: true,
             server is null ? Unless(refusal) : new VpnFeature(Works: true, Summary(server)),
             server is null ? Unless("it has no link") : Subscription(),
-            Profile(ClientApp.Xray),
-            Profile(ClientApp.SingBox),
-            Profile(ClientApp.Clash),
+            Profile(ClientCore.Xray),
+            Profile(ClientCore.SingBox),
+            Profile(ClientCore.Clash),
             Unless(limits.Quota),
             Unless(limits.Devices),
             Unless(limits.Disconnect)
         );
 
-        VpnFeature Profile(ClientApp app) => Unless(server is null ? "it has no link" : AppSupport.WhyNot(app, server));
+        VpnFeature Profile(ClientCore core) => Unless(server is null ? "it has no link" : core.WhyNot(server));
     }
 
     private VpnFeature Subscription()

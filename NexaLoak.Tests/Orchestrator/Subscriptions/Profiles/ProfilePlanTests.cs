@@ -76,7 +76,7 @@ public sealed class ProfilePlanTests
 
     private static IEnumerable<string> Groups(ClientServer[] servers) =>
         ProfilePlan
-            .For(ClientApp.Xray, servers, DirectSites.None)
+            .For(ClientCore.Xray, servers, DirectSites.None)
             .Groups.Select(group => $"{group.Name}: {string.Join(' ', group.Members.Select(member => member.Title))}");
 
     private static ClientServer AsXhttp(ClientServer server) => server with { Title = $"{server.Title}x", Network = "xhttp" };

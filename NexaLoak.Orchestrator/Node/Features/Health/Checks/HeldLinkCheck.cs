@@ -73,7 +73,7 @@ internal sealed class HeldLinkCheck(
         {
             { Security: "none", Protocol: "vless" or "trojan", Encryption: "none" } => IPAddress.IsLoopback(IPAddress.Parse(link.Host)),
             { Security: "tls", IsDatagram: true } => false,
-            _ => AppSupport.WhyNot(ClientApp.Xray, link) is null,
+            _ => ClientCore.Xray.CanUse(link),
         };
 
     private static CheckedInbound Describe(ClientServer link) =>

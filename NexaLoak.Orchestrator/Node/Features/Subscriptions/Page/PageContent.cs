@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Features.Subscriptions.Apps;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Fleet.Users;
 
@@ -23,6 +24,9 @@ internal sealed record PageContent(
     long NowUnixMs
 )
 {
+    /// <summary>The visitor's system; <c>null</c> if it is unknown.</summary>
+    public ClientSystem? System { get; init; }
+
     /// <summary>Whether the account works, and has a server.</summary>
     public bool HasAccess => User.IsServed(NowUnixMs) && Servers.Count > 0;
 }

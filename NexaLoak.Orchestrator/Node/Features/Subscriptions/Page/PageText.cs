@@ -33,6 +33,14 @@ internal sealed record PageText(
     string KeepSecret,
     string OpenInApp,
     string AppAdvice,
+    string Recommended,
+    string OtherApps,
+    string Download,
+    string NoApps,
+    string PasteAdvice,
+    string UpdateInSettings,
+    string UpdateBySwitch,
+    string UpdateByInterval,
     string QrCode,
     string Servers
 );

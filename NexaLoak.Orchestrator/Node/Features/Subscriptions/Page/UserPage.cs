@@ -43,9 +43,9 @@ internal static class UserPage
 
     private static string Setup(PageContent page, PageText text) =>
         $"""
-            <section class="card"><h2>{text.OpenInApp}</h2><p>{text.AppAdvice}</p>
-            <div class="apps">{string.Concat(AppLink.For(page.Url, page.Title).Select(Button))}</div></section>
-            <section class="card"><h2>{text.Subscription}</h2>{Copyable(page.Url, text)}<p>{text.KeepSecret}</p></section>
+            {AppCard.Of(page, text)}
+            <section class="card" id="{AppCard.LinkId}"><h2>{text.Subscription}</h2>
+            {Copyable(page.Url, text)}<p>{text.KeepSecret}</p></section>
             {Collapsed(text.QrCode, QrSvg.Of(page.Url, text.QrCode))}
             {Collapsed(text.Servers, string.Concat(page.Servers.Select(server => Server(server, text))))}
             """;
@@ -56,9 +56,6 @@ internal static class UserPage
 
     private static string Server(ClientServer server, PageText text) =>
         $"<h3><bdi>{Encode(server.Title)}</bdi></h3>{Copyable(ClientLinks.Of(server), text)}";
-
-    private static string Button(AppLink link) =>
-        $"""<a class="button" data-platforms="{link.Platforms}" href="{Encode(link.Href)}">{link.App}</a>""";
 
     private static string Copyable(string link, PageText text) =>
         $"""<code dir="ltr">{Encode(link)}</code><button class="button" type="button" hidden>{text.Copy}</button>""";

@@ -22,13 +22,9 @@ for (const button of document.querySelectorAll("code + button")) {
   });
 }
 
-const agents = { android: /Android/, apple: /iPhone|iPad/, desktop: /Windows/ };
-const platform = Object.keys(agents).find((name) => agents[name].test(navigator.userAgent));
-for (const link of document.querySelectorAll("[data-platforms]")) {
-  link.hidden = platform !== undefined && !link.dataset.platforms.includes(platform);
-}
-
+// The other numbers on the page have Latin digits too.
+const dateFormat = { dateStyle: "medium", timeStyle: "short", numberingSystem: "latn" };
 for (const time of document.querySelectorAll("time")) {
   time.title = time.textContent;
-  time.textContent = new Date(time.dateTime).toLocaleString(document.documentElement.lang, { dateStyle: "medium", timeStyle: "short" });
+  time.textContent = new Date(time.dateTime).toLocaleString(document.documentElement.lang, dateFormat);
 }

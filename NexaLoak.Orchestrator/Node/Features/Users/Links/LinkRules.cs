@@ -82,7 +82,7 @@ internal static class LinkRules
                 : null
         );
         Refuse(
-            Enum.GetValues<ClientApp>().All(app => AppSupport.WhyNot(app, server) is not null) && server.MaxClientVersion is not null
+            !ClientCore.All.Any(core => core.CanUse(server)) && server.MaxClientVersion is not null
                 ? "minClientVer and maxClientVer admit no current app. Remove maxClientVer"
                 : null
         );

@@ -164,14 +164,12 @@ internal sealed class ImpactCalculator(AccessSetup before, AccessOffer held, Acc
             yield return $"The links from before the last renewal stop working now, instead of {Words.Moment(old.LastIdUntilUnixMs)}.";
         }
 
-        foreach (
-            (ClientApp app, string name) in new[] { (ClientApp.Xray, "Xray"), (ClientApp.SingBox, "sing-box"), (ClientApp.Clash, "Clash") }
-        )
+        foreach (ClientCore core in ClientCore.All)
         {
-            string?[] obstacles = [.. offered.For(next).Select(link => AppSupport.WhyNot(app, link.Server!))];
-            if (!obstacles.Contains(null) && links.Any(link => AppSupport.WhyNot(app, link.Server!) is null))
+            string?[] obstacles = [.. offered.For(next).Select(link => core.WhyNot(link.Server!))];
+            if (!obstacles.Contains(null) && links.Any(link => core.CanUse(link.Server!)))
             {
-                yield return $"Apps based on {name} can no longer connect: {obstacles[0]}.";
+                yield return $"Apps based on {core.Name} can no longer connect: {obstacles[0]}.";
             }
         }
     }

@@ -1,20 +1,30 @@
 namespace NexaLoak.Orchestrator.Features.Users.Links;
 
-/// <summary>Decides which apps can use an entry. A pure function.</summary>
-internal static class AppSupport
+/// <summary>A proxy core that apps run, and for which there is a profile.</summary>
+/// <param name="Name">Its name in messages.</param>
+/// <param name="WhyNot">Why it cannot use an entry; <c>null</c> if it can. A pure function.</param>
+internal sealed record ClientCore(string Name, Func<ClientServer, string?> WhyNot)
 {
     // What they send in the REALITY handshake, whatever their real version is.
     private static readonly Version SingBoxVersion = new(1, 8, 1);
     private static readonly Version ClashVersion = new(1, 8, 2);
 
-    /// <summary>Why an app cannot use an entry; <c>null</c> if it can.</summary>
-    public static string? WhyNot(ClientApp app, ClientServer server) =>
-        app switch
-        {
-            ClientApp.Xray => WhyNotXray(server),
-            ClientApp.SingBox => WhyNotOthers(server) ?? WhyNotSingBox(server) ?? WhyRefused(server, SingBoxVersion),
-            _ => WhyNotOthers(server) ?? WhyNotClash(server) ?? WhyRefused(server, ClashVersion),
-        };
+    /// <summary>Xray.</summary>
+    public static ClientCore Xray { get; } = new("Xray", WhyNotXray);
+
+    /// <summary>sing-box.</summary>
+    public static ClientCore SingBox { get; } =
+        new("sing-box", server => WhyNotOthers(server) ?? WhyNotSingBox(server) ?? WhyRefused(server, SingBoxVersion));
+
+    /// <summary>Clash Meta (mihomo).</summary>
+    public static ClientCore Clash { get; } =
+        new("Clash", server => WhyNotOthers(server) ?? WhyNotClash(server) ?? WhyRefused(server, ClashVersion));
+
+    /// <summary>All cores.</summary>
+    public static IReadOnlyList<ClientCore> All { get; } = [Xray, SingBox, Clash];
+
+    /// <summary>Whether it can use an entry.</summary>
+    public bool CanUse(ClientServer server) => WhyNot(server) is null;
 
     private static string? WhyNotXray(ClientServer server) =>
         server switch

@@ -1,0 +1,31 @@
+using NexaLoak.Orchestrator.Features.Subscriptions.Page;
+using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Users.Links;
+
+namespace NexaLoak.Orchestrator.Features.Subscriptions.Apps;
+
+/// <summary>A row of <see cref="ClientApps"/>.</summary>
+/// <param name="Name">The app's name.</param>
+/// <param name="Core">The core that it runs; <c>null</c> if it has its own.</param>
+/// <param name="Form">The best format that it reads.</param>
+/// <param name="Agents">Its user agent begins with one of these, in any case.</param>
+internal sealed record ClientApp(string Name, ClientCore? Core, SubscriptionForm Form, params string[] Agents)
+{
+    /// <summary>The first version that reads <see cref="Form"/>; <c>null</c> if all do.</summary>
+    public Version? FormSince { get; init; }
+
+    /// <summary>Its official download pages. The page offers it only for these systems.</summary>
+    public IReadOnlyList<(ClientSystem System, string Url)> Downloads { get; init; } = [];
+
+    /// <summary>Makes the link that adds a subscription, from its URL and escaped title; <c>null</c> if the URL must be pasted.</summary>
+    public Func<string, string, string>? Import { get; init; }
+
+    /// <summary>How to switch on automatic updates; <c>null</c> if they are on by default.</summary>
+    public Func<PageText, string>? UpdateAdvice { get; init; }
+
+    /// <summary>The format for a version of the app.</summary>
+    public SubscriptionForm FormFor(Version? version) => FormSince is null || version >= FormSince ? Form : SubscriptionForm.Links;
+
+    /// <summary>Whether it can use an entry. An app with its own core is trusted only with what all known cores can use.</summary>
+    public bool CanUse(ClientServer server) => Core?.CanUse(server) ?? ClientCore.All.All(core => core.CanUse(server));
+}

@@ -1,0 +1,18 @@
+using NexaLoak.Orchestrator.Features.Users;
+
+namespace NexaLoak.Orchestrator.Features.Subscriptions;
+
+/// <summary>An entry whose title is a message for the user. Apps refuse a subscription without a server.</summary>
+internal static class NoticeEntry
+{
+    /// <summary>The entry. It never answers, so no traffic leaves without the VPN.</summary>
+    public static ClientServer Of(string message) =>
+        new()
+        {
+            Title = message,
+            Protocol = "vless",
+            Host = "127.0.0.1",
+            Port = 1,
+            Id = Guid.Empty.ToString(),
+        };
+}

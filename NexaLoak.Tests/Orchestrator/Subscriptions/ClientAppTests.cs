@@ -1,0 +1,124 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using NexaLoak.Orchestrator.Features;
+using NexaLoak.Orchestrator.Features.Subscriptions;
+using NexaLoak.Orchestrator.Features.Subscriptions.Apps;
+using NexaLoak.Orchestrator.Features.Subscriptions.Page;
+using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Protos;
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Orchestrator.Subscriptions;
+
+/// <summary>Which apps the page offers, and which format each app gets.</summary>
+[Parallelizable(ParallelScope.All)]
+internal sealed partial class ClientAppTests
+{
+    private const string Android = "Mozilla/5.0 (Linux; Android 10; K) AppleWebKit/537.36 Chrome/140.0.0.0 Mobile Safari/537.36";
+    private const string Phone = "Mozilla/5.0 (iPhone; CPU iPhone OS 18_6 like Mac OS X) AppleWebKit/605.1.15 Mobile/15E148";
+    private const string Windows = "Mozilla/5.0 (Windows NT 10.0; Win64; x64) AppleWebKit/537.36 Chrome/140.0.0.0";
+    private const string Mac = "Mozilla/5.0 (Macintosh; Intel Mac OS X 10_15_7) AppleWebKit/605.1.15 Version/18.6";
+    private const string Linux = "Mozilla/5.0 (X11; Linux x86_64; rv:140.0) Gecko/20100101 Firefox/140.0";
+
+    private static readonly ClientServer Tls = new()
+    {
+        Title = "n1",
+        Protocol = "vless",
+        Host = "192.0.2.1",
+        Port = 443,
+        Id = "id",
+        Security = "tls",
+    };
+    private static readonly ClientServer Reality = Tls with { Security = "reality", MinClientVersion = new Version(26, 3, 27) };
+
+    [TestCase("v2rayNG/2.3.5|v2rayNG/1.8.29|v2rayN/7.24.8|Happ/3.1.0/ios|Streisand/48|INCY/3.3.6|V2Box 9.8;IOS", SubscriptionForm.Xray)]
+    [TestCase("v2rayNG/1.8.5|v2rayNG|v2rayN/6.23|Shadowrocket/2615|Happy/1|curl/8|Throne/1 (Prefer ClashMeta)|", SubscriptionForm.Links)]
+    [TestCase("Clash|ClashforWindows/0.20.39|clash-nyanpasu/v1.6.1|ClashMi/1.0|Flowvy/1.2|ClashX Meta/v1.4", SubscriptionForm.Clash)]
+    [TestCase("koala-clash/1.0|FlClash X/v0.3|OpenClash|Stash/3.1 Clash/1.9.0|Sparkle/1.6 mihomo/1.19", SubscriptionForm.Clash)]
+    [TestCase("Karing/1.2 mihomo/1.19|singbox", SubscriptionForm.SingBox)]
+    [TestCase("HiddifyNextX/4.1.1 like ClashMeta|NekoBox/Android/1.4 (Prefer ClashMeta Format)", SubscriptionForm.SingBoxLinks)]
+    [TestCase("Outline/1.15", SubscriptionForm.Outline)]
+    public void An_app_gets_the_best_format_that_it_reads(string agents, SubscriptionForm form) =>
+        Assert.That(
+            agents.Split('|').Select(agent => SubscriptionForms.For(new SubscriptionQuery("t") { Agent = agent })),
+            Is.All.EqualTo(form)
+        );
+
+    [Test]
+    public void No_row_hides_a_later_one()
+    {
+        foreach (ClientApp app in ClientApps.All)
+        {
+            Assert.That(app.Agents.Select(agent => ClientApps.Find(agent)?.Name), Is.All.EqualTo(app.Name));
+        }
+    }
+
+    [TestCase(Android, "Happ, v2rayNG, INCY, V2Box", "play.google.com")]
+    [TestCase(Phone, "Happ, Streisand, INCY, V2Box", "apps.apple.com")]
+    [TestCase(Mac, "Happ, v2rayN, Streisand, INCY, V2Box", "apps.apple.com")]
+    [TestCase(Windows, "Happ, v2rayN, INCY", "github.com")]
+    [TestCase(Linux, "Happ, v2rayN, INCY", "github.com")]
+    [TestCase("", "Happ, v2rayNG, v2rayN, Streisand, INCY, V2Box", "play.google.com")]
+    public void With_the_default_preset_only_the_systems_Xray_apps_are_offered(string browser, string apps, string store)
+    {
+        string page = PageFor(browser, Reality, Reality with { Network = "xhttp" });
+
+        Assert.That(Offered(page), Is.EqualTo(apps));
+        Assert.That(page, Does.Match($"Recommended.*>Happ</a>\n<span>[^<]*<a [^>]*href=\"https://{store}/"));
+    }
+
+    [Test]
+    public void One_usable_entry_is_enough_to_offer_an_app()
+    {
+        const string WithXray = "Happ, Streisand, INCY, V2Box";
+        Assert.That(Offered(PageFor(Phone, Reality, Tls)), Is.EqualTo($"{WithXray}, Hiddify, Shadowrocket, Stash"));
+        Assert.That(Offered(PageFor(Phone, Reality, Tls with { Network = "xhttp" })), Is.EqualTo($"{WithXray}, Stash"));
+        Assert.That(PageFor(Phone, Tls with { Network = "quic" }), Does.Contain("No known app").And.Not.Contain("Recommended"));
+    }
+
+    [Test]
+    public void The_page_says_how_to_add_and_update_a_subscription()
+    {
+        Assert.That(
+            PageFor(Android, Reality),
+            Does.Contain("v2rayng://install-config?url=https%3A%2F%2Fx.test%2Ft#A%26B").And.Match("2dust/v2rayNG.*Enable automatic update")
+        );
+        Assert.That(
+            PageFor(Windows, Reality),
+            Does.Contain("href=\"#link\">v2rayN<").And.Contain("id=\"link\"").And.Match("2dust/v2rayN/.*paste it.*update interval")
+        );
+    }
+
+    [Test]
+    public void An_app_based_on_sing_box_keeps_all_links_and_is_warned_if_it_can_use_none()
+    {
+        string[] lines = Encoding.UTF8.GetString(Convert.FromBase64String(LinkList.ForSingBox([Reality]))).Split('\n');
+
+        Assert.That(Uri.UnescapeDataString(lines[0]), Does.EndWith("Use an app with Xray"));
+        Assert.That(lines[1..], Is.EqualTo(new[] { ClientLinks.Of(Reality) }));
+        Assert.That(LinkList.ForSingBox([Reality, Tls]), Is.EqualTo(LinkList.Of([Reality, Tls])));
+    }
+
+    [TestCase("Happ/3.1.0/Android/17401234567", "Happ/3.1.0")]
+    [TestCase("SFA/1.12.0 (Build 1; sing-box 1.12.0)", "SFA/1.12.0")]
+    [TestCase("ClashX Meta/v1.4 (com.example)", "ClashX Meta/v1.4")]
+    [TestCase("app<script>", "app")]
+    [TestCase("=1+1", "")]
+    public void Only_the_product_of_a_user_agent_is_kept(string header, string product) =>
+        Assert.That(UserAgent.Parse(header).Product, Is.EqualTo(product));
+
+    private static string PageFor(string browser, params ClientServer[] servers) =>
+        UserPage.Of(
+            new PageContent("A&B", "", "https://x.test/t", [], servers, FleetUser.From(new UserRecord()), 0, 0)
+            {
+                System = ClientSystem.Of(browser),
+            },
+            "en"
+        );
+
+    private static string Offered(string page) => string.Join(", ", Button().Matches(page).Select(button => button.Groups[1].Value));
+
+    [GeneratedRegex("data-platforms=[^>]*>([^<]*)")]
+    private static partial Regex Button();
+}
