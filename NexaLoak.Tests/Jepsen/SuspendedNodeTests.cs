@@ -1,3 +1,5 @@
+using System.Diagnostics;
+using System.Globalization;
 using System.Text.Json;
 using NexaLoak.Tests.Storage;
 using NUnit.Framework;
@@ -14,12 +16,21 @@ internal sealed class SuspendedNodeTests
     {
         using var directory = new TempDirectory();
         using var settings = new FaultSettings(Shims.Compile(directory.Path), Path.Combine(directory.Path, "faults"), directory.Path);
+        long began = Stopwatch.GetTimestamp();
         using var node = new ServedNode(settings.Environment);
         await node.ReadyAsync();
 
         settings.Suspend(TimeSpan.FromHours(1));
 
-        await Eventually.Holds(() => node.Output.Any(line => line.Contains("the node stood still for 3600", StringComparison.Ordinal)), "the node tells of it");
+        const string Report = "the node stood still for ";
+        string? told = null;
+        await Eventually.Holds(
+            () => (told = node.Output.FirstOrDefault(line => line.Contains(Report, StringComparison.Ordinal))) is not null,
+            "the node tells of it");
+
+        // The silence includes the real time since the node's last tick.
+        double seconds = double.Parse(told!.Split(Report)[1].Split(' ')[0], CultureInfo.InvariantCulture);
+        Assert.That(seconds, Is.InRange(3600, 3600 + Stopwatch.GetElapsedTime(began).TotalSeconds));
         (int code, JsonElement answer) = await node.PostAsync("/v1/operations", """{"op":"append","key":"list","value":1}""");
         Assert.That((code, answer.GetProperty("outcome").GetString()), Is.EqualTo((200, "ok")), "who leads alone has lost nothing");
         Assert.That(await node.TerminateAsync(), Is.Zero);

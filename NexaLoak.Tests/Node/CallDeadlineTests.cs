@@ -71,7 +71,11 @@ internal sealed class CallDeadlineTests
         int largest = 0;
         cluster.Tamper = message =>
         {
-            largest = message.Type == MessageType.ForwardedProposal ? Math.Max(largest, message.Entries.Length) : largest;
+            if (message.Type == MessageType.ForwardedProposal)
+            {
+                largest = Math.Max(largest, message.Entries.Length);
+            }
+
             return leaderIsOlder && message.Type == MessageType.ProposalResponse ? message with { AcceptsBatches = false } : message;
         };
 

@@ -29,15 +29,14 @@ internal sealed class LimitedCluster : IAsyncDisposable
             {
                 Directory = Path.Combine(_directory.Path, $"{id}"), PageBytes = size, MemoryBytes = 2 * size, SegmentBytes = Math.Max(size, 1 << 20),
             });
-            var options = new RaftNodeOptions
+            RaftNodeOptions options = RealTime.ToleratingSlowDisks(new()
             {
                 Id = id,
                 Configuration = members,
                 TickInterval = RealTime.Tick,
-                MaxWriteStallTicks = int.MaxValue,
                 Raft = raft ?? new RaftOptions(),
                 Snapshots = new SnapshotPolicy { Entries = 4 },
-            };
+            });
             Machines.Add(new JournalMachine());
             Nodes.Add(new RaftNode(options, storage, wrap?.Invoke(transport) ?? transport, Machines[^1]));
             _parts.AddRange([storage, transport, Nodes[^1]]);

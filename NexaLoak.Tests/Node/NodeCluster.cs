@@ -18,13 +18,14 @@ internal sealed class NodeCluster : IAsyncDisposable
     private readonly Func<JournalMachine, IStateMachine> _wrap;
     private readonly Func<RaftNodeOptions, RaftNodeOptions> _configure;
     private readonly Func<NodeId, TimeProvider>? _time;
+    private readonly LockstepScheduler _lockstep = new();
     private readonly NodeScheduler _scheduler;
 
     /// <param name="size">Number of voters.</param>
     /// <param name="wrap">Makes of a node's journal the state machine that the node runs; the journal itself by default.</param>
     /// <param name="configure">Changes a node's options.</param>
     /// <param name="time">The time of a node; the default one for <c>null</c>.</param>
-    /// <param name="scheduler">Runs the nodes; the default one for <c>null</c>.</param>
+    /// <param name="scheduler">Runs the nodes; a <see cref="LockstepScheduler"/> for <c>null</c>.</param>
     public NodeCluster(
         int size,
         Func<JournalMachine, IStateMachine>? wrap = null,
@@ -32,7 +33,7 @@ internal sealed class NodeCluster : IAsyncDisposable
         Func<NodeId, TimeProvider>? time = null,
         NodeScheduler? scheduler = null)
     {
-        _scheduler = scheduler ?? NodeScheduler.Default;
+        _scheduler = scheduler ?? _lockstep;
         _time = time;
         _wrap = wrap ?? (static journal => journal);
         _configure = configure ?? (static options => options);
@@ -84,7 +85,8 @@ internal sealed class NodeCluster : IAsyncDisposable
         Machines[id] = machine ?? new JournalMachine();
         IRaftTransport transport = new TamperingTransport(Network.CreateTransport(id), message => Tamper(message));
         var options = new RaftNodeOptions { Id = id, Configuration = configuration ?? _configuration, TickInterval = RealTime.Tick };
-        var node = new RaftNode(_configure(options), Storages[id], transport, _wrap(Machines[id]), _time?.Invoke(id), null, _scheduler);
+        TimeProvider time = _lockstep.Wrap(BootTimeProvider.InPlaceOf(_time?.Invoke(id)));
+        var node = new RaftNode(_configure(options), Storages[id], transport, _wrap(Machines[id]), time, null, _scheduler);
         _running[id] = (node, transport);
         node.Start();
     }
@@ -96,6 +98,14 @@ internal sealed class NodeCluster : IAsyncDisposable
         await node.DisposeAsync();
         await transport.DisposeAsync();
     }
+
+    /// <summary>Cuts a leader off and makes a call, before the leader can notice the cut.</summary>
+    public T IsolateAndCall<T>(RaftNode leader, Func<T> call)
+        => _lockstep.WithoutTicks(() =>
+        {
+            Network.Isolate(leader.Id, Ids);
+            return call();
+        });
 
     /// <summary>Waits for the leader that a majority follows.</summary>
     public async Task<RaftNode> LeaderAsync()

@@ -37,6 +37,9 @@ internal sealed class NodePitfallTests
     {
         await using var cluster = new NodeCluster(1, configure: options => options with { MaxWriteStallTicks = 5 });
         RaftNode node = await cluster.LeaderAsync();
+
+        // The status shows the election before its events are published.
+        await cluster.ProposeAsync("before");
         IAsyncEnumerator<RaftEvent> events = node.WatchAsync().GetAsyncEnumerator();
         ValueTask<bool> first = events.MoveNextAsync();
         cluster.Storages[node.Id].Hang();

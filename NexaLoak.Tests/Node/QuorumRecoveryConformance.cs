@@ -129,7 +129,7 @@ internal abstract class QuorumRecoveryConformance
 
     private void Start(NodeId id, ClusterConfiguration founders)
     {
-        var options = new RaftNodeOptions { Id = id, Configuration = founders, TickInterval = RealTime.Tick };
+        RaftNodeOptions options = RealTime.ToleratingSlowDisks(new() { Id = id, Configuration = founders, TickInterval = RealTime.Tick });
         IRaftStorage storage = Open(id);
         IRaftTransport transport = _network.CreateTransport(id);
         var machine = new JournalMachine();

@@ -92,8 +92,7 @@ public sealed class RaftNodeTests
         await cluster.ProposeAsync("x");
         RaftNode leader = await cluster.LeaderAsync();
 
-        cluster.Network.Isolate(leader.Id, cluster.Ids);
-        Task proposal = leader.ProposeAsync(NodeCluster.Command("lost?")).AsTask();
+        Task proposal = cluster.IsolateAndCall(leader, () => leader.ProposeAsync(NodeCluster.Command("lost?")).AsTask());
         Task read = leader.ReadBarrierAsync(ReadConsistency.Linearizable).AsTask();
 
         await Assert.ThrowsAsync<OutcomeUnknownException>(() => proposal.WaitAsync(Eventually.Limit));
@@ -174,8 +173,7 @@ public sealed class RaftNodeTests
     {
         await using var cluster = new NodeCluster(3);
         RaftNode leader = await cluster.LeaderAsync();
-        cluster.Network.Isolate(leader.Id, cluster.Ids);
-        Task proposal = leader.ProposeAsync(NodeCluster.Command("x")).AsTask();
+        Task proposal = cluster.IsolateAndCall(leader, () => leader.ProposeAsync(NodeCluster.Command("x")).AsTask());
         await leader.StopAsync();
 
         await Assert.ThrowsAsync<OutcomeUnknownException>(() => proposal.WaitAsync(Eventually.Limit));

@@ -102,14 +102,12 @@ internal sealed class StateMachineStallTests
     public async Task A_long_restore_and_a_long_capture_are_steps_too()
     {
         using var gate = new ManualResetEventSlim(initialState: true);
-        bool inCapture = false;
         await using var cluster = new NodeCluster(
             1,
             journal => new UnrulyMachine(journal)
             {
                 Captures = captured =>
                 {
-                    Volatile.Write(ref inCapture, true);
                     gate.Wait(Eventually.Limit);
                     return captured;
                 },
@@ -127,15 +125,14 @@ internal sealed class StateMachineStallTests
         }
 
         gate.Reset();
-        Volatile.Write(ref inCapture, false);
         RaftNode node = await cluster.LeaderAsync();
-        for (int i = 0; !Volatile.Read(ref inCapture); i++)
-        {
-            node.TryForward(NodeCluster.Command($"{i}"));
-            await Task.Yield();
-        }
-
-        await Eventually.Holds(() => node.Status.IsStateMachineStalled, "the capture takes long");
+        await Eventually.Holds(
+            () =>
+            {
+                node.TryForward(NodeCluster.Command("more"));
+                return node.Status.IsStateMachineStalled;
+            },
+            "the capture takes long");
         gate.Set();
         await Eventually.Holds(() => !node.Status.IsStateMachineStalled, "it has returned");
         await cluster.StopAsync(id);

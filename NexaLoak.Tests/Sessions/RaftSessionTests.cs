@@ -203,7 +203,8 @@ internal sealed class RaftSessionTests
     [Test]
     public async Task A_client_opens_its_session_when_it_needs_one_and_anew_when_that_has_expired()
     {
-        await using var client = new RaftClient(_raft, time: _time);
+        // Callers that wait move the clock, even while the one that opens the session is descheduled.
+        await using var client = new RaftClient(_raft, new RaftSessionOptions { RetryFor = TimeSpan.FromDays(1) }, _time);
         Assert.That(_raft.Attempts, Is.Zero);
         Assert.That(await Proposed(client, "a"), Is.EqualTo("1:a"));
         _raft.Replica.Apply(SessionCommand.Close(default, session: 1));

@@ -36,6 +36,9 @@ public sealed class StorageCommandTests
     public async Task Inspect_shows_all_but_the_entries()
     {
         await Fill();
+
+        // The storage fills its next file with zeros in the background, and removes the file if it closes first.
+        await File.WriteAllBytesAsync(Path.Combine(Folder, "log.1"), new byte[Options.SegmentBytes]);
         (int code, JsonElement[] lines) = RunJson("inspect", Folder);
         Assert.That(code, Is.Zero);
         JsonElement sum = lines[^1];

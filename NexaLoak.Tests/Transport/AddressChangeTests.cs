@@ -14,7 +14,7 @@ internal sealed class AddressChangeTests
     [Test]
     public async Task A_voter_that_the_majority_needs_must_answer_at_its_new_address([Values] bool leads)
     {
-        await using var cluster = new HostedCluster(2);
+        await using HostedCluster cluster = Create(2);
         int leader = await StartAsync(cluster);
         int moved = leads ? leader : 3 - leader;
         var id = new NodeId((ulong)moved);
@@ -40,7 +40,7 @@ internal sealed class AddressChangeTests
     [Test]
     public async Task A_node_that_is_down_can_be_moved_while_the_others_are_a_majority()
     {
-        await using var cluster = new HostedCluster(3);
+        await using HostedCluster cluster = Create(3);
         int moved = (await StartAsync(cluster) % 3) + 1;
         await cluster.StopAsync(moved);
         cluster.Addresses[moved] = cluster.EndPoints[moved] = LoopbackPort.Reserve();
@@ -58,7 +58,7 @@ internal sealed class AddressChangeTests
     [Test]
     public async Task A_learner_with_a_wrong_address_becomes_a_voter_at_the_right_one([Values] bool isSeparateStep)
     {
-        await using var cluster = new HostedCluster(3);
+        await using HostedCluster cluster = Create(3);
         int learner = (await StartAsync(cluster) % 3) + 1;
         var id = new NodeId((ulong)learner);
         string address = $"https://{cluster.Addresses[learner]}";
@@ -83,7 +83,7 @@ internal sealed class AddressChangeTests
     [Test]
     public async Task A_malformed_address_is_refused_and_the_only_voter_may_move()
     {
-        await using var cluster = new HostedCluster(1);
+        await using HostedCluster cluster = Create(1);
         await StartAsync(cluster);
 
         MembershipChangeException refusal = await RefusalAsync(
@@ -95,6 +95,14 @@ internal sealed class AddressChangeTests
         ConfigurationChange move = ConfigurationChange.Empty.UpdateAddress(new NodeId(1), $"https://{LoopbackPort.Reserve()}");
         Assert.That((await ChangeAsync(cluster, move)).Members, Has.Count.EqualTo(1));
     }
+
+    /// <summary>Only node 1 campaigns, and it stays in office however long the handshake at a new address takes.</summary>
+    private static HostedCluster Create(int nodes) =>
+        new(nodes)
+        {
+            Configure = static options =>
+                options.Consensus = new RaftOptions { Priority = options.NodeId == 1 ? 100 : 0, CheckQuorum = false },
+        };
 
     private static async Task<int> StartAsync(HostedCluster cluster)
     {

@@ -271,18 +271,18 @@ public sealed class GrpcRaftTransportTests
         using var silent = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
         silent.Bind(cluster.EndPoints[new NodeId(3)]);
         silent.Listen();
-        TransportNode one = await cluster.StartAsync(1, new GrpcTransportOptions { ConnectTimeout = TimeSpan.FromMinutes(5) });
+
+        // No timeout can end a wait: the transport's clock stands still, and those of HTTP outlast the test.
+        var patient = new GrpcTransportOptions { ConnectTimeout = 3 * Eventually.Limit, KeepAliveTimeout = 3 * Eventually.Limit };
+        TransportNode one = await cluster.StartAsync(1, patient, time: new ManualTimeProvider());
         TransportNode two = await cluster.StartAsync(2);
         one.Transport.Send(TransportCluster.Heartbeat(1, 3));
         one.Transport.Send(TransportCluster.Heartbeat(1, 4));
         await SendUntil(one, TransportCluster.Heartbeat(1, 2), () => !two.Listener.Messages.IsEmpty);
         await SendUntil(two, TransportCluster.Heartbeat(2, 1), () => !one.Listener.Messages.IsEmpty);
 
-        var clock = Stopwatch.StartNew();
-        await one.Transport.DisposeAsync();
-        await one.Transport.DisposeAsync();
-
-        Assert.That(clock.Elapsed, Is.LessThan(TimeSpan.FromSeconds(5)));
+        await Assert.ThatAsync(() => one.Transport.DisposeAsync().AsTask().WaitAsync(Eventually.Limit), Throws.Nothing);
+        await Assert.ThatAsync(() => one.Transport.DisposeAsync().AsTask().WaitAsync(Eventually.Limit), Throws.Nothing, "again");
     }
 
     [Test]

@@ -193,6 +193,9 @@ internal sealed class HostedCluster : IAsyncDisposable
             options.Tls.Certificate = _folder.File($"{node}.crt");
             options.Tls.Key = _folder.File($"{node}.key");
             options.Tls.Authority = _folder.File($"{node}.ca.crt");
+
+            // A handshake that a loaded machine delays would be given up, and the peer would log that as a refusal.
+            options.Transport.ConnectTimeout = TransportCluster.FastOptions().ConnectTimeout;
             Configure(options);
         });
         raft.UseGrpcTransport().UseStateMachine<Journal>().Services.AddSingleton<IRaftStorage>(_storages[node]);

@@ -37,8 +37,8 @@ internal sealed class SuccessiveChangeTests
     public async Task A_group_that_a_removed_node_leads_follows_the_next_change()
     {
         await using GroupCluster cluster = await StartAsync(new TaskCompletionSource().Task);
-        await Eventually.Holds(() => !cluster[1].Find("g0")!.Raft.Status.Leader.IsNone, "the group has a leader");
-        int leader = (int)cluster[1].Find("g0")!.Raft.Status.Leader.Value;
+        int leader = 0;
+        await Eventually.Holds(() => (leader = (int)cluster[1].Find("g0")!.Raft.Status.Leader.Value) > 0, "the group has a leader");
         int[] others = [.. Enumerable.Range(1, 3).Except([leader])];
         await cluster.ChangeMembersAsync(Add(4).Remove(NodeOf(leader)), [.. others, 4]);
         await Eventually.Holds(() => cluster.Services(leader).GetRequiredService<IRaft>().Status.IsRemoved, "it knows of its removal");
