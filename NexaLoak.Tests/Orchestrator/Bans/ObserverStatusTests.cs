@@ -77,7 +77,7 @@ public sealed class ObserverStatusTests : IDisposable
 
         api.Respond = (_, _) => (200, "1");
         await _time.AdvanceUntilAsync(() => !Fleet.Bans.Observers.IsEmpty, "the observer reports");
-        Assert.That(_log.Entries.ToArray().Select(entry => Command.Parser.ParseFrom(entry.Command).ReportSourceStatus), Has.All.Null);
+        Assert.That(_log.Entries.Select(entry => Command.Parser.ParseFrom(entry.Command).ReportSourceStatus), Has.All.Null);
     }
 
     [TestCase("""{ "error": "limit_exceeded" }""", "check-host.net returned status 200: limit_exceeded. Tests resume", "")]

@@ -79,7 +79,9 @@ public sealed class GrowingFleetTests
 
     private static void Copy(string from, string to)
     {
-        foreach (string file in Directory.EnumerateFiles(from, "*", SearchOption.AllDirectories).Where(file => !file.EndsWith(".sock", StringComparison.Ordinal)))
+        // The node is running, and may rename a draft at any time.
+        IEnumerable<string> files = Directory.EnumerateFiles(from, "*", SearchOption.AllDirectories);
+        foreach (string file in files.Where(file => Path.GetExtension(file) is not (".sock" or ".new")))
         {
             string target = Path.Combine(to, Path.GetRelativePath(from, file));
             Directory.CreateDirectory(Path.GetDirectoryName(target)!);

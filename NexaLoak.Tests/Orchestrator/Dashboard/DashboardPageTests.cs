@@ -177,7 +177,9 @@ public sealed class DashboardPageTests
 
         JsonElement all = await NextAsync(events);
         log.Send(new Command { ReportDomain = new ReportDomain { Error = "no answer" } });
-        JsonElement change = await NextAsync(events);
+
+        // After a stall, a heartbeat can precede the change.
+        JsonElement change = await Eventually.ReadsAsync(() => NextAsync(events), next => NamesOf(next) is not ["at"], "a change is sent");
 
         string[] parts = ["announcements", "at", "countries", "domain", "incidents", "mesh", "networks", "operations", "otherDashboards", "raft", "rented", "servedBy", "servers", "traffic", "verdict", "vpn"];
         Assert.That(NamesOf(all), Is.EqualTo(parts));

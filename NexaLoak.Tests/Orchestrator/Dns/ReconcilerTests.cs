@@ -251,7 +251,8 @@ internal sealed class ReconcilerTests
         harness.Domain.OnWrite = () => atWrite = raft.Barriers;
         harness.Log.Send(Crashed(3));
 
-        await harness.UntilPublishedAsync(1, 2);
+        // Only the barriers move the clock. Otherwise the third confirmation could become too old as well.
+        await Eventually.Holds(() => harness.Domain.Addresses is ["10.0.0.1", "10.0.0.2"], "n3 is removed");
         Assert.That(atWrite - sinceIntent, Is.EqualTo(3));
     }
 

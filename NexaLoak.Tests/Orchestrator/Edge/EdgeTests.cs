@@ -43,6 +43,13 @@ public sealed class EdgeTests
         string running = "";
         await Eventually.HoldsAsync(async () => await AsksAsync("vpn.example.com") && (running = await PidAsync()).Length > 0, "somebody gets through");
 
+        // The supervisor sends one command at a time, and the names last.
+        string showNames = $"show map {Path.Combine(scratch.Path, "countries.map")}";
+        await Eventually.ReadsAsync(
+            () => keeper.Socket.AskAsync(showNames, CancellationToken.None),
+            names => names.Contains("de.vpn.example.com", StringComparison.Ordinal),
+            "HAProxy has the whole table");
+
         Assert.That(await ReachedAsync("de.vpn.example.com"), Is.EquivalentTo(["n1", "n3"]));
         Assert.That(await ReachedAsync("vpn.example.com"), Is.EquivalentTo(["n1", "n2", "n3"]));
 

@@ -25,13 +25,14 @@ internal sealed class ServiceProberTests
     [Test]
     public async Task A_service_that_comes_and_goes_is_reported_up_and_down()
     {
-        using TcpListener service = Listen(0);
+        // While the service is down, the kernel could give an ephemeral port to another socket.
+        int port = Alone.FreePort();
+        using TcpListener service = Listen(port);
         FakeRaft raft = Fleet(service, out FakeLog log);
         using ServiceProber prober = Prober(raft, log);
         await prober.StartAsync(CancellationToken.None);
 
         await UntilAsync(log, ServiceState.Up);
-        int port = ((IPEndPoint)service.LocalEndpoint).Port;
         service.Stop();
         await UntilAsync(log, ServiceState.Down);
         using TcpListener again = Listen(port);

@@ -90,7 +90,7 @@ public sealed class MeshServiceTests
 
         void CatchUp()
         {
-            foreach ((ulong term, byte[] command) in log.Entries.Skip((int)copy.View.AppliedIndex).ToArray())
+            foreach ((ulong term, byte[] command) in log.Entries.Skip((int)copy.View.AppliedIndex))
             {
                 copy.Apply(new Entry(term, copy.View.AppliedIndex + 1, EntryType.Command, command));
             }

@@ -16,8 +16,8 @@ public sealed class SpeedTests
 {
     private const int FileBytes = 40 << 20;
 
-    // So that it can be told what is measured: both ways take their time.
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
+    // It follows more data than the buffers hold, so it starts only after the client has started its stopwatch.
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
 
     [Test]
     public async Task A_server_is_tried_out_by_a_user_who_is_gone_afterwards()
@@ -30,7 +30,7 @@ public sealed class SpeedTests
         ProgramResult tried = await fleet.RunAsync(1, "speed", "n2", "--json", "--url", "http://website.example.com/file");
         tried.Require();
         JsonElement speed = JsonElement.Parse(tried.Output[0])[0];
-        Assert.That(speed.GetProperty("download_mbps").GetDouble(), Is.InRange(1, FileBytes * 8 / 1e6 / (Pause.TotalSeconds * (FileBytes >> 20))), "no faster than the file comes");
+        Assert.That(speed.GetProperty("download_mbps").GetDouble(), Is.InRange(1, FileBytes * 8 / 1e6 / Pause.TotalSeconds), "no faster than the file comes");
         Assert.That(speed.GetProperty("upload_mbps").GetDouble(), Is.Positive);
         Assert.That(speed.GetProperty("latency_ms").GetInt32(), Is.Positive);
 
@@ -60,8 +60,8 @@ public sealed class SpeedTests
             await context.Request.Body.CopyToAsync(Stream.Null, context.RequestAborted);
             for (int megabyte = 0; HttpMethods.IsGet(context.Request.Method) && megabyte < FileBytes >> 20; megabyte++)
             {
+                await Task.Delay(megabyte == (FileBytes >> 20) - 1 ? Pause : TimeSpan.Zero, context.RequestAborted);
                 await context.Response.Body.WriteAsync(new byte[1 << 20], context.RequestAborted);
-                await Task.Delay(Pause, context.RequestAborted);
             }
         });
         await app.StartAsync();

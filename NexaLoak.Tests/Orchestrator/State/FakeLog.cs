@@ -7,13 +7,23 @@ namespace NexaLoak.Tests.Orchestrator.State;
 internal sealed class FakeLog
 {
     private readonly Lock _gate = new();
+    private readonly List<(ulong Term, byte[] Command)> _entries = [];
     private ulong _index;
 
     /// <summary>What every node of the test has applied.</summary>
     public FleetState State { get; } = new();
 
-    /// <summary>Every command, with the term it was committed in.</summary>
-    public List<(ulong Term, byte[] Command)> Entries { get; } = [];
+    /// <summary>A copy of every command so far, with the term it was committed in.</summary>
+    public IReadOnlyList<(ulong Term, byte[] Command)> Entries
+    {
+        get
+        {
+            lock (_gate)
+            {
+                return [.. _entries];
+            }
+        }
+    }
 
     /// <summary>Who may append.</summary>
     public FakeRaft? Leader { get; set; }
@@ -35,7 +45,7 @@ internal sealed class FakeLog
         lock (_gate)
         {
             _index++;
-            Entries.Add((term, command.ToArray()));
+            _entries.Add((term, command.ToArray()));
             return (_index, State.Apply(new Entry(term, _index, EntryType.Command, command)));
         }
     }

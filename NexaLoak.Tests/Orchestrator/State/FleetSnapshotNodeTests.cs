@@ -80,7 +80,7 @@ internal sealed class FleetSnapshotNodeTests
         };
         await using FasterRaftStorage storage = FasterRaftStorage.Open(new FasterStorageOptions { Directory = directory.Path });
         await using IRaftTransport transport = new InMemoryNetwork().CreateTransport(id);
-        await using var node = new RaftNode(options, storage, transport, state);
+        await using var node = new RaftNode(RealTime.ToleratingSlowDisks(options), storage, transport, state);
         node.Start();
         await Eventually.Holds(() => node.Status.Role == Role.Leader, "the node leads alone");
         await use(node);

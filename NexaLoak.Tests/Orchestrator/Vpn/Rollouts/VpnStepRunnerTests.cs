@@ -245,10 +245,8 @@ public sealed class VpnStepRunnerTests : IDisposable
     private static string ForUsers(string mark, string id) => Document(mark).Replace(V2Ray.User, id, StringComparison.Ordinal);
 
     private bool HasAskedForDrain(int node) =>
-        Enumerable
-            .Range(0, _log.Entries.Count)
-            .Select(index => _log.Entries[index].Command ?? [])
-            .Select(bytes => Command.Parser.ParseFrom(bytes))
+        _log
+            .Entries.Select(entry => Command.Parser.ParseFrom(entry.Command))
             .Any(command => command.Proposer == (ulong)node && command.DrainForRestart is { IsOver: false });
 
     // A canary that returns by itself reports the stable version before its engine has restarted.
