@@ -137,6 +137,9 @@ internal sealed record UserResponse(
     [Description("Whether the user had traffic in the last 90 seconds.")]
     public bool Online { get; init; }
 
+    [Description("Addresses that are refused for now, because newer ones fill the device limit.")]
+    public int RefusedDevices { get; init; }
+
     [Description("The day of each month, in UTC, on which the usage is reset.")]
     public uint? ResetDayOfMonth { get; init; }
 

@@ -18,6 +18,7 @@ function accountPage(account) {
   shownAccount = account;
   const { user, usage, qr } = account, action = (text, command, kind) => button(text, { "data-do": command, class: kind });
   const schedule = user.resetDayOfMonth ? `monthly on day ${user.resetDayOfMonth}` : `every ${plural(user.resetDays, "day")}`;
+  const refused = user.refusedDevices ? `, ${user.refusedDevices} more refused` : "";
   const nextReset = user.resetsAt && make("span", { class: "note" }, `next on ${user.resetsAt.slice(0, 10)}`);
   return [
     userState(user),
@@ -26,7 +27,7 @@ function accountPage(account) {
       ["Resets", (user.resetDayOfMonth || user.resetDays) && [schedule, nextReset]],
       ["Expires", expiryText(user, exactExpiry)],
       ["Last seen", [lastSeen(user), user.lastSeenAt && make("span", { class: "note" }, utcTime(user.lastSeenAt))]],
-      ["Devices", user.maxDevices && `${user.connectedDevices} of ${user.maxDevices}`],
+      ["Devices", user.maxDevices && `${user.connectedDevices} of ${user.maxDevices}${refused}`],
       ["Groups", user.groups.join(", ")],
       ["Note", user.note && isolated(user.note)],
       ["Added", utcTime(user.createdAt)],

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.ComponentModel;
 using System.Globalization;
 using System.Net;
@@ -6,7 +7,7 @@ using Microsoft.Win32.SafeHandles;
 
 namespace NexaLoak.Orchestrator.Features;
 
-/// <summary>The open TCP connections of the engine's process. Who has started a process may borrow its sockets, and end the connection for both.</summary>
+/// <summary>The open sockets of the engine's process. Who has started a process may borrow its sockets, and end the connection for both.</summary>
 internal static partial class EngineSockets
 {
     private const string Listening = "0A";
@@ -20,12 +21,16 @@ internal static partial class EngineSockets
     private const nint BorrowHandle = 438;
     private const int Both = 2;
     private const int IsClosed = 9;
+    private const ushort Ipv4Family = 2;
+    private const ushort Ipv6Family = 10;
 
     /// <summary>The connections in a process's network namespace, also half-closed ones: a download continues on those.</summary>
-    public static IReadOnlyList<EngineSocket> Read(int pid)
+    /// <param name="pid">The process.</param>
+    /// <param name="protocol"><c>tcp</c> or <c>udp</c>.</param>
+    public static IReadOnlyList<EngineSocket> Read(int pid, string protocol = "tcp")
     {
         var open = new List<EngineSocket>();
-        foreach (string table in (string[])["tcp", "tcp6"])
+        foreach (string table in (string[])[protocol, $"{protocol}6"])
         {
             string file = $"/proc/{pid}/net/{table}";
             foreach (string line in File.Exists(file) ? File.ReadLines(file).Skip(1) : [])
@@ -46,28 +51,47 @@ internal static partial class EngineSockets
     /// <param name="sockets">The numbers of their sockets.</param>
     /// <returns>How many were ended.</returns>
     /// <exception cref="Win32Exception">The system does not let this process do it.</exception>
-    public static int Break(int pid, IReadOnlySet<ulong> sockets)
-    {
-        int count = 0;
-        using SafeFileHandle process = Open(SystemCall(OpenProcess, pid, 0, 0));
-        foreach (FileInfo handle in new DirectoryInfo($"/proc/{pid}/fd").EnumerateFiles())
-        {
-            // "socket:[12345]"
-            if (handle.LinkTarget is { } target && target.StartsWith("socket:[", StringComparison.Ordinal)
-                && sockets.Contains(ulong.Parse(target.AsSpan()["socket:[".Length..^1], CultureInfo.InvariantCulture)))
-            {
-                nint borrowed = SystemCall(BorrowHandle, process.DangerousGetHandle(), int.Parse(handle.Name, CultureInfo.InvariantCulture), 0);
-                if (borrowed < 0 && Marshal.GetLastPInvokeError() == IsClosed)
-                {
-                    continue;
-                }
+    public static int Break(int pid, IReadOnlySet<ulong> sockets) => Borrow(pid, sockets).Count(socket => Shutdown(socket, Both) == 0);
 
+    /// <summary>Ends the connection to one peer, if there is one. It needs no socket table, which takes much longer to read.</summary>
+    /// <exception cref="Win32Exception">The system does not let this process do it.</exception>
+    public static bool Break(int pid, IPEndPoint peer) =>
+        Borrow(pid, _ => true).Any(socket => peer.Equals(PeerOf(socket)) && Shutdown(socket, Both) == 0);
+
+    /// <summary>The sockets with these numbers. Each handle is valid until the next one is taken.</summary>
+    /// <exception cref="Win32Exception">The system does not let this process do it.</exception>
+    public static IEnumerable<SafeFileHandle> Borrow(int pid, IReadOnlySet<ulong> sockets) => Borrow(pid, handle =>
+
+        // "socket:[12345]"
+        handle.LinkTarget is { } target && target.StartsWith("socket:[", StringComparison.Ordinal)
+        && sockets.Contains(ulong.Parse(target.AsSpan()["socket:[".Length..^1], CultureInfo.InvariantCulture)));
+
+    private static IEnumerable<SafeFileHandle> Borrow(int pid, Func<FileInfo, bool> isMeant)
+    {
+        using SafeFileHandle process = Open(SystemCall(OpenProcess, pid, 0, 0));
+        foreach (FileInfo handle in new DirectoryInfo($"/proc/{pid}/fd").EnumerateFiles().Where(isMeant))
+        {
+            nint borrowed = SystemCall(BorrowHandle, process.DangerousGetHandle(), int.Parse(handle.Name, CultureInfo.InvariantCulture), 0);
+            if (borrowed >= 0 || Marshal.GetLastPInvokeError() != IsClosed)
+            {
                 using SafeFileHandle socket = Open(borrowed);
-                count += Shutdown(socket, Both) == 0 ? 1 : 0;
+                yield return socket;
             }
         }
+    }
 
-        return count;
+    // sockaddr_in and sockaddr_in6: the family, the port in network order, and the address.
+    private static IPEndPoint? PeerOf(SafeFileHandle socket)
+    {
+        Span<byte> name = stackalloc byte[28];
+        int length = name.Length;
+        if (GetPeerName(socket, name, ref length) != 0 || BitConverter.ToUInt16(name) is not (Ipv4Family or Ipv6Family))
+        {
+            return null;
+        }
+
+        var address = new IPAddress(BitConverter.ToUInt16(name) == Ipv4Family ? name[4..8] : name[8..24]);
+        return new IPEndPoint(address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address, BinaryPrimitives.ReadUInt16BigEndian(name[2..]));
     }
 
     private static SafeFileHandle Open(nint handle) => handle >= 0 ? new SafeFileHandle(handle, ownsHandle: true) : throw new Win32Exception(Marshal.GetLastPInvokeError());
@@ -89,6 +113,10 @@ internal static partial class EngineSockets
     [LibraryImport("libc", EntryPoint = "syscall", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
     private static partial nint SystemCall(nint number, nint first, nint second, nint third);
+
+    [LibraryImport("libc", EntryPoint = "getpeername")]
+    [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]
+    private static partial int GetPeerName(SafeFileHandle socket, Span<byte> name, ref int length);
 
     [LibraryImport("libc", EntryPoint = "shutdown", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]

@@ -35,7 +35,7 @@ internal static partial class TcpTable
     // The kernel sends a dump in parts of at most this size.
     private const int BufferBytes = 32 << 10;
 
-    /// <summary>The connections that users have to a port of this server.</summary>
+    /// <summary>The connections that users have to a port of this server; with 0, to any port.</summary>
     /// <exception cref="Win32Exception">The kernel does not tell.</exception>
     public static List<TcpConnection> Read(int port)
     {

@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Traffic;
 
@@ -40,6 +41,29 @@ internal static class Quota
             : NextReset(user, nowUnixMs) is > 0 and var reset ? reset
             : long.MaxValue;
         return until == user.UsedUpUntilUnixMs ? user : user with { UsedUpUntilUnixMs = until };
+    }
+
+    /// <summary>
+    /// Whether a server should report traffic at once: it is a quarter or more of what a user has left. Up to four servers then hold back
+    /// less than the rest of a quota together.
+    /// </summary>
+    public static bool IsUrgent(FleetData fleet, TrafficPart uncounted, long nowUnixMs)
+    {
+        const int Servers = 4;
+        ulong number = 0;
+        foreach ((ulong step, ulong moreUp, ulong moreDown) in uncounted.Users.Zip(uncounted.UsersUp, uncounted.UsersDown))
+        {
+            if (fleet.Users.ByNumber.GetValueOrDefault(number += step) is { QuotaBytes: > 0 } user && !user.IsUsedUp(nowUnixMs))
+            {
+                (ulong up, ulong down) = Used(user, fleet.Traffic, nowUnixMs);
+                if (up + down + (Servers * (moreUp + moreDown)) >= user.QuotaBytes)
+                {
+                    return true;
+                }
+            }
+        }
+
+        return false;
     }
 
     /// <summary>Judges all users again; returns the same instance if that changes nothing for any of them.</summary>

@@ -33,6 +33,9 @@ internal sealed record FleetDevices
     /// <summary>How many of a user's devices are connected and not refused.</summary>
     public int CountOf(ulong user) => Of(user).Count(device => !Refused.Contains(device.Key));
 
+    /// <summary>How many of a user's devices are refused.</summary>
+    public int CountRefused(ulong user) => RefusedOf(user).Count();
+
     /// <summary>Each user is connected to a server from these addresses, and from no others.</summary>
     public FleetDevices With(string server, IEnumerable<(ulong User, IList<uint> Devices)> users)
     {

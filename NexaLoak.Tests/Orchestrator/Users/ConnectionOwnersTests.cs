@@ -2,6 +2,7 @@ using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Protos;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Users;
@@ -110,6 +111,29 @@ public sealed class ConnectionOwnersTests
         Assert.That(connections.Open.Select(one => one.Label), Is.EqualTo([Bert]));
     }
 
+    [Test]
+    public void An_IPv6_network_is_one_device_and_an_address_that_only_tests_servers_is_none()
+    {
+        AccessEntry[] entries =
+        [
+            Request("[2001:db8::1]:1", "tcp:example.com:443"),
+            Request("[2001:db8::2]:1", "udp:192.0.2.53:53"),
+            Request("192.0.2.7:1", "tcp:www.gstatic.com:80"),
+        ];
+        UserConnection[] open = [entries[0].Connection, entries[2].Connection];
+        var requests = new RecentRequests();
+        requests.Update(entries, open, TimeSpan.FromMinutes(1));
+
+        DeviceUse use = requests.DevicesOf(_ => true, open, _ => 7_000, TimeSpan.FromMinutes(1)).Single();
+        Assert.That(((use.User, use.Device), use.IsOpen, use.IdleMs), Is.EqualTo((DeviceKey.Of(entries[1].Connection), true, 7_000L)));
+
+        requests.Update([], [], TimeSpan.FromMinutes(1));
+        Assert.That(requests.Users, Is.Empty);
+
+        static AccessEntry Request(string client, string target) =>
+            AccessEntry.Parse($"2026/01/02 03:04:05 from {client} accepted {target} email: {Anna}", TimeSpan.Zero)!;
+    }
+
     private static ConnectionOwners Owners() => new(ChildConnections.ReadPorts(Config));
 
     private static AccessEntry Entry(string label, int source, TimeSpan time = default) =>
@@ -131,5 +155,9 @@ public sealed class ConnectionOwnersTests
 
         public (int Ended, int Shared) Disconnect(IReadOnlyCollection<UserConnection> connections) =>
             (Open.RemoveAll(connections.Contains), 0);
+
+        public IReadOnlyList<DeviceUse> DevicesOf(Func<ulong, bool> isMeant) => throw new NotSupportedException();
+
+        public void Refuse(IReadOnlySet<(ulong User, uint Device)> devices) => throw new NotSupportedException();
     }
 }

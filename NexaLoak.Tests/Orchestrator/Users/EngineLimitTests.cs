@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Runtime.Versioning;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
@@ -22,6 +23,8 @@ public sealed class EngineLimitTests
     private const string Upgrade = "proxy_set_header Connection upgrade; ";
     private const string ForwardedFor = "proxy_set_header X-Forwarded-For $remote_addr; ";
     private const string ToPort = "proxy_pass http://127.0.0.1:<inner>;";
+
+    private static readonly HashSet<(ulong, uint)> FirstDevice = [(1, DeviceKey.Of(1, IPAddress.Parse("127.0.0.11")))];
 
     private const string Reality = """
         "security": "reality", "realitySettings": {
@@ -113,14 +116,99 @@ public sealed class EngineLimitTests
         await ExpectAsync(engine, "", devices: sendsHeader ? 2 : 1);
     }
 
-    [TestCase(Public, """ "network": "kcp" """, null)]
-    [TestCase(Unix, WebSocket, Upgrade + "proxy_pass http://unix:<folder>/inner.sock;")]
-    public async Task A_connection_without_a_TCP_socket_is_counted_but_continues(string listen, string stream, string? location)
+    [TestCase("V2Ray", false)]
+    [TestCase("Xray", true)]
+    public async Task A_refused_device_loses_its_new_connections_and_its_neighbor_does_not(string kind, bool usesDataPlane)
+    {
+        await using var engine = LimitedEngine.Of(Enum.Parse<EngineKind>(kind), usesDataPlane);
+        await engine.StartAsync(Inbound(Public));
+        Stream neighbor = await engine.ConnectAsync(2, 11, "");
+        int client = await engine.StartClientAsync(1, 11, "");
+        await Eventually.HoldsAsync(() => StaysOpenAsync(client), "the device gets through");
+
+        engine.Sessions.Refuse(FirstDevice);
+        await using Stream? later = await SizedReplies.TryConnectAsync(client);
+        await Eventually.HoldsAsync(async () => later is null || !await SizedReplies.TryGetAsync(later), "a new connection ends");
+        Assert.That(await SizedReplies.TryGetAsync(neighbor), Is.True);
+
+        engine.Sessions.Refuse(new HashSet<(ulong, uint)>());
+        Assert.That(await StaysOpenAsync(client), Is.True);
+    }
+
+    [TestCase(LimitedEngine.Address, LimitedEngine.Address, false)]
+    [TestCase("0.0.0.0", LimitedEngine.Address, true)]
+    public async Task A_Shadowsocks_UDP_session_ends_with_its_users_access(string listen, string server, bool usesDataPlane)
+    {
+        using var site = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
+        await using var engine = LimitedEngine.Of(EngineKind.Xray, usesDataPlane);
+        InboundLimits limits = await engine.StartAsync(
+            $$"""
+            {
+              "listen": "{{listen}}", "port": <port>, "protocol": "shadowsocks",
+              "settings": { "clients": [{ "password": "${user}", "method": "aes-128-gcm" }], "network": "tcp,udp" }
+            }
+            """,
+            ((IPEndPoint)site.Client.LocalEndPoint!).Port
+        );
+        using UdpClient first = await engine.CallAsync(1, server),
+            other = await engine.CallAsync(2, server);
+        await Eventually.Holds(
+            () => Arrivals(site, (first, 1), (other, 2)).Distinct().Count() == 2 && engine.DevicesOf(1) == 1,
+            "both call"
+        );
+
+        int inRow = 0;
+        await Eventually.Holds(
+            () =>
+            {
+                engine.Revoke(1);
+                byte[] arrived = Arrivals(site, (first, 1), (other, 2));
+                inRow = arrived.Contains((byte)1) ? 0 : inRow + arrived.Length;
+                return inRow >= 100;
+            },
+            "only the other user's packets arrive"
+        );
+        Assert.That(limits, Is.EqualTo(new InboundLimits(null, null, null)));
+    }
+
+    [TestCase("V2Ray", """ "network": "kcp" """)]
+    [TestCase("V2Ray", """ "network": "quic" """)]
+    [TestCase("Xray", """ "network": "kcp" """)]
+    [Long]
+    public async Task A_connection_over_a_UDP_transport_ends_with_its_users_access(string kind, string stream)
+    {
+        await using var engine = LimitedEngine.Of(Enum.Parse<EngineKind>(kind));
+        InboundLimits limits = await engine.StartAsync(Inbound(Public, stream));
+        Stream connection = await engine.ConnectAsync(1, 1, stream);
+        Stream other = await engine.ConnectAsync(2, 1, stream);
+
+        // The client notices only after its own timeout.
+        await Eventually.HoldsAsync(
+            async () =>
+            {
+                engine.Revoke(1);
+                Task<bool> request = SizedReplies.TryGetAsync(connection);
+                while (!request.IsCompleted)
+                {
+                    engine.Revoke(1);
+                    Assert.That(await SizedReplies.TryGetAsync(other), Is.True);
+                    await Task.WhenAny(request, Task.Delay(DevicePresence.Interval));
+                }
+
+                return !await request;
+            },
+            "the user is disconnected"
+        );
+        Assert.That((limits.Quota, limits.Disconnect), Is.EqualTo(((string?)null, (string?)null)));
+    }
+
+    [Test]
+    public async Task A_connection_to_a_Unix_socket_is_counted_but_continues()
     {
         await using var engine = LimitedEngine.Of(EngineKind.V2Ray);
-        await (location is null ? Task.CompletedTask : engine.StartHttpProxyAsync(location));
-        InboundLimits limits = await engine.StartAsync(Inbound(listen, stream));
-        Stream connection = await engine.ConnectAsync(1, 1, stream);
+        await engine.StartHttpProxyAsync(Upgrade + "proxy_pass http://unix:<folder>/inner.sock;");
+        InboundLimits limits = await engine.StartAsync(Inbound(Unix, WebSocket));
+        Stream connection = await engine.ConnectAsync(1, 1, WebSocket);
         await Eventually.HoldsAsync(async () => await engine.CountAsync() > 0, "the traffic is counted");
 
         engine.Revoke(1);
@@ -161,7 +249,7 @@ public sealed class EngineLimitTests
 
         if (devices == 2)
         {
-            engine.Sessions.End((user, device) => user == 1 && device == DeviceKey.Of(1, IPAddress.Parse("127.0.0.11")));
+            engine.Sessions.Refuse(FirstDevice);
             await Eventually.HoldsAsync(async () => !await SizedReplies.TryGetAsync(first), "the refused device is disconnected");
             Assert.That(await SizedReplies.TryGetAsync(second), Is.True);
         }
@@ -172,6 +260,25 @@ public sealed class EngineLimitTests
             "the user is disconnected"
         );
         Assert.That(await SizedReplies.TryGetAsync(other), Is.True);
+    }
+
+    private static async Task<bool> StaysOpenAsync(int client)
+    {
+        await using Stream? connection = await SizedReplies.TryConnectAsync(client);
+        return connection is not null && await SizedReplies.TryGetAsync(connection);
+    }
+
+    // Sends a packet from each caller, and returns the marks of the packets that have reached the site since the last call.
+    private static byte[] Arrivals(UdpClient site, params (UdpClient Socket, byte Mark)[] callers)
+    {
+        List<byte> marks = [];
+        for (IPEndPoint? sender = null; site.Available > 0; )
+        {
+            marks.AddRange(site.Receive(ref sender));
+        }
+
+        Array.ForEach(callers, caller => caller.Socket.Client.Send([caller.Mark], SocketFlags.None, out _));
+        return [.. marks];
     }
 
     private static string Inbound(string listen, string stream = "", string flow = "", string fallback = "") =>

@@ -28,8 +28,8 @@ public sealed class InboundLimitsTests
     [TestCase("Xray", Local, "", "devices")]
     [TestCase("Xray", Local, "'rawSettings': { 'acceptProxyProtocol': true }", "disconnect")]
     [TestCase("Xray", "'listen': '@inner', ", "'network': 'ws'", All)]
-    [TestCase("Xray", "", "'network': 'xhttp', 'tlsSettings': { 'alpn': ['h3'] }", All)]
-    [TestCase("V2Ray", "", "'network': 'mkcp'", All)]
+    [TestCase("Xray", "", "'network': 'xhttp', 'tlsSettings': { 'alpn': ['h3'] }", "devices")]
+    [TestCase("V2Ray", "", "'network': 'mkcp'", "devices")]
     public void The_transport_and_a_proxy_decide(string engine, string fields, string stream, string failing) =>
         Assert.That(Failing(Document(fields, stream), Enum.Parse<EngineKind>(engine)), Is.EqualTo(failing));
 

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Security;
+using System.Net.Sockets;
 using System.Runtime.Versioning;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -53,6 +54,7 @@ internal sealed class LimitedEngine : IAsyncDisposable
     private readonly ChildLauncher _launcher = new();
     private readonly SizedReplyServer _target = new(SelfSigned.Create(SiteCertificate.Domain));
     private readonly List<IAsyncDisposable> _owned = [];
+    private readonly Dictionary<int, ChildProcess> _clients = [];
     private readonly int _port = Alone.FreePort();
     private readonly int _innerPort = Alone.FreePort();
     private readonly TrafficBook _book = new([], 1, _ => { });
@@ -94,13 +96,13 @@ internal sealed class LimitedEngine : IAsyncDisposable
         new(Installed.Require(kind is EngineKind.Xray), usesDataPlane);
 
     /// <summary>How many devices of a user are connected.</summary>
-    public int DevicesOf(ulong user) => Sessions.DevicesOf(new HashSet<ulong> { user }).GetValueOrDefault(user)?.Count ?? 0;
+    public int DevicesOf(ulong user) => Sessions.DevicesOf(new HashSet<ulong> { user }).Count;
 
     /// <summary>Ends the connections of a user.</summary>
     public void Revoke(ulong user) => Sessions.Revoke(Users.Served(0).Keys.Where(label => FleetUsers.NumberIn(label) == user));
 
     /// <summary>Starts the engine, and returns the verdict on its last inbound.</summary>
-    public async Task<InboundLimits> StartAsync(string inbounds)
+    public async Task<InboundLimits> StartAsync(string inbounds, int? target = null)
     {
         var document = OperatorDocument.Parse(
             Fill(
@@ -108,7 +110,8 @@ internal sealed class LimitedEngine : IAsyncDisposable
                 {
                   "inbounds": [{{inbounds}}],
                   "outbounds": [{
-                    "protocol": "freedom", "settings": { "redirect": "127.0.0.1:<target>", "finalRules": [{ "action": "allow" }] }
+                    "protocol": "freedom", "settings": { "redirect": "127.0.0.1:{{target
+                    ?? _target.Port}}", "finalRules": [{ "action": "allow" }] }
                   }]
                 }
                 """
@@ -170,8 +173,8 @@ internal sealed class LimitedEngine : IAsyncDisposable
             """
         );
 
-    /// <summary>Starts a client of a user at 127.0.0.<paramref name="device"/>, and opens a connection through it.</summary>
-    public async Task<SslStream> ConnectAsync(ulong user, int device, string stream, string flow = "")
+    /// <summary>Starts a client of a user at 127.0.0.<paramref name="device"/>, and returns its local port.</summary>
+    public async Task<int> StartClientAsync(ulong user, int device, string stream, string flow = "")
     {
         int port = Alone.FreePort();
         string file = Path.Combine(_folder.Path, $"client{port}.json");
@@ -201,20 +204,52 @@ internal sealed class LimitedEngine : IAsyncDisposable
         // With several threads, Xray's XHTTP client can read a buffer's length after it has sent the buffer, and then sends it again.
         ChildProcess client = await _launcher.StartAsync("a client", ["env", "GOMAXPROCS=1", .. _shelf.Running!.Run(file)]);
         _owned.Add(client);
+        _clients[port] = client;
+        return port;
+    }
+
+    /// <summary>Starts such a client, and opens a connection through it.</summary>
+    public async Task<SslStream> ConnectAsync(ulong user, int device, string stream, string flow = "")
+    {
+        int port = await StartClientAsync(user, device, stream, flow);
         SslStream? connection = null;
         await Eventually.HoldsAsync(
             async () =>
             {
                 // Matches earlier requests to their sockets now. Later, one with a forwarded address could claim this socket too.
                 _ = DevicesOf(1);
-                return client.Exited.IsCompleted || (connection = await SizedReplies.TryConnectAsync(port)) is not null;
+                return _clients[port].Exited.IsCompleted || (connection = await SizedReplies.TryConnectAsync(port)) is not null;
             },
             "the user gets through"
         );
-        Assert.That(connection, Is.Not.Null, string.Join('\n', client.LastLines));
+        Assert.That(connection, Is.Not.Null, string.Join('\n', _clients[port].LastLines));
         _owned.Add(connection!);
         Assert.That(await SizedReplies.TryGetAsync(connection!), Is.True);
         return connection!;
+    }
+
+    /// <summary>Starts a user's Shadowsocks client, and returns a socket whose packets pass through it.</summary>
+    public async Task<UdpClient> CallAsync(ulong user, string server)
+    {
+        int port = Alone.FreePort();
+        string file = Path.Combine(_folder.Path, $"client{port}.json");
+        string configuration = $$"""
+            {
+              "inbounds": [{
+                "listen": "127.0.0.1", "port": {{port}}, "protocol": "dokodemo-door",
+                "settings": { "address": "192.0.2.1", "port": 3478, "network": "udp" }
+              }],
+              "outbounds": [{
+                "protocol": "shadowsocks",
+                "settings": { "servers": [{ "address": "{{server}}", "port": <port>, "method": "aes-128-gcm", "password": "{{IdOf(
+                user
+            )}}" }] }
+              }]
+            }
+            """;
+        await File.WriteAllTextAsync(file, Fill(configuration));
+        _owned.Add(await _launcher.StartAsync("a client", _shelf.Running!.Run(file)));
+        return new UdpClient("127.0.0.1", port);
     }
 
     /// <summary>Reads the engine's counters, and returns all that users have received so far.</summary>

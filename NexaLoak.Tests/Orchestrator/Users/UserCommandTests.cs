@@ -96,6 +96,15 @@ internal sealed class UserCommandTests : VpnNodeTests
         using TcpClient next = await ConnectAsync(anna, "127.0.0.2");
         await Eventually.HoldsAsync(async () => !await ReadAsync(first), "the first one is cut off");
         Assert.That(await ReadAsync(next), Is.True, "the other one goes on");
+
+        await Eventually.HoldsAsync(
+            async () =>
+            {
+                // Both stay in use, as when two people share an account.
+                using TcpClient again = await ConnectAsync(anna), more = await ConnectAsync(anna, "127.0.0.2");
+                return (await RunAsync("users", "list")).Output.Single().Contains("1 of 1 devices connected, 1 more refused", StringComparison.Ordinal);
+            },
+            "the operator sees the sharing");
     }
 
     [Test]

@@ -67,6 +67,7 @@ internal static class UserText
             user.MaxDevices is null
                 ? null
                 : string.Create(CultureInfo.InvariantCulture, $"{user.ConnectedDevices} of {user.MaxDevices} devices connected"),
+            user.RefusedDevices == 0 ? null : string.Create(CultureInfo.InvariantCulture, $"{user.RefusedDevices} more refused"),
             !showsSeen || user.LastSeenAt is null ? null
             : user.Online ? "online"
             : $"last seen {Moment(user.LastSeenAt)}",

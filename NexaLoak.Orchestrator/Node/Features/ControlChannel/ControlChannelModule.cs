@@ -57,6 +57,7 @@ internal sealed class ControlChannelModule : IFeatureModule
             .AddSessions(site, configuration.Self.Id.Value)
             .AddSingleton(all => CallsTo(() => all.GetRequiredService<VoterList>().Current.Select(voter => voter.Place), configuration))
             .AddSingleton<VoterConnections>()
+            .AddSingleton<IVoterQuotas, RemoteQuotas>()
             .AddSingleton<IVoterSubscriptions, RemoteSubscriptions>();
     }
 

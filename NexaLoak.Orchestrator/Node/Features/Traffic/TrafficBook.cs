@@ -58,6 +58,23 @@ internal sealed class TrafficBook
         }
     }
 
+    /// <summary>The sum of all that the fleet has not counted yet.</summary>
+    /// <param name="counted">What the fleet has counted of this server.</param>
+    public TrafficPart Uncounted(ServerTraffic counted)
+    {
+        lock (_gate)
+        {
+            var sum = new TrafficHour();
+            IEnumerable<TrafficPart> sent = _sent is not null && counted.IsNew(_sent.Epoch, _sent.Number) ? _sent.Parts : [];
+            foreach (TrafficPart part in sent.Concat(_open.Select(hour => hour.Value.ToPart(hour.Key, int.MaxValue))))
+            {
+                sum.Add(part);
+            }
+
+            return sum.ToPart(hour: 0, int.MaxValue);
+        }
+    }
+
     /// <summary>What to tell the fleet; <c>null</c> for nothing.</summary>
     /// <param name="counted">What the fleet has counted of this server.</param>
     public ReportTraffic? Next(ServerTraffic counted)

@@ -20,6 +20,12 @@ internal sealed class TrafficMeter(VpnSite site, TrafficBook book, TimeProvider 
     private EngineCounters? _last;
     private Func<ByteString, Task>? _saveReading;
 
+    // Stays connected for as long as the engine runs, so counting continues if the socket's file is deleted.
+    private GrpcChannel? _channel;
+
+    /// <summary>Why the engine last failed to answer.</summary>
+    public string LastError { get; private set; } = "";
+
     /// <summary>Whether the engine has so many counters that they should be read less often.</summary>
     public bool HasManyCounters => _last?.Count > ManyCounters;
 
@@ -33,7 +39,8 @@ internal sealed class TrafficMeter(VpnSite site, TrafficBook book, TimeProvider 
     {
         var last = new EngineCounters(reading);
         await _turn.WaitAsync();
-        (_last, _saveReading) = (last, saveReading);
+        _channel?.Dispose();
+        (_last, _saveReading, _channel) = (last, saveReading, null);
         _turn.Release();
     }
 
@@ -45,7 +52,11 @@ internal sealed class TrafficMeter(VpnSite site, TrafficBook book, TimeProvider 
     public Task EndAsync(IAsyncDisposable engine) => ReadAsync(engine, CancellationToken.None);
 
     /// <inheritdoc/>
-    public void Dispose() => _turn.Dispose();
+    public void Dispose()
+    {
+        _channel?.Dispose();
+        _turn.Dispose();
+    }
 
     private async Task<bool> ReadAsync(IAsyncDisposable? ending, CancellationToken cancellationToken)
     {
@@ -82,7 +93,7 @@ internal sealed class TrafficMeter(VpnSite site, TrafficBook book, TimeProvider 
 
     private async Task<EngineCounters.Reading?> AskAsync(CancellationToken cancellationToken)
     {
-        if (_last is not { } last || site.UsersSocket.Length == 0 || !File.Exists(site.UsersSocket))
+        if (_last is not { } last || site.UsersSocket.Length == 0)
         {
             return null;
         }
@@ -91,7 +102,7 @@ internal sealed class TrafficMeter(VpnSite site, TrafficBook book, TimeProvider 
         using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancellationToken);
         try
         {
-            using GrpcChannel channel = GrpcChannel.ForAddress(
+            _channel ??= GrpcChannel.ForAddress(
                 "http://engine", new GrpcChannelOptions { HttpHandler = LocalSocket.HandlerFor(site.UsersSocket), DisposeHttpClient = true, MaxReceiveMessageSize = null });
             var query = new Method<QueryStatsRequest, EngineCounters.Reading>(
                 MethodType.Unary,
@@ -101,14 +112,15 @@ internal sealed class TrafficMeter(VpnSite site, TrafficBook book, TimeProvider 
                 new Marshaller<EngineCounters.Reading>(
                     (_, _) => throw new NotSupportedException("A client sends no responses."),
                     response => last.Compare(response.PayloadAsReadOnlySequence())));
-            return await channel.CreateCallInvoker()
+            return await _channel.CreateCallInvoker()
                 .AsyncUnaryCall(query, host: null, new CallOptions(cancellationToken: either.Token), new QueryStatsRequest { Pattern = Users });
         }
-        catch (RpcException)
+        catch (RpcException error)
         {
             cancellationToken.ThrowIfCancellationRequested();
 
-            // It is just starting or ending, or has no such service: an operator's document may leave nobody in whom the fleet knows.
+            // This is normal while the engine starts or stops, and for a config without the fleet's users.
+            LastError = patience.IsCancellationRequested ? "the request timed out." : $"{error.Status.Detail.TrimEnd('.')}.";
             return null;
         }
     }

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.RegularExpressions;
+using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Fleet.Users;
 
 namespace NexaLoak.Orchestrator.Features.Users;
@@ -10,16 +11,28 @@ namespace NexaLoak.Orchestrator.Features.Users;
 /// <param name="Time">When the line was read, on a monotonic clock.</param>
 internal sealed partial record AccessEntry(UserConnection Connection, string Inbound, TimeSpan Time)
 {
+    private static readonly string ProbeTarget = $"tcp:{new Uri(ProfilePlan.ProbeUrl).Host}:";
+
+    /// <summary>Whether it came as a UDP packet, as Shadowsocks sends them.</summary>
+    public bool IsDatagram { get; init; }
+
+    /// <summary>Whether it goes to the site with which apps test their servers.</summary>
+    public bool IsProbe { get; init; }
+
     /// <summary>Reads a line; <c>null</c> for any other line, and for a request from a Unix socket, which is logged as 0.0.0.0.</summary>
     public static AccessEntry? Parse(string line, TimeSpan time) =>
         Accepted().Match(line) is { Success: true } match
         && IPEndPoint.TryParse(match.Groups["client"].ValueSpan, out IPEndPoint? client)
         && !client.Address.Equals(IPAddress.Any)
             ? new AccessEntry(new UserConnection(match.Groups["label"].Value, client), match.Groups["inbound"].Value, time)
+            {
+                IsDatagram = match.Groups["udp"].Success,
+                IsProbe = match.Groups["target"].ValueSpan.StartsWith(ProbeTarget),
+            }
             : null;
 
     [GeneratedRegex(
-        @"\A\S+ \S+ (?:from )?(?:tcp:)?(?<client>\S+) accepted \S+(?: \[(?<inbound>.+?) (?:>>|->|==>) )?"
+        @"\A\S+ \S+ (?:from )?(?:tcp:|(?<udp>udp:))?(?<client>\S+) accepted (?<target>\S+)(?: \[(?<inbound>.+?) (?:>>|->|==>) )?"
             + $@"(?:.* email: (?<label>{FleetUsers.LabelPrefix}\S+))?"
     )]
     private static partial Regex Accepted();

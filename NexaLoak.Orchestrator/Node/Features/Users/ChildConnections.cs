@@ -1,6 +1,11 @@
 using System.Collections.Concurrent;
+using System.ComponentModel;
+using System.Net;
 using System.Text.Json;
+using Microsoft.Win32.SafeHandles;
+using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Processes;
+using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.Users;
 
@@ -15,6 +20,7 @@ internal sealed class ChildConnections : IEngineConnections
 
     private static readonly TimeSpan CleanupInterval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan BatchDelay = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RefusalLease = TimeSpan.FromSeconds(30);
 
     private readonly ConcurrentQueue<AccessEntry> _entries = new();
     private readonly Lock _gate = new();
@@ -22,11 +28,17 @@ internal sealed class ChildConnections : IEngineConnections
     private readonly ChildProcess _engine;
     private readonly ListenerPorts _ports;
     private readonly ConnectionOwners _owners;
+    private readonly UdpSessions _udp = new();
+    private readonly RecentRequests _requests = new();
     private readonly TimeProvider _time;
     private readonly ITimer _timer;
     private readonly long _start;
     private TimeSpan _due = TimeSpan.MaxValue;
     private TimeSpan _pausedUntil;
+    private TimeSpan _breakDebtUntil;
+    private HashSet<IPEndPoint> _filtered = [];
+    private volatile Refusal? _refusal;
+    private bool _hasRefusedConnections;
 
     /// <param name="engine">The engine, just started.</param>
     /// <param name="ports">Its ports, from <see cref="ReadPorts"/>.</param>
@@ -37,6 +49,10 @@ internal sealed class ChildConnections : IEngineConnections
         _owners = new ConnectionOwners(ports);
         _timer = time.CreateTimer(_ => OnTimer(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         engine.Said += Read;
+        if (ports.HasUdp)
+        {
+            Schedule(TimeSpan.Zero);
+        }
     }
 
     private TimeSpan Now => _time.GetElapsedTime(_start);
@@ -59,13 +75,13 @@ internal sealed class ChildConnections : IEngineConnections
     {
         lock (_gate)
         {
-            if (!_owners.Known.Concat(_entries.Select(entry => entry.Connection)).Any(matches))
+            if (!_owners.Known.Concat(_udp.Known).Concat(_entries.Select(entry => entry.Connection)).Any(matches))
             {
                 return [];
             }
 
             Update();
-            return [.. _owners.Open.Where(matches)];
+            return [.. _owners.Open.Union(_udp.Known).Where(matches)];
         }
     }
 
@@ -74,20 +90,79 @@ internal sealed class ChildConnections : IEngineConnections
     {
         lock (_gate)
         {
+            if (_engine.Exited.IsCompleted)
+            {
+                return default;
+            }
+
             (IReadOnlySet<ulong> inodes, int shared) = _owners.SocketsOf(connections.ToHashSet().Contains);
-            return _engine.Exited.IsCompleted ? default : (EngineSockets.Break(_engine.Pid, inodes), shared);
+            int ended = (inodes.Count == 0 ? 0 : EngineSockets.Break(_engine.Pid, inodes)) + _udp.Block(connections, Now);
+            UpdateFilter();
+            return (ended, shared);
         }
     }
+
+    /// <inheritdoc/>
+    public IReadOnlyList<DeviceUse> DevicesOf(Func<ulong, bool> isMeant)
+    {
+        lock (_gate)
+        {
+            if (!_requests.Users.Concat(_entries.Select(entry => FleetUsers.NumberIn(entry.Connection.Label))).Any(isMeant))
+            {
+                return [];
+            }
+
+            // A connection that is not in the table, such as one through a proxy, counts as active.
+            Update();
+            ILookup<IPEndPoint, long> silentMs = TcpTable.Read(port: 0).ToLookup(one => one.Remote, one => (long)one.SilentMs);
+            return _requests.DevicesOf(isMeant, _owners.Open, client => silentMs[client].DefaultIfEmpty().Min(), Now);
+        }
+    }
+
+    /// <inheritdoc/>
+    public void Refuse(IReadOnlySet<(ulong User, uint Device)> devices) =>
+        _refusal = devices.Count == 0 ? null : new Refusal(devices, Now + RefusalLease);
+
+    private bool IsRefused(UserConnection connection) =>
+        _refusal is { } refusal && Now < refusal.Until && refusal.Devices.Contains(DeviceKey.Of(connection));
 
     // The engine drops log lines that are not read in time, so this must not wait for an update.
     private void Read(string line)
     {
         if (AccessEntry.Parse(line, Now) is { } entry)
         {
+            bool staysOpen = IsRefused(entry.Connection) && !TryBreak(entry);
             _entries.Enqueue(entry);
+            if (staysOpen)
+            {
+                Volatile.Write(ref _hasRefusedConnections, true);
+            }
 
             // The sooner a request without a socket is matched, the fewer sockets it may belong to.
-            Schedule(_ports.Hiding(entry).Count > 0 ? TimeSpan.Zero : BatchDelay);
+            Schedule(staysOpen || _ports.Hiding(entry).Count > 0 ? TimeSpan.Zero : BatchDelay);
+        }
+    }
+
+    // The engine logs a request before it connects to the destination, so this usually comes before the first reply.
+    private bool TryBreak(AccessEntry entry)
+    {
+        if (entry.IsDatagram || entry.Connection.Client.Port == 0 || _breakDebtUntil - entry.Time > BatchDelay)
+        {
+            return false;
+        }
+
+        try
+        {
+            return EngineSockets.Break(_engine.Pid, entry.Connection.Client);
+        }
+        catch (Exception error) when (error is Win32Exception or IOException or UnauthorizedAccessException)
+        {
+            // The node's next Disconnect reports the error.
+            return false;
+        }
+        finally
+        {
+            _breakDebtUntil = (_breakDebtUntil > entry.Time ? _breakDebtUntil : entry.Time) + ((Now - entry.Time) * PausePerWork);
         }
     }
 
@@ -112,9 +187,14 @@ internal sealed class ChildConnections : IEngineConnections
             TimeSpan began = Now;
             try
             {
+                bool hasRefused = Interlocked.Exchange(ref _hasRefusedConnections, false);
                 Update();
+                if (hasRefused)
+                {
+                    Disconnect([.. _owners.Open.Union(_udp.Known).Where(IsRefused)]);
+                }
             }
-            catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+            catch (Exception error) when (error is Win32Exception or IOException or UnauthorizedAccessException)
             {
                 // Usually the engine has just exited. Otherwise the entries stay queued, and the next Find reports the error.
             }
@@ -125,13 +205,13 @@ internal sealed class ChildConnections : IEngineConnections
                 (_due, _pausedUntil) = (TimeSpan.MaxValue, Now + (pause < BatchDelay ? pause : BatchDelay));
             }
 
-            if (_entries.Any(entry => entry.Time >= began && _ports.Hiding(entry).Count > 0))
+            if (_hasRefusedConnections || _entries.Any(entry => entry.Time >= began && _ports.Hiding(entry).Count > 0))
             {
                 Schedule(TimeSpan.Zero);
             }
-            else if (!_entries.IsEmpty || !_owners.IsEmpty)
+            else if (!_entries.IsEmpty || !_owners.IsEmpty || _udp.Known.Count > 0 || _requests.Users.Any())
             {
-                Schedule(_entries.IsEmpty ? CleanupInterval : BatchDelay);
+                Schedule(_entries.IsEmpty && _filtered.Count == 0 ? CleanupInterval : BatchDelay);
             }
         }
     }
@@ -139,7 +219,43 @@ internal sealed class ChildConnections : IEngineConnections
     private void Update()
     {
         AccessEntry[] entries = [.. _entries];
-        _owners.Update(entries, _engine.Exited.IsCompleted ? [] : EngineSockets.Read(_engine.Pid), Now);
+        IReadOnlyList<EngineSocket> tcp = ReadTable("tcp");
+        _owners.Update(entries.Where(entry => !entry.IsDatagram), tcp, Now);
+        _requests.Update(entries, _owners.Known, Now);
+        if (_ports.HasUdp)
+        {
+            IEnumerable<EngineSocket> udp = ReadTable("udp").Where(socket => !_ports.ContainsUdp(socket.Port));
+            _udp.Update(
+                entries.Where(_ports.MayBeUdp),
+                [.. tcp.Select(socket => (socket.Inode, false)), .. udp.Select(socket => (socket.Inode, true))],
+                Now
+            );
+        }
+
         Array.ForEach(entries, entry => _entries.TryDequeue(out _));
+        UpdateFilter();
     }
+
+    private void UpdateFilter()
+    {
+        HashSet<IPEndPoint> blocked = _udp.Blocked(Now);
+        if (!blocked.SetEquals(_filtered) && !_engine.Exited.IsCompleted)
+        {
+            HashSet<ulong> inbounds = [.. ReadTable("udp").Where(socket => _ports.ContainsUdp(socket.Port)).Select(socket => socket.Inode)];
+            foreach (SafeFileHandle socket in EngineSockets.Borrow(_engine.Pid, inbounds))
+            {
+                UdpFilter.Set(socket, blocked);
+            }
+
+            // The timer lifts the block when its lease ends.
+            Schedule(BatchDelay);
+        }
+
+        _filtered = blocked;
+    }
+
+    private IReadOnlyList<EngineSocket> ReadTable(string protocol) =>
+        _engine.Exited.IsCompleted ? [] : EngineSockets.Read(_engine.Pid, protocol);
+
+    private sealed record Refusal(IReadOnlySet<(ulong User, uint Device)> Devices, TimeSpan Until);
 }

@@ -11,19 +11,37 @@ namespace NexaLoak.Orchestrator.Features.Users;
 internal sealed class DataPlaneConnections(DataPlaneClient dataPlane) : IEngineConnections
 {
     /// <inheritdoc/>
-    public IReadOnlyList<UserConnection> Find(Func<UserConnection, bool> matches)
+    public IReadOnlyList<UserConnection> Find(Func<UserConnection, bool> matches) =>
+        [.. ConnectionsIn(List(devices: false)).Where(matches)];
+
+    /// <inheritdoc/>
+    public IReadOnlyList<DeviceUse> DevicesOf(Func<ulong, bool> isMeant)
     {
-        DataPlaneReply reply = dataPlane.Send(
-            new DataPlaneRequest { Action = DataPlaneAction.ListConnections, Program = DataPlaneClient.Engine }
-        );
-        return
-        [
-            .. reply
-                .Connections.Select(client => new UserConnection(client.Value, IPEndPoint.Parse(client.Key)))
-                .Concat(reply.FurtherConnections.Select(one => new UserConnection(one.Label, IPEndPoint.Parse(one.Client))))
-                .Where(matches),
-        ];
+        // A data plane from before an upgrade lists the open connections instead.
+        DataPlaneReply reply = List(devices: true);
+        IEnumerable<DeviceUse> devices = reply.Devices?.Devices
+            ?? ConnectionsIn(reply)
+                .Select(DeviceKey.Of)
+                .Distinct()
+                .Select(one => new DeviceUse
+                {
+                    User = one.User,
+                    Device = one.Device,
+                    IsOpen = true,
+                });
+        return [.. devices.Where(device => isMeant(device.User))];
     }
+
+    /// <inheritdoc/>
+    public void Refuse(IReadOnlySet<(ulong User, uint Device)> devices) =>
+        dataPlane.Send(
+            new DataPlaneRequest
+            {
+                Action = DataPlaneAction.EndConnections,
+                Program = DataPlaneClient.Engine,
+                Refused = new DeviceList { Devices = { devices.Select(one => new DeviceUse { User = one.User, Device = one.Device }) } },
+            }
+        );
 
     /// <inheritdoc/>
     public (int Ended, int Shared) Disconnect(IReadOnlyCollection<UserConnection> connections)
@@ -39,4 +57,19 @@ internal sealed class DataPlaneConnections(DataPlaneClient dataPlane) : IEngineC
         );
         return (reply.EndedConnections, reply.SharedConnections);
     }
+
+    private static IEnumerable<UserConnection> ConnectionsIn(DataPlaneReply reply) =>
+        reply
+            .Connections.Select(client => new UserConnection(client.Value, IPEndPoint.Parse(client.Key)))
+            .Concat(reply.FurtherConnections.Select(one => new UserConnection(one.Label, IPEndPoint.Parse(one.Client))));
+
+    private DataPlaneReply List(bool devices) =>
+        dataPlane.Send(
+            new DataPlaneRequest
+            {
+                Action = DataPlaneAction.ListConnections,
+                Program = DataPlaneClient.Engine,
+                ListsDevices = devices,
+            }
+        );
 }

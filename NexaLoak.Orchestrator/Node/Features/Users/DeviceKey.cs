@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
+using NexaLoak.Orchestrator.Fleet.Users;
 
 namespace NexaLoak.Orchestrator.Features.Users;
 
@@ -9,6 +10,13 @@ namespace NexaLoak.Orchestrator.Features.Users;
 internal static class DeviceKey
 {
     private const int NetworkBytes = 8;
+
+    /// <summary>The user and the device of a connection.</summary>
+    public static (ulong User, uint Device) Of(UserConnection connection)
+    {
+        ulong user = FleetUsers.NumberIn(connection.Label);
+        return (user, Of(user, connection.Client.Address));
+    }
 
     /// <summary>16 bits of a hash. All addresses of one IPv6 network are one device: a phone changes them all the time.</summary>
     public static uint Of(ulong user, IPAddress address)

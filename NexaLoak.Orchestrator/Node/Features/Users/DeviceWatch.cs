@@ -10,19 +10,19 @@ internal sealed class DeviceWatch(
     OpenSessions sessions, IRaft raft, FleetState state, FleetProposer proposer, TimeProvider time, ILogger<DeviceWatch> logger)
     : Controller(time, logger)
 {
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
-
     // A report may get lost, and the fleet forgets those of a server that it does not hear.
     private static readonly TimeSpan Anew = TimeSpan.FromMinutes(5);
 
     private readonly Dictionary<ulong, HashSet<uint>> _told = [];
     private readonly HashSet<ulong> _watched = [];
+    private readonly DevicePresence _presence = new();
+    private readonly long _start = time.GetTimestamp();
     private FleetUsers _users = FleetUsers.None;
     private long? _fullReportAt;
     private bool _hasCaughtUp;
 
     /// <inheritdoc/>
-    protected override Trigger Trigger => Trigger.Every(Interval).WhenAgreed(state, Command.KindOneofCase.ReportDevices);
+    protected override Trigger Trigger => Trigger.Every(DevicePresence.Interval).WhenAgreed(state, Command.KindOneofCase.ReportDevices);
 
     /// <inheritdoc/>
     protected override Task ReconcileAsync(CancellationToken cancellationToken)
@@ -38,7 +38,8 @@ internal sealed class DeviceWatch(
         }
 
         _users = fleet.Users;
-        IReadOnlyDictionary<ulong, HashSet<uint>> present = _watched.Count == 0 ? new Dictionary<ulong, HashSet<uint>>() : sessions.DevicesOf(_watched);
+        (HashSet<(ulong User, uint Device)> reported, HashSet<(ulong, uint)> refused) = _presence.Update(
+            _watched.Count == 0 ? [] : sessions.DevicesOf(_watched), _hasCaughtUp ? fleet.Devices.Refused : [], Time.GetElapsedTime(_start));
         bool isAnew = _fullReportAt is not { } last || Time.GetElapsedTime(last) >= Anew;
         if (isAnew)
         {
@@ -46,16 +47,12 @@ internal sealed class DeviceWatch(
             _told.Clear();
         }
 
-        Report(present, isAnew);
-        if (_hasCaughtUp && !fleet.Devices.Refused.IsEmpty)
-        {
-            sessions.End((user, device) => fleet.Devices.Refused.Contains((user, device)));
-        }
-
+        Report(reported.GroupBy(one => one.User, one => one.Device).ToDictionary(user => user.Key, user => user.ToHashSet()), isAnew);
+        sessions.Refuse(refused);
         return Task.CompletedTask;
     }
 
-    private void Report(IReadOnlyDictionary<ulong, HashSet<uint>> present, bool isAnew)
+    private void Report(Dictionary<ulong, HashSet<uint>> present, bool isAnew)
     {
         UserDevices[] changes =
         [

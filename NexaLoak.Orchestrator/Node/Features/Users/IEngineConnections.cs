@@ -1,3 +1,5 @@
+using NexaLoak.Orchestrator.Protos;
+
 namespace NexaLoak.Orchestrator.Features.Users;
 
 /// <summary>The connections of the fleet's users to a running engine.</summary>
@@ -9,4 +11,10 @@ internal interface IEngineConnections
     /// <summary>Ends connections that <see cref="Find"/> has returned.</summary>
     /// <returns>How many sockets were closed, and how many of them may have carried other connections too.</returns>
     (int Ended, int Shared) Disconnect(IReadOnlyCollection<UserConnection> connections);
+
+    /// <summary>The devices of some users that are connected, or have just made a request.</summary>
+    IReadOnlyList<DeviceUse> DevicesOf(Func<ulong, bool> isMeant);
+
+    /// <summary>Ends each new connection of these devices as soon as it is logged, until the next call or for half a minute.</summary>
+    void Refuse(IReadOnlySet<(ulong User, uint Device)> devices);
 }

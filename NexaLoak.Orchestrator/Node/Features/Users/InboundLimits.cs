@@ -61,7 +61,7 @@ internal sealed record InboundLimits(string? Quota, string? Devices, string? Dis
     {
         if (path.IsUdp)
         {
-            return NoSocket("All clients share one UDP socket", "Use a transport over TCP.");
+            return AllHold with { Devices = "Over UDP, a device counts only while it makes new requests. Use a transport over TCP." };
         }
 
         if (path.Network == "domainsocket" || path.Listeners.Any(InboundPath.IsUnix))

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.ComponentModel;
-using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Processes;
+using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.Users;
 
@@ -11,6 +11,7 @@ internal sealed partial class OpenSessions(TimeProvider time, ILogger<OpenSessio
     // The labels that the running engine has lost. A connection with one of them may be logged only later.
     private readonly ConcurrentDictionary<string, bool> _revoked = new(StringComparer.Ordinal);
     private volatile IEngineConnections? _connections;
+    private bool _isRefusing;
 
     /// <summary>The engine was started as a child of this process.</summary>
     public void Follow(ChildProcess engine, ListenerPorts ports) => Follow(new ChildConnections(engine, ports, time));
@@ -22,11 +23,8 @@ internal sealed partial class OpenSessions(TimeProvider time, ILogger<OpenSessio
         _connections = connections;
     }
 
-    /// <summary>From where some users are connected: what <see cref="DeviceKey"/> makes of it, by number of the user.</summary>
-    public IReadOnlyDictionary<ulong, HashSet<uint>> DevicesOf(IReadOnlySet<ulong> users) =>
-        (_connections?.Find(connection => users.Contains(FleetUsers.NumberIn(connection.Label))) ?? [])
-            .GroupBy(connection => FleetUsers.NumberIn(connection.Label), connection => connection.Client.Address)
-            .ToDictionary(user => user.Key, user => user.Select(address => DeviceKey.Of(user.Key, address)).ToHashSet());
+    /// <summary>The devices of some users, given by number.</summary>
+    public IReadOnlyList<DeviceUse> DevicesOf(IReadOnlySet<ulong> users) => _connections?.DevicesOf(users.Contains) ?? [];
 
     /// <summary>Ends the connections of users whom the engine no longer accepts.</summary>
     /// <param name="labels">What the engine knew them by.</param>
@@ -52,22 +50,39 @@ internal sealed partial class OpenSessions(TimeProvider time, ILogger<OpenSessio
         }
     }
 
-    /// <summary>Ends the connections of all users but those with these labels.</summary>
-    public void EndAllExcept(IReadOnlySet<string> labels) => End(connection => !labels.Contains(connection.Label));
-
-    /// <summary>Ends the connections of some devices.</summary>
-    /// <param name="isMeant">Says by a user's number and the device whether it is one.</param>
-    public void End(Func<ulong, uint, bool> isMeant) =>
-        End(one => FleetUsers.NumberIn(one.Label) is > 0 and var user && isMeant(user, DeviceKey.Of(user, one.Client.Address)));
-
-    private void End(Func<UserConnection, bool> isMeant)
+    /// <summary>Revokes the labels of all connected users but these.</summary>
+    public void EndAllExcept(IReadOnlySet<string> labels)
     {
+        foreach (UserConnection connection in End(connection => !labels.Contains(connection.Label)))
+        {
+            _revoked[connection.Label] = true;
+        }
+    }
+
+    /// <summary>Ends the connections of these devices, also those that they open until the next call.</summary>
+    public void Refuse(IReadOnlySet<(ulong User, uint Device)> devices)
+    {
+        if (devices.Count > 0 || _isRefusing)
+        {
+            _connections?.Refuse(devices);
+            _isRefusing = devices.Count > 0;
+            End(connection => devices.Contains(DeviceKey.Of(connection)));
+        }
+    }
+
+    private IReadOnlyList<UserConnection> End(Func<UserConnection, bool> isMeant)
+    {
+        IReadOnlyList<UserConnection> meant = [];
         try
         {
-            if (_connections is { } connections && connections.Find(isMeant) is { Count: > 0 } meant)
+            if (_connections is { } connections && (meant = connections.Find(isMeant)).Count > 0)
             {
                 (int ended, int shared) = connections.Disconnect(meant);
-                LogEnded(ended);
+                if (ended > 0)
+                {
+                    LogEnded(ended);
+                }
+
                 if (shared > 0)
                 {
                     LogShared(shared);
@@ -78,6 +93,8 @@ internal sealed partial class OpenSessions(TimeProvider time, ILogger<OpenSessio
         {
             LogNotEnded(error.Message);
         }
+
+        return meant;
     }
 
     [LoggerMessage(LogLevel.Information, "Closed {Count} open connections of users who no longer have access.")]

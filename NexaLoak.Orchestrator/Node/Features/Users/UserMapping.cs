@@ -36,6 +36,7 @@ internal static class UserMapping
         )
         {
             Online = traffic.IsOnline(nowUnixMs),
+            RefusedDevices = fleet.Devices.CountRefused(user.Number),
             ResetDayOfMonth = user.ResetDayOfMonth == 0 ? null : user.ResetDayOfMonth,
         }.WithProtocolCredentials(user);
     }

@@ -1,6 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
 using Grpc.Core;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.ControlChannel.Voter;
@@ -8,7 +9,8 @@ namespace NexaLoak.Orchestrator.Features.ControlChannel.Voter;
 /// <summary>What a voter answers on its fleet port.</summary>
 internal sealed class LinkService(
     JoinDesk joining, SessionHost sessions, BootstrapService bootstrap, AdmissionDesk admissions, PackageDesk packages,
-    SubscriptionRelay subscriptions, LogService logs, FleetClock clock, IHostApplicationLifetime lifetime) : FleetLink.FleetLinkBase
+    SubscriptionRelay subscriptions, LogService logs, FleetClock clock, FleetState state, IHostApplicationLifetime lifetime)
+    : FleetLink.FleetLinkBase
 {
     /// <inheritdoc/>
     public override Task<HelloReply> Hello(HelloRequest request, ServerCallContext context) => Task.FromResult(joining.Introduce());
@@ -42,6 +44,12 @@ internal sealed class LinkService(
     /// <inheritdoc/>
     public override Task<SubscribeReply> Subscribe(SubscribeRequest request, ServerCallContext context) =>
         AnswerAsync(() => subscriptions.FindAsync(request, LinkKey.Of(Caller(context)), context.CancellationToken));
+
+    /// <inheritdoc/>
+    public override Task<CheckQuotasReply> CheckQuotas(TrafficPart request, ServerCallContext context) =>
+        state.View.Fleet is var fleet && fleet.HasServer(LinkKey.Of(Caller(context)))
+            ? Task.FromResult(new CheckQuotasReply { IsUrgent = Quota.IsUrgent(fleet, request, clock.GetUtcNow().ToUnixTimeMilliseconds()) })
+            : throw new RpcException(new Status(StatusCode.PermissionDenied, "Only servers of the fleet may ask about quotas."));
 
     /// <inheritdoc/>
     public override Task<ReadLogReply> ReadLog(ReadLogRequest request, ServerCallContext context) => AnswerAsync(() => Task.FromResult(logs.ShowTo(LinkKey.Of(Caller(context)))));

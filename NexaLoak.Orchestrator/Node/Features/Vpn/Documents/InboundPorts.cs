@@ -16,12 +16,12 @@ internal static class InboundPorts
         : $"no inbound listens on TCP port {port} (vpn.port). Unless another program does, every server will count as down. "
             + "Give one TCP inbound \"port\": \"${port}\".";
 
-    /// <summary>Tells whether an inbound of the config listens on a TCP port.</summary>
-    public static Func<int, bool> In(JsonObject root)
+    /// <summary>Tells whether an inbound of the config listens on a port of <c>tcp</c> or <c>udp</c>.</summary>
+    public static Func<int, bool> In(JsonObject root, string network = "tcp")
     {
         string[][] ranges =
         [
-            .. root.Items("inbounds").OfType<JsonObject>().Where(inbound => PublicPorts.NetworksOf(inbound).Contains("tcp"))
+            .. root.Items("inbounds").OfType<JsonObject>().Where(inbound => PublicPorts.NetworksOf(inbound).Contains(network))
                 .SelectMany(inbound => $"{inbound["port"]}".Split(',')).Select(range => range.Split('-')),
         ];
         return port => ranges.Any(ends => Parse(ends[0]) <= port && port <= Parse(ends[^1]));

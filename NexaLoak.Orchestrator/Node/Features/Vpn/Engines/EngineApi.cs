@@ -10,6 +10,10 @@ internal static class EngineApi
     private const string UsualTag = "nexaloak-api";
     private static readonly string[] Services = ["HandlerService", "StatsService"];
 
+    /// <summary>Whether the configuration in a file has that socket.</summary>
+    public static bool IsOpenIn(string file) =>
+        File.Exists(file) && File.ReadLines(file).Any(line => line.Contains($"\"{Inbound}\"", StringComparison.Ordinal));
+
     /// <summary>Adds that to a configuration.</summary>
     public static void Open(JsonObject root, string socket)
     {

@@ -57,9 +57,18 @@ internal sealed class DataPlaneProgram : IAsyncDisposable
         return reply;
     }
 
+    /// <summary>The devices of the fleet's users.</summary>
+    public DataPlaneReply ListDevices() => new() { Devices = new DeviceList { Devices = { _connections.DevicesOf(_ => true) } } };
+
     /// <summary>Ends the connections that a request names.</summary>
     public DataPlaneReply EndConnections(DataPlaneRequest request)
     {
+        if (request.Refused is { } refused)
+        {
+            _connections.Refuse(refused.Devices.Select(one => (one.User, one.Device)).ToHashSet());
+            return new DataPlaneReply();
+        }
+
         IPEndPoint[] clients = [.. request.Clients.Select(client => IPEndPoint.Parse(client))];
         (int ended, int shared) = _connections.Disconnect(
             request.ClientLabels.Count == 0

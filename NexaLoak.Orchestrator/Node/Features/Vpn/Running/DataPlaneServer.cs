@@ -149,7 +149,7 @@ internal sealed partial class DataPlaneServer(ChildLauncher launcher, TimeProvid
                 program?.Note = request.Note;
                 return new DataPlaneReply();
             case DataPlaneAction.ListConnections:
-                return program?.ListConnections() ?? new DataPlaneReply();
+                return (request.ListsDevices ? program?.ListDevices() : program?.ListConnections()) ?? new DataPlaneReply();
             case DataPlaneAction.EndConnections:
                 return program?.EndConnections(request) ?? new DataPlaneReply();
             default:

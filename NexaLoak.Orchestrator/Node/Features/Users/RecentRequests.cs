@@ -1,0 +1,60 @@
+using System.Net;
+using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Features.Users;
+
+/// <summary>When each user last made a request from each address. It does no I/O, and is not thread-safe.</summary>
+internal sealed class RecentRequests
+{
+    private readonly Dictionary<(ulong User, IPAddress Address), TimeSpan> _times = [];
+
+    /// <summary>The users who are connected, or just were.</summary>
+    public IEnumerable<ulong> Users => _times.Keys.Select(source => source.User);
+
+    /// <summary>Adds requests, and forgets the addresses that have left.</summary>
+    public void Update(IEnumerable<AccessEntry> entries, IEnumerable<UserConnection> connections, TimeSpan now)
+    {
+        // An app tests all its entries, also over IPv6 and through relays, and would displace itself.
+        foreach (AccessEntry entry in entries.Where(entry => entry is { IsProbe: false, Connection.Label.Length: > 0 }))
+        {
+            _times[SourceOf(entry.Connection)] = entry.Time;
+        }
+
+        HashSet<(ulong, IPAddress)> connected = [.. connections.Select(SourceOf)];
+        foreach (((ulong, IPAddress) source, TimeSpan time) in _times)
+        {
+            if (now - time > DevicePresence.MaxSilence && !connected.Contains(source))
+            {
+                _times.Remove(source);
+            }
+        }
+    }
+
+    /// <summary>The devices of some users, given the open connections and how long the peer of each has been silent.</summary>
+    public IReadOnlyList<DeviceUse> DevicesOf(
+        Func<ulong, bool> isMeant,
+        IEnumerable<UserConnection> open,
+        Func<IPEndPoint, long> silentMs,
+        TimeSpan now
+    )
+    {
+        ILookup<(ulong, IPAddress), long> silences = open.ToLookup(SourceOf, connection => silentMs(connection.Client));
+        return
+        [
+            .. from source in _times.Keys
+            where isMeant(source.User)
+            group source by (source.User, Device: DeviceKey.Of(source.User, source.Address)) into device
+            select new DeviceUse
+            {
+                User = device.Key.User,
+                Device = device.Key.Device,
+                IsOpen = device.Any(source => silences.Contains(source)),
+                IdleMs = device.Min(source => silences[source].Append((long)(now - _times[source]).TotalMilliseconds).Min()),
+            },
+        ];
+    }
+
+    private static (ulong, IPAddress) SourceOf(UserConnection connection) =>
+        (FleetUsers.NumberIn(connection.Label), connection.Client.Address);
+}
