@@ -53,7 +53,7 @@ internal static class Quota
         ulong number = 0;
         foreach ((ulong step, ulong moreUp, ulong moreDown) in uncounted.Users.Zip(uncounted.UsersUp, uncounted.UsersDown))
         {
-            if (fleet.Users.ByNumber.GetValueOrDefault(number += step) is { QuotaBytes: > 0 } user && !user.IsUsedUp(nowUnixMs))
+            if (fleet.Users.ByNumber.GetValueOrDefault(number += step) is { QuotaBytes: > 0 } user)
             {
                 (ulong up, ulong down) = Used(user, fleet.Traffic, nowUnixMs);
                 if (up + down + (Servers * (moreUp + moreDown)) >= user.QuotaBytes)

@@ -31,7 +31,7 @@ public sealed class TrafficReporterTests
         Assert.That(await server.ReadAsync(400), Is.EqualTo(400));
         Assert.That(await server.ReadAsync(1_000), Is.EqualTo(1_000));
         Assert.That(server.Anna.IsUsedUp(server.Now), Is.True);
-        Assert.That(await server.ReadAsync(2_000), Is.EqualTo(1_000), "the user is already locked out");
+        Assert.That(await server.ReadAsync(2_000), Is.EqualTo(2_000), "held back, it would count after a reset");
     }
 
     [Test]
