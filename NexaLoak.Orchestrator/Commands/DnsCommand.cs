@@ -55,7 +55,21 @@ internal static class DnsCommand
         };
         cdn.WithExamples("nexaloak dns cdn cdn.example.com");
         cdn.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, node => node.PostAsync("dns/cdn", ReadName(arguments), cancellation)));
-        return new Command("dns", "Add, change or retire the fleet's names, or adopt existing DNS records.") { add, use, retire, cdn, adopt }
+        var admin = new Command(
+            "admin",
+            "Serve the Marzban API over HTTPS under a name that leads only to voters, and show its secret URL. Repeating it keeps the URL."
+        )
+        {
+            Name,
+            LocalNode.Config,
+            LocalNode.Json,
+        };
+        admin.WithExamples("nexaloak dns admin office.example.com");
+        admin.SetAction(SetAdminAsync);
+        return new Command("dns", "Add, change or retire the fleet's names, or adopt existing DNS records.")
+            {
+                add, use, retire, cdn, admin, adopt,
+            }
             .WithExamples("nexaloak dns use vpn.example.org --dry-run", "nexaloak dns adopt --dry-run");
     }
 
@@ -92,6 +106,19 @@ internal static class DnsCommand
             ? "\nThe links and subscription URLs that users hold keep working."
             : ImpactText.Describe(name.Impact);
         return result + impact + string.Concat((name.Warnings ?? []).Select(text => $"\nWarning: {text}"));
+    }
+
+    private static Task<int> SetAdminAsync(ParseResult arguments, CancellationToken cancellationToken)
+    {
+        var request = new NameRequest(ReadName(arguments));
+        return LocalNode.AskAsync(arguments, async node =>
+        {
+            AdminNameResponse admin = await node.CallAsync(DnsOperations.SetAdminName, request, cancellationToken);
+            return node.WantsJson
+                ? JsonSerializer.Serialize(admin, DnsOperations.SetAdminName.ResponseType!)
+                : $"{admin.Url}\nGive this URL to the bot. A new name needs a few minutes for its DNS records and its certificate."
+                    + string.Concat(admin.Warnings.Select(text => $"\nWarning: {text}"));
+        });
     }
 
     private static Task<int> RetireAsync(ParseResult arguments, CancellationToken cancellationToken)

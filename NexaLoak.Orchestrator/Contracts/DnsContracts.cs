@@ -38,6 +38,12 @@ internal sealed record DnsNameResponse(
     [property: Description("Null if no user is affected.")] AccessImpact? Impact = null
 );
 
+internal sealed record AdminNameResponse(
+    string Name,
+    [property: Description("The base URL for shop bots, with its secret path. Null in a dry run.")] string? Url,
+    IReadOnlyList<string> Warnings
+);
+
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(EmptyRequest))]
 [JsonSerializable(typeof(NameRequest))]
@@ -47,4 +53,5 @@ internal sealed record DnsNameResponse(
 [JsonSerializable(typeof(Page<DnsRecordResponse>))]
 [JsonSerializable(typeof(DnsAdoptionResponse))]
 [JsonSerializable(typeof(DnsNameResponse))]
+[JsonSerializable(typeof(AdminNameResponse))]
 internal sealed partial class DnsJson : JsonSerializerContext;

@@ -124,7 +124,8 @@ internal sealed partial record FleetData
     public IEnumerable<FleetNode> ReachableVoters => Membership.Voters.IsEmpty ? [] : Nodes.Values.Where(node => Membership.Votes(node) && node.Profile.FleetAddress.Length > 0);
 
     /// <summary>The served names that lead to the whole fleet, and straight.</summary>
-    public IEnumerable<string> CommonNames => Names.Served.Where(name => name != Names.Proxied && Pools.Named(name) is null);
+    public IEnumerable<string> CommonNames =>
+        Names.Served.Where(name => name != Names.Proxied && name != Names.Admin && Pools.Named(name) is null);
 
     /// <summary>Whether a key is that of a server of the fleet.</summary>
     public bool HasServer(ByteString key) => Nodes.Values.Any(node => !node.Profile.Key.IsEmpty && node.Profile.Key == key);

@@ -1,5 +1,6 @@
 using System.ComponentModel.DataAnnotations;
 using Microsoft.AspNetCore.Connections;
+using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.ControlChannel.Exit;
@@ -35,15 +36,13 @@ internal static partial class NodeHost
         await using (app.ConfigureAwait(false))
         {
             string socket = OperatorSocket.PathIn(configuration.DataDirectory);
-            string page = NodeServices.PageSocketOf(configuration);
-            OperatorSocket.Clear(socket);
-            OperatorSocket.Clear(page);
+            string[] sockets = [socket, NodeServices.PageSocketOf(configuration), AdminSocket.PathIn(configuration.DataDirectory)];
+            Array.ForEach(sockets, OperatorSocket.Clear);
             var dataPlane = app.Services.GetRequiredService<DataPlaneHandover>();
             await dataPlane.TakeOverAsync(runsEdgeProxy: standing.Votes && configuration.Edge is not null);
             if (await TryStartAsync(app))
             {
-                OperatorSocket.Close(socket);
-                OperatorSocket.Close(page);
+                Array.ForEach(sockets, OperatorSocket.Close);
             }
 
             await WaitForShutdownAsync(app);

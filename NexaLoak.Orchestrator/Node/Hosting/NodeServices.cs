@@ -84,6 +84,7 @@ internal static partial class NodeServices
         app.UseProblemDetails();
         app.UseMarzbanErrors();
         app.UseRouting();
+        app.UseAdminSocket();
         app.UseGate();
         app.MapStatus();
         if (isVoter)
@@ -140,6 +141,12 @@ internal static partial class NodeServices
         if (!isVoter)
         {
             return;
+        }
+
+        string admin = AdminSocket.PathIn(configuration.DataDirectory);
+        if (configuration.Vpn.Run is VpnRun.Child && OperatorSocket.Fits(admin))
+        {
+            kestrel.ListenAdmin(admin);
         }
 
         var credentials = kestrel.ApplicationServices.GetRequiredService<PeerAuthentication>();

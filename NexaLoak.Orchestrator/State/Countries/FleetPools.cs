@@ -41,7 +41,9 @@ internal sealed record FleetPools
     public FleetPools Without(string server) => this with { Reserved = Reserved.Without(server) };
 
     /// <summary>What there is of a fleet for whoever looks at one of its names: only the servers that the name is to show.</summary>
-    public static FleetData Behind(FleetData fleet, string name) => fleet.Pools.Named(name) is not { } pool ? fleet : fleet with
+    public static FleetData Behind(FleetData fleet, string name) =>
+        name.Length > 0 && name == fleet.Names.Admin ? fleet.BehindAdminName()
+        : fleet.Pools.Named(name) is not { } pool ? fleet : fleet with
     {
         Nodes = FleetData.Empty.Nodes.AddRange(ServersOf(fleet, pool).Select(node => KeyValuePair.Create(node.Name, node))),
 

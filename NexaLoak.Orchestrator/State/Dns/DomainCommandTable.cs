@@ -16,6 +16,7 @@ internal static class DomainCommandTable
             FromLeader(Kind.ReportRecords, (fleet, command, origin) => NameCommands.Report(fleet, command.ReportRecords, origin)),
             FromVoter(Kind.AdoptRecords, (fleet, command, origin) => NameCommands.Adopt(fleet, command.AdoptRecords, origin)),
             FromVoter(Kind.ProxyName, (fleet, command, _) => NameCommands.Proxy(fleet, command.ProxyName)),
+            FromVoter(Kind.SetAdminName, (fleet, command, origin) => NameCommands.SetAdmin(fleet, command.SetAdminName, origin)),
             FromLeader(Kind.ReportDomainHealth, (fleet, command, _) => DomainHealth.Report(fleet, command.ReportDomainHealth)),
         ];
 }

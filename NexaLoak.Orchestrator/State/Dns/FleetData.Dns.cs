@@ -1,4 +1,6 @@
+using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Fleet.Dns;
+using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet;
 
@@ -14,6 +16,14 @@ internal sealed partial record FleetData
         Vpn is { Version: > 0, Names.Count: 0 }
             ? configured
             : Vpn.Names.FirstOrDefault(name => !Names.Retired.Contains(name)) ?? (Names.Primary.Length > 0 ? Names.Primary : configured);
+
+    /// <summary>The state for the admin name's records: the voters that the leader reaches. A censor's ban does not affect a bot.</summary>
+    public FleetData BehindAdminName() =>
+        this with
+        {
+            Nodes = Empty.Nodes.AddRange(Nodes.Where(one => Membership.Votes(one.Value) && one.Value.Control != ControlState.Unreachable)),
+            Bans = Bans with { Bans = FleetBans.None.Bans },
+        };
 
     /// <summary>The names under which every server serves users, the main one first.</summary>
     public string[] NamesInUse(string configured) =>

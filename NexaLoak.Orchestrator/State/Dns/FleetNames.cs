@@ -34,6 +34,9 @@ internal sealed record FleetNames
     /// <summary>The served name that leads to the servers through the DNS provider's own network; empty for none.</summary>
     public string Proxied { get; init; } = "";
 
+    /// <summary>The served name that leads only to voters, which have a certificate of their own for it; empty for none.</summary>
+    public string Admin { get; init; } = "";
+
     /// <summary>Records of others that name servers of the fleet.</summary>
     public ImmutableList<FoundRecord> Found { get; init; } = [];
 
@@ -44,7 +47,13 @@ internal sealed record FleetNames
     public bool IsKnown(string name) => Served.Contains(name) || Retiring.Contains(name);
 
     /// <summary>The same with a name given up: its records are still there.</summary>
-    public FleetNames Retire(string name) => this with { Served = Served.Remove(name), Retiring = Retiring.Add(name), Proxied = Proxied == name ? "" : Proxied };
+    public FleetNames Retire(string name) => this with
+    {
+        Served = Served.Remove(name),
+        Retiring = Retiring.Add(name),
+        Proxied = Proxied == name ? "" : Proxied,
+        Admin = Admin == name ? "" : Admin,
+    };
 
     /// <summary>What a snapshot holds of it; <c>null</c> before the first name.</summary>
     public NamesRecord? ToRecord()
@@ -54,7 +63,7 @@ internal sealed record FleetNames
             return null;
         }
 
-        var record = new NamesRecord { Proxied = Proxied, Primary = Primary, ChangedUnixMs = ChangedUnixMs };
+        var record = new NamesRecord { Proxied = Proxied, Admin = Admin, Primary = Primary, ChangedUnixMs = ChangedUnixMs };
         record.Former.AddRange(Former.Select(entry => new FormerName { Name = entry.Key, UntilUnixMs = entry.Value }));
         record.Retired.AddRange(Retired);
         record.Served.AddRange(Served);
@@ -69,6 +78,7 @@ internal sealed record FleetNames
     public static FleetNames From(NamesRecord? record) => record is null ? None : new FleetNames
     {
         Proxied = record.Proxied,
+        Admin = record.Admin,
         Primary = record.Primary,
         Former = None.Former.AddRange(record.Former.Select(entry => KeyValuePair.Create(entry.Name, entry.UntilUnixMs))),
         Retired = [.. record.Retired],

@@ -105,6 +105,26 @@ internal static class NameCommands
             : Transition.Accepted(fleet with { Names = fleet.Names with { Served = fleet.Names.Served.Add(proxy.Name), Proxied = proxy.Name } });
     }
 
+    /// <summary>An operator adds the admin name. Repeating it retries a failed certificate order at once.</summary>
+    public static Transition SetAdmin(FleetData fleet, SetAdminName set, CommandOrigin origin)
+    {
+        if (!DomainName.IsValid(set.Name))
+        {
+            return Transition.Invalid(fleet, "The name must be a domain name in lower case.");
+        }
+
+        FleetNames names = fleet.Names;
+        string? refusal = names.Admin == set.Name ? null
+            : names.Admin.Length > 0 ? $"{names.Admin} is already the admin name. Remove it first with 'nexaloak dns retire {names.Admin}'."
+            : names.IsKnown(set.Name) ? $"{set.Name} already points to the servers. Choose a name that is not in use."
+            : names.Served.Contains(ParentOf(set.Name))
+                ? $"Exit nodes hold a certificate for all names directly below {ParentOf(set.Name)}. Choose a name elsewhere."
+            : null;
+        return refusal is not null
+            ? Transition.Refused(fleet, refusal)
+            : Transition.Accepted(fleet with { Names = Add(names, set.Name, isPrimary: false, origin) with { Admin = set.Name } });
+    }
+
     /// <summary>The leader tells which records of others it found, and whether it can keep the names in line.</summary>
     public static Transition Report(FleetData fleet, ReportRecords report, CommandOrigin origin)
     {
@@ -164,7 +184,11 @@ internal static class NameCommands
     private static string? WhyReserved(FleetData fleet, string name) =>
         name == fleet.Names.Proxied ? $"{name} is the CDN name. Choose a name that is not in use."
         : fleet.Pools.Named(name) is { } pool ? $"{name} publishes the servers in {pool.Country}. Choose a name that is not in use."
+        : name == fleet.Names.Admin || name == ParentOf(fleet.Names.Admin)
+            ? $"Exit nodes would get a certificate for the admin name {fleet.Names.Admin}. Choose another name."
         : null;
+
+    private static string ParentOf(string name) => name[(name.IndexOf('.', StringComparison.Ordinal) + 1)..];
 
     private static FleetNames Add(FleetNames names, string name, bool isPrimary, CommandOrigin origin) => names with
     {
@@ -190,6 +214,7 @@ internal static class NameCommands
         Names = fleet.Names with
         {
             Proxied = fleet.Names.Proxied == name ? "" : fleet.Names.Proxied,
+            Admin = fleet.Names.Admin == name ? "" : fleet.Names.Admin,
             Served = fleet.Names.Served.Remove(name),
             Retiring = fleet.Names.Retiring.Remove(name),
             Found = fleet.Names.Found.RemoveAll(found => found.Name == name),

@@ -12,6 +12,12 @@ internal static class SecretNames
     /// <summary>Certificate and private key of the service's domain, in PEM. Exit nodes get it too.</summary>
     public const string DomainTls = "domain-tls";
 
+    /// <summary>Certificate and private key of the admin name, in PEM. Only voters get it.</summary>
+    public const string AdminTls = "admin-tls";
+
+    /// <summary>The secret path of the admin URL.</summary>
+    public const string AdminPath = "admin-path";
+
     /// <summary>The fleet's REALITY private key. Exit nodes get it too. An operator's secret cannot have this name.</summary>
     public const string RealityKey = "reality_key";
 
@@ -48,6 +54,7 @@ internal static class SecretNames
     /// <summary>The command by which an operator replaces one.</summary>
     public static string CommandFor(string name) => name switch
     {
+        AdminPath => $"nexaloak secrets remove {name} && nexaloak dns admin NAME",
         Clouds => "nexaloak clouds FILE",
         Observers => "nexaloak ban observers FILE",
         Alerts => "nexaloak alerts set FILE",

@@ -63,6 +63,7 @@ public sealed class OperationTourTests
             "listEdgeBackends",
             "requestRelays",
             "sendMeshMessage",
+            "setAdminName",
             "setMeshRoutes",
             "setPublicAddress",
         ];

@@ -269,6 +269,41 @@ public sealed class RenewalTests
             Is.EqualTo(isRaised)
         );
 
+    [Test]
+    public async Task The_admin_name_gets_a_certificate_of_its_own_with_a_backoff_and_renewals()
+    {
+        const string Admin = "office.example.com";
+        Begin(age: TimeSpan.Zero);
+        _log.Send(new Command { SetAdminName = new SetAdminName { Name = Admin } });
+        Assert.That(_service.IsDue(CertificateRenewal.None), Is.False, "the exit nodes' certificate does not need the name");
+        _ca.Names = [Admin];
+        _ca.Failures.Enqueue(new CertificateAuthorityException("refused"));
+        var raft = new FakeRaft(_log, 1);
+        raft.Lead(term: 1);
+        using var controller = new AdminCertificateController(
+            raft,
+            _log.State,
+            _secrets,
+            _service,
+            _time,
+            NullLogger<AdminCertificateController>.Instance
+        );
+        await controller.StartAsync(default);
+
+        await UntilAsync(() => controller.Health.DegradedSince is not null, "the failure shows");
+        await UntilAsync(() => controller.Health.Failures > 2, "the controller has run again");
+        _time.Advance(TimeSpan.FromMinutes(15));
+        await UntilAsync(() => _secrets.Read(SecretNames.AdminTls) is not null, "the certificate is stored");
+        Assert.That(_ca.LastOrderedNames, Is.EqualTo([Admin]));
+        Assert.That(_ca.Orders.Last().Time - _ca.Orders.First().Time, Is.GreaterThanOrEqualTo(TimeSpan.FromMinutes(15)));
+
+        // A change of the names starts a pass at once.
+        _secrets.Texts[SecretNames.AdminTls] = _ca.Create(Now - (ScriptedAuthority.Lifetime * 0.7));
+        _log.Send(new Command { SetName = new SetName { Name = "vpn.example.org" } });
+        await UntilAsync(() => _ca.Orders.Count == 3, "an old certificate is renewed");
+        await controller.StopAsync(default);
+    }
+
     private static NodeView ViewAt(DateTimeOffset time) =>
         new()
         {

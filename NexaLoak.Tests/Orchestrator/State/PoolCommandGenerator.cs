@@ -9,7 +9,7 @@ internal static class PoolCommandGenerator
 {
     /// <summary>Countries that come and go, users who ask for a server, announcements, and services that are stopped.</summary>
     public static Gen<Command> Pools() =>
-        from kind in Gen.Choose(0, 12)
+        from kind in Gen.Choose(0, 13)
         from country in Gen.Elements("", "de", "nl", "D")
         from number in Gen.Choose(0, 5)
         select kind switch
@@ -27,6 +27,7 @@ internal static class PoolCommandGenerator
             10 => new Command { PatchPool = new PatchPool { Country = country, DefaultName = "x.example.com", Most = (uint)number } },
             11 => new Command { SetBranding = new SetBranding { Title = new string('x', number * 15), SupportUrl = $"https://{country}" } },
             12 => new Command { WithdrawAnnouncement = new WithdrawAnnouncement { Number = (ulong)number } },
+            13 => new Command { SetAdminName = new SetAdminName { Name = $"office.{country}.example.com" } },
             _ => new Command { AssignServer = new AssignServer { Country = number < 3 ? "" : country, User = (ulong)number, Draw = (ulong)number } },
         };
 }

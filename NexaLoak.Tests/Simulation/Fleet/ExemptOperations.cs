@@ -16,6 +16,7 @@ internal static class ExemptOperations
                 "deleteWebhook createAnnouncement withdrawAnnouncement updateBranding runSpeedTest createProbe deleteProbe testCloud",
                 "keepCloudServer"
             ),
+            .. Because("The simulation runs no site.", "setAdminName"),
             .. Because("It only adds time or data.", "extendUser resetUserUsage"),
             .. Because("It replaces the credentials that identify users in the simulation's own record.", "rotateUserLinks importUsers"),
             .. Because(

@@ -62,17 +62,29 @@ internal sealed class Gate(NodeDescription node, FleetState state, IRaft raft, F
                     + "Enable TLS (api.certificate, api.key) or use an SSH tunnel.");
         }
 
-        ByteString hash = TokenText.HashOf(shown);
-        (string? name, ApiToken? token) = state.View.Fleet.Access.Tokens.FirstOrDefault(known => known.Value.Hash == hash);
-        if (token is null || token.IsExpired(time.GetUtcNow().ToUnixTimeMilliseconds()))
+        return AuthenticateAsync(context, admission, TokenText.HashOf(shown), next);
+    }
+
+    private async Task AuthenticateAsync(HttpContext context, Admission admission, ByteString hash, RequestDelegate next)
+    {
+        (string? name, ApiToken? token) = Find();
+
+        // A voter that has just started knows no token until it has caught up.
+        if (token is null && !node.IsExit && !raft.Status.IsReady && await TryWaitForLeaderAsync(context))
         {
-            // Whoever tries one after the other has none.
-            return floods.Look($"stranger {context.Connection.RemoteIpAddress}", StrangersPerSecond, StrangersAtOnce) is { IsWelcome: false } guessing
-                ? RefuseFloodAsync(context, guessing)
-                : RefuseStrangerAsync(context);
+            (name, token) = Find();
         }
 
-        return AuthorizeAsync(context, admission, name, token, next);
+        if (token is not null && !token.IsExpired(time.GetUtcNow().ToUnixTimeMilliseconds()))
+        {
+            await AuthorizeAsync(context, admission, name, token, next);
+            return;
+        }
+
+        FloodVerdict guessing = floods.Look($"stranger {context.Connection.RemoteIpAddress}", StrangersPerSecond, StrangersAtOnce);
+        await (guessing.IsWelcome ? RefuseStrangerAsync(context) : RefuseFloodAsync(context, guessing));
+
+        KeyValuePair<string, ApiToken> Find() => state.View.Fleet.Access.Tokens.FirstOrDefault(known => known.Value.Hash == hash);
     }
 
     private async Task AuthorizeAsync(HttpContext context, Admission admission, string name, ApiToken token, RequestDelegate next)
@@ -92,21 +104,24 @@ internal sealed class Gate(NodeDescription node, FleetState state, IRaft raft, F
     private bool IsCurrent() => raft.Status is var status && (status.IsReady || status.SinceLeaderContact < MaxStaleness);
 
     // A voter without a leader may have missed the token's removal. Only the scope read works meanwhile, to diagnose the outage.
-    private async Task AdmitWhenCurrentAsync(HttpContext context, string name, ByteString hash, Func<Task> admit)
+    private async Task AdmitWhenCurrentAsync(HttpContext context, string name, ByteString hash, Func<Task> admit) =>
+        await (!await TryWaitForLeaderAsync(context) ? RefuseAsync(context, ApiError.NoLeader, Unverified)
+            : state.View.Fleet.Access.Tokens.GetValueOrDefault(name)?.Hash == hash ? admit()
+            : RefuseStrangerAsync(context));
+
+    private async Task<bool> TryWaitForLeaderAsync(HttpContext context)
     {
         using var timeout = new CancellationTokenSource(LeaderTimeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, context.RequestAborted);
         try
         {
             await raft.WhenReadyAsync(either.Token);
+            return true;
         }
         catch (Exception error) when (error is OperationCanceledException or RaftStoppedException)
         {
-            await RefuseAsync(context, ApiError.NoLeader, Unverified);
-            return;
+            return false;
         }
-
-        await (state.View.Fleet.Access.Tokens.GetValueOrDefault(name)?.Hash == hash ? admit() : RefuseStrangerAsync(context));
     }
 
     private static Task AdmitAsync(HttpContext context, Principal caller, RequestDelegate next)

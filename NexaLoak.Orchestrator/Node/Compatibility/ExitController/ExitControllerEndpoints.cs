@@ -37,7 +37,8 @@ internal static class ExitControllerEndpoints
         });
         group.MapGet("/nodes", (HttpRequest request, FleetState state, FleetProposer clock) => Answer(TokenText.IsMarzbanSession(request)
             ? MarzbanSystem.Nodes(state.View.Fleet)
-            : new JsonArray([.. state.View.Fleet.Nodes.Values.Select(node => (JsonNode)ExitNode.Of(state.View.Fleet, node, clock.NowUnixMs))])));
+            : new JsonArray([.. state.View.Fleet.Nodes.Values.Select(node => (JsonNode)ExitNode.Of(state.View.Fleet, node, clock.NowUnixMs))])))
+            .ServeAtAdminUrl();
         group.MapGet("/nodes/{id}", (string id, FleetState state, FleetProposer clock) => Describe(state.View.Fleet, state.View.Fleet.Nodes.GetValueOrDefault(id), clock.NowUnixMs, $"Node {id} not found"));
         group.MapPost("/nodes/{id}/start", (string id, HttpContext http) => SteerAsync(VpnServiceOperations.Start, id, http));
         group.MapPost("/nodes/{id}/restart", (string id, HttpContext http) => SteerAsync(VpnServiceOperations.Restart, id, http));

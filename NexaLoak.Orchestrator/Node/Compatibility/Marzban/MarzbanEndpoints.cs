@@ -75,7 +75,7 @@ internal static class MarzbanEndpoints
     private static IEndpointConventionBuilder Add(this IEndpointRouteBuilder routes, string route, Func<RequestContext, Task> serve)
     {
         (string method, string pattern) = HttpRoute.Parse(route);
-        return routes.MapMethods(pattern, [method], new RequestDelegate(ServeAsync));
+        return routes.MapMethods(pattern, [method], new RequestDelegate(ServeAsync)).ServeAtAdminUrl();
 
         async Task ServeAsync(HttpContext http)
         {

@@ -50,7 +50,8 @@ internal static class CertificateOperations
             .AddSingleton<ChallengeRecords>()
             .AddSingleton<RenewalAdvisor>()
             .AddSingleton<CertificateService>()
-            .AddController<CertificateController>();
+            .AddController<CertificateController>()
+            .AddController<AdminCertificateController>();
 
     /// <summary>Adds the routes.</summary>
     public static void MapCertificates(this IEndpointRouteBuilder routes) => routes.MapOperations(Get, Issue, StopRenewal);

@@ -34,7 +34,7 @@ internal sealed class CertificateService(
         get
         {
             List<string> domains = [MainName];
-            foreach (string name in state.View.Fleet.Names.Served.OrderBy(name => name.Length))
+            foreach (string name in state.View.Fleet.Names.Served.Remove(state.View.Fleet.Names.Admin).OrderBy(name => name.Length))
             {
                 if (!domains.Exists(domain => name == domain || IsBelow(name, domain)))
                 {
@@ -103,8 +103,15 @@ internal sealed class CertificateService(
 
     /// <summary>Gets another certificate.</summary>
     /// <exception cref="OperatorException">There is none.</exception>
-    public async Task RenewAsync(CertificateAccount account, CancellationToken cancellationToken)
+    public Task RenewAsync(CertificateAccount account, CancellationToken cancellationToken) =>
+        IssueAsync(account, SecretNames.DomainTls, Domains, cancellationToken);
+
+    /// <summary>Gets a certificate and stores it in a secret. Only that of the service's domain has wildcards.</summary>
+    /// <exception cref="OperatorException">There is none.</exception>
+    public async Task IssueAsync(CertificateAccount account, string secret, string[] domains, CancellationToken cancellationToken)
     {
+        bool isForUsers = secret == SecretNames.DomainTls;
+
         // Issuing takes a while. A certificate that the operator sets meanwhile must stay.
         FleetData basis = state.View.Fleet;
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -113,9 +120,9 @@ internal sealed class CertificateService(
         var proven = new HashSet<string>(StringComparer.Ordinal);
         try
         {
-            string[] names = WithWildcards(await ChooseDomainsAsync(cancellationToken).ConfigureAwait(false));
+            string[] names = isForUsers ? WithWildcards(await ChooseDomainsAsync(cancellationToken).ConfigureAwait(false)) : domains;
             string chain = await authority.IssueAsync(
-                new CertificateOrder(account.Authority, own, account.Email, names, key) { Replaces = Current?.Id },
+                new CertificateOrder(account.Authority, own, account.Email, names, key) { Replaces = isForUsers ? Current?.Id : null },
                 async (name, texts) =>
                 {
                     proven.Add(name);
@@ -123,11 +130,11 @@ internal sealed class CertificateService(
                 },
                 cancellationToken).ConfigureAwait(false);
             string pem = $"{chain.Trim()}\n{key.ExportPkcs8PrivateKeyPem()}\n";
-            await secrets.ReplaceAsync(basis, SecretNames.DomainTls, pem, Author, cancellationToken).ConfigureAwait(false);
+            await secrets.ReplaceAsync(basis, secret, pem, Author, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception error) when (error is CertificateAuthorityException or DnsException)
         {
-            throw OperatorException.Unavailable($"Failed to get a certificate for {Words.List(Domains)}: {error.Message}", error);
+            throw OperatorException.Unavailable($"Failed to get a certificate for {Words.List(domains)}: {error.Message}", error);
         }
         finally
         {

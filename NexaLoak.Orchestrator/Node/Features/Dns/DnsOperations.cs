@@ -36,6 +36,20 @@ internal static class DnsOperations
         (request, context) => context.Get<DnsNameService>().ProxyAsync(request.Name, context.Cancellation)
     );
 
+    public static readonly ApiOperation<NameRequest, AdminNameResponse> SetAdminName = new(
+        Json,
+        "setAdminName",
+        "PUT /dns/admin",
+        Scopes.Admin,
+        "Serve the Marzban API over HTTPS, behind a secret path, under a name that leads only to voters.",
+        (request, context) => context.Get<AdminNameService>().SetAsync(request.Name, context)
+    )
+    {
+        IsResumable = true,
+        WithoutSecrets = response => response with { Url = null },
+        WithSecrets = (response, context) => response with { Url = context.Get<AdminNameService>().UrlIn(context.Fleet) },
+    };
+
     public static readonly ApiOperation<SetDnsNameRequest, DnsNameResponse> SetName = new(
         Json,
         "setDnsName",
@@ -56,7 +70,7 @@ internal static class DnsOperations
 
     /// <summary>Adds the routes.</summary>
     public static void MapDomain(this IEndpointRouteBuilder routes) =>
-        routes.MapOperations(ListUnmanaged, Adopt, SetCdnName, SetName, Retire);
+        routes.MapOperations(ListUnmanaged, Adopt, SetCdnName, SetAdminName, SetName, Retire);
 
     private static async Task<Page<DnsRecordResponse>> ListUnmanagedAsync(PageRequest request, RequestContext context) =>
         context.Page(request, await context.Get<DnsNameService>().ListUnmanagedAsync(context.Cancellation), one => one.Id, one => one);

@@ -20,6 +20,11 @@ internal static class DomainPlanner
     /// <summary>What is to be changed now. Applying all changes to the content gives a plan without changes.</summary>
     public static DomainPlan Plan(FleetData fleet, DomainContent content, PlanContext context)
     {
+        if (context.Name == fleet.Names.Admin)
+        {
+            return PlanFor(fleet.BehindAdminName(), content, context);
+        }
+
         if (fleet.Pools.Named(context.Name) is not { } pool)
         {
             // A censor who keeps a server from its users does not keep it from the DNS provider's network, and by that way they get there.

@@ -12,6 +12,7 @@ internal static class DomainServices
         .AddSingleton<CdnWarnings>()
         .AddSingleton<NameImpact>()
         .AddSingleton<DnsNameService>()
+        .AddSingleton<AdminNameService>()
         .AddController<NameAnnouncer>()
         .AddController<NameRollout>()
         .AddController<Reconciler>()

@@ -13,7 +13,7 @@ internal static class DomainCertificateRules
 
     /// <summary>Returns the PEM text if it holds a valid certificate for all the names, and its key.</summary>
     /// <exception cref="OperatorException">It does not.</exception>
-    public static string Require(string pem, IReadOnlyList<string> names, DateTimeOffset now)
+    public static string Require(string pem, IReadOnlyList<string> names, DateTimeOffset now, string secret = SecretNames.DomainTls)
     {
         try
         {
@@ -29,14 +29,13 @@ internal static class DomainCertificateRules
             return fault is null
                 ? pem
                 : throw OperatorException.Invalid(
-                    $"The certificate {fault}, so {SecretNames.DomainTls} was not changed. "
-                        + $"Set one that is valid for {Words.List(names)} now."
+                    $"The certificate {fault}, so {secret} was not changed. " + $"Set one that is valid for {Words.List(names)} now."
                 );
         }
         catch (Exception error) when (error is CryptographicException or ArgumentException or PlatformNotSupportedException)
         {
             throw OperatorException.Invalid(
-                $"The secret {SecretNames.DomainTls} must hold a certificate and its unencrypted private key, so it was not changed. "
+                $"The secret {secret} must hold a certificate and its unencrypted private key, so it was not changed. "
                     + "Join both PEM files, the domain's certificate first: cat fullchain.pem privkey.pem"
             );
         }

@@ -62,7 +62,7 @@ internal static class SecretOperations
         {
             _ when value.Length == 0 => null,
             SecretNames.Cloudflare => await VerifyTokenAsync(value, context),
-            SecretNames.DomainTls when context.Fleet.Secrets.Secrets.ContainsKey(SecretNames.Acme) =>
+            SecretNames.DomainTls or SecretNames.AdminTls when context.Fleet.Secrets.Secrets.ContainsKey(SecretNames.Acme) =>
                 "Automatic renewal is on, and may replace this certificate at any time. To keep it, run 'nexaloak certificate stop'.",
             _ => null,
         };
@@ -104,6 +104,12 @@ internal static class SecretOperations
                 text,
                 context.Fleet.NamesInUse(context.Get<NodeDescription>().Domain),
                 Timestamp.Of(context.NowUnixMs)
+            ),
+            SecretNames.AdminTls => context.Fleet.Names.Admin is { Length: > 0 } admin
+                ? DomainCertificateRules.Require(text, [admin], Timestamp.Of(context.NowUnixMs), name)
+                : throw OperatorException.Invalid("The fleet has no admin name. First run 'nexaloak dns admin NAME'."),
+            SecretNames.AdminPath => throw OperatorException.Invalid(
+                $"The fleet generates this secret. To replace it, run '{SecretNames.CommandFor(name)}'."
             ),
             _ => text,
         };

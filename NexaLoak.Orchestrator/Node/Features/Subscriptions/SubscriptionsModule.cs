@@ -15,6 +15,9 @@ internal sealed class SubscriptionsModule : IFeatureModule
         node.OnEveryNode(services => services.AddSingleton<ServerWays>().AddSingleton<ServerAssignment>());
         node.OnVoters(services => services.AddSingleton<SubscriptionDesk>());
         node.OnExitNodes(services => services.AddSingleton(new SubscriptionCache()).AddSingleton<ISubscriptions, ExitSubscriptions>());
+        node.OnEveryNode(services =>
+            services.AddController<AdminSiteController>().AddSingleton<IAdminSite>(all => all.GetRequiredService<AdminSiteController>())
+        );
         if (node.Configuration.Vpn.Run is not VpnRun.Elsewhere)
         {
             node.OnEveryNode(services => services.AddController<SubscriptionGate>(), StartOrder.SubscriptionListener);

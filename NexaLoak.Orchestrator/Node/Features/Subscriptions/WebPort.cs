@@ -20,6 +20,9 @@ internal sealed record WebPort(int Port, bool IsTls, bool IsPublic, bool HasSubs
     /// <summary>The address at which the server itself reaches the port.</summary>
     public IPAddress Listener { get; init; } = IPAddress.Loopback;
 
+    /// <summary>Whether the node's site does the TLS handshake, and so chooses the certificate.</summary>
+    public bool HasSiteTls { get; init; }
+
     /// <summary>All of a config, port 443 first and then in ascending order: a pure function.</summary>
     /// <param name="document">The operator's config, with or without its placeholders filled in.</param>
     /// <param name="vpnPort">The value of <c>vpn.port</c>.</param>
@@ -39,7 +42,7 @@ internal sealed record WebPort(int Port, bool IsTls, bool IsPublic, bool HasSubs
         if (SiteOptions.PortIn(document) is > 0 and var own)
         {
             IPAddress listener = ListenerAt((FleetOptions.Find(document, "site") as JsonObject)?.Text("listen"));
-            ports.Add(new WebPort(own, IsTls: true, IsPublic: true, HasSubscriptions: true) { Listener = listener });
+            ports.Add(new WebPort(own, IsTls: true, IsPublic: true, HasSubscriptions: true) { Listener = listener, HasSiteTls = true });
         }
 
         return [.. ports.OrderBy(one => one.Port == 443 ? 0 : one.Port)];
@@ -52,6 +55,7 @@ internal sealed record WebPort(int Port, bool IsTls, bool IsPublic, bool HasSubs
         var own = new WebPort(PortOf(inbound, vpnPort), isTls, isPublic, hasSite || (isTls && HasUsers(inbound)))
         {
             Listener = ListenerAt(inbound.Text("listen")),
+            HasSiteTls = hasSite,
         };
 
         // A reverse proxy on this server passes the connections on. One with an address of its own is not where the domain leads.

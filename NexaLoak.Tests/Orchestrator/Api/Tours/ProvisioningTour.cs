@@ -81,6 +81,8 @@ internal sealed class ProvisioningTour : ITour
                 After = () => fleet.State.Names.IsKnown("vpn.example.com"),
                 Contains = "forgotten",
             },
+            new(DnsOperations.SetAdminName, """{ "name": "No Name" }""", Invalid),
+            new(DnsOperations.SetAdminName, """{ "name": "office.example.com" }""", Conflict),
             new(DnsOperations.SetName, """{ "name": "No Name" }""", Invalid),
             new(DnsOperations.SetName, """{ "name": "vpn.other.test" }""", Invalid),
             new(DnsOperations.SetName, """{ "name": "standby.example.com" }"""),

@@ -36,9 +36,9 @@ internal static class ReverseProxy
     }
 
     /// <summary>The visitor's request for the server at an origin, such as <c>http://127.0.0.1:8080</c>.</summary>
-    public static HttpRequestMessage Request(HttpContext context, string origin)
+    public static HttpRequestMessage Request(HttpContext context, string origin, string? target = null)
     {
-        var request = new HttpRequestMessage(HttpMethod.Parse(context.Request.Method), origin + TargetOf(context));
+        var request = new HttpRequestMessage(HttpMethod.Parse(context.Request.Method), origin + (target ?? TargetOf(context)));
         if (context.Features.Get<IHttpRequestBodyDetectionFeature>() is { CanHaveBody: true })
         {
             request.Content = new StreamContent(context.Request.Body);

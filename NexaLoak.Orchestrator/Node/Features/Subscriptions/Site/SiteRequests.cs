@@ -3,8 +3,9 @@ using System.Net.Sockets;
 
 namespace NexaLoak.Orchestrator.Features.Subscriptions.Site;
 
-/// <summary>Routes the site's requests: the probe page and subscriptions to the node, and all others to the decoy.</summary>
-internal sealed partial class SiteRequests(SiteSettings settings, TimeProvider time, ILogger<SiteRequests> logger) : IDisposable
+/// <summary>Routes the site's requests: the admin URL, the probe page and subscriptions to the node, and all others to the decoy.</summary>
+internal sealed partial class SiteRequests(SiteSettings settings, AdminProxy admin, TimeProvider time, ILogger<SiteRequests> logger)
+    : IDisposable
 {
     private const string Node = "http://node";
     private const int MaxLookups = 1_024;
@@ -41,6 +42,11 @@ internal sealed partial class SiteRequests(SiteSettings settings, TimeProvider t
         string upstream = "The node";
         try
         {
+            if (await admin.TryAnswerAsync(context))
+            {
+                return;
+            }
+
             if (settings.Page.Length > 0 && context.Request.Path.Value == $"/{settings.Page}")
             {
                 timeout.CancelAfter(RequestTimeout);

@@ -39,6 +39,7 @@ internal sealed class SiteServer
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         configureLogging(builder.Logging);
         builder.Services.AddSingleton(settings).AddSingleton(TimeProvider.System).AddSingleton<SiteRequests>();
+        builder.Services.AddSingleton<AdminSite>().AddSingleton<AdminProxy>();
         builder.Services.Configure<SocketTransportOptions>(sockets =>
             (sockets.MaxReadBufferSize, sockets.Backlog) = (BufferBytes, Backlog)
         );
@@ -46,6 +47,14 @@ internal sealed class SiteServer
         WebApplication app = builder.Build();
         app.Run(app.Services.GetRequiredService<SiteRequests>().AnswerAsync);
         return app;
+    }
+
+    /// <summary>Loads a certificate chain with its key.</summary>
+    public static SslStreamCertificateContext ContextOf(string pem)
+    {
+        var chain = new X509Certificate2Collection();
+        chain.ImportFromPem(pem);
+        return SslStreamCertificateContext.Create(X509Certificate2.CreateFromPem(pem, pem), chain, offline: true);
     }
 
     private void Listen(KestrelServerOptions kestrel, SiteSettings settings)
@@ -64,7 +73,7 @@ internal sealed class SiteServer
         File.Delete(settings.HttpSocket);
         if (settings.Certificate.Length > 0)
         {
-            TlsHandshakeCallbackOptions tls = Tls(settings.Certificate);
+            TlsHandshakeCallbackOptions tls = Tls(settings.Certificate, kestrel.ApplicationServices.GetRequiredService<AdminSite>());
             kestrel.ListenUnixSocket(settings.TlsSocket, listen => Use(listen, tls, isProxied: true));
             if (settings.Options is { Port: > 0 } own)
             {
@@ -84,20 +93,18 @@ internal sealed class SiteServer
     }
 
     // Session tickets work only while all connections share one certificate context.
-    private static TlsHandshakeCallbackOptions Tls(string file)
+    private static TlsHandshakeCallbackOptions Tls(string file, AdminSite admin)
     {
-        var chain = new X509Certificate2Collection();
-        chain.ImportFromPemFile(file);
-        var context = SslStreamCertificateContext.Create(X509Certificate2.CreateFromPemFile(file), chain, offline: true);
+        SslStreamCertificateContext context = ContextOf(File.ReadAllText(file));
         return new TlsHandshakeCallbackOptions
         {
             HandshakeTimeout = HandshakeTimeout,
-            OnConnection = _ =>
+            OnConnection = handshake =>
                 ValueTask.FromResult(
                     new SslServerAuthenticationOptions
                     {
                         EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
-                        ServerCertificateContext = context,
+                        ServerCertificateContext = admin.Find(handshake.ClientHelloInfo.ServerName)?.Tls ?? context,
                     }
                 ),
         };
