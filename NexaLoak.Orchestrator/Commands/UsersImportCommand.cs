@@ -16,7 +16,7 @@ internal static class UsersImportCommand
 
     private static readonly Argument<string> Source = new("FILE")
     {
-        Description = "A panel's SQLite database, its response from /api/users, or the JSON of 'users export'.",
+        Description = "A panel's database, backup, SQL dump, export or /api/users response; a CSV table; or a file of 'users export'.",
     };
     private static readonly Option<bool> DryRun = new("--dry-run")
     {
@@ -40,7 +40,7 @@ internal static class UsersImportCommand
     {
         var command = new Command(
             "import",
-            "Import users from Marzban, PasarGuard, 3x-ui or Remnawave. Exit code 3 means that something was not imported."
+            "Import users from Marzban, PasarGuard, 3x-ui, Remnawave or a spreadsheet. Exit code 3 means that something was left out."
         )
         {
             Source,

@@ -61,6 +61,7 @@ internal static class Patches
             (user.LastVmessId, user.LastTrojanPassword, user.LastShadowsocksPassword) =
                 patch.GraceDays == 0 ? ("", "", "") : (user.VmessId, user.TrojanPassword, user.ShadowsocksPassword);
             (user.VmessId, user.TrojanPassword, user.ShadowsocksPassword) = ("", "", "");
+            (user.LastLinkSettings, user.LinkSettings) = (patch.GraceDays == 0 ? "" : user.LinkSettings, "");
             user.Id = patch.NewId;
         }
 

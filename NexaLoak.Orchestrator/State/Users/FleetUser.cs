@@ -80,6 +80,12 @@ internal sealed record FleetUser
     /// <summary>The <see cref="ShadowsocksPassword"/> that belonged to <see cref="LastId"/>.</summary>
     public string LastShadowsocksPassword { get; init; } = "";
 
+    /// <summary>The flow and cipher of the links that another panel gave the user. They end with <see cref="Id"/>.</summary>
+    public LinkSettings LinkSettings { get; init; } = LinkSettings.None;
+
+    /// <summary>The <see cref="LinkSettings"/> that belonged to <see cref="LastId"/>.</summary>
+    public LinkSettings LastLinkSettings { get; init; } = LinkSettings.None;
+
     /// <summary>Whether only the exact name finds the user, because another spelling belonged to a removed user.</summary>
     public bool NeedsExactName { get; init; }
 
@@ -154,6 +160,8 @@ internal sealed record FleetUser
         LastVmessId = LastVmessId,
         LastTrojanPassword = LastTrojanPassword,
         LastShadowsocksPassword = LastShadowsocksPassword,
+        LinkSettings = LinkSettings.Text,
+        LastLinkSettings = LastLinkSettings.Text,
         NeedsExactName = NeedsExactName,
         UsedBytes = UsedBytes,
         PanelToken = PanelToken,
@@ -187,6 +195,8 @@ internal sealed record FleetUser
         LastVmessId = record.LastVmessId,
         LastTrojanPassword = record.LastTrojanPassword,
         LastShadowsocksPassword = record.LastShadowsocksPassword,
+        LinkSettings = LinkSettings.Parse(record.LinkSettings),
+        LastLinkSettings = LinkSettings.Parse(record.LastLinkSettings),
         NeedsExactName = record.NeedsExactName,
         UsedBytes = record.UsedBytes,
         PanelToken = record.PanelToken,

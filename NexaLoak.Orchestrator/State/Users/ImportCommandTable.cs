@@ -11,5 +11,8 @@ internal static class ImportCommandTable
             CommandDefinition.FromVoter(Command.KindOneofCase.ImportUsers, (fleet, command, origin) =>
                 UserImports.Import(fleet, command.ImportUsers, origin)
             ),
+            CommandDefinition.FromVoter(Command.KindOneofCase.ImportUsersWithLinkSettings, (fleet, command, origin) =>
+                UserImports.Import(fleet, command.ImportUsersWithLinkSettings, origin)
+            ),
         ];
 }

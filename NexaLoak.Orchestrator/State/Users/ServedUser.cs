@@ -5,8 +5,11 @@ namespace NexaLoak.Orchestrator.Fleet.Users;
 /// <param name="User">Who it is.</param>
 internal sealed record ServedUser(string Id, FleetUser User)
 {
-    /// <summary>A text that changes with any of the credentials. It is the UUID for a user who has no others.</summary>
-    public string Credentials => Own is ("", "", "") ? Id : string.Join('\n', Id, Own.Vmess, Own.Trojan, Own.Shadowsocks);
+    /// <summary>A text that changes with any credential or link setting. It is the UUID for a user who has no others.</summary>
+    public string Credentials => (Own is ("", "", "") ? Id : string.Join('\n', Id, Own.Vmess, Own.Trojan, Own.Shadowsocks)) + LinkSettings.Text;
+
+    /// <summary>The flow and cipher that belong to the UUID.</summary>
+    public LinkSettings LinkSettings => Id == User.Id ? User.LinkSettings : User.LastLinkSettings;
 
     private (string Vmess, string Trojan, string Shadowsocks) Own =>
         Id == User.Id

@@ -41,6 +41,12 @@ internal sealed class UserBatch(FleetData fleet, long nowUnixMs)
             _newCredentials[credential] = user.Name;
         }
 
+        // Earlier versions do not know these fields, and all replicas must store the same.
+        if (!LinkSettings.IsEnabled(fleet))
+        {
+            user = user with { LinkSettings = LinkSettings.None, LastLinkSettings = LinkSettings.None };
+        }
+
         if (before is null)
         {
             _newNames[UserNames.Fold(user.Name)] = user;

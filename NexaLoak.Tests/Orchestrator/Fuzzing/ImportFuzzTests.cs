@@ -5,6 +5,7 @@ using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Features.Bans.Connections;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Tests.Orchestrator.Bans;
+using NexaLoak.Tests.Orchestrator.Compatibility.Panels;
 using NexaLoak.Tests.Orchestrator.Users;
 using NUnit.Framework;
 
@@ -49,6 +50,21 @@ public sealed class ImportFuzzTests
             random => random.Next(10) == 0 ? ByteMutator.Mutate(random, file) : ByteMutator.Overwrite(random, file),
             input => Import(fleet, input)
         );
+    }
+
+    [Test]
+    public void Dumps_archives_and_tables([Values("dump", "zip", "tar", "csv")] string kind)
+    {
+        using var fleet = new ImportFleet();
+        byte[] dump = PanelSamples.Utf8(PanelSamples.MarzbanDump("dora"));
+        byte[] file = kind switch
+        {
+            "dump" => dump,
+            "zip" => PanelSamples.Zip(("dump.sql.gz", PanelSamples.Gzip(dump))),
+            "tar" => PanelSamples.Tar(("db_backup.sql", dump)),
+            _ => PanelSamples.Utf8("name;expires;quota (GB);devices;note\ndora;3/25/30 1:30 PM;1,5E+00;2;\"a;b\"\nemil;30d;1 000;;"),
+        };
+        Fuzzer.Run(100, random => ByteMutator.Mutate(random, file), input => Import(fleet, input));
     }
 
     [Test]

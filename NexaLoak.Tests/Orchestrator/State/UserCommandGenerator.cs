@@ -21,7 +21,10 @@ internal static class UserCommandGenerator
         from version in Gen.Elements(0UL, 0UL, 1UL)
         from seen in Gen.Elements(0L, 5L, -1L)
         let user = new ImportedUser { User = save.SaveUsers.Users[0], Version = version, SeenUnixMs = seen, Baseline = new() { Key = (ulong)seen, Settings = { 2 } } }
-        select new Command { ImportUsers = new ImportUsers { Users = { user } } };
+        from settings in Gen.Elements("", "none", "xtls-rprx-vision,aes-128-gcm", "unknown")
+        let import = new ImportUsers { Users = { new ImportedUser(user) { User = new UserRecord(user.User) { LinkSettings = settings } } } }
+        from command in Gen.Elements(new Command { ImportUsers = import }, new Command { ImportUsersWithLinkSettings = import })
+        select command;
 
     private static Gen<Command> Remove() => Name.Select(name => new Command { RemoveUsers = new RemoveUsers { Names = { name } } });
 

@@ -6,6 +6,7 @@ using NexaLoak.Orchestrator.Compatibility.Panels;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Users.Transfer;
 using NexaLoak.Orchestrator.Fleet.Traffic;
+using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Orchestrator.State;
 using NUnit.Framework;
@@ -102,6 +103,47 @@ public sealed class UserImportTests
             Is.EqualTo(first.Users.Users.Values.Select(user => user with { Number = 0 }))
         );
         Assert.That(second.Secrets.Read("marzban"), Is.EqualTo("key1"));
+    }
+
+    [Test]
+    public void A_table_changes_only_what_it_states_and_a_repeated_import_nothing()
+    {
+        using var fleet = new ImportFleet();
+        Assert.That(fleet.Import("name,expires\ndora,30d\nDORA,1d\nanna,1d").Skipped, Is.EqualTo(["DORA", "anna"]));
+        fleet.Send(
+            new Command
+            {
+                PatchUser = new() { Name = "dora", QuotaBytes = 7 },
+            }
+        );
+        FleetUser before = fleet["dora"];
+        fleet.Inner.Time.Advance(TimeSpan.FromDays(1));
+
+        UserImportResponse again = fleet.Import("name,expires\ndora,30d", new(Overwrite: true));
+        Assert.That((again.Complete, again.Updated, fleet["dora"]), Is.EqualTo((true, 0, before)));
+
+        fleet.Import("name,expires\ndora,60d", new(Update: true));
+        Assert.That(fleet["dora"], Is.EqualTo(before with { ExpiresUnixMs = Now + (60 * TimeSpan.MillisecondsPerDay) }));
+    }
+
+    [Test]
+    public async Task The_csv_export_is_imported()
+    {
+        using ImportFleet first = new(),
+            second = new();
+        first.Import($"[{User("=1;@a", 1, expire: "1893456000123")}, {User("0912", 2)}]");
+        using var export = new MemoryStream();
+        await UserExport.WriteCsvAsync(export, first.Inner.Fleet, Now);
+
+        UserImportResponse again = first.Import(export.ToArray(), new(Overwrite: true));
+        Assert.That((again.Complete, again.Imported, again.Updated), Is.EqualTo((true, 0, 0)));
+        Assert.That(again.Warnings, Is.Empty);
+
+        Assert.That(second.Import(export.ToArray()).Complete, Is.True);
+        Assert.That(second.Users.Users.Values.Select(Terms), Is.EqualTo(first.Users.Users.Values.Select(Terms)));
+
+        static object Terms(FleetUser user) =>
+            (user.Name, user.Id, user.ExpiresUnixMs / 1_000, user.QuotaBytes, user.UsedBytes, user.Groups);
     }
 
     [Test]

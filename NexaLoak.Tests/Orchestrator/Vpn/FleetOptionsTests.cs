@@ -70,7 +70,7 @@ public sealed class FleetOptionsTests
         Assert.That(
             root.ToJsonString().Replace('"', '\''),
             Is.EqualTo(
-                "{'inbounds':[{'protocol':'vless','settings':{'flow':'f','clients':[{'id':'${user}','flow':'f'}]},"
+                "{'inbounds':[{'protocol':'vless','settings':{'clients':[{'id':'${user}','flow':'f'}]},"
                     + "'streamSettings':{'network':'raw','tcpSettings':{}}}]}"
             )
         );

@@ -91,7 +91,8 @@ internal sealed class MarzbanUserWriter
 
     private (ClientServer[] Servers, string? Site) AccessOf(FleetUser user, UserResponse shown)
     {
-        if (_byGroups.TryGetValue(user.Groups, out (ClientServer[] Servers, string? Site) access))
+        string key = $"{user.Groups} {user.LinkSettings.Text}";
+        if (_byGroups.TryGetValue(key, out (ClientServer[] Servers, string? Site) access))
         {
             return access;
         }
@@ -108,6 +109,6 @@ internal sealed class MarzbanUserWriter
         ];
 
         // A user who was removed meanwhile has no URL, which says nothing about the others.
-        return current.Links is null ? access : _byGroups[user.Groups] = access;
+        return current.Links is null ? access : _byGroups[key] = access;
     }
 }

@@ -23,6 +23,7 @@ internal static class ExportFile
         Text("vmessId", user.VmessId);
         Text("trojanPassword", user.TrojanPassword);
         Text("shadowsocksPassword", user.ShadowsocksPassword);
+        Text("linkSettings", user.LinkSettings.Text);
         Text("token", user.Token);
         Text("panelToken", user.PanelToken);
         Text("note", user.Note);
@@ -42,6 +43,7 @@ internal static class ExportFile
         Text("previousVmessId", user.LastVmessId);
         Text("previousTrojanPassword", user.LastTrojanPassword);
         Text("previousShadowsocksPassword", user.LastShadowsocksPassword);
+        Text("previousLinkSettings", user.LastLinkSettings.Text);
         Text("previousToken", user.LastToken);
         Time("previousValidUntil", user.LastIdUntilUnixMs);
         Time("lastSeenAt", counted.SeenUnixMs);
@@ -89,6 +91,7 @@ internal static class ExportFile
             user.Record.MergeFrom(
                 new UserRecord
                 {
+                    LinkSettings = LinkSettings.Parse(row.Exact("linkSettings")).Text,
                     Token = row.Exact("token"),
                     PanelToken = row.Exact("panelToken"),
                     Note = row.Exact("note"),
@@ -107,6 +110,7 @@ internal static class ExportFile
                     LastVmessId = row.Exact("previousVmessId"),
                     LastTrojanPassword = row.Exact("previousTrojanPassword"),
                     LastShadowsocksPassword = row.Exact("previousShadowsocksPassword"),
+                    LastLinkSettings = LinkSettings.Parse(row.Exact("previousLinkSettings")).Text,
                     LastToken = row.Exact("previousToken"),
                     LastIdUntilUnixMs = row.Time("previousValidUntil"),
                 }

@@ -1,5 +1,5 @@
-using System.Text;
 using System.Text.Json;
+using NexaLoak.Orchestrator.Compatibility.Panels.Files;
 
 namespace NexaLoak.Orchestrator.Compatibility.Panels;
 
@@ -34,7 +34,7 @@ internal sealed class JsonUserList(string file)
     /// <summary>The items. They can be enumerated once.</summary>
     public IEnumerable<JsonElement> Read()
     {
-        using Stream text = OpenAsUtf8();
+        using Stream text = TextFile.OpenAsUtf8(file);
         while (!_isFinal)
         {
             Fill(text);
@@ -58,21 +58,6 @@ internal sealed class JsonUserList(string file)
                 throw new InvalidDataException("It is not JSON, or it is cut off.");
             }
         }
-    }
-
-    private Stream OpenAsUtf8()
-    {
-        FileStream stream = File.OpenRead(file);
-        (Encoding? encoding, stream.Position) = (stream.ReadByte(), stream.ReadByte()) switch
-        {
-            (0xEF, 0xBB) => (null, 3),
-            (0xFF, 0xFE) => (Encoding.Unicode, 2),
-            (0xFE, 0xFF) => (Encoding.BigEndianUnicode, 2),
-            (> 0, 0) => (Encoding.Unicode, 0),
-            (0, > 0) => (Encoding.BigEndianUnicode, 0),
-            _ => ((Encoding?)null, 0),
-        };
-        return encoding is null ? stream : Encoding.CreateTranscodingStream(stream, encoding, Encoding.UTF8);
     }
 
     private void Fill(Stream text)

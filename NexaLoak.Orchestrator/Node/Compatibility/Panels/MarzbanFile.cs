@@ -7,19 +7,33 @@ namespace NexaLoak.Orchestrator.Compatibility.Panels;
 /// <summary>The users of Marzban and of its successor PasarGuard. Their databases and responses share most field names.</summary>
 internal static class MarzbanFile
 {
+    private const int MaxInbounds = 1_000;
     private const string NextPlan = "the next plan";
+    private const string NoInbound = "the user is excluded from all inbounds";
     private const string Exclusions = "the exclusion from some inbounds: use groups instead";
 
     /// <summary>Reads a user of <c>/api/users</c>.</summary>
     public static PanelUser ReadResponse(JsonElement row, long nowUnixMs) => PanelUser.Read(row.Exact("username"), user =>
     {
-        ReadSettings(user, row, keyId: "");
+        PanelInbound[] proxies = ReadSettings(user, row, keyId: "");
         ReadReset(user, row, lastResetUnixMs: 0, nowUnixMs);
         user.SetGroups(row.List("group_names") is { Length: > 0 } names
             ? names.Select(name => name.ToString())
             : row.List("group_ids").Select(id => $"group-{id.ToString().Split('.')[0]}"));
         user.Lose(row.Field("next_plan").ValueKind == JsonValueKind.Object, NextPlan);
-        user.Lose(user.Credentials.Protocols.Any(protocol => row.Field("excluded_inbounds").List(protocol).Length > 0), Exclusions);
+        if (row.Has("proxy_settings"))
+        {
+            bool hasGroup = row.Field("group_ids").ValueKind != JsonValueKind.Array || row.List("group_ids").Length + row.List("group_names").Length > 0;
+            PanelInbound.Grant(user, Array.FindAll(proxies, proxy => hasGroup && proxy.IsSupported), PasarGuardAccess.NoInbound);
+        }
+        else
+        {
+            JsonElement tags = row.Field("inbounds");
+            proxies = Array.FindAll(proxies, proxy => !tags.Has(proxy.Protocol) || tags.List(proxy.Protocol).Length > 0);
+            PanelInbound.Grant(user, proxies, NoInbound);
+            user.Lose(proxies.Any(proxy => row.Field("excluded_inbounds").List(proxy.Protocol).Length > 0), Exclusions);
+        }
+
         if (user.Record.ResetDays > 0)
         {
             user.Notes.Add("resets count from the creation date, because only the database has the last reset");
@@ -27,27 +41,47 @@ internal static class MarzbanFile
     });
 
     /// <summary>Reads the users of a database.</summary>
-    public static IEnumerable<PanelUser> ReadDatabase(PanelDatabase database, string keyId, long nowUnixMs) =>
-        database.Rows("users").Select(row => PanelUser.Read(row.Exact("username"), user =>
+    public static IEnumerable<PanelUser> ReadDatabase(PanelDatabase database, string keyId, long nowUnixMs)
+    {
+        PasarGuardAccess? pasarGuard = database.Has("users", "proxy_settings") ? new(database) : null;
+        string[] tags = [.. database.Rows("inbounds").Take(MaxInbounds).Select(inbound => inbound.Exact("tag"))];
+        return database.Rows("users").Select(row => PanelUser.Read(row.Exact("username"), user =>
         {
             IEnumerable<JsonElement> Related(string table) => database.Rows(table, "user_id", row.Exact("id"));
 
-            ReadSettings(user, row, keyId);
+            PanelInbound[] proxies = ReadSettings(user, row, keyId);
             ReadReset(user, row, Related("user_usage_logs").Select(log => log.Time("reset_at")).DefaultIfEmpty().Max(), nowUnixMs);
-            foreach (JsonElement proxy in Related("proxies"))
-            {
-                AddProxy(user, proxy.Keyword("type") is { Length: > 0 } type ? type : "vless", proxy.Nested("settings"));
-                user.Lose(database.Rows("exclude_inbounds_association", "proxy_id", proxy.Exact("id")).Any(), Exclusions);
-            }
-
-            string[] groupIds = [.. Related("users_groups_association").Select(link => link.Exact("groups_id"))];
-            JsonElement[] groups = [.. groupIds.Select(id => database.Rows("groups", "id", id).FirstOrDefault())];
-            user.SetGroups(groups.Select(group => group.Exact("name")));
-            user.Record.IsOff |= groups.Length > 0 && groups.All(group => group.Flag("is_disabled") == true);
             user.Lose(Related("next_plans").Any(), NextPlan);
+            if (pasarGuard is null)
+            {
+                ReadProxies(user, database, [.. Related("proxies")], tags);
+            }
+            else
+            {
+                pasarGuard.Apply(user, row, proxies);
+            }
         }));
+    }
 
-    private static void ReadSettings(PanelUser user, JsonElement row, string keyId)
+    // Marzban serves a user on every inbound of the user's protocols, except for excluded ones. Its database has only the inbounds' tags.
+    private static void ReadProxies(PanelUser user, PanelDatabase database, JsonElement[] rows, string[] tags)
+    {
+        PanelInbound[] proxies =
+        [
+            .. rows.Select(row => AddProxy(user, row.Keyword("type") is { Length: > 0 } type ? type : "vless", row.Nested("settings")))
+                .Select(proxy => proxy with { Flow = proxy.Flow ?? "" }),
+        ];
+        string[] excluded =
+        [
+            .. rows.SelectMany(row => database.Rows("exclude_inbounds_association", "proxy_id", row.Exact("id"))).Select(link => link.Exact("inbound_tag")),
+        ];
+        bool hasInbound = excluded.Length == 0 || tags.Length == 0 || tags.Except(excluded).Any();
+        PanelInbound.Grant(user, hasInbound ? proxies : [], NoInbound);
+        user.Lose(hasInbound && excluded.Length > 0, Exclusions);
+    }
+
+    // Returns the protocols whose settings the row itself has.
+    private static PanelInbound[] ReadSettings(PanelUser user, JsonElement row, string keyId)
     {
         UserRecord record = user.Record;
         string status = row.Keyword("status");
@@ -63,26 +97,19 @@ internal static class MarzbanFile
         user.Lose(record.HoldMs > 0 && row.Time("on_hold_timeout") > 0, "the on-hold timeout: the time starts at the first connection");
         user.Lose(row.Signed("auto_delete_in_days") > 0, "the automatic deletion");
 
-        bool isPasarGuard = row.Field("proxy_settings").ValueKind != JsonValueKind.Undefined;
-        if (row.Nested(isPasarGuard ? "proxy_settings" : "proxies") is { ValueKind: JsonValueKind.Object } proxies)
-        {
-            foreach (JsonProperty proxy in proxies.EnumerateObject())
-            {
-                AddProxy(user, proxy.Name.ToLowerInvariant(), proxy.Value);
-            }
-        }
-
+        bool isPasarGuard = row.Has("proxy_settings");
         long since = Math.Max(record.AddedUnixMs, row.Time("sub_revoked_at")) / TimeSpan.MillisecondsPerSecond;
         string sample = row.Exact("subscription_url").Split('/', '?', '#').LastOrDefault(part => SignedToken.Parse(part) is not null, "");
         record.PanelToken = new SignedSubscription(since, isPasarGuard ? $"{row.Signed("id")}" : "", keyId, sample).ToString();
+        return row.Nested(isPasarGuard ? "proxy_settings" : "proxies") is { ValueKind: JsonValueKind.Object } proxies
+            ? [.. proxies.EnumerateObject().Where(proxy => proxy.Value.ValueKind == JsonValueKind.Object).Select(proxy => AddProxy(user, proxy.Name.ToLowerInvariant(), proxy.Value))]
+            : [];
     }
 
-    private static void AddProxy(PanelUser user, string protocol, JsonElement settings)
+    private static PanelInbound AddProxy(PanelUser user, string protocol, JsonElement settings)
     {
-        if (settings.ValueKind == JsonValueKind.Object && settings.EnumerateObject().Any(field => field.Value.ValueKind == JsonValueKind.String))
-        {
-            user.Credentials.Add(protocol, settings.Exact(protocol is "vless" or "vmess" ? "id" : "password"));
-        }
+        user.Credentials.Add(protocol, settings.Exact(protocol is "vless" or "vmess" ? "id" : "password"));
+        return new PanelInbound(protocol, settings.Has("flow") ? settings.Keyword("flow") : null, settings.Keyword("method"));
     }
 
     private static void ReadReset(PanelUser user, JsonElement row, long lastResetUnixMs, long nowUnixMs)

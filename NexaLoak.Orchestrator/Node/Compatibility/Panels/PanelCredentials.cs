@@ -1,6 +1,5 @@
 using System.Security.Cryptography;
 using System.Text;
-using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Compatibility.Panels;
@@ -17,14 +16,10 @@ internal sealed class PanelCredentials
     /// <summary>The protocols whose credential is kept.</summary>
     public IEnumerable<string> Protocols => _kept.Keys;
 
-    /// <summary>Adds the credential for a protocol, whose name is in lower case.</summary>
+    /// <summary>Adds the credential for a protocol, whose name is in lower case. Unsupported protocols are left out.</summary>
     public void Add(string protocol, string credential)
     {
-        if (protocol is not ("vless" or "vmess" or "trojan" or "shadowsocks"))
-        {
-            _lost.Add($"{FleetRules.ToText(protocol, FleetLimits.NameLength)} links: the protocol is not supported");
-        }
-        else if (credential.Length > 0)
+        if (new PanelInbound(protocol).IsSupported && credential.Length > 0)
         {
             string value = protocol is "vless" or "vmess" ? ToUuid(credential) : credential;
             if (!_kept.TryAdd(protocol, value) && _kept[protocol] != value)

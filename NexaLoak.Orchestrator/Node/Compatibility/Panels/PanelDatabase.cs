@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Runtime.InteropServices;
 using System.Text.Json;
+using NexaLoak.Orchestrator.Compatibility.Panels.Files;
 using SQLitePCL;
 
 namespace NexaLoak.Orchestrator.Compatibility.Panels;
@@ -8,7 +9,18 @@ namespace NexaLoak.Orchestrator.Compatibility.Panels;
 /// <summary>A private copy of an untrusted SQLite database, opened with the system's library. Rows are returned as JSON objects.</summary>
 internal sealed class PanelDatabase : IDisposable
 {
+    /// <summary>The tables that the readers use. A dump's other tables are skipped.</summary>
+    public static readonly HashSet<string> Tables =
+    [
+        .. "users jwt proxies inbounds exclude_inbounds_association user_usage_logs next_plans users_services".Split(' '),
+        .. "admins admin_roles groups users_groups_association inbounds_groups_association core_configs".Split(' '),
+        .. "clients client_inbounds client_traffics".Split(' '),
+        .. "user_traffic internal_squads internal_squad_members internal_squad_inbounds config_profile_inbounds".Split(' '),
+    ];
+
     private const int MaxCellBytes = 64 << 10;
+    private const int MaxColumnNameLength = 64;
+    private const int WriteVersionOffset = 19;
     private const int MaxRelatedRows = 1_000;
     private const int StepsPerCheck = 1_000;
 
@@ -22,17 +34,25 @@ internal sealed class PanelDatabase : IDisposable
     private readonly ArrayBufferWriter<byte> _row = new();
     private readonly HashSet<(string, string)> _indexes = [];
     private readonly HashSet<string> _tables;
+    private long _steps;
 
     /// <summary>Opens the file and its write-ahead log. Both are modified.</summary>
     public PanelDatabase(string file)
     {
         LoadLibrary();
-        long steps = StepsPerByte * (new FileInfo(file).Length + (new FileInfo($"{file}-wal") is { Exists: true } log ? log.Length : 0));
+        MayLackLog = FileKinds.HeadOf(file).ElementAtOrDefault(WriteVersionOffset) == 2 && !File.Exists($"{file}-wal");
+        _steps =
+            StepsPerByte
+            * (MaxCellBytes + new FileInfo(file).Length + (new FileInfo($"{file}-wal") is { Exists: true } log ? log.Length : 0));
         int opened = raw.sqlite3_open_v2(file, out _connection, raw.SQLITE_OPEN_READWRITE, null);
         try
         {
             Check(opened);
-            raw.sqlite3_progress_handler(_connection, StepsPerCheck, _ => (steps -= StepsPerCheck) < 0 ? 1 : 0, null);
+            raw.sqlite3_progress_handler(_connection, StepsPerCheck, _ => (_steps -= StepsPerCheck) < 0 ? 1 : 0, null);
+
+            // Sorting for a large index needs temporary files.
+            string directory = Path.GetDirectoryName(Path.GetFullPath(file))!.Replace("'", "''", StringComparison.Ordinal);
+            Execute($"PRAGMA temp_store_directory = '{directory}'");
             Check(
                 raw.sqlite3_exec(
                     _connection,
@@ -57,8 +77,39 @@ internal sealed class PanelDatabase : IDisposable
         }
     }
 
+    /// <summary>Whether it is in write-ahead mode, and came without its log.</summary>
+    public bool MayLackLog { get; }
+
     /// <summary>Whether it has an ordinary table of this name.</summary>
     public bool Has(string table) => _tables.Contains(table);
+
+    /// <summary>Whether it has an ordinary table with this column.</summary>
+    public bool Has(string table, string column) =>
+        Has(table) && Query($"PRAGMA table_info([{table}])").Any(row => row.Exact("name") == column);
+
+    /// <summary>The newest row with a value in a column; undefined if there is none.</summary>
+    public JsonElement Row(string table, string column, string value) =>
+        value.Length == 0 ? default : Rows(table, column, value).FirstOrDefault();
+
+    /// <summary>Creates one of the <see cref="Tables"/>. Column names are untrusted, so any but a plain word is replaced.</summary>
+    public void Create(string table, string[] columns)
+    {
+        IEnumerable<string> names = columns.Select(
+            (name, index) =>
+                name.Length is > 0 and <= MaxColumnNameLength && name.All(sign => char.IsAsciiLetterOrDigit(sign) || sign == '_')
+                    ? name
+                    : $"column {index}"
+        );
+        Execute($"CREATE TABLE [{table}] ({string.Join(", ", names.Select(name => $"[{name}] TEXT"))})");
+        _tables.Add(table);
+    }
+
+    /// <summary>Adds a row of about this size to a table from <see cref="Create"/>.</summary>
+    public void Insert(string table, string[] values, int bytes)
+    {
+        _steps += (long)StepsPerByte * bytes;
+        Execute($"INSERT INTO [{table}] VALUES ({string.Join(',', values.Select(_ => '?'))})", values);
+    }
 
     /// <summary>The rows of a table; none if it is missing.</summary>
     public IEnumerable<JsonElement> Rows(string table) => Has(table) ? Query($"SELECT * FROM [{table}]") : [];

@@ -17,9 +17,15 @@ internal static partial class PanelFields
     // As seconds this is in the year 10000, and as milliseconds in 1978.
     private const long MinMilliseconds = 253_402_300_800;
 
-    /// <summary>A field; undefined if it is missing.</summary>
+    /// <summary>A field; undefined if it is missing. A name such as <c>subId</c> also finds a database's column <c>sub_id</c>.</summary>
     public static JsonElement Field(this JsonElement record, string name) =>
-        record.ValueKind == JsonValueKind.Object && record.TryGetProperty(name, out JsonElement value) ? value : default;
+        record.ValueKind != JsonValueKind.Object ? default
+        : record.TryGetProperty(name, out JsonElement value) ? value
+        : name.AsSpan().ContainsAnyInRange('A', 'Z') ? record.Field(JsonNamingPolicy.SnakeCaseLower.ConvertName(name))
+        : default;
+
+    /// <summary>Whether a field is present, even as <c>null</c>.</summary>
+    public static bool Has(this JsonElement record, string name) => record.Field(name).ValueKind != JsonValueKind.Undefined;
 
     /// <summary>An object, which a database stores as text.</summary>
     public static JsonElement Nested(this JsonElement record, string name) =>
@@ -40,8 +46,8 @@ internal static partial class PanelFields
         record.Keyword(name) switch
         {
             "" => null,
-            "true" or "1" => true,
-            "false" or "0" => false,
+            "true" or "t" or "1" => true,
+            "false" or "f" or "0" => false,
             _ => throw record.Unreadable(name),
         };
 

@@ -1,7 +1,10 @@
 using System.Globalization;
 using System.Runtime.InteropServices;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using System.Text.Unicode;
+using NexaLoak.Orchestrator.Compatibility.Panels.Files;
+using NexaLoak.Orchestrator.Compatibility.Panels.Sheets;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Fleet.Users;
@@ -9,36 +12,46 @@ using NexaLoak.Orchestrator.Fleet.Users;
 namespace NexaLoak.Orchestrator.Compatibility.Panels;
 
 /// <summary>A file of users. Opening it checks all of it, so that a damaged file imports nobody.</summary>
-internal sealed class PanelFile : IDisposable
+internal sealed partial class PanelFile : IDisposable
 {
     private const int MaxUsers = 2 * UserCommands.MostUsers;
     private const int MaxKeys = 32;
 
-    private PanelDatabase? _database;
+    private const string NoAccessInResponse =
+        "The response does not say which inbounds a group or squad has, with which flow, or which admins are cut off. "
+        + "To keep that too, import the database or a backup.";
+
+    private readonly ScratchSpace _scratch;
 
     /// <summary>Opens a private copy, which may be modified, in a directory that has room for scratch files.</summary>
     /// <exception cref="OperatorException">It is damaged, or of no known kind.</exception>
     public PanelFile(string file, long nowUnixMs)
     {
+        _scratch = new ScratchSpace(file);
         try
         {
-            Span<byte> header = stackalloc byte[20];
-            using (FileStream stream = File.OpenRead(file))
+            (FoundFile found, PanelDatabase? database) = PanelSearch.Find(file, _scratch);
+            if (found.Name.Length > 0)
             {
-                header = header[..stream.Read(header)];
+                Warnings.Add($"The users are from {found.Name}.");
             }
 
-            bool isDatabase = header.StartsWith("SQLite format 3\0"u8);
-            MayLackLog = isDatabase && header[^1] == 2 && !File.Exists($"{file}-wal");
-            Users = isDatabase ? OpenDatabase(file, nowUnixMs) : OpenJson(file, nowUnixMs);
+            Users = database is not null ? OpenDatabase(database, nowUnixMs)
+                : found.Kind == FileKind.Json ? OpenJson(found.Path, nowUnixMs)
+                : Counted(SheetFile.Read(found.Path, Warnings, nowUnixMs));
         }
-        catch (Exception error) when (error is JsonException or InvalidDataException or InvalidOperationException)
+        catch (Exception error) when (error is JsonException or InvalidDataException or InvalidOperationException or FormatException)
         {
             Dispose();
             string cause = error is JsonException json ? $"Line {json.LineNumber + 1} is not valid JSON, or the file is cut off." : FleetRules.ToText(error.Message);
             throw OperatorException.Invalid(
-                $"The file cannot be imported. {cause} Use the database of Marzban or PasarGuard (db.sqlite3) or of 3x-ui (x-ui.db), "
-                + "the /api/users response of Marzban, PasarGuard or Remnawave, or the JSON of 'nexaloak users export'.");
+                $"The file cannot be imported. {cause} The import reads a panel's database (db.sqlite3, x-ui.db), backup, SQL dump, "
+                + "export or /api/users response, a CSV table, and the files of 'nexaloak users export'.");
+        }
+        catch
+        {
+            Dispose();
+            throw;
         }
     }
 
@@ -51,34 +64,77 @@ internal sealed class PanelFile : IDisposable
     /// <summary>The number of users on all pages of a response; 0 if it is not stated.</summary>
     public long StatedCount { get; private set; }
 
-    /// <summary>Whether it is a database in write-ahead mode that came without its log.</summary>
-    public bool MayLackLog { get; }
+    /// <summary>What the operator should know about the file as a whole.</summary>
+    public List<string> Warnings { get; } = [];
 
     /// <summary>The keys that sign subscription URLs, by the name of their secret.</summary>
     public Dictionary<string, string> Keys { get; } = [];
 
     /// <inheritdoc/>
-    public void Dispose() => _database?.Dispose();
+    public void Dispose() => _scratch.Dispose();
 
     private static int CountOf<T>(IEnumerable<T> users) => users.Take(MaxUsers + 1).Count() is <= MaxUsers and var count
         ? count
         : throw new InvalidDataException($"It has more than {MaxUsers} entries, and a fleet has at most {UserCommands.MostUsers} users.");
 
-    private static JsonElement Checked(JsonElement row) =>
-        !Utf8.IsValid(JsonMarshal.GetRawUtf8Value(row)) ? throw new InvalidDataException("It is not valid UTF-8. Save it as UTF-8.")
-        : row.Field("service_ids").ValueKind == JsonValueKind.Array ? throw new InvalidDataException("Marzneshin is not supported.")
-        : row.Exact("username").Length + row.Exact("name").Length == 0 && row.Field("username").ValueKind == JsonValueKind.Undefined
-            ? throw new InvalidDataException("An entry has no username.")
-        : row;
+    private static bool IsXuiClient(JsonElement row) => row.Field("client").ValueKind == JsonValueKind.Object;
+
+    // A key of an inbound comes before any key of the other kinds of JSON.
+    [GeneratedRegex("""\A(?:(?!"(username|users|client|inbounds)")[\s\S])*?"(clientStats|protocol|settings)"\s*:""")]
+    private static partial Regex XuiInbounds();
+
+    private IEnumerable<PanelUser> Counted(IEnumerable<PanelUser> users)
+    {
+        Count = CountOf(users);
+        return users;
+    }
+
+    private JsonElement Checked(JsonElement row, JsonUserList list)
+    {
+        if (!Utf8.IsValid(JsonMarshal.GetRawUtf8Value(row)))
+        {
+            throw new InvalidDataException(TextFile.NotUnicode);
+        }
+
+        // Reading a name fails for a malformed escape. That must happen now, before any user is imported.
+        string[] names = [row.Exact("username"), row.Field("client").Exact("email"), row.Exact("name")];
+        bool isNamed = names[^1].Length > 0 && (row.Has("uuid") || list.Fields.ContainsKey("format"));
+        string? refusal =
+            row.Has("service_ids") ? FileKinds.Unsupported("Marzneshin")
+            : row.Has("usage_limit_GB") ? FileKinds.Unsupported("Hiddify")
+            : !isNamed && !row.Has("username") && !IsXuiClient(row) ? "It is JSON of an unknown kind: an entry has no username."
+            : null;
+        string? warning =
+            IsXuiClient(row) ? "A client export has no usage, so new users start with a full quota. To keep the usage, import x-ui.db."
+            : row.Has("proxy_settings") || row.Has("vlessUuid") ? NoAccessInResponse
+            : null;
+        if (warning is not null && !Warnings.Contains(warning))
+        {
+            Warnings.Add(warning);
+        }
+
+        return refusal is null ? row : throw new InvalidDataException(refusal);
+    }
 
     private IEnumerable<PanelUser> OpenJson(string file, long nowUnixMs)
     {
+        string head = TextFile.Decode(FileKinds.HeadOf(file));
+        if (EngineConfig().IsMatch(head))
+        {
+            throw new InvalidDataException("It is a config of Xray or V2Ray, which has no terms of users. To use its inbounds, run 'nexaloak vpn set'.");
+        }
+
+        if (XuiInbounds().IsMatch(head))
+        {
+            return OpenDatabase(XuiFile.LoadInbounds(file, _scratch), nowUnixMs);
+        }
+
         var list = new JsonUserList(file);
         list.CheckEnd();
-        Count = CountOf(list.Read().Select(Checked));
+        Count = CountOf(list.Read().Select(row => Checked(row, list)));
         if (!list.HasList)
         {
-            throw new InvalidDataException("It has no list of users.");
+            throw new InvalidDataException("It is JSON without a list of users.");
         }
 
         StatedCount = long.TryParse(list.Fields.GetValueOrDefault("total"), NumberStyles.Float, CultureInfo.InvariantCulture, out long total) ? total : 0;
@@ -90,7 +146,8 @@ internal sealed class PanelFile : IDisposable
         bool isExport = list.Fields.GetValueOrDefault("format") == ExportFile.Format;
         return new JsonUserList(file).Read().Select(row =>
             isExport ? ExportFile.Read(row)
-            : row.TryGetProperty("vlessUuid", out _) ? RemnawaveFile.Read(row, nowUnixMs)
+            : IsXuiClient(row) ? XuiFile.ReadClient(row, nowUnixMs)
+            : row.Has("vlessUuid") ? RemnawaveFile.ReadResponse(row, nowUnixMs)
             : MarzbanFile.ReadResponse(row, nowUnixMs));
 
         // A file must not choose which secret it sets.
@@ -98,32 +155,33 @@ internal sealed class PanelFile : IDisposable
             field.Key == SecretNames.Marzban || field.Key == PanelTokens.SecretName(PanelTokens.KeyId(field.Value));
     }
 
-    private IEnumerable<PanelUser> OpenDatabase(string file, long nowUnixMs)
+    [GeneratedRegex("""\A(?:(?!"username")[\s\S])*?"(in|out)bounds"\s*:\s*\[\s*\{""")]
+    private static partial Regex EngineConfig();
+
+    private IEnumerable<PanelUser> OpenDatabase(PanelDatabase database, long nowUnixMs)
     {
-        _database = new PanelDatabase(file);
-        IEnumerable<PanelUser> users;
-        if (_database.Has("users") && (_database.Has("jwt") || _database.Has("proxies")))
+        if (database.MayLackLog)
         {
-            string key = _database.Rows("jwt").FirstOrDefault().Exact("secret_key");
-            string keyId = key.Length > 0 ? PanelTokens.KeyId(key) : "";
-            if (key.Length > 0)
-            {
-                Keys[PanelTokens.SecretName(keyId)] = key;
-            }
-
-            users = MarzbanFile.ReadDatabase(_database, keyId, nowUnixMs);
-        }
-        else if (_database.Has("inbounds"))
-        {
-            XuiFile.Prepare(_database, $"{file}.json");
-            users = XuiFile.Read(_database, nowUnixMs);
-        }
-        else
-        {
-            throw new InvalidDataException("The database has no panel's tables. If it has a -wal file, put that beside it.");
+            Warnings.Add("The database came without a -wal file. If the panel has one, it holds the latest changes: copy both.");
         }
 
-        Count = CountOf(users);
-        return users;
+        switch (PanelSearch.PanelOf(database))
+        {
+            case PanelSearch.Remnawave:
+                return Counted(RemnawaveFile.ReadDatabase(database, nowUnixMs));
+            case PanelSearch.Xui:
+                return Counted(XuiFile.ReadDatabase(database, _scratch.NewFile(), nowUnixMs));
+            case PanelSearch.Marzban:
+                string key = database.Rows("jwt").FirstOrDefault().Exact("secret_key");
+                string keyId = key.Length > 0 ? PanelTokens.KeyId(key) : "";
+                if (key.Length > 0)
+                {
+                    Keys[PanelTokens.SecretName(keyId)] = key;
+                }
+
+                return Counted(MarzbanFile.ReadDatabase(database, keyId, nowUnixMs));
+            case var other:
+                throw new InvalidDataException(FileKinds.Unsupported(other!));
+        }
     }
 }

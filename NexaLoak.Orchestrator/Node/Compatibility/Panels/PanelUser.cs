@@ -1,4 +1,6 @@
 using System.Text.Json;
+using NexaLoak.Orchestrator.Compatibility.Panels.Sheets;
+using NexaLoak.Orchestrator.Features.Users.Transfer;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Fleet.Users;
@@ -23,6 +25,12 @@ internal sealed class PanelUser
 
     /// <summary>Whether the user comes from a fleet's export, whose usage may include what this fleet has counted.</summary>
     public bool IsExported { get; set; }
+
+    /// <summary>How a table states the user; <c>null</c> for a user of a panel or of the JSON export.</summary>
+    public SheetRow? Row { get; set; }
+
+    /// <summary>The settings that the file does not have, so that an update leaves them as they are.</summary>
+    public IReadOnlyList<ImportSetting> Omitted { get; set; } = [];
 
     /// <summary>What the fleet cannot keep.</summary>
     public List<string> Lost { get; } = [];
@@ -60,6 +68,16 @@ internal sealed class PanelUser
         if (applies && !Lost.Contains(what))
         {
             Lost.Add(what);
+        }
+    }
+
+    /// <summary>Disables a user whom the panel does not serve although the user's own status would allow it.</summary>
+    public void KeepOut(string reason)
+    {
+        if (!Record.IsOff)
+        {
+            Record.IsOff = true;
+            Notes.Add($"disabled, because {reason} in the panel");
         }
     }
 

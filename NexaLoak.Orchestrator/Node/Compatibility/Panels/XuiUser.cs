@@ -12,29 +12,28 @@ internal static class XuiUser
     [
         "protocol",
         "enable",
-        "expiry_time",
+        "expiryTime",
         "total",
         "up",
         "down",
-        "traffic_reset",
-        "traffic_reset_day",
+        "trafficReset",
+        "trafficResetDay",
     ];
 
     /// <summary>Fills in a user.</summary>
-    public static void Read(PanelUser user, (JsonElement Client, JsonElement Inbound)[] entries, JsonElement traffic, long nowUnixMs)
+    public static void Read(PanelUser user, XuiEntry[] entries, JsonElement traffic, long nowUnixMs)
     {
-        (JsonElement Client, JsonElement Inbound)[] open = Array.FindAll(entries, entry => entry.Inbound.Flag("enable") != false);
+        XuiEntry[] open = Array.FindAll(entries, entry => entry.IsAttached && entry.Inbound.Flag("enable") != false);
         entries = open.Length > 0 ? open : entries;
         JsonElement client = entries.Length > 0 ? entries[0].Client : throw new FormatException("the name is malformed");
-        foreach ((JsonElement other, JsonElement inbound) in entries)
+        foreach (XuiEntry entry in entries)
         {
-            string protocol = inbound.Keyword("protocol") is { Length: > 0 } named ? named : "vless";
-            user.Credentials.Add(protocol, other.Exact(protocol is "vless" or "vmess" ? "id" : "password"));
-            user.Lose(
-                inbound.Exact("method").StartsWith("2022", StringComparison.Ordinal),
-                "Shadowsocks 2022 links: the cipher is not supported"
-            );
-            user.Lose(other.Exact("subId") is { Length: > 0 } token && token != client.Exact("subId"), "a second subscription URL");
+            foreach (string protocol in entry.Protocols)
+            {
+                user.Credentials.Add(protocol, entry.Credential(protocol));
+            }
+
+            user.Lose(entry.Client.Exact("subId") is { Length: > 0 } token && token != client.Exact("subId"), "a second subscription URL");
         }
 
         // A negative time is a duration from the first use. The counters have the date once that has come.
@@ -42,7 +41,7 @@ internal static class XuiUser
         long expires = client.Signed("expiryTime");
         record.ExpiresUnixMs =
             expires >= 0 ? client.Time("expiryTime")
-            : traffic.Signed("expiry_time") > 0 ? traffic.Time("expiry_time")
+            : traffic.Signed("expiryTime") > 0 ? traffic.Time("expiryTime")
             : 0;
         record.HoldMs = record.ExpiresUnixMs == 0 ? Math.Min(-expires, UserCommands.LongestHoldMs) : 0;
 
@@ -60,9 +59,18 @@ internal static class XuiUser
         bool hasRunOut =
             (record.QuotaBytes > 0 && record.UsedBytes >= record.QuotaBytes)
             || (record.ExpiresUnixMs > 0 && record.ExpiresUnixMs <= nowUnixMs);
-        record.IsOff =
-            open.Length == 0
-            || (entries.All(entry => entry.Client.Flag("enable") == false) && !(hasRunOut && traffic.Flag("enable") == false));
+        record.IsOff = traffic.Flag("enable") == false ? !hasRunOut : entries.All(entry => entry.Client.Flag("enable") == false);
+        if (open.Length == 0)
+        {
+            user.KeepOut("the client has no enabled inbound");
+        }
+
+        // The links of a disabled inbound work again when the operator enables the user.
+        PanelInbound.Grant(
+            user,
+            [.. entries.Where(entry => entry.IsAttached).SelectMany(entry => entry.Links)],
+            "the client has no inbound"
+        );
         JsonElement[] inbounds = Array.ConvertAll(entries, entry => entry.Inbound);
         ReadReset(user, client, inbounds, nowUnixMs);
         ReadRenewal(user, client, nowUnixMs);
@@ -74,7 +82,7 @@ internal static class XuiUser
         (string Period, uint Day)[] schedules =
         [
             .. inbounds
-                .Select(inbound => (Period: inbound.Keyword("traffic_reset"), Day: inbound.Amount("traffic_reset_day")))
+                .Select(inbound => (Period: inbound.Keyword("trafficReset"), Day: inbound.Amount("trafficResetDay")))
                 .Prepend((Period: client.Keyword("trafficReset"), Day: client.Amount("trafficResetDay")))
                 .Where(schedule => schedule.Period is not ("" or "never"))
                 .Distinct(),
@@ -135,7 +143,7 @@ internal static class XuiUser
     private static void ReadInboundLimits(PanelUser user, JsonElement[] inbounds)
     {
         UserRecord record = user.Record;
-        long[] ends = Array.ConvertAll(inbounds, inbound => inbound.Signed("expiry_time") > 0 ? inbound.Time("expiry_time") : 0);
+        long[] ends = Array.ConvertAll(inbounds, inbound => inbound.Signed("expiryTime") > 0 ? inbound.Time("expiryTime") : 0);
         user.Lose(ends.Min() != ends.Max() || (ends[0] > 0 && record.HoldMs > 0), "the expiry of an inbound");
         if (ends.Min() > 0 && record.HoldMs == 0)
         {

@@ -35,6 +35,7 @@ internal sealed record CachedSubscription(string Key, Subscription Answer, Fleet
         && fleet.Users.ByNumber.GetValueOrDefault(User.Number) is { } user
         && user.IsServed(nowUnixMs)
         && (user.Id, user.Token, user.Groups, user.PanelToken) == (User.Id, User.Token, User.Groups, User.PanelToken)
+        && user.LinkSettings == User.LinkSettings
         && (user.VmessId, user.TrojanPassword, user.ShadowsocksPassword) == (User.VmessId, User.TrojanPassword, User.ShadowsocksPassword)
         && (
             token == user.SubscriptionToken

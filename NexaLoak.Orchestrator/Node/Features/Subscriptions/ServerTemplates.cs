@@ -10,8 +10,8 @@ using NexaLoak.Orchestrator.Fleet.Vpn;
 namespace NexaLoak.Orchestrator.Features.Subscriptions;
 
 /// <summary>
-/// Caches each server's entries, which differ between users only by group and credential. Deriving them means parsing the VPN config and
-/// computing public keys. Thread-safe.
+/// Caches each server's entries, which differ between users only by group, link settings and credential. Deriving them means parsing the
+/// VPN config and computing public keys. Thread-safe.
 /// </summary>
 internal sealed class ServerTemplates(VpnConfigurator configurator, string domain, TimeProvider time)
 {
@@ -44,7 +44,7 @@ internal sealed class ServerTemplates(VpnConfigurator configurator, string domai
             _templates[(node.Name, user.Groups)] = template;
         }
 
-        return Array.ConvertAll(template.Entries, entry => entry with { Id = user.CredentialFor(entry.Protocol) });
+        return Array.ConvertAll(template.Entries, entry => entry.With(user.LinkSettings) with { Id = user.CredentialFor(entry.Protocol) });
     }
 
     private ClientServer[] Derive(VpnDocument config, FleetData fleet, FleetNode node, FleetUser user)
@@ -55,7 +55,10 @@ internal sealed class ServerTemplates(VpnConfigurator configurator, string domai
         IReadOnlyList<string> names = config.NamesOr(domain);
         IReadOnlyList<ClientServer> entries = ClientServer.In(
             configurator.Fill(OperatorDocument.Parse(config.Text, "the VPN config"), node, names),
-            user,
+            user with
+            {
+                LinkSettings = LinkSettings.None,
+            },
             node.Address,
             names[0],
             title,

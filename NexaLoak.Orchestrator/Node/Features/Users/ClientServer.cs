@@ -41,6 +41,9 @@ internal sealed record ClientServer
     /// <summary>Of VLESS and Trojan: how TLS within TLS is treated; empty for none.</summary>
     public string Flow { get; init; } = "";
 
+    /// <summary>Whether a user's <see cref="LinkSettings"/> may turn Vision on.</summary>
+    public bool AllowsVision { get; init; }
+
     /// <summary>Of VLESS: its own encryption, with public keys.</summary>
     public string Encryption { get; init; } = "none";
 
@@ -115,6 +118,14 @@ internal sealed record ClientServer
     /// <summary>Whether the app is to send all through one connection, where its form can say so.</summary>
     public bool IsSingle { get; init; }
 
+    /// <summary>The entry with a user's own flow or cipher.</summary>
+    public ClientServer With(LinkSettings settings) => Protocol switch
+    {
+        "vless" when settings.Flow.Length > 0 => this with { Flow = settings.FlowFor(Flow, AllowsVision) },
+        "shadowsocks" when settings.Cipher.Length > 0 => this with { Cipher = settings.Cipher },
+        _ => this,
+    };
+
     /// <summary>The entries for a user: one for each inbound that admits the user and that apps can use.</summary>
     /// <param name="root">The operator's document, with the server's values in it.</param>
     /// <param name="user">The user.</param>
@@ -130,7 +141,7 @@ internal sealed record ClientServer
         foreach (JsonObject inbound in root.Items("inbounds").OfType<JsonObject>())
         {
             if (InboundParser.SeatsOf(inbound).FirstOrDefault(client => user.IsIn(UserSeat.GroupOf(client)!)) is { } client
-                && parser.ForApp(inbound, client, user.Id).Server is { } server)
+                && parser.ForApp(inbound, client, user.Id).Server?.With(user.LinkSettings) is { } server)
             {
                 string name = inbound.Text("tag") is { Length: > 0 } tag ? tag : (servers.Count + 1).ToString(CultureInfo.InvariantCulture);
                 servers.Add(server with { Id = user.CredentialFor(server.Protocol), Title = servers.Count == 0 ? title : $"{title} {name}" });

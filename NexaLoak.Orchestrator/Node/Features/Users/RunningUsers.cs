@@ -78,7 +78,7 @@ internal sealed partial class RunningUsers(VpnSettings settings, VpnSite site, I
         from inbound in inbounds
         let seat = inbound.FirstOrDefault(seat => user.User.IsIn(seat.Group))
         where seat is not null
-        select new UserChange(seat.Inbound, label, user.CredentialFor(seat.Protocol), seat);
+        select new UserChange(seat.Inbound, label, user.CredentialFor(seat.Protocol), seat.With(user.LinkSettings));
 
     private (DateTime, long) FileVersion() => (File.GetLastWriteTimeUtc(host.File), new FileInfo(host.File).Length);
 

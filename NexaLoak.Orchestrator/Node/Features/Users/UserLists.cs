@@ -107,14 +107,19 @@ internal static class UserLists
     private static void WriteUsers(
         StreamWriter text, UserSeat[] seats, IEnumerable<KeyValuePair<string, ServedUser>> served, ReadOnlySpan<char> indent, bool isLast)
     {
-        (string Before, string Between)[] forms = [.. seats.Select(seat => seat.Write())];
+        Dictionary<string, (string Before, string Between)>[] forms = [.. seats.Select(_ => new Dictionary<string, (string, string)>())];
         string comma = "";
         foreach ((string label, ServedUser user) in served)
         {
             if (Array.FindIndex(seats, seat => user.User.IsIn(seat.Group)) is >= 0 and var seat)
             {
+                if (!forms[seat].TryGetValue(user.LinkSettings.Text, out (string Before, string Between) form))
+                {
+                    forms[seat][user.LinkSettings.Text] = form = seats[seat].With(user.LinkSettings).Write();
+                }
+
                 string credential = JsonEncodedText.Encode(user.CredentialFor(seats[seat].Protocol)).Value;
-                text.Write($"{comma}\n{indent}{forms[seat].Before}{credential}{forms[seat].Between}{label}\"}}");
+                text.Write($"{comma}\n{indent}{form.Before}{credential}{form.Between}{label}\"}}");
                 comma = ",";
             }
         }

@@ -1,6 +1,8 @@
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
+using NexaLoak.Orchestrator.Fleet.Users;
 
 namespace NexaLoak.Orchestrator.Features.Users;
 
@@ -16,6 +18,9 @@ internal sealed record UserSeat(string Inbound, string Protocol, string Group, s
     private const string Seats = DocumentRules.SeatsKey;
 
     private static readonly string[] Keys = ["id", "password"];
+
+    /// <summary>Whether a user's <see cref="LinkSettings"/> may turn Vision on.</summary>
+    public bool AllowsVision { get; init; }
 
     /// <summary>The group that one of an inbound's clients stands for; <c>null</c> for a client of the operator's own.</summary>
     public static string? GroupOf(JsonObject client) =>
@@ -49,8 +54,29 @@ internal sealed record UserSeat(string Inbound, string Protocol, string Group, s
         .. from inbound in root.Items("inbounds").OfType<JsonObject>()
            from client in ((inbound["settings"] as JsonObject)?[Seats] as JsonArray)?.OfType<JsonObject>() ?? []
            select new UserSeat(
-               inbound.Text("tag") ?? "", inbound.Text("protocol")?.ToLowerInvariant() ?? "", GroupOf(client) ?? "", Keys.First(key => client.Text(key)?.Contains("${", StringComparison.Ordinal) == true), client),
+               inbound.Text("tag") ?? "", inbound.Text("protocol")?.ToLowerInvariant() ?? "", GroupOf(client) ?? "", Keys.First(key => client.Text(key)?.Contains("${", StringComparison.Ordinal) == true), client)
+           {
+               AllowsVision = InboundParser.AllowsVision(inbound),
+           },
     ];
+
+    /// <summary>The template with a user's own flow or cipher.</summary>
+    public UserSeat With(LinkSettings settings)
+    {
+        return Protocol switch
+        {
+            "vless" when settings.Flow.Length > 0 => Set("flow", settings.FlowFor(Client.Text("flow") ?? "", AllowsVision)),
+            "shadowsocks" when settings.Cipher.Length > 0 => Set("method", settings.Cipher),
+            _ => this,
+        };
+
+        UserSeat Set(string key, string value)
+        {
+            var client = (JsonObject)Client.DeepClone();
+            client[key] = value;
+            return this with { Client = client };
+        }
+    }
 
     /// <summary>How a user's client is written: what stands before the UUID, and between that and the name that the engine knows.</summary>
     public (string Before, string Between) Write()

@@ -25,7 +25,7 @@ public sealed class PanelFileTests
             """);
 
         Assert.That(panel.Users[..3], Is.EqualTo([
-            new UserRecord { Name = "anna", Id = Id, ExpiresUnixMs = 1_798_761_600_000, Note = "a friend", QuotaBytes = 1_000, UsedBytes = 7, ResetDays = 30, PanelToken = "*1767225600", TrojanPassword = "x", AddedUnixMs = Now, CountedFromUnixMs = Now },
+            new UserRecord { Name = "anna", Id = Id, ExpiresUnixMs = 1_798_761_600_000, Note = "a friend", QuotaBytes = 1_000, UsedBytes = 7, ResetDays = 30, PanelToken = "*1767225600", TrojanPassword = "x", AddedUnixMs = Now, CountedFromUnixMs = Now, LinkSettings = "none" },
             new UserRecord { Name = "dora", Id = Id, HoldMs = 86_400_000, PanelToken = "*0" },
             new UserRecord { Name = "bob", Id = Id, IsOff = true, PanelToken = "*0" },
         ]));
@@ -62,7 +62,7 @@ public sealed class PanelFileTests
         Assert.That(users[0], Is.EqualTo(new UserRecord
         {
             Name = "Anna Ж 0-0", Id = "00000000-0000-0000-0000-000000000001", CountedFromUnixMs = 1_798_761_600_000 - (13 * 30 * TimeSpan.MillisecondsPerDay), Note = new string('x', 50),
-            Devices = 2, QuotaBytes = 5, UsedBytes = 100_000_000_000, ResetDays = 30, PanelToken = "s0-0",
+            Devices = 2, QuotaBytes = 5, UsedBytes = 100_000_000_000, ResetDays = 30, PanelToken = "s0-0", LinkSettings = "none",
         }));
         Assert.That((users[1].IsOff, users[2].ExpiresUnixMs, users[2].HoldMs), Is.EqualTo((true, 0L, 5L)));
     }
@@ -90,7 +90,7 @@ public sealed class PanelFileTests
         Assert.That(panel.Users.Single(), Is.EqualTo(new UserRecord
         {
             Name = "anna", Id = Id, ExpiresUnixMs = 1_798_761_600_000, Note = "a friend", QuotaBytes = 1_000, UsedBytes = 5, ResetDays = 7, PanelToken = $"*1769904000,,{PanelTokens.KeyId("the key")}",
-            TrojanPassword = "x", AddedUnixMs = Now, CountedFromUnixMs = Now - 86_400_000,
+            TrojanPassword = "x", AddedUnixMs = Now, CountedFromUnixMs = Now - 86_400_000, LinkSettings = "none",
         }));
         Assert.That(panel.Key, Is.EqualTo("the key"));
     }

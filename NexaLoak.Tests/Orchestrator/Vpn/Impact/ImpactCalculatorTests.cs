@@ -207,6 +207,15 @@ internal sealed class ImpactCalculatorTests
         }
     }
 
+    [Test]
+    public void A_user_with_a_flow_of_their_own_does_not_depend_on_the_templates()
+    {
+        FleetUser imported = User(1) with { LinkSettings = LinkSettings.Parse(LinkSettings.NoFlow) };
+        AccessSetup before = Setup with { Template = Reality, Users = FleetUsers.None.Set(imported, User(2)) };
+
+        Assert.That(ImpactCalculator.Compare(before, Edited(before, "xtls-rprx-vision", ""), Now)?.LoseSomeLinks, Is.EqualTo(1));
+    }
+
     private static FleetUser User(int number) =>
         new()
         {

@@ -23,6 +23,13 @@ internal sealed class InboundParser(JsonObject root, string address, string doma
             .OfType<JsonObject>()
             .Where(client => UserSeat.GroupOf(client) is not null);
 
+    /// <summary>Whether an inbound is VLESS on plain TCP with TLS or REALITY.</summary>
+    public static bool AllowsVision(JsonObject inbound) =>
+        CheckAccess.ProtocolOf(inbound) == "vless"
+        && TransportReader.NetworkOf(inbound) == "tcp"
+        && SecurityReader.SecurityOf(inbound) is "tls" or "reality"
+        && (TransportReader.SettingsOf([], inbound)["header"] as JsonObject)?.Text("type")?.ToLowerInvariant() is null or "none";
+
     /// <summary>The entry for an app, without a title; or why there is none, with the remedy.</summary>
     public (ClientServer? Server, string? Refusal) ForApp(JsonObject inbound, JsonObject client, string id)
     {
@@ -67,7 +74,7 @@ internal sealed class InboundParser(JsonObject root, string address, string doma
         return new InboundRoute(own, inbound, obstacle);
     }
 
-    private static ClientServer Account(JsonObject inbound, JsonObject client, string id)
+    private ClientServer Account(JsonObject inbound, JsonObject client, string id)
     {
         string protocol = CheckAccess.ProtocolOf(inbound);
         string method = protocol == "shadowsocks" ? client.Text("method") ?? "" : "";
@@ -80,6 +87,7 @@ internal sealed class InboundParser(JsonObject root, string address, string doma
             Id = id,
             AlterId = client["alterId"] is JsonValue value && value.TryGetValue(out uint number) ? number : 0,
             Flow = client.Text("flow") ?? "",
+            AllowsVision = engine.IsXray && AllowsVision(inbound),
             Cipher = ShadowsocksCiphers.Find(method)?.Name ?? method,
             Encryption = protocol == "vless" ? VlessEncryption.For((inbound["settings"] as JsonObject)?.Text("decryption")) : "none",
         };

@@ -24,8 +24,9 @@ internal sealed record ImportMerge(UserRecord Record, uint[] Baseline, List<stri
         bool areRevoked = credentials == baseline.ElementAtOrDefault(ImportSetting.Credentials) && file.Id != local.Id;
         foreach ((int i, ImportSetting setting) in ImportSetting.All.Index())
         {
-            uint last = i < baseline.Count ? baseline[i] : Unknown;
-            bool isLink = i == ImportSetting.Credentials || i == ImportSetting.Subscription;
+            // An import by an earlier version left the settings that it did not know unset.
+            uint last = baseline.Count > 0 ? baseline.ElementAtOrDefault(i) : Unknown;
+            bool isLink = i is ImportSetting.Credentials or ImportSetting.Subscription or ImportSetting.LinkSettings;
             if ((areRevoked && isLink) || theirs[i] == ours[i] || (theirs[i] == last && !options.Overwrite))
             {
                 continue;

@@ -20,6 +20,7 @@ internal sealed class ImportPlan(FleetData fleet, UserImportRequest options, lon
     /// <summary>The command; <c>null</c> if nothing changes. Until an upgrade is finished, it is one that older servers know.</summary>
     public Command? ToCommand() =>
         _entries.Count == 0 ? null
+        : LinkSettings.IsEnabled(fleet) ? new Command { ImportUsersWithLinkSettings = new ImportUsers { Users = { _entries } } }
         : _isEnabled ? new Command { ImportUsers = new ImportUsers { Users = { _entries } } }
         : new Command
         {
@@ -35,7 +36,13 @@ internal sealed class ImportPlan(FleetData fleet, UserImportRequest options, lon
         }
 
         UserRecord file = user.Record.Clone();
-        file.Token = user.IsExported ? file.Token : Guid.NewGuid().ToString();
+        file.Token = user.IsExported || file.Token.Length > 0 ? file.Token : Guid.NewGuid().ToString();
+        if (!LinkSettings.IsEnabled(fleet))
+        {
+            user.Lose(file.LinkSettings.Length > 0, "the flow or cipher: run 'nexaloak upgrade finish', then import with --update");
+            (file.LinkSettings, file.LastLinkSettings) = ("", "");
+        }
+
         if (!_isEnabled && file.PanelToken.StartsWith(FleetUser.Signed))
         {
             file.PanelToken = new SignedSubscription(SignedSubscription.Parse(file.PanelToken).SinceSeconds, "", "", "").ToString();
@@ -67,8 +74,13 @@ internal sealed class ImportPlan(FleetData fleet, UserImportRequest options, lon
     private static ImportedUserResponse Skip(PanelUser user, string reason) =>
         new(FleetRules.ToText(user.Record.Name, 2 * UserCommands.NameLength), "skipped", [], [reason], []);
 
+    // In a table, the name alone identifies a user.
     private static ulong KeyOf(PanelUser user, UserRecord file) =>
-        ImportSetting.Hash($"{user.IsExported}\n{file.Name}\n{file.AddedUnixMs / TimeSpan.MillisecondsPerSecond}");
+        ImportSetting.Hash(
+            user.Row is not null
+                ? $"table\n{file.Name}"
+                : $"{user.IsExported}\n{file.Name}\n{file.AddedUnixMs / TimeSpan.MillisecondsPerSecond}"
+        );
 
     private static string[] SecretsOf(UserRecord user) =>
         Array.FindAll(
@@ -167,9 +179,19 @@ internal sealed class ImportPlan(FleetData fleet, UserImportRequest options, lon
 
     private ImportedUserResponse Merge(PanelUser user, UserRecord file, FleetUser local, IReadOnlyList<uint> baseline)
     {
+        user.Row?.Align(file, local);
+        foreach (ImportSetting setting in user.Omitted)
+        {
+            setting.Copy(local.ToRecord(), file);
+        }
+
         // An export of this fleet includes the traffic that is counted here already.
         (ulong up, ulong down) = Quota.Used(local, fleet.Traffic, nowUnixMs);
-        if (user.IsExported && file.CountedFromUnixMs <= Quota.PeriodAt(local, nowUnixMs) && file.UsedBytes <= up + down)
+        if (
+            (user.IsExported || user.Row is not null)
+            && file.CountedFromUnixMs <= Quota.PeriodAt(local, nowUnixMs)
+            && file.UsedBytes <= up + down
+        )
         {
             file.UsedBytes = local.UsedBytes;
         }

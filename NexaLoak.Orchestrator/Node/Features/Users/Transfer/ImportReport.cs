@@ -53,7 +53,6 @@ internal sealed class ImportReport(bool listsAll)
         (bool Applies, string Text)[] warnings =
         [
             (lacksPages, $"The file has only {file.Count} of the panel's {file.StatedCount} users. Import the other pages too."),
-            (file.MayLackLog, "The database came without a -wal file. If the panel has one, it holds the latest changes: copy both."),
             (LacksKey, "Old subscription URLs need the panel's signing key. Store it with 'nexaloak secrets set marzban --file FILE'."),
         ];
         return new(
@@ -62,7 +61,7 @@ internal sealed class ImportReport(bool listsAll)
             _updated,
             [.. _users.Where(user => user.Result == "skipped").Select(user => user.Name)],
             Complete: !lacksPages && _users.All(user => user.Lost.Count == 0),
-            [.. warnings.Where(warning => warning.Applies).Select(warning => warning.Text)],
+            [.. file.Warnings, .. warnings.Where(warning => warning.Applies).Select(warning => warning.Text)],
             _users
         );
     }

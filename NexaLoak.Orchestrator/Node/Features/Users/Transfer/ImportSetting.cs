@@ -18,6 +18,9 @@ internal sealed record ImportSetting(string Name, Func<UserRecord, string> Value
     /// <summary>The index of the panel's subscription URL in <see cref="All"/>.</summary>
     public const int Subscription = 1;
 
+    /// <summary>The index of the flow and cipher in <see cref="All"/>.</summary>
+    public const int LinkSettings = 10;
+
     /// <summary>All settings. Stored baselines depend on their order and on their values' form.</summary>
     public static readonly ImportSetting[] All =
     [
@@ -51,9 +54,13 @@ internal sealed record ImportSetting(string Name, Func<UserRecord, string> Value
         new("device limit", user => $"{user.Devices}", (from, to) => to.Devices = from.Devices),
         new("groups", user => user.Groups, (from, to) => to.Groups = from.Groups),
         new("note", user => user.Note, (from, to) => to.Note = from.Note),
+        new("link settings", user => user.LinkSettings, (from, to) => to.LinkSettings = from.LinkSettings),
     ];
 
     private readonly string _unset = Value(new UserRecord());
+
+    /// <summary>The setting of this name.</summary>
+    public static ImportSetting Named(string name) => All.Single(setting => setting.Name == name);
 
     /// <summary>A hash that is the same in every process.</summary>
     public static ulong Hash(string text) => BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
@@ -76,6 +83,7 @@ internal sealed record ImportSetting(string Name, Func<UserRecord, string> Value
             (to.Token, to.PanelToken, to.LastToken) = (from.Token, from.PanelToken, from.LastToken);
             (to.LastId, to.LastVmessId, to.LastIdUntilUnixMs) = (from.LastId, from.LastVmessId, from.LastIdUntilUnixMs);
             (to.LastTrojanPassword, to.LastShadowsocksPassword) = (from.LastTrojanPassword, from.LastShadowsocksPassword);
+            (to.LinkSettings, to.LastLinkSettings) = (from.LinkSettings, from.LastLinkSettings);
         }
         else if (to.Id != from.Id && to.Token.Length == 0)
         {

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http.Extensions;
 using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Compatibility.Panels.Files;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Contracts;
 
@@ -11,8 +12,6 @@ internal sealed class ImportUploads(NodeDescription node, UserImport import) : I
     /// <summary>The limit for a file together with its write-ahead log.</summary>
     public const long MaxBytes = 4L << 30;
 
-    // The Raft log shares the disk.
-    private const long ReservedBytes = 256 << 20;
     private const int BufferBytes = 1 << 20;
 
     private readonly SemaphoreSlim _turn = new(1);
@@ -63,7 +62,7 @@ internal sealed class ImportUploads(NodeDescription node, UserImport import) : I
 
     private async Task SaveAsync(Stream body, string file, long maxBytes, CancellationToken cancellationToken)
     {
-        long room = Math.Max(BufferBytes, new DriveInfo(node.DataDirectory).AvailableFreeSpace - ReservedBytes);
+        long room = Math.Max(BufferBytes, new DriveInfo(node.DataDirectory).AvailableFreeSpace - ScratchSpace.ReservedBytes);
         await using FileStream target = File.Create(file, BufferBytes);
         await StreamCopyOperation.CopyToAsync(body, target, Math.Min(maxBytes, room), BufferBytes, cancellationToken);
         if (target.Length == room)

@@ -14,7 +14,7 @@ internal static class TransferOperations
         "importUsers",
         "POST /user-imports",
         Scopes.Users,
-        "Import users from Marzban, PasarGuard, 3x-ui, Remnawave or an export.",
+        "Import users from Marzban, PasarGuard, 3x-ui, Remnawave, a CSV table or an export.",
         (request, context) => context.Get<ImportUploads>().RunAsync(context.Http.Request.Body, request, context.Cancellation)
     )
     {

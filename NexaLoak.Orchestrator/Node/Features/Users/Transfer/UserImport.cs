@@ -33,6 +33,12 @@ internal sealed class UserImport(FleetUpdates updates, FleetRequests requests, I
         {
             cancellationToken.ThrowIfCancellationRequested();
             report.LacksKey |= !hasKey && batch.Any(user => user.Error is null && user.Record.PanelToken.StartsWith(FleetUser.Signed));
+            Array.ForEach(batch, user =>
+                user.Lose(
+                    !before.Engine.IsXray && LinkSettings.Parse(user.Record.LinkSettings).Flow == LinkSettings.Vision,
+                    "links with the Vision flow, until the fleet runs Xray"
+                )
+            );
             Array.ForEach(await SaveAsync(batch, options, cancellationToken), report.Add);
         }
 

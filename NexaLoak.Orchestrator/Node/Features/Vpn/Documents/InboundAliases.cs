@@ -34,6 +34,9 @@ internal static class InboundAliases
             if (protocol == "vless")
             {
                 Inherit(settings, "flow");
+
+                // Xray would also apply the default to a user whose links have no flow.
+                settings.Remove("flow");
             }
             else if (protocol == "shadowsocks" && settings.Text("method")?.StartsWith("2022-", StringComparison.Ordinal) == false)
             {

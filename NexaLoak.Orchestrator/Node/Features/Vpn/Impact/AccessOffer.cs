@@ -67,7 +67,7 @@ internal sealed record AccessOffer(IReadOnlyList<OfferedLink[]> Inbounds, IReadO
 
         OfferedLink[]? inbound = Inbounds.FirstOrDefault(links => links[0].Inbound == held.Inbound);
         return inbound is null ? "it is removed or replaced"
-            : Array.Find(inbound, link => user.IsIn(link.Group)) is { } successor ? successor.WhyRejected(held.Server!, names)
+            : Matching(inbound, user) is { } successor ? successor.WhyRejected(held.Server!, names)
             : $"it accepts {OnlyGroups(inbound)}";
     }
 
@@ -92,6 +92,13 @@ internal sealed record AccessOffer(IReadOnlyList<OfferedLink[]> Inbounds, IReadO
         return root;
     }
 
-    private IEnumerable<OfferedLink> Matching(FleetUser user) =>
-        Inbounds.Select(links => Array.Find(links, link => user.IsIn(link.Group))).OfType<OfferedLink>();
+    private static OfferedLink? Matching(OfferedLink[] inbound, FleetUser user) =>
+        Array.Find(inbound, link => user.IsIn(link.Group)) is { } found
+            ? found with
+            {
+                Server = found.Server?.With(user.LinkSettings),
+            }
+            : null;
+
+    private IEnumerable<OfferedLink> Matching(FleetUser user) => Inbounds.Select(links => Matching(links, user)).OfType<OfferedLink>();
 }

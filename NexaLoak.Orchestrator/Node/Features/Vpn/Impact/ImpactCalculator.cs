@@ -63,13 +63,14 @@ internal sealed class ImpactCalculator(AccessSetup before, AccessOffer held, Acc
     // Users with the same groups and unchanged credentials fare alike, so one stands for all. Any other user is a cohort of one.
     private List<(FleetUser Old, FleetUser Next, int Users)> Cohorts()
     {
-        Dictionary<(string, string, bool, ulong), (FleetUser Old, FleetUser Next, int Users)> cohorts = [];
+        Dictionary<(string, string, string, bool, ulong), (FleetUser Old, FleetUser Next, int Users)> cohorts = [];
         foreach (FleetUser old in before.Users.Users.Values.Where(user => user.IsServed(nowUnixMs)))
         {
             FleetUser? next = ReferenceEquals(before.Users, after.Users) ? old : after.Users.ByNumber.GetValueOrDefault(old.Number);
             if (next is not null && next.IsServed(nowUnixMs))
             {
-                var key = (old.Groups, next.Groups, HoldsFormerName(old), CredentialsOf(old) == CredentialsOf(next) ? 0 : old.Number);
+                ulong changed = CredentialsOf(old) == CredentialsOf(next) && old.LinkSettings == next.LinkSettings ? 0 : old.Number;
+                var key = (old.Groups, next.Groups, old.LinkSettings.Text, HoldsFormerName(old), changed);
                 cohorts[key] = (old, next, cohorts.GetValueOrDefault(key).Users + 1);
             }
         }
@@ -95,6 +96,7 @@ internal sealed class ImpactCalculator(AccessSetup before, AccessOffer held, Acc
         }
 
         bool hasGrace = next.LastId == old.Id && nowUnixMs < next.LastIdUntilUnixMs;
+        next = hasGrace ? next with { LinkSettings = next.LastLinkSettings } : next;
         int broken = Explain(links.Select(WhyBroken));
         bool hasUrl = held.SubscriptionPorts.Count > 0;
         bool losesUrl = hasUrl && Explain([WhyUrlIsLost()]) > 0;

@@ -1,0 +1,156 @@
+using System.Globalization;
+using NexaLoak.Orchestrator.Features.Users.Transfer;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Fleet.Users.Input;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Compatibility.Panels.Sheets;
+
+/// <summary>Reads the user in one row of a table.</summary>
+internal sealed class SheetUser(CsvRow row, Dictionary<string, SheetColumn> columns, SheetValues values, long nowUnixMs)
+{
+    private const int QuotedLength = 40;
+    private const string Yes = "true yes y 1 on истина да بله 是 wahr";
+    private const string No = "false no n 0 off ложь нет خیر 否 falsch";
+
+    // The import's settings, and the columns that state them.
+    private static readonly (string Setting, string[] Fields)[] Settings =
+    [
+        ("subscription URL", []),
+        ("link settings", []),
+        ("expiry", ["expires", "onhold"]),
+        ("disabled state", ["status", "disabled"]),
+        ("quota", ["quota"]),
+        ("reset schedule", ["reset"]),
+        ("usage", ["used"]),
+        ("device limit", ["devices"]),
+        ("groups", ["groups"]),
+        ("note", ["note"]),
+    ];
+
+    /// <summary>The user's name.</summary>
+    public string Name => UserNames.Clean(Text("username"));
+
+    /// <summary>The settings that a table has no column for.</summary>
+    public static ImportSetting[] OmittedBy(Dictionary<string, SheetColumn> columns) =>
+        [.. Settings.Where(setting => !setting.Fields.Any(columns.ContainsKey)).Select(setting => ImportSetting.Named(setting.Setting))];
+
+    /// <summary>A cell; empty if the row or the table lacks it.</summary>
+    public string Cell(string field) =>
+        columns.TryGetValue(field, out SheetColumn? column) ? row.Cells.ElementAtOrDefault(column.Index) ?? "" : "";
+
+    /// <summary>Fills in a user.</summary>
+    /// <exception cref="FormatException">A cell is unreadable or ambiguous.</exception>
+    public void Read(PanelUser user)
+    {
+        UserRecord record = user.Record;
+        bool isGenerated = Cell("uuid").Length == 0;
+        Guid id =
+            isGenerated ? Guid.NewGuid()
+            : Guid.TryParse(Text("uuid"), out Guid given) ? given
+            : throw Unreadable("uuid", "is not a UUID.");
+        user.Credentials.Add("vless", id.ToString());
+        ReadTimes(user);
+        user.Row = user.Row! with { HasUuid = !isGenerated };
+        (record.QuotaBytes, record.UsedBytes) = (Bytes("quota"), Bytes("used"));
+        record.Devices =
+            IsUnset("devices") ? 0
+            : TypedText.ReadQuantity(Cell("devices")) is (<= int.MaxValue and var count, "") && double.IsInteger(count) ? (uint)count
+            : throw Unreadable("devices", "is not a number of devices.");
+        (record.ResetDays, record.ResetDayOfMonth) = IsUnset("reset")
+            ? default
+            : ResetSchedule.Read(Amount("reset")) ?? throw Unreadable("reset", ResetSchedule.Problem);
+        if (record.ResetDays > 0 && Time("nextresetat") is > 0 and var next)
+        {
+            user.ResetEvery(record.ResetDays, next, nowUnixMs);
+        }
+
+        user.Lose(!columns.ContainsKey("reset") && !IsUnset("nextresetat"), "the reset schedule: add a column 'reset'");
+        record.IsOff = IsOff(record);
+        user.SetGroups(Text("groups").Split([',', ';'], StringSplitOptions.TrimEntries));
+        user.SetNote(Text("note"));
+        string token = Text("subscriptionurl").Split('?', '#')[0].TrimEnd('/').Split('/')[^1];
+        if (Guid.TryParseExact(token, "D", out Guid own) && own != id && own.ToString() == token)
+        {
+            record.Token = token;
+        }
+        else
+        {
+            user.SetToken(token);
+        }
+    }
+
+    private bool IsUnset(string field) => Cell(field) is "" or "-" or "–" or "—" || TypedText.IsNone(Cell(field));
+
+    private string Amount(string field) => values.Amount(Cell(field), columns[field].Unit);
+
+    // Removes the apostrophes with which the export keeps a spreadsheet from reading text as a formula.
+    private string Text(string field)
+    {
+        string cell = Cell(field);
+        string text = (cell is ['\'', .. var rest] ? rest : cell).Replace(";'", ";", StringComparison.Ordinal);
+        return text != cell && UserExport.TextCell(text)[1..^1].Replace("\"\"", "\"", StringComparison.Ordinal) == cell ? text : cell;
+    }
+
+    private ulong Bytes(string field) => IsUnset(field) ? 0 : ByteSize.Read(Amount(field)) ?? throw Unreadable(field, ByteSize.Problem);
+
+    private long Time(string field)
+    {
+        if (IsUnset(field) || (Cell(field) == "0" && columns[field].Unit.Length == 0))
+        {
+            return 0;
+        }
+
+        // Ten digits are Unix seconds.
+        string text =
+            Cell(field) is { Length: 10 } digits && long.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out long seconds)
+                ? DateTimeOffset.FromUnixTimeSeconds(seconds).ToString("O", CultureInfo.InvariantCulture)
+                : values.Date(Cell(field));
+        long time = TypedExpiry.Read(text, DateTimeOffset.FromUnixTimeMilliseconds(nowUnixMs))
+            ?? throw Unreadable(
+                field,
+                "is not a date, or it is ambiguous. Write the year first, as in 2030-03-01, or a duration such as 30d."
+            );
+
+        // A date alone is read as the end of that day, which suits only an expiry.
+        return field == "expires" || text.Contains(':', StringComparison.Ordinal) ? time : Math.Max(1, time - TimeSpan.MillisecondsPerDay);
+    }
+
+    private void ReadTimes(PanelUser user)
+    {
+        UserRecord record = user.Record;
+        TimeSpan? term = IsUnset("expires") ? null : TypedDuration.Read(Amount("expires"));
+        user.Row = new SheetRow(HasTerm: term is not null);
+        (record.AddedUnixMs, user.SeenUnixMs) = (Time("created") is > 0 and var created ? created : nowUnixMs, Time("lastseen"));
+        record.ExpiresUnixMs = term is { } span ? record.AddedUnixMs + (long)span.TotalMilliseconds : Time("expires");
+        record.HoldMs =
+            IsUnset("onhold") || TypedText.ReadQuantity(Cell("onhold")) is (0, _) ? 0
+            : record.ExpiresUnixMs > 0 ? throw Unreadable("onhold", "is a time on hold, but the user has an expiry too. Remove one.")
+            : (long)(TypedDuration.Read(Amount("onhold")) ?? throw Unreadable("onhold", TypedDuration.Problem)).TotalMilliseconds;
+    }
+
+    private bool IsOff(UserRecord record)
+    {
+        (string status, string disabled) = (TypedText.Normalize(Cell("status")).Replace(' ', '_'), TypedText.Normalize(Cell("disabled")));
+        bool isDisabled =
+            disabled.Length > 0
+            && !TypedText.IsOneOf(disabled, No)
+            && (TypedText.IsOneOf(disabled, Yes) ? true : throw Unreadable("disabled", "is neither yes nor no."));
+
+        // A user who has run out stays out, also if the table lacks the date or the usage that shows it.
+        return isDisabled
+            || status switch
+            {
+                "expired" => record.ExpiresUnixMs == 0,
+                "limited" or "quota_exceeded" => record.QuotaBytes == 0 || record.UsedBytes < record.QuotaBytes,
+                _ when status.Length == 0 || TypedText.IsOneOf(status, $"{Yes} active enabled on_hold активен فعال") => false,
+                _ when TypedText.IsOneOf(status, $"{No} disabled inactive blocked отключен غیرفعال") => true,
+                _ => throw Unreadable("status", "is not a status. Use active or disabled."),
+            };
+    }
+
+    private FormatException Unreadable(string field, string problem) =>
+        new($"line {row.Line}, column {field}: '{FleetRules.ToText(Cell(field), QuotedLength)}' {problem.TrimEnd('.')}");
+}
