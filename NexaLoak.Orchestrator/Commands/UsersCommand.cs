@@ -66,6 +66,7 @@ internal static class UsersCommand
             show,
             BuildUsage(),
             edit,
+            RenameUserCommand.Build(Name),
             BuildExtend(),
             BulkUsersCommand.Build(),
             renew,
@@ -94,7 +95,7 @@ internal static class UsersCommand
     {
         var amount = new Argument<string[]>("AMOUNT")
         {
-            Description = "Time, data or both: 30d, 10GB, or 30d 10GB. An expired user counts from now.",
+            Description = "Time, data or both: 30d, 10GB, or 30d 10GB. An expired user counts from now. -3d takes time back.",
             Arity = ArgumentArity.OneOrMore,
         };
         amount.Validators.Add(result =>

@@ -7,7 +7,7 @@ internal sealed record ExtendUserRequest(
     [property: Limit("expir", "duration"), Description("Days to add to the expiry or the on-hold period. An expired user counts from now.")]
         double? Days = null,
     [property: Limit("quota", "limit", "traffic", "gb"), Description("Bytes to add to the quota.")] ulong? Bytes = null,
-    [property: Description("Instead of days and bytes, text such as '30d', '10GB' or '30d 10GB'.")] string? By = null
+    [property: Description("Instead of days and bytes, text such as '30d', '10GB' or '30d 10GB'. '-3d' takes time back.")] string? By = null
 );
 
 /// <summary>One change to the users who match all the given conditions.</summary>
@@ -57,7 +57,7 @@ internal sealed record BulkUsersRequest([property: OneOf("extend", "enable", "di
 }
 
 internal sealed record BulkUsersResponse(
-    string Action,
+    [property: Description("The request's action, or shorten for an extension that takes time back.")] string Action,
     [property: Description("Number of selected users.")] int Matched,
     [property: Description("Number of those on whom the change has an effect.")] int Changed,
     [property: Description("The first 20 users on whom it has an effect.")] IReadOnlyList<string> Names,

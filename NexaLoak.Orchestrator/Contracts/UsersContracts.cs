@@ -87,6 +87,8 @@ internal sealed record ListUsersRequest(
     public int? Offset { get; init; }
 }
 
+internal sealed record RenameUserRequest(string Name, string NewName);
+
 internal sealed record RenewUserRequest(
     string Name,
     [property: Description("Days, 0 to 365, for which the old UUID still works. Use 0 after a leak.")] int GraceDays
@@ -140,6 +142,12 @@ internal sealed record UserResponse(
     [Description("Addresses that are refused for now, because newer ones fill the device limit.")]
     public int RefusedDevices { get; init; }
 
+    [Description("When an app last downloaded the subscription. It lags by about ten seconds.")]
+    public DateTimeOffset? LastFetchAt { get; init; }
+
+    [Description("That app and its version, such as v2rayNG/2.3.5. Null if it is unknown.")]
+    public string? LastFetchApp { get; init; }
+
     [Description("The day of each month, in UTC, on which the usage is reset.")]
     public uint? ResetDayOfMonth { get; init; }
 
@@ -158,6 +166,7 @@ internal sealed record UserResponse(
 [JsonSerializable(typeof(NameRequest))]
 [JsonSerializable(typeof(ListUsersRequest))]
 [JsonSerializable(typeof(UserRequest))]
+[JsonSerializable(typeof(RenameUserRequest))]
 [JsonSerializable(typeof(RenewUserRequest))]
 [JsonSerializable(typeof(ExtendUserRequest))]
 [JsonSerializable(typeof(BulkUsersRequest))]

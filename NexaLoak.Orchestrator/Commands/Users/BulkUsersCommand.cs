@@ -27,7 +27,7 @@ internal static class BulkUsersCommand
 
     private static readonly Option<string?> By = new Option<string?>("--by")
     {
-        Description = "Time, data or both: 30d, 10GB or '30d 10GB'.",
+        Description = "Time, data or both: 30d, 10GB or '30d 10GB'. -3d takes time back.",
         HelpName = "AMOUNT",
         Required = true,
     }.Checked(typed => TypedExtension.Read(typed) is not null, TypedExtension.Problem);

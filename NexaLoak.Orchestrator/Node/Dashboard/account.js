@@ -1,6 +1,6 @@
 "use strict";
 /* global make, button, facts, bar, rowOf, cell, headOf, isolated, bytes, plural, utcTime, request, userPath, commands, openForm, field */
-/* global dropdown, say, changed, userState, usageText, lastSeen, lastDay, expiryText, selectedNames */
+/* global dropdown, say, changed, userState, usageText, lastSeen, lastDay, expiryText, selectedNames, userLink */
 /* One user's page, and its actions. */
 
 let shownAccount = null;
@@ -27,6 +27,7 @@ function accountPage(account) {
       ["Resets", (user.resetDayOfMonth || user.resetDays) && [schedule, nextReset]],
       ["Expires", expiryText(user, exactExpiry)],
       ["Last seen", [lastSeen(user), user.lastSeenAt && make("span", { class: "note" }, utcTime(user.lastSeenAt))]],
+      ["Last fetch", user.lastFetchAt ? [utcTime(user.lastFetchAt), make("span", { class: "note" }, user.lastFetchApp)] : "never"],
       ["Devices", user.maxDevices && `${user.connectedDevices} of ${user.maxDevices}${refused}`],
       ["Groups", user.groups.join(", ")],
       ["Note", user.note && isolated(user.note)],
@@ -35,7 +36,8 @@ function accountPage(account) {
     ]),
     make("div", { class: "actions" },
       action("Extend…", "extendUser", "strong"), action("Edit…", "editUser"), action(user.enabled ? "Disable…" : "Enable…", "toggleUser"),
-      action("Reset usage…", "resetUsage"), action("New links…", "rotateLinks"), action("Remove…", "removeUser", "danger")),
+      action("Rename…", "renameUser"), action("Reset usage…", "resetUsage"), action("New links…", "rotateLinks"),
+      action("Remove…", "removeUser", "danger")),
     make("h3", {}, "Links"),
     user.linkProblem && make("p", { class: "needs-you" }, user.linkProblem),
     user.linkWarning && make("p", { class: "handled" }, user.linkWarning),
@@ -77,7 +79,7 @@ function confirmChange(verb, text, { path = "", method = "POST", fields, body, d
 }
 
 const extensionFields = () => [
-  field("Time to add", "time", { hint: "Such as 30d, 2w or 3mo. A number means days" }),
+  field("Time to add", "time", { hint: "Such as 30d, 2w or 3mo. A number means days, and -3d takes time back" }),
   field("Data to add", "data", { hint: "Such as 10GB or 500MB. A number means GB" }),
 ];
 const withUnit = (text, unit) => /^\+?[\p{Nd}.,٫]+$/u.test(text) && Number(text) !== 0 ? text + unit : text;
@@ -98,6 +100,17 @@ commands.toggleUser = () => shownAccount.user.enabled
     { method: "PATCH", danger: true, body: () => ({ enabled: false }), done: () => "The user is disabled." })
   : confirmChange("Enable", "The same links work again, within the account's expiry and quota.",
     { method: "PATCH", body: () => ({ enabled: true }), done: () => "The user is enabled." });
+
+commands.renameUser = () => confirmChange("Rename", "The links keep working. A shop bot knows the user only by the old name.", {
+  path: "/rename",
+  fields: field("New name", "newName", { value: shownAccount.user.name, required: true }),
+  body: ({ newName }) => ({ newName }),
+  done: ({ name }) => {
+    if (selectedNames.delete(shownAccount.user.name)) selectedNames.add(name);
+    history.replaceState(null, "", userLink(name));
+    return "The user is renamed.";
+  },
+});
 
 commands.resetUsage = () => confirmChange("Reset the usage of", `The usage, ${usageText(shownAccount.user)}, returns to zero.`,
   { path: "/reset-usage", confirm: "Reset usage", danger: true, done: () => "The usage is reset." });

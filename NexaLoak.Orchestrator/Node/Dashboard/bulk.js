@@ -11,6 +11,7 @@ const bulkActions = {
   reset: { verb: "Reset", text: "Their usage returns to zero. This cannot be undone.", danger: true },
   delete: { verb: "Remove", text: "They are disconnected, and their links stop working. This cannot be undone.", danger: true },
 };
+const shortening = { verb: "Shorten", text: "Accounts with less time left expire.", danger: true };
 
 commands.changeUsers = () => {
   const filter = currentFilter(), details = make("div", { class: "fields" });
@@ -33,7 +34,8 @@ commands.changeUsers = () => {
 async function previewBulk(body) {
   const preview = await request("v2/user-changes?dryRun=true", { method: "POST", body });
   if (!preview.changed) throw new Error(`This would have no effect on the ${plural(preview.matched, "user")}.`);
-  const { verb, text, danger } = bulkActions[body.action], confirm = `${verb} ${plural(preview.changed, "user")}`;
+  const { verb, text, danger } = preview.action === "shorten" ? shortening : bulkActions[body.action];
+  const confirm = `${verb} ${plural(preview.changed, "user")}`;
   const unnamed = preview.changed - preview.names.length, unaffected = preview.matched - preview.changed;
   openForm({
     title: `${confirm}?`,

@@ -8,5 +8,8 @@ internal static class SubscriptionCommandTable
 {
     /// <summary>One row for each kind of command.</summary>
     public static CommandDefinition[] Rows =>
-        [FromVoter(Kind.SetBranding, (fleet, command, _) => Branding.Set(fleet, command.SetBranding))];
+        [
+            FromVoter(Kind.SetBranding, (fleet, command, _) => Branding.Set(fleet, command.SetBranding)),
+            FromVoter(Kind.ReportFetches, (fleet, command, origin) => UserFetches.Report(fleet, command.ReportFetches, origin)),
+        ];
 }

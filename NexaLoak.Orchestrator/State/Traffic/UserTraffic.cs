@@ -1,3 +1,4 @@
+using System.Text;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Traffic;
@@ -19,6 +20,12 @@ internal sealed record UserTraffic
     /// <summary>When a server last told of anything, in milliseconds since 1970-01-01 UTC.</summary>
     public long SeenUnixMs { get; init; }
 
+    /// <summary>When an app last downloaded the subscription; 0 for never.</summary>
+    public long FetchedUnixMs { get; init; }
+
+    /// <summary>That app's name and version; empty if it is unknown.</summary>
+    public string App { get; init; } = "";
+
     /// <summary>The usage of the period that was counted in last.</summary>
     public Usage Latest { get; init; } = Usage.None;
 
@@ -33,7 +40,9 @@ internal sealed record UserTraffic
     }
 
     /// <summary>Its part of the state hash.</summary>
-    public ulong DigestAs(ulong user) => RowDigest.Of(_days, user, (ulong)SeenUnixMs, Latest.Digest, Other?.Digest ?? 0);
+    public ulong DigestAs(ulong user) =>
+        RowDigest.Of(_days, user, (ulong)SeenUnixMs, Latest.Digest, Other?.Digest ?? 0)
+        ^ (FetchedUnixMs == 0 ? 0 : RowDigest.Of(Encoding.UTF8.GetBytes(App), user, (ulong)FetchedUnixMs));
 
     /// <summary>Whether the user is connected and does something.</summary>
     public bool IsOnline(long nowUnixMs) => SeenUnixMs != 0 && Math.Abs(nowUnixMs - SeenUnixMs) < OnlineMs;
@@ -73,6 +82,8 @@ internal sealed record UserTraffic
     {
         User = user,
         SeenUnixMs = SeenUnixMs,
+        FetchedUnixMs = FetchedUnixMs,
+        App = App,
         PeriodUnixMs = Latest.PeriodUnixMs,
         Up = Latest.Up,
         Down = Latest.Down,
@@ -87,6 +98,8 @@ internal sealed record UserTraffic
     public static UserTraffic From(UserTrafficRecord record) => new()
     {
         SeenUnixMs = record.SeenUnixMs,
+        FetchedUnixMs = record.FetchedUnixMs,
+        App = record.App,
         Latest = Usage.From(record.PeriodUnixMs, record.Up, record.Down, record.Shares),
         Other = record.Other is { } other ? Usage.From(other.PeriodUnixMs, other.Up, other.Down, other.Shares) : null,
         Days = History.From(record.Days),

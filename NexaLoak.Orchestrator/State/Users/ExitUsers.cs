@@ -22,7 +22,7 @@ internal static class ExitUsers
 
             // A signed token contains the name.
             PanelToken = user.HasSignedTokens
-                ? (SignedSubscription.Parse(user.PanelToken) with { Sample = "" }).ToString()
+                ? (SignedSubscription.Parse(user.PanelToken) with { Sample = "", Name = "" }).ToString()
                 : user.PanelToken,
         };
 

@@ -149,6 +149,7 @@ internal sealed record FleetUsers
             user.Id, user.LastId, user.Token, user.LastToken, user.PanelKey,
             user.VmessId, user.TrojanPassword, user.ShadowsocksPassword,
             user.LastVmessId, user.LastTrojanPassword, user.LastShadowsocksPassword,
+            SignedSubscription.NameOf(user) is var signed && signed != user.Name ? SignedSubscription.NameKey(signed) : "",
         ],
         text => text.Length > 0);
 

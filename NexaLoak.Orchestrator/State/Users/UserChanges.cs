@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Users;
@@ -14,7 +15,15 @@ internal static class UserChanges
     /// <summary>Changes all the users of the command, or none.</summary>
     public static Transition Change(FleetData fleet, ChangeUsers change, CommandOrigin origin)
     {
-        if (change.AddMs is < 0 or > UserCommands.LongestHoldMs || change.Selection?.Steps.Count > UserCommands.MostUsers)
+        if (change.AddMs < 0 && !CommandKinds.IsAgreed(fleet, Command.KindOneofCase.RenameUser))
+        {
+            return Transition.Invalid(fleet, "Time can be taken back only after 'nexaloak upgrade finish'.");
+        }
+
+        if (
+            change.AddMs is < -UserCommands.LongestHoldMs or > UserCommands.LongestHoldMs
+            || change.Selection?.Steps.Count > UserCommands.MostUsers
+        )
         {
             return Transition.Invalid(fleet, "The extension is out of range, or there are too many users.");
         }
@@ -76,6 +85,11 @@ internal static class UserChanges
             user.ExpiresUnixMs = Math.Min(Math.Max(user.ExpiresUnixMs, nowUnixMs) + change.AddMs, MaxUnixMs);
         }
 
+        if (change.AddMs < 0)
+        {
+            Shorten(user, -change.AddMs, nowUnixMs);
+        }
+
         if (user.QuotaBytes is > 0 and < long.MaxValue)
         {
             user.QuotaBytes += Math.Min(change.AddBytes, long.MaxValue - user.QuotaBytes);
@@ -83,6 +97,14 @@ internal static class UserChanges
 
         return user;
     }
+
+    // Zero means unlimited, so an account that has no time left expires instead.
+    private static void Shorten(UserRecord user, long ms, long nowUnixMs) =>
+        (user.ExpiresUnixMs, user.HoldMs) =
+            user.HoldMs > ms ? (user.ExpiresUnixMs, user.HoldMs - ms)
+            : user.HoldMs > 0 ? (Math.Max(nowUnixMs, 1), 0)
+            : user.ExpiresUnixMs > 0 ? (Math.Max(user.ExpiresUnixMs - ms, 1), 0)
+            : (0L, 0L);
 
     // Marks it as random: version 4.
     private static string ToUuid(Span<byte> random)

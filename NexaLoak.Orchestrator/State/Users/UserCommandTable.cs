@@ -14,6 +14,7 @@ internal static class UserCommandTable
             FromVoter(Kind.PatchUser, (fleet, command, origin) => UserCommands.Patch(fleet, command.PatchUser, origin)),
             FromVoter(Kind.RenewUser, (fleet, command, origin) => UserCommands.Renew(fleet, command.RenewUser, origin)),
             FromVoter(Kind.RenewUsers, (fleet, command, origin) => UserChanges.Renew(fleet, command.RenewUsers, origin)),
+            FromVoter(Kind.RenameUser, (fleet, command, _) => UserRenaming.Rename(fleet, command.RenameUser)),
             FromVoter(Kind.RemoveUsers, (fleet, command, _) => UserCommands.Remove(fleet, command.RemoveUsers)),
             FromVoter(Kind.ChangeUsers, (fleet, command, origin) => UserChanges.Change(fleet, command.ChangeUsers, origin)),
             FromAnyServer(

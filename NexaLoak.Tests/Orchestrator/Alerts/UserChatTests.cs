@@ -77,6 +77,30 @@ public sealed class UserChatTests
         Assert.That(await ConfirmAsync("bulk delete group=trial"), Does.StartWith("22 users were removed"));
     }
 
+    [TestCase("mary 30d 50GB", "mary", 30, 50)]
+    [TestCase("Mary Ann 50 GB 2 weeks devices=2", "Mary Ann", 14, 50)]
+    [TestCase("علی ۳۰ روز ۵۰ گیگ", "علی", 30, 50)]
+    [TestCase("“room 101” 1mo quota=5GB", "room 101", 30, 5)]
+    public async Task Terms_after_a_new_name_are_applied_and_repeated(string text, string name, int days, int gigabytes)
+    {
+        string reply = (await SayAsync($"add {text}")).Text;
+
+        var user = _fleet.State.Users.Users[name];
+        Assert.That(Math.Round(TimeSpan.FromMilliseconds(user.ExpiresUnixMs - user.AddedUnixMs).TotalDays), Is.EqualTo(days));
+        Assert.That(user.QuotaBytes, Is.EqualTo((ulong)gigabytes << 30));
+        Assert.That(reply, Does.Match($@"^{name}: until \d{{4}}-.*, {gigabytes} GB"));
+
+        await ConfirmAsync($"extend \"{name}\" -3d");
+        Assert.That(user.ExpiresUnixMs - _fleet.State.Users.Users[name].ExpiresUnixMs, Is.EqualTo(3 * TimeSpan.MillisecondsPerDay));
+    }
+
+    [TestCase("add flat 12", "flat 12: no expiry, unlimited traffic\n")]
+    [TestCase("add x 30 50GB", "unclear where the name ends")]
+    [TestCase("add x 30 days 50", "unclear where the name ends")]
+    [TestCase("add x 1m", "unclear where the name ends")]
+    [TestCase("add x 30d 60d", "unclear where the name ends")]
+    [TestCase("add x 30d expires=1d", "given twice")]
+    [TestCase("add x -3d", "is not a duration")]
     [TestCase("add x qouta=5GB", "'qouta' is unknown")]
     [TestCase("users page=0", "from 1 to")]
     [TestCase("extend x", "Say how much")]

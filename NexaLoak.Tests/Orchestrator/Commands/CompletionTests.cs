@@ -9,7 +9,7 @@ public sealed class CompletionTests
 {
     [TestCase("us", "users")]
     [TestCase("data", "")]
-    [TestCase("users re", "renew reset remove")]
+    [TestCase("users re", "rename renew reset remove")]
     [TestCase("help mesh guests m", "move")]
     [TestCase("users add alice --q", "--quota --qr")]
     [TestCase("users show alice ", "--qr --config --json --help")]
@@ -46,6 +46,6 @@ public sealed class CompletionTests
         ProgramResult result = await ProgramRun.RunCommandAsync(["bash", "-c", Script, "bash", .. ProgramRun.Nexaloak]);
 
         Assert.That(result.Errors, Is.Empty);
-        Assert.That(result.Output, Is.EqualTo((string[])["renew reset remove", "complete -o default -F _nexaloak nexaloak"]));
+        Assert.That(result.Output, Is.EqualTo((string[])["rename renew reset remove", "complete -o default -F _nexaloak nexaloak"]));
     }
 }

@@ -59,6 +59,7 @@ internal sealed class FuzzVoter : IRealityKey, IDisposable
             site,
             FuzzFleet.Self,
             fleet.Raft,
+            Fetches,
             fleet.Time
         );
     }
@@ -68,6 +69,8 @@ internal sealed class FuzzVoter : IRealityKey, IDisposable
     public VpnConfigurator Configurator { get; }
 
     public ImpactCheck Impact { get; }
+
+    public PendingFetches Fetches { get; } = new();
 
     public string KeyOn(string server) => Key;
 

@@ -12,7 +12,19 @@ internal static class UserCommandGenerator
 
     /// <summary>Users that are added, changed and removed, and come and go.</summary>
     public static Gen<Command> Users() =>
-        Gen.OneOf(Save(), Save(), Patch(), Change(), Import(), Renew(), RenewMany(), Remove(), Report(), Traffic(), Correct());
+        Gen.OneOf(Save(), Save(), Patch(), Change(), Import(), Renew(), RenewMany(), Remove(), Report(), Traffic(), Correct(), Rename(), Fetch());
+
+    private static Gen<Command> Rename() =>
+        from user in Gen.Choose(1, 3)
+        from name in Name
+        select new Command { RenameUser = new RenameUser { User = (ulong)user, NewName = name } };
+
+    private static Gen<Command> Fetch() =>
+        from user in Gen.Choose(1, 3)
+        from time in Gen.Elements(-1L, 5L, 6L, long.MaxValue)
+        from app in Name
+        let fetch = new UserFetch { User = (ulong)user, TimeUnixMs = time, App = app }
+        select new Command { ReportFetches = new ReportFetches { Fetches = { fetch } } };
 
     private static Gen<Command> Correct() => Gen.Constant(new Command { CorrectTimes = new CorrectTimes() });
 
@@ -64,7 +76,7 @@ internal static class UserCommandGenerator
     private static Gen<Command> Change() =>
         from name in Name
         from step in Gen.Elements(0UL, 1UL, ulong.MaxValue)
-        from ms in Gen.Elements(0L, 1_000, 1_000, long.MaxValue)
+        from ms in Gen.Elements(0L, 1_000, 1_000, -1_000, long.MinValue, long.MaxValue)
         from day in Gen.Elements(0U, 1U, 31U, 32U)
         from password in Gen.Elements("", "", "secret")
         from removes in Gen.Elements(false, false, true)

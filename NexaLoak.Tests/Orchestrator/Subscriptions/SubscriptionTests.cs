@@ -58,6 +58,35 @@ internal sealed class SubscriptionTests : VpnNodeTests
     }
 
     [Test]
+    [Long]
+    public async Task The_operator_sees_the_last_app_and_exports_the_URL()
+    {
+        await using WebApplication website = await OpenWebsiteAsync();
+        using ProgramRun node = await ServeAsync();
+        await SetAsync(Write(Document(new Uri(website.Urls.Single()).Port)));
+        string url = (await RunAsync("users", "add", "anna", "--reset", "monthly:5")).Output[0];
+        string path = new Uri(url).AbsolutePath;
+        using HttpClient app = Client(), browser = Client();
+        app.DefaultRequestHeaders.UserAgent.ParseAdd("v2rayNG/2.3.5");
+        browser.DefaultRequestHeaders.UserAgent.ParseAdd("Mozilla/5.0 (iPhone)");
+        browser.DefaultRequestHeaders.Accept.ParseAdd("text/html");
+
+        await Eventually.HoldsAsync(
+            async () => (await TryAsync(app, path))?.Headers.Contains("profile-title") is true, "the subscription is there");
+        Assert.That(await app.GetStringAsync(path), Does.Contain("balancers"));
+        Assert.That(await browser.GetStringAsync(path), Does.Contain("(iOS)"));
+
+        string shown = "";
+        await Eventually.HoldsAsync(
+            async () => (shown = (await RunAsync("users", "show", "anna")).Output[0]).Contains("fetched", StringComparison.Ordinal),
+            "the fetch is recorded");
+        Assert.That(shown, Does.EndWith("by v2rayNG/2.3.5"));
+        string table = Path.Combine(Files.Root, "users.csv");
+        await RunAsync("users", "export", table);
+        Assert.That(File.ReadLines(table), Has.One.EndsWith(",reset,subscriptionUrl").And.One.EndsWith($",monthly:5,{url}"));
+    }
+
+    [Test]
     public async Task The_documented_remedy_for_a_leaked_link_never_reveals_the_new_one()
     {
         string row = File.ReadLines(Path.Combine(Repository.Root, "docs", "concepts/security-model.md"))

@@ -56,7 +56,17 @@ public sealed class TypedInputTests
     {
         var both = new TypedExtension(TimeSpan.FromDays(30), 3UL << 29);
         Assert.That("30d 1,5GB|+1.5 GB, +30 days".Split('|').Select(TypedExtension.Read), Is.All.EqualTo(both));
-        Assert.That("30|3m|30d 30d|30d 0|30d soon|-1d|".Split('|').Select(TypedExtension.Read), Is.All.Null);
+        Assert.That("30|3m|30d 30d|30d 0|30d soon|".Split('|').Select(TypedExtension.Read), Is.All.Null);
+    }
+
+    [Test]
+    public void Only_a_lone_duration_can_be_taken_back()
+    {
+        Assert.That(
+            "-3d|−3 days|- ۳d".Split('|').Select(TypedExtension.Read),
+            Is.All.EqualTo(new TypedExtension(TimeSpan.FromDays(-3), null))
+        );
+        Assert.That("-3|-1GB|-3d 1GB|1GB -3d|--3d|-0d".Split('|').Select(TypedExtension.Read), Is.All.Null);
     }
 
     [TestCase("Monthly", 0u, 1u)]

@@ -115,6 +115,32 @@ public sealed class UserAdministrationTests
         Assert.That(await RunAsync("add past --expires 2020-01-31"), Does.Contain("is in the past"));
     }
 
+    [Test]
+    public async Task A_user_is_renamed_and_a_mistaken_extension_is_taken_back()
+    {
+        JsonNode added = await SendAsync("POST", "users", """{ "name": "old", "expiresAt": "2099-01-31T00:00:00Z" }""");
+
+        Assert.That(await RunAsync("rename OLD new"), Does.StartWith("OLD is now new."));
+        Assert.That(await RunAsync("bulk extend new --by -20d --yes"), Is.EqualTo("1 user was shortened: new."));
+        await RunAsync("extend new -1w");
+
+        JsonNode user = await SendAsync("GET", "users/new");
+        Assert.That((string?)user["expiresAt"], Is.EqualTo("2099-01-04T00:00:00Z"));
+        Assert.That((string?)user["subscriptionToken"], Is.Not.Null.And.EqualTo((string?)added["subscriptionToken"]));
+    }
+
+    [Test]
+    public async Task A_repeated_rename_returns_its_first_result()
+    {
+        const string Body = """{ "newName": "second" }""";
+        await SendAsync("POST", "users", """{ "name": "first" }""");
+
+        ApiReply first = await _fleet.Connect().V2Async("POST", "users/first/rename", Body, "rename");
+        ApiReply again = await _fleet.Connect().V2Async("POST", "users/first/rename", Body, "rename");
+
+        Assert.That((again.Status, again.Body), Is.EqualTo((200, first.Body)));
+    }
+
     [TestCase("n", 200)]
     [TestCase("y", 404)]
     public async Task Removal_asks_first_in_a_terminal(string answer, int status)

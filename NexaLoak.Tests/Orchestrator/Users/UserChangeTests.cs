@@ -40,6 +40,32 @@ public sealed class UserChangeTests
         Assert.That(fleet.Anna.IsServed(Start), Is.True);
     }
 
+    [TestCase(Start + (5 * Day), 0, Start + (2 * Day), 0)]
+    [TestCase(Start + Day, 0, Start - (2 * Day), 0)]
+    [TestCase(3 * Day, 0, 1, 0)]
+    [TestCase(0, 5 * Day, 0, 2 * Day)]
+    [TestCase(0, 3 * Day, Start, 0)]
+    [TestCase(0, 0, 0, 0)]
+    public void Taking_time_back_never_makes_an_account_unlimited(long expires, long hold, long newExpires, long newHold)
+    {
+        var fleet = new CountingFleet();
+        var terms = new PatchUser { ExpiresUnixMs = expires, HoldMs = hold };
+        fleet.Send(ForAnna(new() { Patch = terms }));
+
+        fleet.Send(ForAnna(new() { AddMs = -3 * Day }));
+
+        Assert.That((fleet.Anna.ExpiresUnixMs, fleet.Anna.HoldMs), Is.EqualTo((newExpires, newHold)));
+    }
+
+    [Test]
+    public void Time_is_not_taken_back_while_a_server_may_refuse_it()
+    {
+        var fleet = new CountingFleet(isGuarded: false);
+        fleet.Send(FleetBuilder.AgreeBefore(Command.KindOneofCase.RenameUser));
+
+        Assert.That(fleet.TrySend(ForAnna(new() { AddMs = -Day })).Reason, Does.Contain("upgrade finish"));
+    }
+
     [TestCase(31u, "2027-02-27", "2027-01-31", "2027-02-28")]
     [TestCase(31u, "2027-02-28", "2027-02-28", "2027-03-31")]
     [TestCase(30u, "2028-02-28", "2028-01-30", "2028-02-29")]

@@ -133,7 +133,7 @@ public sealed class UserImportTests
             second = new();
         first.Import($"[{User("=1;@a", 1, expire: "1893456000123")}, {User("0912", 2)}]");
         using var export = new MemoryStream();
-        await UserExport.WriteCsvAsync(export, first.Inner.Fleet, Now);
+        await UserExport.WriteCsvAsync(export, first.Inner.Fleet, user => $"https://x.test/{user.SubscriptionToken}", Now);
 
         UserImportResponse again = first.Import(export.ToArray(), new(Overwrite: true));
         Assert.That((again.Complete, again.Imported, again.Updated), Is.EqualTo((true, 0, 0)));

@@ -14,10 +14,10 @@ internal static class ExemptOperations
                 "No link, URL, record or engine config depends on it.",
                 "setAlertConfig testAlertConfig muteAlerts createToken deleteToken createLoginLink logIn setBackupSchedule setWebhook",
                 "deleteWebhook createAnnouncement withdrawAnnouncement updateBranding runSpeedTest createProbe deleteProbe testCloud",
-                "keepCloudServer"
+                "keepCloudServer renameUser"
             ),
             .. Because("The simulation runs no site.", "setAdminName"),
-            .. Because("It only adds time or data.", "extendUser resetUserUsage"),
+            .. Because("It only changes the expiry, the quota or the usage.", "extendUser resetUserUsage"),
             .. Because("It replaces the credentials that identify users in the simulation's own record.", "rotateUserLinks importUsers"),
             .. Because(
                 "The simulation starts no engine and installs no package.",

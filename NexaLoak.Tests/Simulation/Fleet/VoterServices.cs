@@ -185,6 +185,7 @@ internal sealed class VoterServices : IEngineSupply, IServedPort
             .AddSingleton<UserService>()
             .AddSingleton(all => ActivatorUtilities.CreateInstance<ServerWays>(all, new StoppedClock()))
             .AddSingleton<ServerAssignment>()
+            .AddSingleton<PendingFetches>()
             .AddSingleton<ISubscriptions, SubscriptionDesk>()
             .AddSingleton<NameAnnouncer>()
             .AddSingleton<NameRollout>()

@@ -50,6 +50,7 @@ internal static class UserAdministrationText
         string done = result.Action switch
         {
             "extend" => "extended",
+            "shorten" => "shortened",
             "edit" => "changed",
             "reset" => "reset to zero usage",
             "delete" => "removed",

@@ -71,6 +71,9 @@ internal static class UserText
             !showsSeen || user.LastSeenAt is null ? null
             : user.Online ? "online"
             : $"last seen {Moment(user.LastSeenAt)}",
+            showsSeen && user.LastFetchAt is not null
+                ? $"subscription fetched {Moment(user.LastFetchAt)} by {user.LastFetchApp ?? "an unknown app"}"
+                : null,
         ];
         return $"{user.Name}: {string.Join(", ", parts.OfType<string>())}{(user.Note.Length == 0 ? "" : $" ({user.Note})")}";
     }

@@ -59,8 +59,8 @@ internal sealed class MarzbanUserWriter
 
             // Bots split the URL at "/sub/".
             ["subscription_url"] = site is null ? "" : $"{site}/sub/{user.SubscriptionToken}",
-            ["sub_updated_at"] = null,
-            ["sub_last_user_agent"] = null,
+            ["sub_updated_at"] = Format(shown.LastFetchAt),
+            ["sub_last_user_agent"] = shown.LastFetchApp,
             ["on_hold_timeout"] = null,
             ["auto_delete_in_days"] = null,
             ["next_plan"] = null,

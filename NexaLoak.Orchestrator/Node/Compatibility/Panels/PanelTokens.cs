@@ -46,8 +46,12 @@ internal static class PanelTokens
     }
 
     // Marzban ignores case. PasarGuard, whose users have a PanelKey, does not.
-    private static IEnumerable<FleetUser> Named(FleetUsers users, string name) =>
-        users.Users.TryGetValue(name, out FleetUser? exact)
-            ? [exact]
-            : users.Named(name).Where(user => user is { NeedsExactName: false, PanelKey: "" } && user.Name.Equals(name, StringComparison.OrdinalIgnoreCase));
+    private static IEnumerable<FleetUser> Named(FleetUsers users, string name)
+    {
+        FleetUser[] similar = [.. users.Named(name).Union(users.OwnersOf(SignedSubscription.NameKey(name)))];
+        return Array.FindAll(similar, user => SignedSubscription.NameOf(user) == name) is [_, ..] exact
+            ? exact
+            : similar.Where(user => user is { NeedsExactName: false, PanelKey: "" }
+                && SignedSubscription.NameOf(user).Equals(name, StringComparison.OrdinalIgnoreCase));
+    }
 }

@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
 
 namespace NexaLoak.Orchestrator.Features.Alerts;
@@ -19,6 +20,9 @@ internal sealed record ChatCommand(string Verb, Scopes Needs, string Help)
 
     /// <summary>Whether that is done without a question: what was said is all that there is to it.</summary>
     public bool IsAtOnce { get; init; }
+
+    /// <summary>The lines before the answer to a change without a question, from the command's text and the new state.</summary>
+    public Func<string, FleetData, string>? Heading { get; init; }
 
     /// <summary>Whether its preview selects users, and the confirmation holds only for those.</summary>
     public bool HasSelection { get; init; }

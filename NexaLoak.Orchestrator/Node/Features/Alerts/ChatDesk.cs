@@ -126,7 +126,8 @@ internal sealed partial class ChatDesk(NodeDescription self, StatusReader reader
 
             if (command.IsAtOnce)
             {
-                return new ChatAnswer(await node.PostAsync(path, "", cancellationToken).ConfigureAwait(false));
+                string answer = await node.PostAsync(path, "", cancellationToken).ConfigureAwait(false);
+                return new ChatAnswer(command.Heading?.Invoke(name, state.View.Fleet) + answer);
             }
 
             string asked = $"{command.Verb} {name}".TrimEnd();

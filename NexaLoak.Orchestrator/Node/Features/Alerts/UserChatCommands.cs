@@ -1,5 +1,9 @@
 using System.Globalization;
+using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Fleet.Users.Input;
 
 namespace NexaLoak.Orchestrator.Features.Alerts;
 
@@ -21,12 +25,13 @@ internal static class UserChatCommands
             },
             Read("user", "NAME: show a user with all links", name => Named("one", name)),
             Read("usage", "NAME: show a user's traffic by day", name => Named("usage", name)),
-            Change("add", $"NAME {SettingsHelp}: add a user", text => WithSettings("add", text)) with
+            Change("add", $"NAME [30d 50GB] {SettingsHelp}: add a user", Add) with
             {
                 IsAtOnce = true,
+                Heading = DescribeAdded,
             },
-            Change("edit", $"NAME {SettingsHelp}: change a user", text => WithSettings("edit", text)),
-            Change("extend", "NAME 30d, or NAME by=30d 10GB: add time or traffic", Extend),
+            Change("edit", $"NAME {SettingsHelp}: change a user", Edit),
+            Change("extend", "NAME 30d 10GB: add time or traffic; -3d takes time back", Extend),
             Change("disable", "NAME: disable a user", name => Named("edit", name) + "&off=true"),
             Change("enable", "NAME: enable a user", name => Named("edit", name) + "&off=false"),
             Change("reset", "NAME: reset a user's used traffic", name => Named("reset", name)),
@@ -49,18 +54,45 @@ internal static class UserChatCommands
 
     private static string Named(string route, string name) => $"users/{route}?name={Uri.EscapeDataString(name)}";
 
-    private static string WithSettings(string route, string text)
+    private static string Add(string text)
     {
         var arguments = ChatArguments.Parse(text, Settings);
-        return Named(route, arguments.Subject) + Query(arguments);
+        (string name, string typed) = NameWithTerms.Read(arguments.Subject);
+        TypedExtension terms =
+            typed.Length == 0 ? default
+            : TypedExtension.Read(typed) is { Time: null or { Ticks: > 0 } } read ? read
+            : throw OperatorException.Invalid($"'{FleetRules.ToText(typed)}' is not a duration or a size. Use terms such as 30d 50GB.");
+        if (
+            (terms.Time is { } time && !arguments.Options.TryAdd("expires", FormattableString.Invariant($"{time.TotalMinutes}min")))
+            || (terms.Bytes is { } bytes && !arguments.Options.TryAdd("quota", $"{bytes}B"))
+        )
+        {
+            throw OperatorException.Invalid("The expiry or the quota is given twice. Give each once.");
+        }
+
+        return Named("add", name) + Query(arguments);
+    }
+
+    // It names missing limits too, so that a mistake is visible.
+    private static string DescribeAdded(string text, FleetData fleet) =>
+        UserLookup.Find(fleet.Users, NameWithTerms.Read(ChatArguments.Parse(text, Settings).Subject).Name) is { } user
+            ? $"{user.Name}: {(user.ExpiresUnixMs == 0 ? "no expiry" : $"until {Words.Moment(user.ExpiresUnixMs)}")}, "
+                + (user.QuotaBytes == 0 ? "unlimited traffic" : ByteSize.Describe(user.QuotaBytes))
+                + (user.Devices == 0 ? "\n" : $", {Plural.Of((int)user.Devices, "device")}\n")
+            : "";
+
+    private static string Edit(string text)
+    {
+        var arguments = ChatArguments.Parse(text, Settings);
+        return Named("edit", arguments.Subject) + Query(arguments);
     }
 
     private static string Extend(string text)
     {
         var arguments = ChatArguments.Parse(text, ["by"]);
         return arguments.Options.Count > 0 ? Named("extend", arguments.Subject) + Query(arguments)
-            : text.Split(' ', 2) is [var name, var amount] ? Named("extend", name) + Parameter("by", amount)
-            : throw OperatorException.Invalid("Say how much to add, as in 'extend NAME 30d' or 'extend NAME by=10GB'.");
+            : NameWithTerms.Read(text) is (var name, [_, ..] terms) ? Named("extend", name) + Parameter("by", terms)
+            : throw OperatorException.Invalid("Say how much to add, with a unit, as in 'extend NAME 30d' or 'extend NAME 10GB'.");
     }
 
     private static string List(string text)

@@ -21,7 +21,7 @@ namespace NexaLoak.Orchestrator.Features.Subscriptions;
 /// <summary>Writes the subscriptions, on servers that vote: they know all servers, and which of them serve.</summary>
 internal sealed class SubscriptionDesk(
     FleetState state, ServerWays ways, ServerAssignment assignment, IFleetSecrets secrets, VpnSettings settings, VpnSite site,
-    NodeDescription self, IRaft raft, TimeProvider time) : ISubscriptions
+    NodeDescription self, IRaft raft, PendingFetches fetches, TimeProvider time) : ISubscriptions
 {
     private const int UsualHours = 12;
     private const int SoonHours = 1;
@@ -109,6 +109,10 @@ internal sealed class SubscriptionDesk(
         {
             headers["content-security-policy"] = UserPage.SecurityPolicy;
             headers["referrer-policy"] = "no-referrer";
+        }
+        else
+        {
+            fetches.Add(user.Number, query.Agent, now);
         }
 
         if (news.Length > 0)

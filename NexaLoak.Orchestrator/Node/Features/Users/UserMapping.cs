@@ -37,6 +37,8 @@ internal static class UserMapping
         {
             Online = traffic.IsOnline(nowUnixMs),
             RefusedDevices = fleet.Devices.CountRefused(user.Number),
+            LastFetchAt = Timestamp.OrNull(traffic.FetchedUnixMs),
+            LastFetchApp = traffic.App.NullIfEmpty(),
             ResetDayOfMonth = user.ResetDayOfMonth == 0 ? null : user.ResetDayOfMonth,
         }.WithProtocolCredentials(user);
     }

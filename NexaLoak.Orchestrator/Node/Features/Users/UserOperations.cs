@@ -51,10 +51,18 @@ internal static class UserOperations
         (users, request, cancellation) => users.UpdateAsync(request, cancellation)
     );
 
+    public static readonly ApiOperation<RenameUserRequest, UserResponse> Rename = Change<RenameUserRequest>(
+        "renameUser",
+        "POST /users/{name}/rename",
+        "Change a user's name. The links keep working.",
+        request => request.NewName,
+        (users, request, cancellation) => users.RenameAsync(request, cancellation)
+    );
+
     public static readonly ApiOperation<ExtendUserRequest, UserResponse> Extend = Change<ExtendUserRequest>(
         "extendUser",
         "POST /users/{name}/extend",
-        "Add time or data to an account. What is unlimited stays unlimited.",
+        "Add time or data to an account, or take time back. What is unlimited stays unlimited.",
         request => request.Name,
         (users, request, cancellation) => users.ExtendAsync(request, cancellation)
     );
@@ -107,7 +115,7 @@ internal static class UserOperations
 
     /// <summary>Adds the routes.</summary>
     public static void MapUsers(this IEndpointRouteBuilder routes) =>
-        routes.MapOperations(List, Get, Create, Update, Extend, Usage, Bulk, Renew, ResetUsage, Delete);
+        routes.MapOperations(List, Get, Create, Update, Rename, Extend, Usage, Bulk, Renew, ResetUsage, Delete);
 
     private static ApiOperation<TRequest, UserResponse> Change<TRequest>(
         string id,

@@ -86,25 +86,17 @@ internal sealed class UserService(
         };
     }
 
+    /// <summary>Gives the subscription URL of any user, at the main name; empty if the fleet serves none.</summary>
+    public Func<FleetUser, string> SubscriptionUrls(FleetData fleet)
+    {
+        (SubscriptionPort port, string domain) = (FindSubscriptionPort(fleet), fleet.NamesInUse(self.Domain)[0]);
+        return user => port.UrlOf(user, domain);
+    }
+
     /// <summary>Adds a user.</summary>
     public async Task<UserResponse> CreateAsync(UserRequest request, CancellationToken cancellationToken)
     {
-        request = request with { Name = UserNames.Clean(request.Name) };
-        if (!UserCommands.IsName(request.Name) || UserNames.Fold(request.Name).Length == 0)
-        {
-            throw OperatorException.Invalid(
-                $"'{FleetRules.ToText(request.Name)}' is not a valid user name. "
-                    + $"Use 1 to {UserCommands.NameLength} characters on one line, without leading or trailing spaces."
-            );
-        }
-
-        if (request.Name is "." or ".." && RequestContext.Current is { IsCompatibility: false })
-        {
-            throw OperatorException.Invalid(
-                $"A user cannot be named '{request.Name}', because no URL could refer to it. Use another name."
-            );
-        }
-
+        request = request with { Name = ReadName(request.Name) };
         var added = new UserRecord
         {
             Name = request.Name,
@@ -147,6 +139,16 @@ internal sealed class UserService(
             ? check.Require(requests.Fleet, [UserChanges.Apply(user, change, NowUnixMs)], request.Force)
             : null;
         return await ChangeAsync(request.Name, change, cancellationToken) with { Impact = impact };
+    }
+
+    /// <summary>Changes the name. The links, the usage and open connections stay.</summary>
+    public async Task<UserResponse> RenameAsync(RenameUserRequest request, CancellationToken cancellationToken)
+    {
+        string newName = ReadName(request.NewName);
+        FleetUser user = UserLookup.Get((await updates.ReadAsync(cancellationToken)).Users, request.Name);
+        var rename = new RenameUser { User = user.Number, NewName = newName };
+        await requests.SendAsync(new Command { RenameUser = rename }, cancellationToken);
+        return Get(newName);
     }
 
     /// <summary>Adds time or data to what the user has when the change commits.</summary>
@@ -207,6 +209,22 @@ internal sealed class UserService(
         name = Find(name).Name;
         await updates.SendAsync(new Command { RemoveUsers = new RemoveUsers { Names = { name } } }, cancellationToken);
         return new RemovedResponse(name);
+    }
+
+    private static string ReadName(string typed)
+    {
+        string name = UserNames.Clean(typed);
+        if (!UserCommands.IsName(name) || UserNames.Fold(name).Length == 0)
+        {
+            throw OperatorException.Invalid(
+                $"'{FleetRules.ToText(name)}' is not a valid user name. "
+                    + $"Use 1 to {UserCommands.NameLength} characters on one line, without leading or trailing spaces."
+            );
+        }
+
+        return name is "." or ".." && RequestContext.Current is { IsCompatibility: false }
+            ? throw OperatorException.Invalid($"A user cannot be named '{name}', because no URL could refer to it. Use another name.")
+            : name;
     }
 
     private static string? WithoutPlus(string? typed) => typed is null ? null : TypedText.AfterPlus(typed) ?? typed;

@@ -2,18 +2,24 @@ using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 
 namespace NexaLoak.Orchestrator.Fleet.Users.Input;
 
-/// <summary>The time and the data to add to an account.</summary>
+/// <summary>The time and the data to add to an account. A negative time is taken back.</summary>
 internal readonly record struct TypedExtension(TimeSpan? Time, ulong? Bytes)
 {
     /// <summary>Follows the text that could not be read.</summary>
-    public const string Problem = "is not a duration or an amount of data. Use a value such as 30d, 3mo, 10GB, or 30d 10GB.";
+    public const string Problem =
+        "is not a duration or an amount of data. Use a value such as 30d, 3mo, 10GB, or 30d 10GB. To take time back, give only -3d.";
 
     // Whoever types "3m" here means months rather than megabytes.
     private const int MinBareMegabytes = 50;
 
-    /// <summary>Reads "30d", "+10 GB", or both in any order; <c>null</c> for anything else.</summary>
+    /// <summary>Reads "30d", "+10 GB", both in any order, or "-3d"; <c>null</c> for anything else.</summary>
     public static TypedExtension? Read(string typed)
     {
+        if (TypedText.Normalize(typed) is ['-' or '−' or '–', .. var rest])
+        {
+            return TypedDuration.Read(rest) is { } time ? new TypedExtension(-time, null) : null;
+        }
+
         string[] words = TypedText.Normalize(typed).Split([", ", " ", "+"], StringSplitOptions.RemoveEmptyEntries);
         for (int split = 1; split <= words.Length; split++)
         {

@@ -27,6 +27,8 @@ internal sealed class UsersTour : ITour
             new(UserOperations.List, """{ "state": "active" }""") { Contains = """ "total":0 """.Trim() },
             new(UserOperations.Extend, """{ "name": "shop/anna", "days": 1 }""") { Contains = "2099-02-01" },
             new(UserOperations.Extend, Anna, "400 invalid_request"),
+            new(UserOperations.Rename, """{ "name": "shop/anna", "newName": "shop/Anna" }""") { Contains = "shop/Anna" },
+            new(UserOperations.Rename, """{ "name": "shop/anna", "newName": ".." }""", "400 invalid_request"),
             new(UserOperations.Usage, Anna),
             new(UserOperations.Bulk, """{ "action": "enable", "names": ["shop/anna"] }""") { Contains = """ "changed":1 """.Trim() },
             new(UserOperations.Bulk, """{ "action": "delete" }""", "400 invalid_request"),

@@ -38,6 +38,7 @@ internal static class BulkChanges
 
         return Describe(request, matched, changed, context) with
         {
+            Action = change.AddMs < 0 ? "shorten" : request.Action,
             Impact = impact,
         };
     }

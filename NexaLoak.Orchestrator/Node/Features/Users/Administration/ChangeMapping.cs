@@ -38,13 +38,18 @@ internal static class ChangeMapping
         return change;
     }
 
-    /// <summary>The change that adds time, data or both.</summary>
+    /// <summary>The change that adds time, data or both, or takes time back.</summary>
     public static ChangeUsers ForExtension(double? days, ulong? bytes, string? by)
     {
         if (by is not null)
         {
             Require(days is null && bytes is null, "Give either 'by', or 'days' and 'bytes'.");
             TypedExtension typed = TypedExtension.Read(by) ?? throw Unreadable(by, TypedExtension.Problem);
+            if (typed.Time is { Ticks: < 0 } taken)
+            {
+                return new ChangeUsers { Patch = new PatchUser(), AddMs = (long)taken.TotalMilliseconds };
+            }
+
             (days, bytes) = (typed.Time?.TotalDays, typed.Bytes);
         }
 

@@ -52,8 +52,14 @@ internal sealed class ImportPlan(FleetData fleet, UserImportRequest options, lon
         foreach (string name in PanelTokens.LocalNames(file.Name).Where(name => UserCommands.IsName(name) && !_names.Contains(name)))
         {
             file.Name = name;
-            FleetUser? local = fleet.Users.Users.GetValueOrDefault(name);
             ImportBaseline? baseline = FindBaseline(user, file);
+
+            // The user may have been renamed since the last import, and another may have the name now.
+            FleetUser? named = fleet.Users.Users.GetValueOrDefault(name);
+            FleetUser? local =
+                named is not null && IsSamePerson(user, named)
+                    ? named
+                    : fleet.Users.ByNumber.GetValueOrDefault(baseline?.User ?? 0) ?? named;
             if (local is not null && (baseline?.User == local.Number || IsSamePerson(user, local)))
             {
                 return Merge(user, file, local, baseline?.User == local.Number ? baseline.Value.Settings : []);
@@ -194,6 +200,11 @@ internal sealed class ImportPlan(FleetData fleet, UserImportRequest options, lon
         )
         {
             file.UsedBytes = local.UsedBytes;
+        }
+
+        if (file.Name != local.Name)
+        {
+            file.PanelToken = SignedSubscription.WithName(file.PanelToken, SignedSubscription.NameOf(FleetUser.From(file)));
         }
 
         ImportMerge merge = ImportMerge.Of(file, local.ToRecord(), baseline, options);

@@ -69,10 +69,10 @@ internal sealed record ImportSetting(string Name, Func<UserRecord, string> Value
     public static uint[] HashAll(UserRecord user) =>
         Array.ConvertAll(All, setting => setting.Value(user) is var value && value != setting._unset ? (uint)Hash(value) : 0);
 
-    // A panel signs a new sample for every response.
+    // A panel signs a new sample for every response, and knows nothing of a rename.
     private static string SubscriptionOf(UserRecord user) =>
         user.PanelToken.StartsWith(FleetUser.Signed)
-            ? (SignedSubscription.Parse(user.PanelToken) with { Sample = "" }).ToString()
+            ? (SignedSubscription.Parse(user.PanelToken) with { Sample = "", Name = "" }).ToString()
             : user.PanelToken;
 
     private static void CopyCredentials(UserRecord from, UserRecord to)

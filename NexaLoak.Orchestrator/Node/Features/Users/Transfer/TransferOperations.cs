@@ -47,7 +47,17 @@ internal static class TransferOperations
         Scopes.Users,
         "Download all users as a table for spreadsheets.",
         (_, context) =>
-            Results.Stream(body => UserExport.WriteCsvAsync(body, context.Fleet, context.NowUnixMs), "text/csv; charset=utf-8", "users.csv")
+            Results.Stream(
+                body =>
+                    UserExport.WriteCsvAsync(
+                        body,
+                        context.Fleet,
+                        context.Get<UserService>().SubscriptionUrls(context.Fleet),
+                        context.NowUnixMs
+                    ),
+                "text/csv; charset=utf-8",
+                "users.csv"
+            )
     )
     {
         MediaType = "text/csv",

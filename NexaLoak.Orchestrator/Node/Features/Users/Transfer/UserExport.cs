@@ -15,7 +15,8 @@ internal static class UserExport
 {
     private const int BufferBytes = 32 << 10;
     private const string CsvHeader =
-        "name,state,uuid,createdAt,expiresAt,onHoldDays,quotaBytes,usedBytes,nextResetAt,deviceLimit,lastSeenAt,groups,note";
+        "name,state,uuid,createdAt,expiresAt,onHoldDays,quotaBytes,usedBytes,nextResetAt,deviceLimit,lastSeenAt,groups,note,"
+        + "reset,subscriptionUrl";
 
     /// <summary>Writes the JSON that an import reads, with the keys for other panels' subscription URLs.</summary>
     public static async Task WriteJsonAsync(Stream target, FleetData fleet, IFleetSecrets secrets, long nowUnixMs)
@@ -51,7 +52,7 @@ internal static class UserExport
     }
 
     /// <summary>Writes a table for spreadsheets. It has a byte-order mark, without which Excel does not read UTF-8.</summary>
-    public static async Task WriteCsvAsync(Stream target, FleetData fleet, long nowUnixMs)
+    public static async Task WriteCsvAsync(Stream target, FleetData fleet, Func<FleetUser, string> subscriptionUrl, long nowUnixMs)
     {
         await using var csv = new StreamWriter(target, Encoding.UTF8, BufferBytes, leaveOpen: true) { NewLine = "\r\n" };
         await csv.WriteLineAsync(CsvHeader);
@@ -73,6 +74,10 @@ internal static class UserExport
                 Time(fleet.Traffic.Users.GetValueOrDefault(user.Number)?.SeenUnixMs ?? 0),
                 TextCell(user.Groups),
                 TextCell(user.Note),
+                user.ResetDayOfMonth > 0 ? $"monthly:{user.ResetDayOfMonth}"
+                : user.ResetDays > 0 ? $"{user.ResetDays}d"
+                : "",
+                subscriptionUrl(user),
             ];
             await csv.WriteLineAsync(string.Join(',', cells));
         }
