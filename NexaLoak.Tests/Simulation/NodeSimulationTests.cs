@@ -28,6 +28,11 @@ internal sealed class NodeSimulationTests
         Assert.That(new NodeRun(6_003_324, NodeMutant.None).Run(Duration).Failure, Is.Null);
 
     [Test]
+    [Slow]
+    public void Slow_snapshots_do_not_prolong_a_call_that_waits_for_the_disk() =>
+        Assert.That(new NodeRun(8_002_387, NodeMutant.None).Run(Duration).Failure, Is.Null);
+
+    [Test]
     public void A_seed_replays_identically([Range(0, 3)] int seed)
     {
         SimulationResult Run() => new NodeRun((ulong)seed, NodeMutant.None).Run(Duration / 2);

@@ -36,7 +36,8 @@ public sealed partial class RaftNode
 
         // A long log or one long step takes its time, so only a node that applies nothing has a deadline.
         bool isWaitedFor = _proposals.Count > 0 || _reads.HasConfirmed;
-        if (!isWaitedFor || _apply.Applied != _lastProgress.Applied || (_apply.IsBusy && !IsStateMachineStalled))
+        bool waitsForStep = _apply.IsBusy && !IsStateMachineStalled && _apply.Applied < _ready.ApplicableIndex;
+        if (!isWaitedFor || _apply.Applied != _lastProgress.Applied || waitsForStep)
         {
             _lastProgress = (_apply.Applied, _ticksSeen);
         }

@@ -16,8 +16,8 @@ internal sealed class DisasterOperator(
     GroupOperator groups
 )
 {
-    /// <summary>The members with which the running cluster was restored from the kept backup.</summary>
-    private ClusterConfiguration? _restoredWith;
+    /// <summary>What the running cluster was restored from.</summary>
+    private (byte[] File, ClusterConfiguration Members)? _origin;
 
     /// <summary>Every member has stored every other's ID since the last loss or change, so any loss is detectable.</summary>
     private bool _isSettled;
@@ -27,6 +27,8 @@ internal sealed class DisasterOperator(
 
     /// <summary>The cluster is promised to survive no further loss or change before the repair.</summary>
     public bool IsRepairDue => _repair is not null;
+
+    private bool IsKeptBackupRestored => _origin?.File == backups.Kept!.File;
 
     public void OnLoss() => _isSettled = false;
 
@@ -46,7 +48,7 @@ internal sealed class DisasterOperator(
         {
             backups.BackUp(cluster.PickProcess());
         }
-        else if (_restoredWith is not null ? !world.OneIn(3) : world.OneIn(2))
+        else if (IsKeptBackupRestored ? !world.OneIn(3) : world.OneIn(2))
         {
             RestoreAll();
         }
@@ -118,8 +120,11 @@ internal sealed class DisasterOperator(
         backups.Restore(host, membership.Members);
         Restart(host);
 
-        // The same backup and node IDs give the same cluster ID, and the node then rejoins like a wiped one.
-        host.IsForeign = _restoredWith?.Members.SequenceEqual(membership.Members.Members) != true;
+        // Equal backups and node IDs give the same cluster ID, and the node then rejoins like a wiped one.
+        host.IsForeign =
+            _origin is not (byte[] file, ClusterConfiguration members)
+            || !file.SequenceEqual(backups.Kept!.File)
+            || !members.Members.SequenceEqual(membership.Members.Members);
         RepairLater(() => WipeIfForeign(host), world.Random.Between(3, 15));
     }
 
@@ -140,7 +145,7 @@ internal sealed class DisasterOperator(
 
     private void RestoreAll()
     {
-        world.Count(_restoredWith is null ? NodeOccurrence.RestoreOnAllNodes : NodeOccurrence.SameBackupRestoredAgain);
+        world.Count(IsKeptBackupRestored ? NodeOccurrence.SameBackupRestoredAgain : NodeOccurrence.RestoreOnAllNodes);
         if (cluster.Plan.HasGroups)
         {
             world.Count(NodeOccurrence.GroupsRestored);
@@ -154,7 +159,8 @@ internal sealed class DisasterOperator(
         }
 
         Rewind(backups.Kept!.Content);
-        (backups.Kept, _restoredWith) = world.OneIn(3) ? (null, null) : (backups.Kept, membership.Members);
+        _origin = (backups.Kept.File, membership.Members);
+        backups.Kept = world.OneIn(3) ? null : backups.Kept;
     }
 
     /// <summary>What the survivor has applied must survive. The other members get it from there.</summary>
@@ -184,7 +190,7 @@ internal sealed class DisasterOperator(
             ledger.ForgetSessions();
         }
 
-        (backups.Kept, _restoredWith) = (null, null);
+        (backups.Kept, _origin) = (null, null);
     }
 
     private Task RecoverAsync(NodeHost survivor, IRaftStorage storage)
