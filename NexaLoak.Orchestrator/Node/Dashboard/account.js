@@ -1,6 +1,7 @@
 "use strict";
 /* global make, button, facts, bar, rowOf, cell, headOf, isolated, bytes, plural, utcTime, request, userPath, commands, openForm, field */
 /* global dropdown, say, changed, userState, usageText, lastSeen, lastDay, expiryText, selectedNames, userLink */
+/* global unlessOvertaken */
 /* One user's page, and its actions. */
 
 let shownAccount = null;
@@ -125,7 +126,7 @@ function impactText(impact) {
 }
 
 commands.rotateLinks = () => request(`${userPath(shownAccount.user.name)}/rotate-links?dryRun=true`,
-  { method: "POST", body: { graceDays: 3 } }).then(({ impact }) => confirmRotation(impact), error => say(error.message));
+  { method: "POST", body: { graceDays: 3 } }).then(unlessOvertaken(({ impact }) => confirmRotation(impact)), error => say(error.message));
 
 const confirmRotation = impact => confirmChange("Replace the links of",
   "After a leak, revoke the old links at once. An old subscription that you keep returns the new links to anyone who has it.", {

@@ -9,11 +9,11 @@ function actionButton(text, path, { needs, query = "", danger = false } = {}) {
 commands.preview = async ({ path, query, needs }, pressed) => {
   const title = pressed.textContent.replace("…", "");
   if (!requireScope(needs)) return;
-  try {
-    const { message } = await request(`v1/${path}?${query}&dryRun=true`, { method: "POST" });
-    openForm({ title: `${title}?`, content: make("p", {}, message), confirm: title, danger: pressed.matches(".danger"),
-      submit: async (values, key) => changed((await request(`v1/${path}?${query}`, { method: "POST", key })).message ?? `${title}: done`) });
-  } catch (error) { notice(`${title}: not possible`, error.message) }
+  const submit = async (values, key) => changed((await request(`v1/${path}?${query}`, { method: "POST", key })).message ?? `${title}: done`);
+  const confirm = ({ message }) =>
+    openForm({ title: `${title}?`, content: make("p", {}, message), confirm: title, danger: pressed.matches(".danger"), submit });
+  await request(`v1/${path}?${query}&dryRun=true`, { method: "POST" })
+    .then(unlessOvertaken(confirm), unlessOvertaken(error => notice(`${title}: not possible`, error.message)));
 };
 commands.announce = () => requireScope("operate") && openForm({
   title: "New announcement",

@@ -6,7 +6,16 @@
 const commands = { close: (data, pressed) => pressed.closest("dialog").close() };
 const closing = text => button(text, { "data-do": "close" });
 
+let questionCount = 0;
+
+/* Wraps what a response will show. If another dialog opens first, as after a double tap, the response must not replace or reopen it. */
+function unlessOvertaken(show) {
+  const count = questionCount;
+  return value => count === questionCount && show(value);
+}
+
 function question(title, ...content) {
+  questionCount++;
   const dialog = document.getElementById("question");
   dialog.replaceChildren(make("h2", { id: "question-title" }, title), ...content);
   if (!dialog.open) dialog.showModal();

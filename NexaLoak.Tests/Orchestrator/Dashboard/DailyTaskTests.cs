@@ -204,7 +204,21 @@ public sealed class DailyTaskTests
             await _page.AnswerAsync("Cancel");
         }
 
+        JsonElement asked = await _browser.EvaluateAsync(
+            "Promise.all([commands.rotateLinks(), commands.removeUser()]).then(() => document.getElementById('question').innerText)"
+        );
+        Assert.That(asked.GetString(), Does.StartWith("Remove"), "a late preview replaces no dialog");
+        await _page.AnswerAsync("Cancel");
         Assert.That((await UserAsync(customer)).GetRawText(), Is.EqualTo(before.GetRawText()));
+        foreach (string name in (string[])[$"{customer}b", customer])
+        {
+            await _page.TapAsync("Rename");
+            await _page.TypeAsync("New name", name);
+            await _page.AnswerAsync("Rename");
+            await _page.WaitAsync($"shownAccount.user.name === '{name}'");
+            Assert.That(await FieldAsync(name, "uuid"), Is.EqualTo(before.GetProperty("uuid").GetString()));
+        }
+
         await ConfirmAsync("Disable", "Disable");
         Assert.That(await FieldAsync(customer, "state"), Is.EqualTo("disabled"));
         await ConfirmAsync("Enable", "Enable");
