@@ -3,7 +3,8 @@ using System.Text.RegularExpressions;
 
 namespace NexaLoak.Orchestrator.Compatibility.Panels.Files;
 
-/// <summary>Lists the regular files of a ustar, GNU or pax archive. System.Formats.Tar would not fit in the binary's size limit.</summary>
+/// <summary>Lists the regular files of a ustar, GNU or pax archive.</summary>
+/// <remarks>System.Formats.Tar allocates the size that an extended header claims, so a small file could take gigabytes.</remarks>
 internal static partial class TarReader
 {
     private const int BlockBytes = 512;
