@@ -94,7 +94,11 @@ public sealed class UserChatTests
         Assert.That(user.ExpiresUnixMs - _fleet.State.Users.Users[name].ExpiresUnixMs, Is.EqualTo(3 * TimeSpan.MillisecondsPerDay));
     }
 
-    [TestCase("add flat 12", "flat 12: no expiry, unlimited traffic\n")]
+    [TestCase("add \"flat 12\"", "flat 12: no expiry, unlimited traffic\n")]
+    [TestCase("add flat 13 quota=1GB", "flat 13: no expiry, 1 GB\n")]
+    [TestCase("add x 5550100", "x 5550100: no expiry, unlimited traffic\n")]
+    [TestCase("add x 30", "unclear where the name ends")]
+    [TestCase("add x 30 50", "unclear where the name ends")]
     [TestCase("add x 30 50GB", "unclear where the name ends")]
     [TestCase("add x 30 days 50", "unclear where the name ends")]
     [TestCase("add x 1m", "unclear where the name ends")]
@@ -107,6 +111,19 @@ public sealed class UserChatTests
     [TestCase("bulk delete", "Select the users")]
     [TestCase("bulk delete all=yes state=", "'state' is empty")]
     public async Task Bad_input_is_explained(string text, string error) => Assert.That((await SayAsync(text)).Text, Does.Contain(error));
+
+    [Test]
+    public async Task A_confirmation_does_not_reach_another_user_who_has_taken_the_name()
+    {
+        await SayAsync("add first");
+        await SayAsync("add second");
+        ChatAnswer preview = await SayAsync("delete first");
+        await _fleet.Connect().V2Async("POST", "users/first/rename", """{ "newName": "former" }""");
+        await _fleet.Connect().V2Async("POST", "users/second/rename", """{ "newName": "first" }""");
+
+        Assert.That((await SayAsync(preview.Confirm!)).Text, Does.StartWith("The matching users have changed"));
+        Assert.That(_fleet.State.Users.Users.Keys, Is.SupersetOf((string[])["first", "former"]));
+    }
 
     [Test]
     public async Task A_confirmation_that_is_too_long_for_a_button_can_be_typed()

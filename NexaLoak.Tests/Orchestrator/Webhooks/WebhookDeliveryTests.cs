@@ -38,6 +38,19 @@ public sealed class WebhookDeliveryTests
         Assert.That((_accepted.Count, Hook.Dropped, Hook.Error), Is.EqualTo((4, 0ul, "")));
     }
 
+    [TestCase(10, "ben", "anna")]
+    [TestCase(40, "anna", "ben")]
+    public void Only_a_long_outage_lets_other_users_pass_the_event_that_met_it(int seconds, string first, string second)
+    {
+        Add("ben");
+        Add("anna");
+
+        Run(seconds, item => item.UserName == "ben" ? 503 : 200);
+        Run(60, _ => 200);
+
+        Assert.That(_accepted, Is.EqualTo([$"{first} user_created", $"{second} user_created"]));
+    }
+
     [Test]
     public void Rejected_events_delay_no_other_user_and_are_dropped_in_the_end()
     {

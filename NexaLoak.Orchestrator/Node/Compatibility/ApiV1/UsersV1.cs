@@ -79,7 +79,7 @@ internal static class UsersV1
                 DryRunText = (user, _) => $"The used traffic of {user.Name} would be reset. {Unchanged}",
             },
             new V1Route<NameRequest, RemovedResponse>(UserOperations.Delete, "POST /users/remove", (user, context) =>
-                $"{user.Name} was removed, and open connections are closed.{VpnV1.WarnOfUnreached(context)}"
+                $"{user.Name} was removed. Each server disconnects the user when it receives the change.{VpnV1.WarnOfUnreached(context)}"
             )
             {
                 DryRunText = (user, _) => $"{user.Name} would be removed and disconnected. {Unchanged}",

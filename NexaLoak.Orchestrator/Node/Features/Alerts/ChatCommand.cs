@@ -27,6 +27,9 @@ internal sealed record ChatCommand(string Verb, Scopes Needs, string Help)
     /// <summary>Whether its preview selects users, and the confirmation holds only for those.</summary>
     public bool HasSelection { get; init; }
 
+    /// <summary>Whether its route's <c>name</c> is a user's. The confirmation holds only while the name means that user.</summary>
+    public bool NamesUser { get; init; }
+
     /// <summary>What to say when it is done, where the route's own answer is not for people.</summary>
     public string Done { get; init; } = "";
 }

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using Microsoft.AspNetCore.WebUtilities;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Api.Operator;
@@ -8,6 +9,7 @@ using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Traffic;
+using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Providers.Chats;
 
 namespace NexaLoak.Orchestrator.Features.Alerts;
@@ -133,10 +135,11 @@ internal sealed partial class ChatDesk(NodeDescription self, StatusReader reader
             string asked = $"{command.Verb} {name}".TrimEnd();
             string preview = $"{path}{(path.Contains('?', StringComparison.Ordinal) ? '&' : '?')}dryRun=true";
             string selection = command.HasSelection ? await SelectAsync(preview, author, cancellationToken) : "";
+            string subject = selection + (command.NamesUser ? UserIn(preview) : "");
             if (consent is null)
             {
                 string effect = await node.PostAsync(preview, selection, cancellationToken);
-                return new ChatAnswer(effect, $"{asked} {ChatConfirmation.Create(time.GetUtcNow(), message.Id, selection)}");
+                return new ChatAnswer(effect, $"{asked} {ChatConfirmation.Create(time.GetUtcNow(), message.Id, subject)}");
             }
 
             if (!ChatConfirmation.IsCurrent(consent, time.GetUtcNow()))
@@ -144,7 +147,7 @@ internal sealed partial class ChatDesk(NodeDescription self, StatusReader reader
                 return new ChatAnswer($"This confirmation has expired. Send '{asked}' again.");
             }
 
-            if (!ChatConfirmation.Covers(consent, selection))
+            if (!ChatConfirmation.Covers(consent, subject))
             {
                 return new ChatAnswer($"The matching users have changed, or this is already done. Send '{asked}' for a new preview.");
             }
@@ -157,6 +160,11 @@ internal sealed partial class ChatDesk(NodeDescription self, StatusReader reader
             return new ChatAnswer(refusal.Message);
         }
     }
+
+    private string UserIn(string path) =>
+        QueryHelpers.ParseQuery(path.Split('?', 2)[1]).TryGetValue("name", out var name)
+            ? $"user {UserLookup.Find(state.View.Fleet.Users, name.ToString())?.Number}"
+            : "";
 
     private async Task<string> SelectAsync(string preview, string author, CancellationToken cancellationToken)
     {

@@ -10,11 +10,16 @@ internal readonly record struct NameWithTerms(string Name, string Terms)
     // "30 days 50 GB"
     private const int MaxTermWords = 4;
 
+    // A larger number, such as a phone's, is no term.
+    private const int MaxAmount = 10_000;
+
     private static readonly char[] Quotes = ['"', '“', '”', '«', '»'];
 
     /// <summary>Splits a text. A name in quotes is taken as it is.</summary>
+    /// <param name="text">The text.</param>
+    /// <param name="mayEndInNumber">Whether a name without terms may end in a number, which could be a term without its unit.</param>
     /// <exception cref="OperatorException">Part of the name looks like a term.</exception>
-    public static NameWithTerms Read(string text)
+    public static NameWithTerms Read(string text, bool mayEndInNumber = true)
     {
         if (text.Split(Quotes) is ["", var quoted, var rest])
         {
@@ -31,7 +36,7 @@ internal readonly record struct NameWithTerms(string Name, string Terms)
         // In "mary 30 50GB" the number is more likely a duration without a unit than a part of the name.
         bool isAmbiguous =
             Enumerable.Range(1, count - 1).Any(i => IsTerm(words[i]) || IsTerm($"{words[i - 1]} {words[i]}"))
-            || (count > 1 && count < words.Length && TypedText.ReadQuantity(words[count - 1]) is (_, ""));
+            || (count > 1 && (count < words.Length || !mayEndInNumber) && TypedText.ReadQuantity(words[count - 1]) is (< MaxAmount, ""));
         return isAmbiguous
             ? throw OperatorException.Invalid(
                 "It is unclear where the name ends. Give one duration and one size with units, as in: mary 30d 50GB. "

@@ -50,6 +50,7 @@ internal static class UserChatCommands
         Read(verb, help, path) with
         {
             IsChange = true,
+            NamesUser = true,
         };
 
     private static string Named(string route, string name) => $"users/{route}?name={Uri.EscapeDataString(name)}";
@@ -57,7 +58,7 @@ internal static class UserChatCommands
     private static string Add(string text)
     {
         var arguments = ChatArguments.Parse(text, Settings);
-        (string name, string typed) = NameWithTerms.Read(arguments.Subject);
+        (string name, string typed) = NameWithTerms.Read(arguments.Subject, mayEndInNumber: arguments.Options.Count > 0);
         TypedExtension terms =
             typed.Length == 0 ? default
             : TypedExtension.Read(typed) is { Time: null or { Ticks: > 0 } } read ? read

@@ -27,9 +27,7 @@ internal sealed class DeliveryRound(string name, Webhook hook, long nowUnixMs)
 
     /// <summary>The events to send: new ones first, then retries. Record each outcome before asking for the next event.</summary>
     public IEnumerable<WebhookEvent> Events =>
-        HasWaited(hook.Failures, hook.FailedUnixMs)
-            ? Sweep(item => item.Failures == 0).Concat(Sweep(IsDue)).TakeWhile(_ => !Report.IsOutage)
-            : [];
+        HasWaited(hook.Failures, hook.FailedUnixMs) ? Sweep(KeepsItsPlace).Concat(Sweep(IsDue)).TakeWhile(_ => !Report.IsOutage) : [];
 
     /// <summary>Records that the receiver has accepted an event.</summary>
     public void Accept(WebhookEvent item)
@@ -93,6 +91,10 @@ internal sealed class DeliveryRound(string name, Webhook hook, long nowUnixMs)
             }
         }
     }
+
+    // A short outage changes no order. A longer one may be caused by the event itself.
+    private bool KeepsItsPlace(WebhookEvent item) =>
+        item.Failures == 0 || (hook.Failures is > 0 and < Webhook.PersistentFailures && item.FailedUnixMs == hook.FailedUnixMs);
 
     private bool IsDue(WebhookEvent item) =>
         HasWaited(item.Failures, item.FailedUnixMs) || (item.Failures >= MaxFailures && hook.AcceptedUnixMs > item.FailedUnixMs);
