@@ -9,6 +9,9 @@ internal sealed class CertificateFile(VpnSite site, IDomainCertificate certifica
 {
     private const int NameDigits = 16;
 
+    // Concurrent writers of one file would share its draft.
+    private static readonly Lock Gate = new();
+
     /// <summary>Both in PEM; empty while there is none.</summary>
     public string Content => certificate.Pem;
 
@@ -30,10 +33,13 @@ internal sealed class CertificateFile(VpnSite site, IDomainCertificate certifica
         string file = Path.Combine(site.RuntimeDirectory, NameOf(content));
         try
         {
-            if (!File.Exists(file))
+            lock (Gate)
             {
-                PrivateFile.CreateFolder(site.RuntimeDirectory);
-                PrivateFile.Replace(file, content);
+                if (!File.Exists(file))
+                {
+                    PrivateFile.CreateFolder(site.RuntimeDirectory);
+                    PrivateFile.Replace(file, content);
+                }
             }
 
             return file;
