@@ -2,6 +2,7 @@ using System.Globalization;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
 using NexaLoak.Tests.Orchestrator;
+using NexaLoak.Tests.Orchestrator.Dashboard;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Acceptance;
@@ -66,6 +67,16 @@ public sealed class NativeBinaryTests
 
         Assert.That(new FileInfo(Program).Length, Is.AtMost(MaxBinaryBytes));
         Assert.That(_idleBytes, Is.All.InRange(1, MaxIdleBytes));
+    }
+
+    [Test]
+    public async Task The_reference_page_shows_the_OpenAPI_document_in_a_browser()
+    {
+        await using Browser browser = await Browser.StartAsync();
+
+        await browser.OpenAsync(new Uri($"http://{_files.Api.Authority}/api/v2/docs"));
+
+        await browser.ShowsAsync("Manages a VPN fleet.");
     }
 
     [Test]

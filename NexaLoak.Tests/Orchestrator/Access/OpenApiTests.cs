@@ -33,6 +33,13 @@ public sealed class OpenApiTests
     }
 
     [Test]
+    public async Task The_reference_page_and_its_script_are_served([Values("/api/v1/docs", "/api/v2/docs/", "/api/v2/docs/v1")] string path)
+    {
+        Assert.That((await _node.SendAsync("GET", path)).Body, Does.Contain("""<script src="scalar.js">"""));
+        Assert.That((await _node.SendAsync("GET", $"{path[..12]}/scalar.js")).Body, Does.Contain("createApiReference"));
+    }
+
+    [Test]
     public async Task Responses_about_users_have_the_described_fields()
     {
         JsonNode document = await _node.CallAsync("GET", "openapi.json"), paths = document["paths"]!;
