@@ -45,7 +45,7 @@ internal static class EngineFigures
     {
         (string[] names, int bytes) =
             engine.Kind is EngineKind.Xray
-                ? ((string[])["bare", "NexaLoak", "NexaLoak with splice"], 1 << 30)
+                ? ((string[])["bare", "NexaLoak", "NexaLoak without splice"], 1 << 30)
                 : (["bare", "NexaLoak"], 64 << 20);
         List<MeasuredEngine> engines = [];
         try
@@ -53,7 +53,7 @@ internal static class EngineFigures
             for (int index = 0; index < names.Length; index++)
             {
                 engines.Add(create(index));
-                await engines[index].StartAsync(isBare: index == 0, keepsSplice: index == 2);
+                await engines[index].StartAsync(isBare: index == 0, maySplice: index < 2);
                 await engines[index].MeasureAsync(WarmUpBytes);
             }
 

@@ -40,8 +40,8 @@ internal sealed class MeasuredEngine(Engine engine, DownloadSite site, ChildLaun
 
     /// <summary>Starts both.</summary>
     /// <param name="isBare">Whether the engine runs the VPN config as it is, instead of what a node makes of it.</param>
-    /// <param name="keepsSplice">Whether Xray may splice all the same.</param>
-    public async Task StartAsync(bool isBare, bool keepsSplice)
+    /// <param name="maySplice">Whether Xray splices if a node would let it.</param>
+    public async Task StartAsync(bool isBare, bool maySplice)
     {
         Directory.CreateDirectory(folder);
         await File.WriteAllTextAsync(Path.Combine(folder, "reality.key"), _realityKey);
@@ -61,7 +61,7 @@ internal sealed class MeasuredEngine(Engine engine, DownloadSite site, ChildLaun
         // The guard stays, except for the loopback network, where the site is.
         string[] blocked = [.. configurator.Inside(fleet).Where(network => !network.StartsWith("127.", StringComparison.Ordinal))];
         string config = isBare ? configurator.Fill(document, fleet).ToJsonString() : configurator.Merge(document, blocked, fleet);
-        _server = await RunAsync("server", config, keepsSplice ? [] : Splice.EnvironmentFor(config));
+        _server = await RunAsync("server", config, maySplice ? Splice.EnvironmentFor(config) : new() { ["XRAY_BUF_SPLICE"] = "off" });
         _client = await RunAsync("client", Client(), []);
     }
 

@@ -29,6 +29,9 @@ internal readonly record struct TcpConnection(IPEndPoint Remote)
     /// <summary>Bytes that the user has confirmed.</summary>
     public ulong Confirmed { get; init; }
 
+    /// <summary>Bytes that the engine has written, and the user has not confirmed yet.</summary>
+    public uint Queued { get; init; }
+
     /// <summary>Whether it stopped in the middle of its first few packets.</summary>
     public bool IsStalled => !IsHalfOpen && Backoff >= PatientBackoff && Unconfirmed > 0 && SilentMs >= LongSilenceMs && Confirmed < Much;
 

@@ -26,6 +26,7 @@ internal static partial class TcpTable
     private const ushort TcpInfo = 2;
     private const int Established = 1;
     private const int SynReceived = 3;
+    private const int SendQueueAt = 60;
     private const int InodeAt = 68;
     private const int BackoffAt = 4;
     private const int UnackedAt = 24;
@@ -115,6 +116,7 @@ internal static partial class TcpTable
                 Unconfirmed = BinaryPrimitives.ReadUInt32LittleEndian(info[UnackedAt..]),
                 SilentMs = BinaryPrimitives.ReadUInt32LittleEndian(info[LastAckReceivedAt..]),
                 Confirmed = BinaryPrimitives.ReadUInt64LittleEndian(info[BytesAckedAt..]),
+                Queued = BinaryPrimitives.ReadUInt32LittleEndian(message[SendQueueAt..]),
             };
     }
 

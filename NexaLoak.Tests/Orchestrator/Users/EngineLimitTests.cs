@@ -236,6 +236,26 @@ public sealed class EngineLimitTests
         Assert.That(await engine.CountAsync(), Is.EqualTo(2 * Bytes).Within(1).Percent);
     }
 
+    [TestCase(false)]
+    [TestCase(true)]
+    public async Task A_spliced_download_is_charged_while_it_is_open_and_not_again_when_it_ends(bool usesDataPlane)
+    {
+        const int Bytes = 16 << 20;
+        await using var engine = LimitedEngine.Of(EngineKind.Xray, usesDataPlane);
+        await engine.StartAsync(Inbound(Public, Reality, Vision));
+        Stream connection = await engine.ConnectAsync(1, 11, RealityClient, Vision);
+        await Eventually.Holds(() => engine.DevicesOf(1) == 1, "the connection is logged");
+
+        Assert.That(await SizedReplies.TryGetAsync(connection, Bytes), Is.True);
+        Assert.That(await engine.CountAsync(), Is.EqualTo(Bytes).Within(1).Percent);
+        Assert.That(await engine.CountedByEngineAsync(), Is.LessThan(Bytes / 2), "the download is spliced");
+
+        await (usesDataPlane ? engine.AdoptAsync() : Task.CompletedTask);
+        await connection.DisposeAsync();
+        await Eventually.HoldsAsync(async () => await engine.CountedByEngineAsync() >= Bytes, "the engine counts the download");
+        Assert.That(await engine.CountAsync(), Is.EqualTo(await engine.CountedByEngineAsync()));
+    }
+
     // User 1 connects from two addresses and user 2 from a third. Then the first device is refused, and then user 1 loses access.
     private static async Task ExpectAsync(LimitedEngine engine, string client, int devices, string flow = "")
     {

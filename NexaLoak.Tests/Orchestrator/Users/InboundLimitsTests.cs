@@ -38,17 +38,22 @@ public sealed class InboundLimitsTests
     public void Limits_need_the_engine_as_a_child(string run) =>
         Assert.That(Failing(Document("", ""), run: Enum.Parse<VpnRun>(run)), Is.EqualTo(All));
 
-    [Test]
-    public void Splice_is_off_for_the_fleets_users_unless_the_config_asks_for_it()
+    [TestCase("9000", "", true)]
+    [TestCase("'9000'", "", true)]
+    [TestCase("'9000-9005'", "", false)]
+    [TestCase("9000", "'sockopt': { 'acceptProxyProtocol': true }", false)]
+    public void Splice_is_on_only_where_downloads_can_be_measured(string port, string stream, bool isMeasured)
     {
-        JsonObject document = Document("", "");
-        Assert.That(Splice.EnvironmentFor(document.ToJsonString()), Is.Empty);
+        JsonObject document = Document("", stream);
+        document["inbounds"]![0]!["port"] = JsonNode.Parse(port.Replace('\'', '"'));
+        Assert.That(Splice.EnvironmentFor(document.ToJsonString()), Is.Empty, "without the fleet's users, nothing is counted");
+        Assert.That(Failing(document), Does.Not.Contain("quota"));
 
         document["env"] = new JsonObject { ["xray.buf.splice"] = "auto" };
-        Assert.That(Failing(document), Is.EqualTo("quota"));
+        Assert.That(Failing(document).Contains("quota", StringComparison.Ordinal), Is.EqualTo(!isMeasured));
 
         UserSeat.SetApart(document);
-        Assert.That(Splice.EnvironmentFor(document.ToJsonString())["XRAY_BUF_SPLICE"], Is.EqualTo("off"));
+        Assert.That(Splice.EnvironmentFor(document.ToJsonString()).Values, isMeasured ? Is.Empty : Is.EqualTo(["off"]));
     }
 
     [TestCase(Local, "", true)]

@@ -265,6 +265,16 @@ internal sealed class LimitedEngine : IAsyncDisposable
         return _counted;
     }
 
+    /// <summary>What users have received by the engine's own counters.</summary>
+    public async Task<long> CountedByEngineAsync()
+    {
+        var book = new TrafficBook([], 1, _ => { });
+        using var meter = new TrafficMeter(_site, book, new ManualTimeProvider());
+        await meter.BeginAsync();
+        Assert.That(await meter.ReadAsync(CancellationToken.None), Is.True);
+        return (long)book.Uncounted(ServerTraffic.None).Down;
+    }
+
     public async ValueTask DisposeAsync()
     {
         foreach (IAsyncDisposable one in _owned)

@@ -19,6 +19,8 @@ internal sealed class TrafficMeter(VpnSite site, TrafficBook book, TimeProvider 
     // Null until an engine of this process is to be read: what one that an earlier process left behind has counted, that process has read.
     private EngineCounters? _last;
     private Func<ByteString, Task>? _saveReading;
+    private DownloadSockets? _sockets;
+    private Dictionary<ulong, long> _advances = [];
 
     // Stays connected for as long as the engine runs, so counting continues if the socket's file is deleted.
     private GrpcChannel? _channel;
@@ -30,17 +32,30 @@ internal sealed class TrafficMeter(VpnSite site, TrafficBook book, TimeProvider 
     public bool HasManyCounters => _last?.Count > ManyCounters;
 
     /// <summary>The last engine has ended, and the next one is about to start.</summary>
-    public Task BeginAsync() => ResumeAsync(ByteString.Empty, saveReading: null);
+    /// <param name="sockets">The sockets to which it may splice.</param>
+    public Task BeginAsync(DownloadSockets? sockets = null) => ResumeAsync(ByteString.Empty, saveReading: null, sockets);
 
     /// <summary>Counts from a saved reading on, for an engine that may outlive this process.</summary>
     /// <param name="reading">What was last passed to <paramref name="saveReading"/> for this engine; empty for a new one.</param>
     /// <param name="saveReading">Stores a reading for as long as the engine runs.</param>
-    public async Task ResumeAsync(ByteString reading, Func<ByteString, Task>? saveReading)
+    /// <param name="sockets">The sockets to which the engine may splice.</param>
+    public async Task ResumeAsync(ByteString reading, Func<ByteString, Task>? saveReading, DownloadSockets? sockets = null)
     {
         var last = new EngineCounters(reading);
+        SavedDownloads? downloads = SavedCounters.Parser.WithDiscardUnknownFields(true).ParseFrom(reading).Downloads;
+        if (downloads is null)
+        {
+            sockets?.Mark();
+        }
+        else
+        {
+            sockets?.Restore(downloads.Written);
+        }
+
         await _turn.WaitAsync();
         _channel?.Dispose();
         (_last, _saveReading, _channel) = (last, saveReading, null);
+        (_sockets, _advances) = (sockets, downloads?.Advances.ToDictionary() ?? []);
         _turn.Release();
     }
 
@@ -64,8 +79,11 @@ internal sealed class TrafficMeter(VpnSite site, TrafficBook book, TimeProvider 
         try
         {
             EngineCounters.Reading? answer;
+            Dictionary<ulong, long> written;
             await using (ending)
             {
+                // Measured before the engine's counters and marked after them, so that nothing it has counted passes for spliced.
+                written = _sockets?.Measure() ?? [];
                 answer = await AskAsync(cancellationToken);
             }
 
@@ -74,21 +92,38 @@ internal sealed class TrafficMeter(VpnSite site, TrafficBook book, TimeProvider 
                 return false;
             }
 
+            _sockets?.Mark();
+            Dictionary<ulong, long> advances = new(_advances);
+            List<(ulong User, ulong Up, ulong Down)> charges = SpliceAdvances.Settle(advances, answer.Passed, written);
+
             // Before the book: a crash between the two then loses one reading, and never charges users twice for it.
-            if (ending is null && _saveReading is { } save && answer.Changed.Count > 0)
+            if (ending is null && _saveReading is { } save && (answer.Changed.Count > 0 || charges.Count > 0))
             {
-                await save(_last.Save(answer));
+                await save(WithDownloads(_last.Save(answer), advances));
             }
 
             // If the book can't be saved, it knows this all the same.
             _last.Advance(answer);
-            book.Add((uint)(time.GetUtcNow().ToUnixTimeMilliseconds() / TimeSpan.MillisecondsPerHour), answer.Passed);
+            _advances = advances;
+            book.Add((uint)(time.GetUtcNow().ToUnixTimeMilliseconds() / TimeSpan.MillisecondsPerHour), charges);
             return true;
         }
         finally
         {
             _turn.Release();
         }
+    }
+
+    // Two serialized messages in a row are read as one.
+    private ByteString WithDownloads(ByteString counters, Dictionary<ulong, long> advances)
+    {
+        if (_sockets is null)
+        {
+            return counters;
+        }
+
+        var downloads = new SavedDownloads { Written = { _sockets.Marks.ToDictionary() }, Advances = { advances } };
+        return ByteString.CopyFrom([.. counters.Span, .. new SavedCounters { Downloads = downloads }.ToByteArray()]);
     }
 
     private async Task<EngineCounters.Reading?> AskAsync(CancellationToken cancellationToken)

@@ -49,10 +49,12 @@ internal sealed record InboundLimits(string? Quota, string? Devices, string? Dis
         }
 
         InboundLimits limits = Of(InboundPath.Of(document, inbound), engine);
-        return engine is EngineKind.Xray && Splice.IsRequested(document) && seats.Any(seat => $"{seat["flow"]}".Length > 0)
+        return engine is EngineKind.Xray && Splice.IsForced(document, inbound) && seats.Any(seat => $"{seat["flow"]}".Length > 0)
             ? limits with
             {
-                Quota = "With splice, Xray counts a Vision download only when it ends. Remove the splice setting from \"env\".",
+                Quota =
+                    "With splice and the PROXY protocol or several ports, a Vision download counts only when it ends. "
+                    + "Remove the splice setting from \"env\".",
             }
             : limits;
     }

@@ -26,6 +26,20 @@ internal sealed partial class OpenSessions(TimeProvider time, ILogger<OpenSessio
     /// <summary>The devices of some users, given by number.</summary>
     public IReadOnlyList<DeviceUse> DevicesOf(IReadOnlySet<ulong> users) => _connections?.DevicesOf(users.Contains) ?? [];
 
+    /// <summary>The open connections of the fleet's users; none, with a warning in the log, if they cannot be listed.</summary>
+    public IReadOnlyList<UserConnection> List()
+    {
+        try
+        {
+            return _connections?.Find(_ => true) ?? [];
+        }
+        catch (Exception error) when (error is Win32Exception or IOException or UnauthorizedAccessException or OperatorException)
+        {
+            LogNotListed(error.Message);
+            return [];
+        }
+    }
+
     /// <summary>Ends the connections of users whom the engine no longer accepts.</summary>
     /// <param name="labels">What the engine knew them by.</param>
     public void Revoke(IEnumerable<string> labels)
@@ -106,4 +120,7 @@ internal sealed partial class OpenSessions(TimeProvider time, ILogger<OpenSessio
 
     [LoggerMessage(LogLevel.Warning, "Failed to close the connections of users who no longer have access: {Reason}")]
     private partial void LogNotEnded(string reason);
+
+    [LoggerMessage(LogLevel.Warning, "Failed to list the users' connections, so open downloads count only when they end: {Reason}")]
+    private partial void LogNotListed(string reason);
 }

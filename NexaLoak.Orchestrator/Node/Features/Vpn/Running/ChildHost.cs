@@ -41,9 +41,9 @@ internal sealed class ChildHost(
             System.IO.File.Delete(site.UsersSocket);
         }
 
-        await meter.BeginAsync();
         log.Configure(File);
         string configuration = System.IO.File.Exists(File) ? UserLists.ReadFile(File) : "{}";
+        await meter.BeginAsync(Splice.SocketsOf(configuration, sessions.List));
         ListenerPorts ports = ChildConnections.ReadPorts(configuration);
         _process = await launcher.StartAsync("The VPN service", engine.Run(File), Splice.EnvironmentFor(configuration));
         sessions.Follow(_process, ports);

@@ -59,7 +59,8 @@ internal sealed class DataPlaneHost(
         }
 
         string configuration = UserLists.ReadFile(File);
-        await meter.ResumeAsync(engine.Note, SaveReadingAsync);
+        sessions.Follow(new DataPlaneConnections(dataPlane));
+        await meter.ResumeAsync(engine.Note, SaveReadingAsync, Splice.SocketsOf(configuration, sessions.List));
         if (engine.Label.Split(' ', 4) is not [var hash, var kind, var version, var program] || hash != Hash(configuration))
         {
             // The last node ended between writing a configuration and restarting the engine.
@@ -106,7 +107,7 @@ internal sealed class DataPlaneHost(
 
         string configuration = UserLists.ReadFile(File);
         adopted.OnStarting(configuration);
-        await meter.ResumeAsync(ByteString.Empty, SaveReadingAsync);
+        await meter.ResumeAsync(ByteString.Empty, SaveReadingAsync, Splice.SocketsOf(configuration, sessions.List));
         string label = $"{Hash(configuration)} {engine.Kind} {engine.Version} {engine.Program}";
         Follow(await dataPlane.StartAsync(DataPlaneClient.Engine, engine.Run(File), label, File, Splice.EnvironmentFor(configuration)));
     }
@@ -137,8 +138,9 @@ internal sealed class DataPlaneHost(
     {
         if (_isRunning)
         {
-            Forget();
+            _isRunning = false;
             await meter.ReadAsync(CancellationToken.None);
+            Forget();
         }
     }
 

@@ -1,12 +1,18 @@
+using System.ComponentModel;
+using System.Globalization;
+using System.Net;
+using System.Text.Json;
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Traffic;
 using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Running;
 
 /// <summary>
-/// Turns off Xray's use of splice(2). Xray adds a spliced download to the user's counter only when it ends, and does not tell which
-/// connections are spliced, so their sockets' counters cannot be added to its own without counting some bytes twice or not at all.
+/// Decides whether Xray may use splice(2), which nearly halves its CPU time. Xray counts a spliced download only when it ends, so
+/// splice stays on only if the node can measure every Vision download at its socket.
 /// </summary>
 internal static class Splice
 {
@@ -14,11 +20,72 @@ internal static class Splice
     private const string Variable = "XRAY_BUF_SPLICE";
     private const string Setting = "xray.buf.splice";
 
-    /// <summary>The variables for an engine with this config. Without the fleet's users nothing is counted, and splice stays on.</summary>
+    /// <summary>The variables for an engine with this config.</summary>
     public static Dictionary<string, string> EnvironmentFor(string configuration) =>
-        UserSeat.AnyIn(configuration) ? new() { [Variable] = "off" } : [];
+        PortsIn(configuration).All(port => port > 0 && CanRead(port)) ? [] : new() { [Variable] = "off" };
 
-    /// <summary>Whether a VPN config turns splice back on.</summary>
-    public static bool IsRequested(JsonObject document) =>
-        document["env"] is JsonObject variables && (variables.Text(Setting) ?? variables.Text(Variable)) is "auto" or "enable";
+    /// <summary>The sockets whose downloads an engine with this config may splice; <c>null</c> for none.</summary>
+    public static DownloadSockets? SocketsOf(string configuration, Func<IEnumerable<UserConnection>> owners) =>
+        PortsIn(configuration).Where(port => port > 0 && CanRead(port)).ToArray() is { Length: > 0 } ports
+            ? new DownloadSockets(() => ports.SelectMany(TcpTable.Read), owners)
+            : null;
+
+    /// <summary>Whether a VPN config turns splice on, although the node cannot measure an inbound's downloads.</summary>
+    public static bool IsForced(JsonObject document, JsonObject inbound) =>
+        document["env"] is JsonObject variables
+        && (variables.Text(Setting) ?? variables.Text(Variable)) is "auto" or "enable"
+        && PortOf(inbound) == 0;
+
+    // One port for each inbound on which the fleet's users can use Vision; 0 if its downloads cannot be measured.
+    private static int[] PortsIn(string configuration)
+    {
+        if (!UserSeat.AnyIn(configuration))
+        {
+            return [];
+        }
+
+        try
+        {
+            JsonObject root = UserLists.Read(configuration);
+            HashSet<string> tags =
+            [
+                .. UserSeat.In(root).Where(seat => seat.AllowsVision || seat.Client.Text("flow") is [_, ..]).Select(seat => seat.Inbound),
+            ];
+            return
+            [
+                .. from inbound in root.Items("inbounds").OfType<JsonObject>()
+                where tags.Contains(inbound.Text("tag") ?? "")
+                select PortOf(inbound) into port
+                where port is not null
+                select port.Value,
+            ];
+        }
+        catch (Exception error) when (error is JsonException or InvalidOperationException or OperatorException)
+        {
+            // The engine reports what is wrong with its config.
+            return [0];
+        }
+    }
+
+    // Xray does not splice to a Unix socket. With the PROXY protocol, its log does not name the socket's peer.
+    private static int? PortOf(JsonObject inbound) =>
+        InboundPath.IsUnix(inbound) ? null
+        : InboundPath.AcceptsProxyProtocol(inbound) != true
+        && int.TryParse($"{inbound["port"]}", NumberStyles.None, CultureInfo.InvariantCulture, out int port)
+        && port <= IPEndPoint.MaxPort
+            ? port
+        : 0;
+
+    // Some container kernels have no socket diagnostics.
+    private static bool CanRead(int port)
+    {
+        try
+        {
+            return OperatingSystem.IsLinux() && TcpTable.Read(port) is not null;
+        }
+        catch (Win32Exception)
+        {
+            return false;
+        }
+    }
 }

@@ -1,0 +1,49 @@
+namespace NexaLoak.Orchestrator.Features.Traffic;
+
+/// <summary>
+/// Charges users in advance for spliced downloads, which Xray counts only when they end. An advance is a lower bound of what the
+/// engine has yet to count, and later counts are set off against it, so the total ends up equal to the engine's.
+/// </summary>
+internal static class SpliceAdvances
+{
+    // A socket also carries the framing of traffic that the engine counts at once. That is at most one byte in this many.
+    private const int BytesPerFramingByte = 4;
+
+    /// <summary>Updates the advances, and returns the traffic to charge.</summary>
+    /// <param name="advances">The bytes that each user has been charged beyond the engine's count.</param>
+    /// <param name="counted">What the engine has counted since the last reading.</param>
+    /// <param name="written">What the engine has written to each user's sockets within that time.</param>
+    public static List<(ulong User, ulong Up, ulong Down)> Settle(
+        IDictionary<ulong, long> advances,
+        IEnumerable<(ulong User, ulong Up, ulong Down)> counted,
+        IReadOnlyDictionary<ulong, long> written
+    )
+    {
+        List<(ulong User, ulong Up, ulong Down)> charges = [];
+        Dictionary<ulong, long> downloads = advances.Keys.Union(written.Keys).ToDictionary(user => user, _ => 0L);
+        foreach ((ulong user, ulong up, ulong down) in counted)
+        {
+            bool isSettled = downloads.TryGetValue(user, out long sum);
+            charges.Add((user, up, isSettled ? 0 : down));
+            if (isSettled)
+            {
+                downloads[user] = sum + (long)down;
+            }
+        }
+
+        foreach ((ulong user, long down) in downloads)
+        {
+            advances.Remove(user, out long advance);
+            long payload = Math.Max(written.GetValueOrDefault(user) - (down / BytesPerFramingByte), 0);
+            long charge = Math.Max(payload, down - advance);
+            charges.Add((user, 0, (ulong)charge));
+            if (advance + charge - down is > 0 and var rest)
+            {
+                advances[user] = rest;
+            }
+        }
+
+        charges.RemoveAll(charge => charge is { Up: 0, Down: 0 });
+        return charges;
+    }
+}
