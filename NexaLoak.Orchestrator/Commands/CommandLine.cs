@@ -112,6 +112,7 @@ internal static class CommandLine
         WebhooksCommand.Build(),
         TrafficCommand.Build(),
         SpeedCommand.Build(),
+        EntryCommand.Build(),
         EdgeCommand.Build(),
         RelayCommand.Build(),
         MeshCommand.Build(),

@@ -1,6 +1,9 @@
 using System.CommandLine;
 using System.Globalization;
+using System.Text.Json;
 using NexaLoak.Orchestrator.Commands.Help;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.ControlChannel.Voter;
 using NexaLoak.Orchestrator.Fleet;
 
 namespace NexaLoak.Orchestrator.Commands;
@@ -25,6 +28,11 @@ internal static class JoinTokenCommand
         DefaultValueFactory = _ => MostMinutes,
     };
 
+    private static readonly Option<bool> Entry = new("--entry")
+    {
+        Description = "Join the server as an entry server, which never receives a secret. See 'nexaloak entry'.",
+    };
+
     public static Command Build()
     {
         Address.Validators.Add(static result => CheckedOption.Require(result, FleetRules.IsAddress, "is not an IPv4 address, such as 203.0.113.7."));
@@ -32,15 +40,26 @@ internal static class JoinTokenCommand
             result, typed => int.TryParse(typed, out int minutes) && minutes is >= 1 and <= MostMinutes, $"is not a number from 1 to {MostMinutes}."));
         var command = new Command("join-token", "Create a single-use token to add a server with 'join'.")
         {
-            Name, Address, Minutes, LocalNode.Config, LocalNode.Json,
+            Name, Address, Minutes, Entry, LocalNode.Config, LocalNode.Json,
         };
-        command.WithExamples("nexaloak join-token --name n4");
+        command.WithExamples("nexaloak join-token --name n4", "nexaloak join-token --name tehran --entry");
         command.SetAction(RunAsync);
         return command;
     }
 
     private static async Task<int> RunAsync(ParseResult arguments, CancellationToken cancellationToken)
     {
+        if (arguments.GetValue(Entry))
+        {
+            // An earlier version's v1 route would ignore the field, and the server would receive the secrets.
+            var request = new JoinTokenRequest(arguments.GetValue(Name), arguments.GetValue(Address), arguments.GetValue(Minutes), true);
+            return await LocalNode.AskAsync(arguments, async node =>
+            {
+                JoinTokenResponse created = await node.CallAsync(JoinOperations.CreateToken, request, cancellationToken);
+                return node.WantsJson ? JsonSerializer.Serialize(created, JoinOperations.CreateToken.ResponseType!) : created.Token!;
+            });
+        }
+
         string query = string.Create(
             CultureInfo.InvariantCulture,
             $"join-token?minutes={arguments.GetValue(Minutes)}&name={arguments.GetValue(Name)}&address={arguments.GetValue(Address)}");

@@ -72,7 +72,9 @@ internal sealed class StatusText(NodeStatus status, DateTimeOffset now, int? wid
     }
 
     private IEnumerable<(string[] Cells, string Why)> Rows() => status.Servers is { } servers
-        ? servers.Select(server => (Row(server.Id, server.Address, server.State, server.Since, server.Published, server.Role), Clean(server.Why)))
+        ? servers.Select(server =>
+            (Row(server.Id, server.Address, server.State, server.Since, server.Published, server.Entry ? "entry" : server.Role),
+                Clean(server.Why)))
         : status.Nodes.Select(node => (Row(node.Name, node.Address, node.Condition, node.HealthSince, node.Published, null), ""));
 
     private static string[] Row(string name, string address, string state, DateTimeOffset? since, bool isPublished, string? role) =>
@@ -155,6 +157,12 @@ internal sealed class StatusText(NodeStatus status, DateTimeOffset now, int? wid
         if (status.Vpn is { Users: > 0 and var users })
         {
             yield return $"VPN users: {users.ToString(CultureInfo.InvariantCulture)}{(status.Vpn.Traffic is { } traffic ? $", {traffic.Text}" : "")}";
+        }
+
+        if (status.HasObservers is false)
+        {
+            yield return "no observer: blocks cannot be seen, except for some that users' traffic reveals. "
+                + "Add one with 'nexaloak ban probe' or 'nexaloak ban observers'.";
         }
 
         if (status.Mesh is { } mesh)

@@ -91,6 +91,12 @@ internal static class UpCommand
         HelpName = "NAME",
     };
 
+    private static readonly Option<string?> Observe = new("--observe")
+    {
+        Description = $"Detect blocks in these countries, such as IR or IR,RU. {ObserverOffer.Disclosure}",
+        HelpName = "COUNTRY",
+    };
+
     private static readonly Option<string?> Out = new("--out")
     {
         Description = "The directory for the fleet's CA. By default ~/.config/nexaloak/fleets/DOMAIN.",
@@ -113,6 +119,9 @@ internal static class UpCommand
         );
         Address.Validators.Add(static result =>
             CheckedOption.Require(result, FleetRules.IsAddress, "is not an IPv4 address, such as 203.0.113.7.")
+        );
+        Observe.Validators.Add(static result =>
+            CheckedOption.Require(result, typed => ObserverOffer.ConfigFor(typed) is not null, "is not a country code, such as IR.")
         );
         Out.Validators.Add(static result => CheckedOption.Require(result, typed => typed.Length > 0, "is not a directory name."));
         Engine.Validators.Add(static result =>
@@ -137,6 +146,7 @@ internal static class UpCommand
             DryRun,
             User,
             Preset,
+            Observe,
             Engine,
             AllowV2Ray,
             Package,
@@ -248,6 +258,7 @@ internal static class UpCommand
             Address = arguments.GetValue(Address) is { } address ? IPAddress.Parse(address) : null,
             SkipsPortCheck = arguments.GetValue(NoPortCheck),
             Preset = arguments.GetValue(Preset),
+            Observe = arguments.GetValue(Observe),
             User = arguments.GetValue(User),
             Directory = arguments.GetValue(Out),
         };

@@ -7,7 +7,8 @@ internal sealed record JoinTokenRequest(
     [property: Description("The only name that the server may have.")] string? Name = null,
     [property: Description("The only IPv4 address that the server may have.")] string? Address = null,
     [property: Limit("expir", "until", "valid", "duration", "ttl", "seconds"), Description("Lifetime, 1 to 60. The default is 60.")]
-        int? Minutes = null
+        int? Minutes = null,
+    [property: Description("True if the server joins as an entry server, which receives no secrets.")] bool? Entry = null
 );
 
 internal sealed record JoinTokenResponse(

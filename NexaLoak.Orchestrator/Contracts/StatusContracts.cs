@@ -47,7 +47,8 @@ internal sealed record ServerResponse(
     double? MegabitsPerSecond,
     [property: Description("Servers that reach its VPN port.")] IReadOnlyList<string> ReachableFrom,
     IReadOnlyList<string> UnreachableFrom,
-    [property: Description("Networks whose observers do not reach it.")] IReadOnlyList<string>? BlockedFrom = null
+    [property: Description("Networks whose observers do not reach it.")] IReadOnlyList<string>? BlockedFrom = null,
+    [property: Description("Whether it only forwards users to the other servers.")] bool? Entry = null
 );
 
 internal sealed record IncidentResponse(

@@ -24,7 +24,7 @@ internal sealed record Patient(NodeConfiguration Configuration, bool Votes, bool
         {
             var standing = new Standing(configuration.DataDirectory, !configuration.Self.IsJoined, configuration.Tls.Certificate);
             NodeStatus? status = await ReadStatusAsync(configuration, cancellationToken);
-            return new Patient(configuration, standing.Votes, IsRunning: status is not null) { Status = status };
+            return new Patient(configuration.For(standing), standing.Votes, IsRunning: status is not null) { Status = status };
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

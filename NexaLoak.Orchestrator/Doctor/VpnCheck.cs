@@ -1,4 +1,5 @@
 using System.Net;
+using NexaLoak.Orchestrator.Features.Edge;
 using NexaLoak.Orchestrator.Features.Health;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
@@ -17,6 +18,15 @@ internal sealed class VpnCheck(TimeProvider time) : IDoctorCheck
     {
         VpnSettings settings = patient.Configuration.Vpn;
         var port = new IPEndPoint(patient.Configuration.Address, settings.Port);
+        if (!patient.Votes && patient.Configuration.Edge is { } edge)
+        {
+            return !edge.IsEntry ? Finding.Wrong(EdgeSettings.NotOnExit(patient.Configuration.Self.Name))
+                : !File.Exists(edge.Program) ? Finding.Wrong("An entry server needs HAProxy: run 'apt-get install haproxy'.")
+                : !patient.IsRunning ? Finding.Ok("HAProxy is installed, and starts with the node.")
+                : await AnswersAsync(port, cancellationToken) ? Finding.Ok($"The edge proxy answers on port {port.Port}.")
+                : Finding.Wrong($"The edge proxy does not answer at {port}: see the node's log for the cause.");
+        }
+
         string engine = "";
 
         // These programs belong to the service's user, so root must not run them.

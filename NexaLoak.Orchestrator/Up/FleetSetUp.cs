@@ -43,6 +43,7 @@ internal sealed class FleetSetUp(UpPlan plan, FleetConnections connections, UpPr
             string recovery = await new BackupStage(plan, voter, progress).RunAsync(cancellationToken);
             progress.Line($"Done. Voters: {string.Join(", ", voters)}.{advice}");
             PrintNextSteps(recovery, status);
+            await ObserverOffer.RunAsync(plan.Request, status, voter, progress, cancellationToken);
             PrintAccess(user);
         }
         catch (OperatorException error)

@@ -80,6 +80,10 @@ internal sealed class ServerConnection(SshSession session) : IDisposable
     public Task StoreSecretAsync(string name, string value, CancellationToken cancellationToken) =>
         StepAsync($"store the secret {name}", NodeCommand(["secrets", "set", name]), value, cancellationToken);
 
+    /// <summary>Sets the fleet's observer config.</summary>
+    public Task SetObserversAsync(string config, CancellationToken cancellationToken) =>
+        StepAsync("set the observers", NodeCommand(["ban", "observers", "-"]), config, cancellationToken);
+
     /// <summary>Runs a command of <c>nexaloak</c>, and returns its output.</summary>
     public Task<string> AskAsync(string[] words, CancellationToken cancellationToken) =>
         RunAsync($"run 'nexaloak {words[0]}'", ServerScripts.Command(NodeCommand(words)), input: null, cancellationToken);

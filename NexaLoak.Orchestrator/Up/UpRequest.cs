@@ -41,6 +41,9 @@ internal sealed record UpRequest(IReadOnlyList<SshTarget> Targets, string Domain
     /// <summary>The user whose subscription is printed.</summary>
     public string? User { get; init; }
 
+    /// <summary>The countries from which Globalping is to test the servers, as typed.</summary>
+    public string? Observe { get; init; }
+
     /// <summary>The fleet directory on this machine.</summary>
     public string? Directory { get; init; }
 }

@@ -16,6 +16,9 @@ internal sealed record NodeDescription(
     /// <summary>Whether the node does not vote.</summary>
     public bool IsExit { get; init; }
 
+    /// <summary>Whether it runs as an entry server, which is a kind of exit node.</summary>
+    public bool IsEntry { get; init; }
+
     /// <summary>Whether everybody who can connect may see how the fleet is.</summary>
     public bool IsOpen { get; init; } = true;
 

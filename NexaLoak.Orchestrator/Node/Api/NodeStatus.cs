@@ -84,6 +84,9 @@ internal sealed record NodeStatus
     /// <summary>How the private network over all servers is, in words; <c>null</c> for a fleet without one.</summary>
     public string? Mesh { get; init; }
 
+    /// <summary>Whether an observer or a probe is set up; <c>null</c> if this node cannot tell.</summary>
+    public bool? HasObservers { get; init; }
+
     /// <summary>Why the node can't go on; <c>null</c> while it works.</summary>
     public string? Failure { get; init; }
 

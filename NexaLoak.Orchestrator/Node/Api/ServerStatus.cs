@@ -39,6 +39,9 @@ internal sealed record ServerStatus
     /// <summary>Names of the servers that lead its users there, where only those do.</summary>
     public IReadOnlyList<string> Through { get; init; } = [];
 
+    /// <summary>Whether it is an entry server. Its role is then <c>exit</c>, as for every server without a vote.</summary>
+    public bool Entry { get; init; }
+
     /// <summary>Whether it is being removed from the fleet.</summary>
     public bool Leaving { get; init; }
 

@@ -126,7 +126,8 @@ internal static class StatusOperations
             server.MegabitsPerSecond,
             server.ReachedBy,
             server.NotReachedBy,
-            server.BlockedFrom
+            server.BlockedFrom,
+            server.Entry
         );
 
     private static IncidentResponse ToResponse(IncidentStatus incident) =>

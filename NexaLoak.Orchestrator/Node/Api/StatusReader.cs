@@ -90,6 +90,7 @@ internal sealed class StatusReader(
         {
             Name = node.Name,
             IsExit = node.IsExit,
+            IsEntry = node.IsEntry,
             MostPublished = node.MostPublished,
             ReplaceAfterMs = (long)node.ReplaceAfter.TotalMilliseconds,
             WantedSpares = node.WantedSpares,
@@ -134,7 +135,7 @@ internal sealed class StatusReader(
     /// <summary>The VPN service of this node and the document of the fleet as the API words them.</summary>
     public static VpnStatus Vpn(FleetData fleet, NodeView own) => new(
         Word(own.Vpn.State),
-        VpnReview.Describe(own.Vpn),
+        own.IsEntry ? "none; the edge proxy forwards users to the exits" : VpnReview.Describe(own.Vpn),
         own.Vpn.Engine.NullIfEmpty(),
         own.Vpn.DocumentVersion,
         own.Vpn.Error.NullIfEmpty(),
@@ -156,6 +157,7 @@ internal sealed class StatusReader(
             Id = server.Name,
             Address = server.Address,
             Ipv6 = fleet.Ipv6.GetValueOrDefault(server.Name),
+            Entry = node is { IsEntry: true },
             Leaving = node is { RemovalDueUnixMs: not 0 },
             Role = server.Name == NameOf(status.Leader) ? "leader"
                 : Members(status).Any(member => NameOf(member) == server.Name) ? "voter"

@@ -13,11 +13,18 @@ internal sealed class Standing(string dataDirectory, bool isFounder, string cert
 {
     private const string Voter = "voter";
     private const string Exit = "exit";
+    private const string Entry = "entry";
 
     private readonly string _file = Path.Combine(dataDirectory, "standing");
 
+    /// <summary>The role that it is to have. A node that stops with another one than it started with starts again.</summary>
+    public string Role => File.Exists(_file) ? File.ReadAllText(_file).Trim() : isFounder ? Voter : Exit;
+
     /// <summary>Whether it is to vote.</summary>
-    public bool Votes => File.Exists(_file) ? File.ReadAllText(_file).Trim() == Voter : isFounder;
+    public bool Votes => Role == Voter;
+
+    /// <summary>Whether it is to run as an entry server.</summary>
+    public bool IsEntry => Role == Entry;
 
     /// <summary>Whether the fleet has ever promoted or demoted it. It has then run before, even if its log is empty.</summary>
     public bool HasChanged => File.Exists(_file);
@@ -32,4 +39,7 @@ internal sealed class Standing(string dataDirectory, bool isFounder, string cert
 
     /// <summary>From its next start it does not vote.</summary>
     public void StepBack() => PrivateFile.Replace(_file, Exit + "\n");
+
+    /// <summary>From its next start it runs as an entry server, or as an exit node again.</summary>
+    public void SetEntry(bool isEntry) => PrivateFile.Replace(_file, (isEntry ? Entry : Exit) + "\n");
 }

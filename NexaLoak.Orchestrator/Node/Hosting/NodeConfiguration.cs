@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Bans.Connections;
 using NexaLoak.Orchestrator.Features.Edge;
 using NexaLoak.Orchestrator.Features.Health;
@@ -93,6 +94,13 @@ internal sealed record NodeConfiguration
 
     /// <summary>How the nodes watch each other, and when one counts as crashed.</summary>
     public required HealthOptions Detection { get; init; }
+
+    /// <summary>The configuration for a role. An entry server runs the edge proxy on the VPN port, in place of the engine.</summary>
+    public NodeConfiguration For(Standing standing) => !standing.IsEntry ? this : this with
+    {
+        Vpn = Vpn with { Run = VpnRun.Elsewhere },
+        Edge = EdgeSettings.ForEntry(Edge, Address, Vpn.Port),
+    };
 
     /// <summary>The directory for files that identify users. An exit node keeps them in memory, never on disk.</summary>
     public string PrivateDirectory(bool isVoter) => isVoter ? DataDirectory : RuntimeDirectory;

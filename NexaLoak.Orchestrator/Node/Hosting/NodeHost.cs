@@ -21,13 +21,13 @@ internal static partial class NodeHost
     public static async Task RunAsync(NodeConfiguration configuration, LogFormat logFormat)
     {
         var standing = new Standing(configuration.DataDirectory, !configuration.Self.IsJoined, configuration.Tls.Certificate);
-        bool votes;
+        string role;
         do
         {
-            votes = standing.Votes;
-            await RunAsync(configuration, standing, logFormat);
+            role = standing.Role;
+            await RunAsync(configuration.For(standing), standing, logFormat);
         }
-        while (standing.Votes != votes);
+        while (standing.Role != role);
     }
 
     private static async Task RunAsync(NodeConfiguration configuration, Standing standing, LogFormat logFormat)
@@ -39,7 +39,7 @@ internal static partial class NodeHost
             string[] sockets = [socket, NodeServices.PageSocketOf(configuration), AdminSocket.PathIn(configuration.DataDirectory)];
             Array.ForEach(sockets, OperatorSocket.Clear);
             var dataPlane = app.Services.GetRequiredService<DataPlaneHandover>();
-            await dataPlane.TakeOverAsync(runsEdgeProxy: standing.Votes && configuration.Edge is not null);
+            await dataPlane.TakeOverAsync(runsEdgeProxy: configuration.Edge is { } edge && (standing.Votes || edge.IsEntry));
             if (await TryStartAsync(app))
             {
                 Array.ForEach(sockets, OperatorSocket.Close);
@@ -47,7 +47,15 @@ internal static partial class NodeHost
 
             await WaitForShutdownAsync(app);
             ThrowIfFailed(app.Services);
-            if (app.Services.GetService<SessionController>() is { IsRemoved: true })
+            bool becomesEntry = standing.IsEntry && configuration.Edge is not { IsEntry: true };
+            if (becomesEntry && app.Services.GetService<IServiceHost>() is { } engine)
+            {
+                // An engine that runs as a systemd unit would keep the port, and has its users on disk.
+                await engine.StopAsync(CancellationToken.None);
+                await engine.ConfigureAsync(content => content.Write("{}"u8), CancellationToken.None);
+            }
+
+            if (becomesEntry || app.Services.GetService<SessionController>() is { IsRemoved: true })
             {
                 // Nobody who finds the machine later shall learn who its users were.
                 Array.ForEach(Directory.GetFiles(configuration.RuntimeDirectory), File.Delete);

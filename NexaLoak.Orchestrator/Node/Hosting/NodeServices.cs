@@ -22,7 +22,7 @@ using Raft.Transport.Grpc.Security;
 namespace NexaLoak.Orchestrator.Hosting;
 
 /// <summary>Builds a voter or an exit node from the runtime and the <see cref="FeatureModules"/>.</summary>
-internal static partial class NodeServices
+internal static class NodeServices
 {
     // A node that lags by less than this part of a snapshot's entries gets them one by one, and no snapshot.
     private const ulong TrailingShare = 10;
@@ -55,13 +55,7 @@ internal static partial class NodeServices
 
         node.ApplyTo(builder.Services);
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => Listen(kestrel, configuration, node.IsVoter));
-        WebApplication app = builder.Build();
-        if (!node.IsVoter && configuration.Edge is not null)
-        {
-            LogNoDoor(app.Logger);
-        }
-
-        return app;
+        return builder.Build();
     }
 
     /// <summary>Where the node keeps its log, and how it tells it from another node's.</summary>
@@ -215,15 +209,10 @@ internal static partial class NodeServices
             .ToDictionary(member => member.Id, member => member.Name))
     {
         IsExit = !isVoter,
+        IsEntry = configuration.Edge is { IsEntry: true },
         IsOpen = configuration.IsApiOpen,
         MostPublished = configuration.Dns.MostServers,
         ReplaceAfter = configuration.Voting.ReplaceAfter,
         WantedSpares = configuration.Voting.Spares,
     };
-
-    // A voter that has lost its vote must still serve its own users, so this does not stop the node.
-    [LoggerMessage(LogLevel.Error,
-        "This server is an exit node, and only a voter can run the edge proxy. "
-            + "Remove 'edge' from its configuration, or make it a voter with 'nexaloak admit'.")]
-    private static partial void LogNoDoor(ILogger logger);
 }

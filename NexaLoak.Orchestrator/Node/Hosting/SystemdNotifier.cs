@@ -10,7 +10,7 @@ namespace NexaLoak.Orchestrator.Hosting;
 /// <param name="logger">Told when systemd does not take the news.</param>
 internal sealed partial class SystemdNotifier(string socket, Standing standing, ILogger<SystemdNotifier> logger) : IHostedLifecycleService
 {
-    private readonly bool _votes = standing.Votes;
+    private readonly string _role = standing.Role;
 
     /// <inheritdoc/>
     public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -23,7 +23,7 @@ internal sealed partial class SystemdNotifier(string socket, Standing standing, 
 
     /// <summary>systemd ends a process that says this and then goes on.</summary>
     public Task StoppingAsync(CancellationToken cancellationToken) =>
-        standing.Votes == _votes ? TellAsync("STOPPING=1", cancellationToken) : Task.CompletedTask;
+        standing.Role == _role ? TellAsync("STOPPING=1", cancellationToken) : Task.CompletedTask;
 
     /// <inheritdoc/>
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;

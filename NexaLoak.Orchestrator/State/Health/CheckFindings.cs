@@ -20,7 +20,9 @@ internal static class CheckFindings
             $"{server.Name} fails the {fault.StageName} check",
             server.SinceUnixMs,
             $"On {server.Name}, {fault.Detail}. It is {(server.IsPublished ? "still in" : "out of")} DNS.",
-            Remedy(fault.Stage, server.Name)
+            fleet.Nodes[server.Name].IsEntry && fault.Stage is CheckStage.Engine
+                ? $"Install HAProxy on {server.Name} with 'apt-get install haproxy', or see 'nexaloak logs {server.Name}'."
+                : Remedy(fault.Stage, server.Name)
         );
 
     /// <summary>One finding for each lasting failure that has removed no server.</summary>
@@ -29,7 +31,7 @@ internal static class CheckFindings
         List<string> checking =
         [
             .. servers
-                .Where(server => server.State == ServerState.Healthy)
+                .Where(server => server.State == ServerState.Healthy && !fleet.Nodes[server.Name].IsEntry)
                 .Select(server => server.Name)
                 .Where(name => !fleet.ChecksOf(name).Results.IsEmpty),
         ];

@@ -38,9 +38,11 @@ internal static class NodeConditions
     /// <summary>Whether new users may be sent to a node: it serves, and does not drain for a restart of its engine.</summary>
     public static bool TakesNewUsers(FleetData fleet, FleetNode node) => Serves(fleet, node) && !fleet.IsDrainedForRestart(node.Name);
 
-    /// <summary>Whether a node would serve its users if no censor kept them from its address. One that was rented has to pass a test first.</summary>
-    public static bool IsWell(FleetData fleet, FleetNode node) =>
-        node is { Health: NodeHealth.Healthy, DrainedUnixMs: 0 } && !IsServiceDown(fleet, node) && !fleet.Machines.IsTested(node.Name);
+    /// <summary>Whether users can connect to a node: it serves them, or forwards them as an entry server.</summary>
+    public static bool AcceptsUsers(FleetData fleet, FleetNode node) => IsUp(fleet, node) && !fleet.Bans.IsStanding(node);
+
+    /// <summary>Whether a node would serve its users if no censor kept them from its address. An entry server never does.</summary>
+    public static bool IsWell(FleetData fleet, FleetNode node) => !node.IsEntry && IsUp(fleet, node);
 
     /// <summary>
     /// Why a node's address is to leave the domain; unspecified when it is not. Between the two lies a node that does not serve by the newest reports, on which
@@ -52,6 +54,10 @@ internal static class NodeConditions
         : fleet.Bans.IsStanding(node) ? UnassignReason.Banned
         : fleet.IsDrainedForRestart(node.Name) ? UnassignReason.Drained
         : UnassignReason.Unspecified;
+
+    // One that was rented has to pass a test first.
+    private static bool IsUp(FleetData fleet, FleetNode node) =>
+        node is { Health: NodeHealth.Healthy, DrainedUnixMs: 0 } && !IsServiceDown(fleet, node) && !fleet.Machines.IsTested(node.Name);
 
     private static bool IsServiceDown(FleetData fleet, FleetNode node) =>
         IsJudgedDown(fleet, node) || ServiceElectorate.IsDown(fleet, node.Name);

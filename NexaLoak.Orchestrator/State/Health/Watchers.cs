@@ -7,7 +7,8 @@ namespace NexaLoak.Orchestrator.Fleet.Health;
 
 /// <summary>
 /// Who watches whose VPN service: everybody in a fleet of up to eight servers, else seven for each server, two of which vote. Reports of 250 servers about 250
-/// would be 62,500. Whoever can't be reached but through others is watched by those who try the ways there.
+/// would be 62,500. Whoever can't be reached but through others is watched by those who try the ways there. An entry server watches only itself,
+/// because it sees the others through the censor.
 /// </summary>
 internal static class Watchers
 {
@@ -19,12 +20,13 @@ internal static class Watchers
 
     /// <summary>Names of the servers that watch one.</summary>
     public static IReadOnlyList<string> Of(FleetData fleet, string target) => fleet.Nodes.GetValueOrDefault(target) is { IsBehindNat: true } ? [] : IsSmall(fleet)
-        ? [.. fleet.Nodes.Keys.Where(name => name != target)]
+        ? [.. fleet.Nodes.Values.Where(node => node.Name != target && !node.IsEntry).Select(node => node.Name)]
         : DutiesIn(fleet).Watchers.GetValueOrDefault(target, []);
 
     /// <summary>The servers that one has to watch, itself included.</summary>
-    public static IEnumerable<FleetNode> TargetsOf(FleetData fleet, string observer) => IsSmall(fleet)
-        ? fleet.Nodes.Values.Where(node => !node.IsBehindNat || node.Name == observer)
+    public static IEnumerable<FleetNode> TargetsOf(FleetData fleet, string observer) =>
+        fleet.Nodes.GetValueOrDefault(observer) is { IsEntry: true } entry ? [entry]
+        : IsSmall(fleet) ? fleet.Nodes.Values.Where(node => node is { IsBehindNat: false, ServicePort: > 0 } || node.Name == observer)
         : DutiesIn(fleet).Targets[observer].Append(observer).Select(fleet.Nodes.GetValueOrDefault).OfType<FleetNode>();
 
     private static bool IsSmall(FleetData fleet) => fleet.Membership.Voters.IsEmpty || fleet.Nodes.Count <= Most + 1;
@@ -58,7 +60,7 @@ internal static class Watchers
     {
         public static Duties In(FleetData fleet)
         {
-            FleetNode[] live = [.. fleet.Nodes.Values.Where(node => node.Control != ControlState.Unreachable)];
+            FleetNode[] live = [.. fleet.Nodes.Values.Where(node => node.Control != ControlState.Unreachable && !node.IsEntry)];
             FleetNode[] voters = [.. live.Where(fleet.Membership.Votes)];
             Dictionary<string, string[]> watchers = fleet.Nodes.Values.Where(node => !node.IsBehindNat).Select(node => node.Name).ToDictionary(name => name, name => Choose(fleet, live, voters, name), StringComparer.Ordinal);
             return new Duties(

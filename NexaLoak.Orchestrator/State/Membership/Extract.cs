@@ -20,9 +20,11 @@ internal static class Extract
     {
         FleetNode self = fleet.Nodes[name];
         FleetNode[] watched = [.. Watchers.TargetsOf(fleet, name).Where(node => node != self)];
-        return new FleetData
+        FleetData own = new()
         {
-            Nodes = FleetData.Empty.Nodes.Add(name, self).AddRange(watched.Select(node => KeyValuePair.Create(node.Name, Target(node)))),
+            Nodes = FleetData.Empty.Nodes.Add(name, self).AddRange(
+                watched.Select(Target).Concat(Forwarding(fleet, self).ExceptBy(watched.Select(node => node.Name), node => node.Name))
+                    .Select(node => KeyValuePair.Create(node.Name, node))),
             Reports = FleetData.Empty.Reports.AddRange(fleet.Reports.Where(report => report.Key.Observer == name)),
             Published = FleetData.Empty.Published.AddRange(fleet.Published.Where(published => published.Key == self.Address)),
             AgreedKinds = fleet.AgreedKinds,
@@ -31,26 +33,37 @@ internal static class Extract
                 .AddRange(watched.Where(node => fleet.Services.GetValueOrDefault(node.Name) is { Answers: true })
                     .Select(node => KeyValuePair.Create(node.Name, ServiceVerdict.None with { Answers = true }))),
             Checks = FleetData.Empty.Checks.AddRange(fleet.Checks.Where(server => server.Key == name)),
+            DocumentUses = FleetData.Empty.DocumentUses.AddRange(fleet.DocumentUses.Where(use => use.Key == name)),
+            Rollout = fleet.Rollout is { } rollout && rollout.Current == name ? rollout : null,
+            Ipv6 = FleetData.Empty.Ipv6.AddRange(fleet.Ipv6.Where(server => server.Key == name)),
+            ClockSkews = FleetData.Empty.ClockSkews.AddRange(fleet.ClockSkews.Where(skew => skew.Key == name)),
+            Bans = FleetBans.None with { Bans = OwnBan(fleet.Bans, self) },
+            Membership = FleetMembership.None with { Revocations = fleet.Membership.Revocations },
+        };
+        return self.IsEntry ? own : own with
+        {
             Vpn = fleet.Vpn,
             RealityKeys = fleet.RealityKeys.For(name),
             VpnRollout = fleet.VpnRollout.For(name, watched.Select(node => node.Name)),
             RestartDrains = fleet.RestartDrains.Intersect([name]),
-            DocumentUses = FleetData.Empty.DocumentUses.AddRange(fleet.DocumentUses.Where(use => use.Key == name)),
-            Rollout = fleet.Rollout is { } rollout && rollout.Current == name ? rollout : null,
-            Ipv6 = FleetData.Empty.Ipv6.AddRange(fleet.Ipv6.Where(server => server.Key == name)),
             Machines = Rented(fleet.Machines.Of(name)),
             Users = fleet.Users.Nameless,
             Devices = fleet.Devices.OnlyRefused,
-            ClockSkews = FleetData.Empty.ClockSkews.AddRange(fleet.ClockSkews.Where(skew => skew.Key == name)),
             Traffic = fleet.Traffic.OnlyMark(name),
             Engine = fleet.Engine.For(name),
             Relays = fleet.Relays.Of(name),
             Bans = PageAccess(fleet.Bans) with { Bans = OwnBan(fleet.Bans, self) },
             Mesh = FleetMesh.Extract(fleet, self.RaftId),
             Guests = FleetGuests.Extract(fleet.Guests, self.RaftId),
-            Membership = FleetMembership.None with { Revocations = fleet.Membership.Revocations },
         };
     }
+
+    // An entry server learns the exits, also banned ones: its own network may still reach them, and HAProxy tests that. An exit learns
+    // the entry servers, whose addresses are not those of users. Without a port it does not probe them.
+    private static IEnumerable<FleetNode> Forwarding(FleetData fleet, FleetNode self) => self.IsEntry
+        ? fleet.Nodes.Values.Where(node => !node.IsBehindNat && NodeConditions.IsWell(fleet, node) && !fleet.IsDrainedForRestart(node.Name))
+            .Select(node => Target(node) with { Health = NodeHealth.Healthy })
+        : fleet.Nodes.Values.Where(node => node.IsEntry).Select(node => Target(node) with { ServicePort = 0 });
 
     // The public keys that verify probe agents, and nothing of where the agents are.
     private static FleetBans PageAccess(FleetBans bans) => FleetBans.None with
@@ -84,6 +97,7 @@ internal static class Extract
         RaftId = node.RaftId,
         Address = node.Address,
         ServicePort = node.ServicePort,
+        IsEntry = node.IsEntry,
         ApiAddress = "",
         RegisteredUnixMs = 0,
         Control = node.Control == ControlState.Unreachable ? node.Control : ControlState.Unknown,

@@ -15,7 +15,7 @@ internal static class JoinCommands
     private const long LongestOfferMs = 3_600_000;
 
     /// <summary>An operator offers a place.</summary>
-    public static Transition Offer(FleetData fleet, OfferJoin offer, CommandOrigin origin)
+    public static Transition Offer(FleetData fleet, OfferJoin offer, CommandOrigin origin, bool isForEntry = false)
     {
         ImmutableSortedDictionary<string, JoinOffer> offers = fleet.Membership.Offers;
         offers = offers.RemoveRange(offers.Where(known => known.Value.ExpiresUnixMs < origin.TimeUnixMs).Select(known => known.Key));
@@ -35,9 +35,10 @@ internal static class JoinCommands
             : offers.Values.Count(known => known.Key.IsEmpty) >= FleetLimits.JoinOffers ? Transition.Refused(
                 fleet, $"{FleetLimits.JoinOffers} join tokens are active, which is the limit. Wait until some expire.")
             : null;
+        var stored = new JoinOffer(offer.Name, offer.Address, offer.ExpiresUnixMs) { IsForEntry = isForEntry };
         return refusal ?? Transition.Accepted(fleet with
         {
-            Membership = fleet.Membership with { Offers = offers.SetItem(Digits(offer.SecretHash), new JoinOffer(offer.Name, offer.Address, offer.ExpiresUnixMs)) },
+            Membership = fleet.Membership with { Offers = offers.SetItem(Digits(offer.SecretHash), stored) },
         });
     }
 
@@ -75,6 +76,8 @@ internal static class JoinCommands
             Profile = new ServerProfile { Key = join.Key, Country = join.Country, Provider = join.Provider },
             RaftAddress = string.Create(CultureInfo.InvariantCulture, $"{address}:{join.RaftPort}"),
             IsBehindNat = join.IsBehindNat,
+            IsEntry = offer.IsForEntry,
+            WasAlwaysEntry = offer.IsForEntry,
         };
         JoinOffer used = offer with { Key = join.Key, Node = name, UsedFrom = join.Address, UsedUnixMs = origin.TimeUnixMs };
         return Transition.Accepted((fleet with
@@ -114,6 +117,7 @@ internal static class JoinCommands
         : !FleetRules.IsAddress(join.Address) ? $"The fleet sees this server at {FleetRules.ToText(join.Address)}, which is not a public IPv4 address."
         : !FleetRules.IsName(name) ? $"A server's name must be 1 to {FleetLimits.NameLength} lower-case letters, digits and hyphens."
         : fleet.Nodes.ContainsKey(name) ? $"The fleet already has a server {name}. Choose another name, or remove that server first."
+        : join.IsBehindNat && offer.IsForEntry ? "The token is for an entry server, which needs a public address. Leave out --behind-nat."
         : join.IsBehindNat && !CommandKinds.IsAgreed(fleet, Command.KindOneofCase.SeekRelays)
             ? "Some servers do not support servers behind NAT yet: run the same version on all of them."
         : fleet.NodeByAddress(address) is { } neighbour ? $"{address} is the address of {neighbour.Name}. Remove that server first."

@@ -27,6 +27,9 @@ internal sealed record JoinOffer(string Name, string Address, long ExpiresUnixMs
     /// <summary>When he did.</summary>
     public long ContestedUnixMs { get; init; }
 
+    /// <summary>Whether the server joins as an entry server.</summary>
+    public bool IsForEntry { get; init; }
+
     /// <summary>What a snapshot holds of it.</summary>
     /// <param name="hash">Hash of the secret, in hexadecimal digits.</param>
     public JoinOfferRecord ToRecord(string hash) => new()
@@ -41,6 +44,7 @@ internal sealed record JoinOffer(string Name, string Address, long ExpiresUnixMs
         UsedUnixMs = UsedUnixMs,
         ContestedFrom = ContestedFrom,
         ContestedUnixMs = ContestedUnixMs,
+        IsForEntry = IsForEntry,
     };
 
     /// <summary>The offer that <see cref="ToRecord"/> was called on.</summary>
@@ -52,5 +56,6 @@ internal sealed record JoinOffer(string Name, string Address, long ExpiresUnixMs
         UsedUnixMs = record.UsedUnixMs,
         ContestedFrom = record.ContestedFrom,
         ContestedUnixMs = record.ContestedUnixMs,
+        IsForEntry = record.IsForEntry,
     };
 }

@@ -97,13 +97,13 @@ internal static class LeaveCommands
         }).WithIncident(IncidentKind.Removed, origin.TimeUnixMs, node.Name, node.Address));
     }
 
-    /// <summary>Whose credentials a server can read until a time.</summary>
+    /// <summary>Whose credentials a server can read until a time. The record of one that has read none has the time 0.</summary>
     public static ExposureRecord Access(FleetData fleet, FleetNode node, long untilUnixMs) => new()
     {
         Server = node.Name,
         RaftId = node.RaftId,
         WasVoter = fleet.Membership.Votes(node) || fleet.Membership.Admissions.ContainsKey(node.Name),
-        TimeUnixMs = untilUnixMs,
+        TimeUnixMs = node.WasAlwaysEntry ? 0 : untilUnixMs,
     };
 
     // Whoever has the server has what it knew, and its certificate: that is refused at once, before the server has left in order.
@@ -115,7 +115,8 @@ internal static class LeaveCommands
 
     private static FleetData Seize(FleetData fleet, ExposureRecord server, CommandOrigin origin)
     {
-        fleet = Leaks.Record(RealityKeyCommands.Compromise(fleet, server.Server, origin.TimeUnixMs), server, origin.TimeUnixMs);
+        fleet = server.TimeUnixMs == 0 ? fleet : RealityKeyCommands.Compromise(fleet, server.Server, origin.TimeUnixMs);
+        fleet = Leaks.Record(fleet, server, origin.TimeUnixMs);
         var seizure = new Seizure(origin.TimeUnixMs, server.WasVoter);
         return fleet with { Membership = fleet.Membership with { Seizures = fleet.Membership.Seizures.SetItem(server.Server, seizure) } };
     }

@@ -28,6 +28,10 @@ internal static class MembershipCommandTable
                 }
             ),
             FromVoter(Kind.OfferJoin, (fleet, command, origin) => JoinCommands.Offer(fleet, command.OfferJoin, origin)),
+            FromVoter(Kind.OfferEntryJoin, (fleet, command, origin) =>
+                JoinCommands.Offer(fleet, command.OfferEntryJoin, origin, isForEntry: true)
+            ),
+            FromVoter(Kind.SetEntry, (fleet, command, _) => EntryCommands.Set(fleet, command.SetEntry)),
             FromVoter(Kind.JoinFleet, (fleet, command, origin) => JoinCommands.Join(fleet, command.JoinFleet, origin)),
             FromVoter(Kind.ContestOffer, (fleet, command, origin) => JoinCommands.Contest(fleet, command.ContestOffer, origin)),
             FromVoter(Kind.RelayReport, (fleet, command, origin) => MembershipCommands.Relay(fleet, command.RelayReport, origin)),

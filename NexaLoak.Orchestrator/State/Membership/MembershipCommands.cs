@@ -91,6 +91,11 @@ internal static class MembershipCommands
             return Transition.Refused(fleet, $"{hidden.Node} cannot be a voter: it is behind NAT.");
         }
 
+        if (admit.Admissions.FirstOrDefault(one => fleet.Nodes[one.Node].IsEntry) is { } entry)
+        {
+            return Transition.Refused(fleet, $"{entry.Node} cannot be a voter: it is an entry server, which must hold no secrets.");
+        }
+
         return admit.Admissions.Any(one => one.Certificate.Length is 0 or > FleetLimits.CertificateLength || one.Revocation.Length is 0 or > FleetLimits.CertificateLength)
             ? Transition.Refused(fleet, $"A certificate and its revocation have at most {FleetLimits.CertificateLength} characters each.")
             : Transition.Accepted(fleet with

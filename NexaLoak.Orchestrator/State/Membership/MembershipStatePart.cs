@@ -55,6 +55,8 @@ internal sealed class MembershipStatePart : IStatePart
             RemovalDueUnixMs = node.RemovalDueUnixMs,
             SummonedUnixMs = node.SummonedUnixMs,
             IsBehindNat = node.IsBehindNat,
+            IsEntry = node.IsEntry,
+            WasAlwaysEntry = node.WasAlwaysEntry,
         };
 
     private static FleetNode Node(NodeRecord record) =>
@@ -79,5 +81,7 @@ internal sealed class MembershipStatePart : IStatePart
             RemovalDueUnixMs = record.RemovalDueUnixMs,
             SummonedUnixMs = record.SummonedUnixMs,
             IsBehindNat = record.IsBehindNat,
+            IsEntry = record.IsEntry,
+            WasAlwaysEntry = record.WasAlwaysEntry,
         };
 }

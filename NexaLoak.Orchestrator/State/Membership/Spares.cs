@@ -40,5 +40,5 @@ internal static class Spares
 
     private static bool IsAvailable(FleetData fleet, FleetNode node) =>
         !fleet.Membership.Votes(node)
-        && node is { DrainedUnixMs: 0, Control: not ControlState.Unreachable, Health: not NodeHealth.Crashed };
+        && node is { IsEntry: false, DrainedUnixMs: 0, Control: not ControlState.Unreachable, Health: not NodeHealth.Crashed };
 }

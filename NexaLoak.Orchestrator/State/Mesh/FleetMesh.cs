@@ -54,7 +54,8 @@ internal sealed record FleetMesh
     /// <summary>The servers that one has links to.</summary>
     public static ImmutableArray<MeshPeer> PeersOf(FleetData fleet, ulong raftId) => !fleet.Mesh.Peers.IsEmpty ? fleet.Mesh.Peers : !fleet.Mesh.IsOn ? [] :
     [
-        .. fleet.Nodes.Values.Where(node => node.RaftId != raftId && !fleet.Membership.Unconfirmed.Contains(node.Name)).OrderBy(node => node.RaftId)
+        .. fleet.Nodes.Values.Where(node => node.RaftId != raftId && !node.IsEntry && !fleet.Membership.Unconfirmed.Contains(node.Name))
+            .OrderBy(node => node.RaftId)
             .Select(node => (Node: node, Member: fleet.Mesh.Members.GetValueOrDefault(node.RaftId, MeshMember.Unknown))).Where(one => !one.Member.Key.IsEmpty).Select(one => Peer(fleet, raftId, one.Node, one.Member)),
     ];
 

@@ -20,6 +20,11 @@ internal static class MachineGates
             return "No cloud provider is configured. Add providers with 'nexaloak clouds FILE'.";
         }
 
+        if (fleet.Nodes.GetValueOrDefault(order.Replaces) is { IsEntry: true })
+        {
+            return $"{order.Replaces} is an entry server, and a provisioned one would be an exit. Use 'nexaloak join-token --entry'.";
+        }
+
         // What a server costs that is to be replaced ends with it.
         Machine[] standing = [.. machines.Machines.Values.Where(machine => machine.IsStanding && (order.Replaces.Length == 0 || machine.Name != order.Replaces))];
         return order.Replaces.Length > 0 && standing.FirstOrDefault(machine => machine.Replaces == order.Replaces && machine.IsComing) is { } successor

@@ -23,7 +23,10 @@ internal static class ReplacedServers
     /// </summary>
     public static ImmutableHashSet<string> Of(FleetData fleet)
     {
-        FleetNode[] lost = [.. fleet.Nodes.Values.Where(node => node.DrainedUnixMs == 0 && LostSince(fleet, node) is not null)];
+        FleetNode[] lost =
+        [
+            .. fleet.Nodes.Values.Where(node => node is { DrainedUnixMs: 0, IsEntry: false } && LostSince(fleet, node) is not null),
+        ];
         if (lost.Length == 0)
         {
             return [];
@@ -69,6 +72,6 @@ internal static class ReplacedServers
 
     // A server that joined to take users, and was not provisioned as the successor of a particular member.
     private static bool IsAddition(FleetData fleet, FleetNode node) =>
-        node is { RaftAddress.Length: > 0, Health: not NodeHealth.Unknown, DrainedUnixMs: 0, IsBehindNat: false }
+        node is { RaftAddress.Length: > 0, Health: not NodeHealth.Unknown, DrainedUnixMs: 0, IsBehindNat: false, IsEntry: false }
         && fleet.Machines.Of(node.Name) is null or { Replaces.Length: 0, ServedUnixMs: not 0 };
 }

@@ -8,7 +8,7 @@ namespace NexaLoak.Orchestrator.Fleet.Relays;
 internal static class EntryChoice
 {
     /// <summary>Whether users reach a server only through others.</summary>
-    public static bool IsNeededFor(FleetData fleet, FleetNode exit) => exit.RemovalDueUnixMs == 0
+    public static bool IsNeededFor(FleetData fleet, FleetNode exit) => exit is { RemovalDueUnixMs: 0, IsEntry: false }
         && (exit.IsBehindNat || (fleet.Bans.Of(exit) is { State: BanState.Standing } ban && RemedyLadder.For(fleet, exit, ban.Class).Contains(Remedy.Relay)));
 
     /// <summary>The servers that can lead a server's users on, the best first.</summary>

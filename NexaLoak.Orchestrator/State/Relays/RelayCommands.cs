@@ -12,6 +12,7 @@ internal static class RelayCommands
     /// <summary>An operator has a server lead others' users on, or no longer.</summary>
     public static Transition Offer(FleetData fleet, OfferRelaying offer) =>
         !fleet.Nodes.TryGetValue(offer.Name, out FleetNode? node) ? Transition.NotFound(fleet, $"The fleet has no server {FleetRules.ToText(offer.Name)}. 'nexaloak status' lists all.")
+        : node.IsEntry && !offer.IsOver ? Transition.Refused(fleet, $"{node.Name} is an entry server, which already forwards to all exits.")
         : node.IsBehindNat && !offer.IsOver
             ? Transition.Refused(fleet, $"{node.Name} is behind NAT, so it cannot be a relay. Choose a server with a public address.")
         : Transition.Accepted(With(fleet, relays => relays with { Entries = offer.IsOver ? relays.Entries.Remove(node.Name) : relays.Entries.Add(node.Name) }));
@@ -26,6 +27,7 @@ internal static class RelayCommands
 
         string? refusal =
             fleet.Membership.Votes(node) ? $"{node.Name} is a voter, so it must be reachable by the other servers."
+            : node.IsEntry ? $"{node.Name} is an entry server, so users must be able to connect to it."
             : fleet.Relays.Entries.Contains(node.Name)
                 ? $"{node.Name} is a relay for other servers. Run 'nexaloak relay stop {node.Name}' first."
             : wish.Through.Length > 0 && !FleetRules.IsAddress(wish.Through) ? "The relay's address is not an IPv4 address."

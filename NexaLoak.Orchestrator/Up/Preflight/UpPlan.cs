@@ -1,6 +1,7 @@
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Recovery;
 using NexaLoak.Orchestrator.Remote;
+using NexaLoak.Orchestrator.Up.Stages;
 
 namespace NexaLoak.Orchestrator.Up.Preflight;
 
@@ -87,5 +88,9 @@ internal sealed record UpPlan
         yield return $"publish the servers at {Request.Domain}, add the first user if needed, and print the subscription";
         yield return "admit up to five servers as voters and spares, unless that is done";
         yield return "write the recovery file, schedule daily backups unless the fleet has them, and save a backup";
+        if (Request.Observe is { } countries)
+        {
+            yield return $"observe the servers from {countries}, unless the fleet has an observer config. {ObserverOffer.Disclosure}";
+        }
     }
 }

@@ -50,14 +50,24 @@ internal sealed class GrowingFleet : IAsyncDisposable
 
     public string Root => _files.Root;
 
+    private bool RunsXray { get; init; }
+
     /// <summary>Starts the founder, and waits until it takes others in.</summary>
-    public static async Task<GrowingFleet> StartAsync()
+    /// <param name="runsXray">Whether the nodes run Xray. Otherwise a listener answers on each VPN port.</param>
+    public static async Task<GrowingFleet> StartAsync(bool runsXray = false)
     {
-        var fleet = new GrowingFleet(await Alone.StartCloudAsync());
+        var fleet = new GrowingFleet(await Alone.StartCloudAsync()) { RunsXray = runsXray };
         fleet._files.Edit(root =>
         {
             root["voting"] = new JsonObject { ["provenAfterMs"] = 0, ["replaceAfterMs"] = 5_000 };
             root["dns"]!["resolver"] = fleet.Cloud.DnsEndPoint.ToString();
+            if (runsXray)
+            {
+                (root["vpn"]!["run"], root["vpn"]!["engine"]) = ("child", "xray");
+                root["detection"]!["checkTargets"] = new JsonArray();
+                root["detection"]!["checkCertificates"] = false;
+                root["runtimeDirectory"] = fleet.RuntimeOf(1);
+            }
         });
         fleet.Start(1);
         await Eventually.HoldsAsync(async () => await fleet.StatusAsync(1) is { Leader: not null, Nodes.Count: 1 }, "the founder leads");
@@ -74,7 +84,7 @@ internal sealed class GrowingFleet : IAsyncDisposable
     /// <summary>Starts a server on the files that it has, and something that answers on its VPN port.</summary>
     public void Start(int number)
     {
-        if (!_services.ContainsKey(number))
+        if (!RunsXray && !_services.ContainsKey(number))
         {
             var service = new TcpListener(AddressOf(number), _vpnPort);
             service.Start();

@@ -178,6 +178,70 @@ public sealed class EdgeTests
     }
 
     [Test]
+    public async Task An_entry_server_keeps_a_user_on_one_exit_fails_over_and_checks_itself()
+    {
+        Prerequisites.Program(Program);
+
+        var settings = EdgeSettings.ForEntry(configured: null, IPAddress.Loopback, Alone.FreePort());
+        int port = Alone.FreePort();
+        var reached = new ConcurrentQueue<string>();
+        Dictionary<string, TcpListener> exits = Enumerable.Range(1, 2).ToDictionary(n => $"n{n}", n => Listen(n, port, reached));
+        var log = new FakeLog();
+        log.Send(FleetBuilder.Agree());
+        Array.ForEach([1, 2], number => Add(log, number, port, "de"));
+        await using var scratch = new ScratchFolder();
+        using var launcher = new ChildLauncher();
+        using var proxy = new EdgeSupervisor(
+            settings, scratch.Path, launcher, log.State, TimeProvider.System, NullLogger<EdgeSupervisor>.Instance);
+        var check = new EntryCheck(proxy, log.State);
+        Assert.That((await check.RunAsync(default)).Stage, Is.EqualTo(CheckStage.Engine));
+        await proxy.StartAsync(CancellationToken.None);
+        await Eventually.HoldsAsync(
+            async () => (await check.RunAsync(default)).Stage == CheckStage.None
+                && EdgeUse.Read(await proxy.Socket.AskAsync("show stat", default), log.State.View.Fleet).Count(use => use.State == "UP") == 2,
+            "HAProxy has both exits");
+
+        string first = (await ReachedAsync()).Distinct().Single();
+        exits[first].Dispose();
+        Assert.That(await ReachedAsync(), Has.Length.EqualTo(6).And.None.EqualTo(first));
+
+        Array.ForEach([.. exits.Values], exit => exit.Dispose());
+        await Eventually.HoldsAsync(async () => (await check.RunAsync(default)).Stage == CheckStage.Egress, "the check fails");
+        await proxy.StopAsync(CancellationToken.None);
+
+        // One byte of a fragmented ClientHello.
+        async Task<string[]> ReachedAsync()
+        {
+            reached.Clear();
+            for (int connection = 0; connection < 6; connection++)
+            {
+                using var client = new TcpClient();
+                await client.ConnectAsync(settings.Listen);
+                await client.Client.SendAsync(new byte[] { 0x16 });
+                await client.Client.ReceiveAsync(new byte[1]);
+            }
+
+            return [.. reached];
+        }
+    }
+
+    [Test]
+    public async Task An_exit_node_with_an_edge_setting_is_degraded()
+    {
+        var settings = new EdgeSettings(new IPEndPoint(IPAddress.Loopback, 1), Program, 1);
+        using var launcher = new ChildLauncher();
+        using var proxy = new EdgeSupervisor(
+            settings, "", launcher, new FleetState(), TimeProvider.System, NullLogger<EdgeSupervisor>.Instance)
+        {
+            Refusal = EdgeSettings.NotOnExit("n4"),
+        };
+
+        await proxy.StartAsync(CancellationToken.None);
+        await Eventually.Holds(() => proxy.Health.DegradedSince is not null, "the controller is degraded");
+        await proxy.StopAsync(CancellationToken.None);
+    }
+
+    [Test]
     public void Whoever_has_a_place_keeps_it_when_others_come_and_go()
     {
         var log = new FakeLog();

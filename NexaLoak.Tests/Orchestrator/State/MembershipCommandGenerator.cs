@@ -26,13 +26,14 @@ internal static class MembershipCommandGenerator
         select kind switch
         {
             0 or 1 => new Command { OfferJoin = new OfferJoin { SecretHash = hash, Name = kind == 0 ? "" : name, ExpiresUnixMs = expires } },
+            3 => new Command { OfferEntryJoin = new OfferJoin { SecretHash = hash, ExpiresUnixMs = expires } },
             2 => new Command { ContestOffer = new ContestOffer { SecretHash = hash, Address = address } },
             _ => new Command { JoinFleet = new JoinFleet { SecretHash = hash, Key = key, Address = address, ServicePort = 443, RaftPort = 7400, AboveId = (ulong)kind } },
         };
 
     /// <summary>Servers that take leave, and what others say of themselves.</summary>
     public static Gen<Command> Leave() =>
-        from kind in Gen.Choose(0, 6)
+        from kind in Gen.Choose(0, 7)
         from name in Server
         from key in Key
         from flag in Gen.Elements(true, false)
@@ -40,6 +41,7 @@ internal static class MembershipCommandGenerator
         {
             0 or 1 => new Command { DrainNode = new DrainNode { Name = name, IsOver = flag } },
             2 => new Command { RemoveNode = new RemoveNode { Name = name, IsSeized = flag, DueUnixMs = Soon } },
+            7 => new Command { SetEntry = new SetEntry { Name = name, IsEntry = flag } },
             3 => new Command { ForgetNode = new ForgetNode { Name = name } },
             4 => new Command { DescribeNode = new DescribeNode { Key = key, SealKey = key, Country = "nl", Revocation = flag ? "r" : "" } },
             5 => new Command { RelayReport = new RelayReport { Node = name, Description = new DescribeNode { Key = key } } },

@@ -16,6 +16,7 @@ internal static class ExemptOperations
                 "deleteWebhook createAnnouncement withdrawAnnouncement updateBranding runSpeedTest createProbe deleteProbe testCloud",
                 "keepCloudServer renameUser"
             ),
+            .. Because("The simulation runs no edge proxy.", "enableEntryServer disableEntryServer"),
             .. Because("The simulation runs no site.", "setAdminName"),
             .. Because("It only changes the expiry, the quota or the usage.", "extendUser resetUserUsage"),
             .. Because("It replaces the credentials that identify users in the simulation's own record.", "rotateUserLinks importUsers"),

@@ -56,7 +56,7 @@ internal static class MarzbanSystem
                 ["api_port"] = 0,
                 ["usage_coefficient"] = 1,
                 ["xray_version"] = fleet.Engine.On(node.Name).Split(' ')[^1].NullIfEmpty(),
-                ["status"] = NodeConditions.Serves(fleet, node) ? "connected" : "error",
+                ["status"] = NodeConditions.AcceptsUsers(fleet, node) ? "connected" : "error",
                 ["message"] = null,
             }),
         ]);

@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Features.Bans.Connections;
 using NexaLoak.Orchestrator.Features.Bans.Page;
 using NexaLoak.Orchestrator.Hosting;
@@ -17,6 +18,7 @@ internal sealed class BansModule : IFeatureModule
             StartOrder.ConnectionReports
         );
         node.OnVoters(services => services.AddReachSources().AddSingleton<IWayCheck, WayCheck>().AddBans(), StartOrder.BanDetection);
+        node.OnVoters(services => services.AddSingleton<IStatusSource, MissingObservers>());
     }
 
     /// <inheritdoc/>

@@ -28,12 +28,18 @@ internal static class DomainPlanner
         if (fleet.Pools.Named(context.Name) is not { } pool)
         {
             // A censor who keeps a server from its users does not keep it from the DNS provider's network, and by that way they get there.
-            return PlanFor(context.Name == fleet.Names.Proxied ? fleet with { Bans = fleet.Bans with { Bans = FleetBans.None.Bans } } : fleet, content, context);
+            return PlanFor(context.Name == fleet.Names.Proxied ? BehindCdn(fleet) : fleet, content, context);
         }
 
         DomainPlan plan = PlanFor(FleetPools.Behind(fleet, context.Name), content, pool.Most > 0 ? context with { MostPublished = Math.Min(pool.Most, context.MostPublished) } : context);
         return plan.Frozen.Length > 0 ? plan with { Frozen = $"{pool.Name}: {plan.Frozen}" } : plan;
     }
+
+    private static FleetData BehindCdn(FleetData fleet) => fleet with
+    {
+        Nodes = fleet.Nodes.RemoveRange(fleet.Nodes.Values.Where(node => node.IsEntry).Select(node => node.Name)),
+        Bans = fleet.Bans with { Bans = FleetBans.None.Bans },
+    };
 
     private static DomainPlan PlanFor(FleetData fleet, DomainContent content, PlanContext context)
     {
@@ -129,7 +135,7 @@ internal static class DomainPlanner
     private static IEnumerable<DomainRecord> Held(FleetData fleet, ImmutableArray<DomainRecord> kept, IReadOnlyList<DomainChange> removed) =>
         kept.Where(record => WhyOut(fleet, record) != UnassignReason.Unspecified && removed.All(change => change.Record != record));
 
-    private static bool Serves(FleetData fleet, FleetNode node) => NodeConditions.Serves(fleet, node);
+    private static bool Serves(FleetData fleet, FleetNode node) => NodeConditions.AcceptsUsers(fleet, node);
 
     private static UnassignReason WhyOut(FleetData fleet, DomainRecord record, UnassignReason withoutNode = UnassignReason.Unspecified) =>
         fleet.NodeByAddress(record.Address) is { } node ? NodeConditions.WhyOut(fleet, node) : withoutNode;

@@ -18,6 +18,9 @@ internal static class PublishedChoice
     /// <param name="nowUnixMs">The time.</param>
     public static IReadOnlyList<FleetNode> Additions(FleetData fleet, ImmutableHashSet<string> shown, int most, Strategy strategy = Strategy.Unspecified, long nowUnixMs = 0)
     {
+        // Entry servers are outside the limit: when only they can be reached, the subscription URL must lead to one.
+        List<FleetNode> added =
+            [.. fleet.Nodes.Values.Where(node => node.IsEntry && NodeConditions.AcceptsUsers(fleet, node) && !shown.Contains(node.Address))];
         IEnumerable<FleetNode> known = fleet.Nodes.Values.Where(node => !node.IsBehindNat && NodeConditions.TakesNewUsers(fleet, node));
         List<FleetNode> serving = [.. strategy == Strategy.Unspecified ? [.. known.OrderBy(node => node.HealthSinceUnixMs)] : Chooser.Rank(fleet, known, strategy, draw: 0, nowUnixMs)];
         List<FleetNode> chosen = serving.FindAll(node => shown.Contains(node.Address));
@@ -25,10 +28,9 @@ internal static class PublishedChoice
         int room = Math.Max(0, most - chosen.Count);
         if (waiting.Count <= room)
         {
-            return waiting;
+            return [.. added, .. waiting];
         }
 
-        var added = new List<FleetNode>();
         for (; room > 0; room--)
         {
             // Who has the fewest neighbours in the same hands and place.

@@ -34,6 +34,12 @@ internal static class EdgeConfiguration
     /// <param name="map">The file, empty at first, by which names lead to countries.</param>
     public static string Write(EdgeSettings settings, string socket, string map)
     {
+        // An entry server forwards whatever the exits serve on the port, also a fragmented ClientHello. It keeps a user on one exit,
+        // because XHTTP spreads a session over connections. Its checks cross a border, where packets get lost.
+        (string balance, string accepted, string route, int fall) = settings.IsEntry
+            ? ("source\n  hash-type consistent", "req.len gt 0", $"default_backend {Everywhere}", 5)
+            : ("leastconn", "req.ssl_hello_type 1", $"use_backend %[req.ssl_sni,lower,map({map},{Everywhere})]", 2);
+
         // It keeps its user: the kernel ends a child together with this process only while that stays the same.
         var text = new StringBuilder();
         text.Append(CultureInfo.InvariantCulture, $$"""
@@ -49,29 +55,30 @@ internal static class EdgeConfiguration
               timeout check 1s
               retries 3
               option redispatch 1
-              balance leastconn
+              balance {{balance}}
 
             frontend door
-              bind {{settings.Listen}}
+              bind {{settings.Listen}}{{(settings.AlsoListen is { } second ? $",{second}" : "")}}
               stick-table type ip size 100k expire 1m store gpc0,gpc0_rate(10s)
               tcp-request connection track-sc0 src
               acl excess sc0_gpc0_rate ge {{settings.MostPerClient}}
               tcp-request inspect-delay 3s
-              tcp-request content reject unless { req.ssl_hello_type 1 }
+              tcp-request content reject unless { {{accepted}} }
               tcp-request content {{(settings.RejectsExcess ? "reject if excess" : "accept if excess WAIT_END")}}
               tcp-request content sc-inc-gpc0(0)
-              use_backend %[req.ssl_sni,lower,map({{map}},{{Everywhere}})]
+              {{route}}
 
             """);
-        Append(text, Everywhere, PlacesEverywhere);
-        for (int country = 0; country < Countries; country++)
+        Append(text, Everywhere, PlacesEverywhere, fall);
+        for (int country = 0; country < (settings.IsEntry ? 0 : Countries); country++)
         {
-            Append(text, BackendOf(country), PlacesInCountry);
+            Append(text, BackendOf(country), PlacesInCountry, fall);
         }
 
         return text.ToString();
     }
 
-    private static void Append(StringBuilder text, string backend, int places) => text.Append(
-        CultureInfo.InvariantCulture, $"\nbackend {backend}\n  server-template place 1-{places} 127.0.0.1:1 check inter 1s fall 2 rise 1 disabled\n");
+    private static void Append(StringBuilder text, string backend, int places, int fall) => text.Append(
+        CultureInfo.InvariantCulture,
+        $"\nbackend {backend}\n  server-template place 1-{places} 127.0.0.1:1 check inter 1s fall {fall} rise 1 disabled\n");
 }

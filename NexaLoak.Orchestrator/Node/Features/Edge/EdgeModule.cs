@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Hosting;
 
 namespace NexaLoak.Orchestrator.Features.Edge;
@@ -9,9 +10,26 @@ internal sealed class EdgeModule : IFeatureModule
     public void AddServices(NodeBuilder node)
     {
         NodeConfiguration configuration = node.Configuration;
-        node.OnVoters(services => services.AddEdge(configuration.Edge, Path.Combine(configuration.DataDirectory, "edge")), StartOrder.Edge);
+        bool isEntry = configuration.Edge is { IsEntry: true };
+
+        // A voter that has lost its vote must still serve its own users, so the refusal does not stop the node.
+        string? refusal = node.IsVoter || isEntry ? null : EdgeSettings.NotOnExit(configuration.Self.Name);
+        string folder = Path.Combine(configuration.DataDirectory, "edge");
+        node.OnEveryNode(services => services.AddEdge(configuration.Edge, folder, refusal), StartOrder.Edge);
+        node.OnExitNodes(services => services.AddController<EntryRoleController>());
+        if (isEntry)
+        {
+            node.OnExitNodes(services => services.AddSingleton<IEntryCheck, EntryCheck>());
+        }
     }
 
     /// <inheritdoc/>
-    public void MapVoterRoutes(IEndpointRouteBuilder routes) => routes.MapEdge();
+    public void MapVoterRoutes(IEndpointRouteBuilder routes)
+    {
+        routes.MapEdge();
+        routes.MapOperations(EntryOperations.Enable, EntryOperations.Disable);
+    }
+
+    /// <inheritdoc/>
+    public void MapExitNodeRoutes(IEndpointRouteBuilder routes) => routes.MapEdge();
 }

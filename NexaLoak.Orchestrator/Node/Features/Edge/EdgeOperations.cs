@@ -26,8 +26,13 @@ internal static class EdgeOperations
     {
         EdgeSupervisor proxy = context.Http.RequestServices.GetService<EdgeSupervisor>()
             ?? throw new OperatorException(
-                "This server is not an edge proxy. Set 'edge.listen' in its configuration, and restart the node."
+                "This server is not an edge proxy. Run this on an entry server, or on a voter with 'edge.listen' in its configuration."
             );
+        if (proxy.Refusal is { } refusal)
+        {
+            throw new OperatorException(refusal);
+        }
+
         try
         {
             string statistics = await proxy.Socket.AskAsync("show stat", context.Cancellation);

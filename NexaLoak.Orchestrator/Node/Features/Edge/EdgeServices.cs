@@ -11,7 +11,9 @@ internal static class EdgeServices
     /// <param name="services">The node's services.</param>
     /// <param name="settings">What the operator wants; <c>null</c> for a server that is no front door.</param>
     /// <param name="folder">Where HAProxy's files are written.</param>
-    public static IServiceCollection AddEdge(this IServiceCollection services, EdgeSettings? settings, string folder) => settings is null ? services : services
+    /// <param name="refusal">Why this node must not run it; <c>null</c> if it may.</param>
+    public static IServiceCollection AddEdge(this IServiceCollection services, EdgeSettings? settings, string folder, string? refusal) =>
+        settings is null ? services : services
         .AddController(all => new EdgeSupervisor(
             settings,
             folder,
@@ -20,5 +22,6 @@ internal static class EdgeServices
             all.GetRequiredService<TimeProvider>(),
             all.GetRequiredService<ILogger<EdgeSupervisor>>(),
             all.GetRequiredService<DataPlaneLocator>().Client,
-            all.GetRequiredService<IRaft>()));
+            all.GetRequiredService<IRaft>())
+        { Refusal = refusal });
 }

@@ -33,8 +33,8 @@ internal sealed partial class EdgeSupervisor(
     /// <summary>The running HAProxy.</summary>
     public EdgeSocket Socket { get; } = new(Path.Combine(folder, "edge.sock"));
 
-    /// <inheritdoc/>
-    public override Placement Placement => Placement.Voters;
+    /// <summary>Why this node must not run it; <c>null</c> if it may. The controller is then degraded, which the status shows.</summary>
+    public string? Refusal { get; init; }
 
     /// <inheritdoc/>
     protected override Trigger Trigger => Trigger.OnChange(state, fleet => fleet);
@@ -42,6 +42,11 @@ internal sealed partial class EdgeSupervisor(
     /// <inheritdoc/>
     protected override async Task ReconcileAsync(CancellationToken cancellationToken)
     {
+        if (Refusal is not null)
+        {
+            throw new OperatorException(Refusal);
+        }
+
         EdgeTable table = _process is { Exited.IsCompleted: false } && _table is not null
             ? _table
             : await AdoptAsync(cancellationToken) ?? await RestartAsync(cancellationToken);
@@ -91,7 +96,8 @@ internal sealed partial class EdgeSupervisor(
         try
         {
             return EdgeTableReader.Parse(
-                await Socket.AskAsync("show servers state", either.Token), await Socket.AskAsync($"show map {_map}", either.Token));
+                await Socket.AskAsync("show servers state", either.Token),
+                settings.IsEntry ? "" : await Socket.AskAsync($"show map {_map}", either.Token));
         }
         catch (Exception error) when (error is SocketException or IOException or OperationCanceledException)
         {

@@ -11,8 +11,12 @@ namespace NexaLoak.Orchestrator.Features.Health;
 /// <param name="options">How many probes make a state.</param>
 internal sealed class ProbedService(FleetNode node, VpnDocument configuration, HealthOptions options)
 {
+    // At 20 % loss in each direction, almost every second attempt fails.
+    private const int AttemptsInDoubt = 8;
+
     private readonly ServiceHysteresis _hysteresis = new(options.ProbesUntilDown, options.ProbesUntilUp);
     private int _answersInARow;
+    private bool _hasLastProbeFailed;
 
     // Until then the answers may be those of the process from before.
     private long _answersFromUnixMs;
@@ -38,6 +42,12 @@ internal sealed class ProbedService(FleetNode node, VpnDocument configuration, H
     /// </summary>
     public bool Answers { get; private set; }
 
+    /// <summary>
+    /// How many connections the next probe opens at once. After a failure it opens several, of which one must succeed. That tells packet
+    /// loss from an outage, and unlike a longer wait it does not delay the failover.
+    /// </summary>
+    public int Attempts => _hasLastProbeFailed && State != ServiceState.Down ? AttemptsInDoubt : 1;
+
     /// <summary>False once the node has moved or the services were configured anew: what was seen was another service.</summary>
     public bool IsOf(FleetNode current, VpnDocument currentConfiguration) =>
         (node.Address, node.ServicePort) == (current.Address, current.ServicePort) && configuration == currentConfiguration;
@@ -62,6 +72,7 @@ internal sealed class ProbedService(FleetNode node, VpnDocument configuration, H
         _answersInARow = result == ProbeResult.Success && nowUnixMs >= _answersFromUnixMs ? _answersInARow + 1 : 0;
         Answers |= _answersInARow >= options.ProbesUntilUp;
         bool serves = result == ProbeResult.Success || (result == ProbeResult.Silence && !isKnownToAnswer && !Answers);
+        _hasLastProbeFailed = !serves;
         if (_hysteresis.Add(serves ? ProbeResult.Success : ProbeResult.Failure))
         {
             SinceUnixMs = nowUnixMs;

@@ -62,6 +62,27 @@ internal static class ServiceProbe
         }
     }
 
+    /// <summary>Runs several attempts at once. The first success ends them; without one, the most favorable result counts.</summary>
+    public static async Task<ProbeResult> AskAnyAsync(
+        int attempts, Func<CancellationToken, Task<ProbeResult>> ask, CancellationToken cancellationToken)
+    {
+        using var others = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        List<ProbeResult> results = [];
+        await foreach (Task<ProbeResult> attempt in Task.WhenEach(Enumerable.Range(0, attempts).Select(_ => ask(others.Token)).ToArray()))
+        {
+            results.Add(await attempt);
+            if (results[^1] == ProbeResult.Success)
+            {
+                await others.CancelAsync();
+                return ProbeResult.Success;
+            }
+        }
+
+        return results.Contains(ProbeResult.Silence) ? ProbeResult.Silence
+            : results.Contains(ProbeResult.Failure) ? ProbeResult.Failure
+            : ProbeResult.Inconclusive;
+    }
+
     private static async Task<bool> AnswersAsync(Socket socket, TimeSpan timeout, TimeProvider time, CancellationToken cancellationToken)
     {
         try

@@ -50,7 +50,8 @@ internal sealed class ServiceProber(
     {
         long begun = Time.GetTimestamp();
         TimeSpan connected = TimeSpan.Zero;
-        ProbeResult result = await ProbeAsync(service, () => connected = Time.GetElapsedTime(begun), stopping);
+        ProbeResult result = await ServiceProbe.AskAnyAsync(
+            service.Attempts, attempt => ProbeAsync(service, () => connected = Time.GetElapsedTime(begun), attempt), stopping);
         service.ResponseMs = result == ProbeResult.Success ? (uint)connected.TotalMilliseconds : null;
         return result;
     }

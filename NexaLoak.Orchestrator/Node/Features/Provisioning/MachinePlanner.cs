@@ -136,7 +136,7 @@ internal static class MachinePlanner
     private static IEnumerable<MachineNeed> Lost(FleetData fleet, CloudPlan plan, long nowUnixMs) =>
         from node in fleet.Nodes.Values
         let since = LostSince(fleet, node)
-        where since != 0 && node.DrainedUnixMs == 0 && !IsSucceeded(fleet, node, since)
+        where since != 0 && node is { DrainedUnixMs: 0, IsEntry: false } && !IsSucceeded(fleet, node, since)
         where !ReplacedServers.HasSuccessor(fleet, node)
         let isCrashed = node.Health == NodeHealth.Crashed
         let isBanned = !isCrashed && fleet.Bans.IsStanding(node)

@@ -30,7 +30,11 @@ internal static class ServerOrder
         })];
 
         // An empty list would take from the app what it has.
-        return [.. (serving.Length > 0 ? serving : all).OrderBy(server => server.Relays.Count > 0 ? Rank(ReachClass.Unknown) : Rank(server.Obstacle))];
+        return
+        [
+            .. (serving.Length > 0 ? serving : all).OrderBy(server =>
+                server.Node.IsEntry ? RankOfEntry(server, country) : Rank(server.Relays.Count > 0 ? ReachClass.Unknown : server.Obstacle)),
+        ];
     }
 
     /// <summary>The ways into one server, changed to what gets around an obstacle: another port, fewer connections that look like another browser's, or IPv6.</summary>
@@ -54,4 +58,11 @@ internal static class ServerOrder
         ReachClass.Port => 3,
         _ => Last,
     };
+
+    // First, so that every app's group of servers has it. For a user who is known to be in another country it is a detour.
+    private static int RankOfEntry(OrderedServer entry, string country) =>
+        entry.Obstacle is ReachClass.Ok or ReachClass.Unknown
+        && (country.Length == 0 || CountryCodes.Of(entry.Node.Profile.Country) is var own && (own is "" || own == CountryCodes.Of(country)))
+            ? -1
+            : Last;
 }

@@ -51,7 +51,7 @@ internal sealed class ServerTemplates(VpnConfigurator configurator, string domai
     {
         // Apps remember a choice by the title, so it says nothing that changes.
         string country = node.Profile.Country.ToUpperInvariant();
-        string title = $"{country} {node.Name}".Trim();
+        string title = (node.IsEntry ? "via " : "") + $"{country} {node.Name}".Trim();
         IReadOnlyList<string> names = config.NamesOr(domain);
         IReadOnlyList<ClientServer> entries = ClientServer.In(
             configurator.Fill(OperatorDocument.Parse(config.Text, "the VPN config"), node, names),
@@ -64,7 +64,14 @@ internal sealed class ServerTemplates(VpnConfigurator configurator, string domai
             title,
             configurator.EngineOf(node.Name, fleet)
         );
-        return [.. entries.Select(entry => entry with { Id = "", Country = country })];
+
+        // An entry server forwards one TCP port, and its users exit in other countries.
+        return
+        [
+            .. entries
+                .Where(entry => !node.IsEntry || (entry.Port == node.ServicePort && !entry.IsDatagram && !entry.HasFixedHost))
+                .Select(entry => entry with { Id = "", Country = node.IsEntry ? "" : country }),
+        ];
     }
 
     private sealed record Template(object[] Inputs, ClientServer[] Entries, long CreatedAt);

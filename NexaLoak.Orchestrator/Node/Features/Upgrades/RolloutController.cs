@@ -37,7 +37,8 @@ internal sealed partial class RolloutController(
         }
 
         // Nobody goes before the last one is well again: two at a time could be too many.
-        bool isRecovering = current is not null && !NodeConditions.Serves(fleet, current) && nowUnixMs - rollout.CurrentUnixMs < Recovery.TotalMilliseconds;
+        bool isRecovering = current is not null && !NodeConditions.AcceptsUsers(fleet, current)
+            && nowUnixMs - rollout.CurrentUnixMs < Recovery.TotalMilliseconds;
         if (isRecovering || (current is not null && !IsBack(current)))
         {
             return null;

@@ -1,3 +1,4 @@
+using System.Net;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
@@ -38,8 +39,14 @@ internal sealed class DeviceWatch(
         }
 
         _users = fleet.Users;
+
+        // An app tests its direct and its forwarded links at once, so an entry server's address would count as a second device.
+        IPAddress[] entries = [.. fleet.Nodes.Values.Where(node => node.IsEntry).Select(node => IPAddress.Parse(node.Address))];
+        IEnumerable<DeviceUse> uses = _watched.Count == 0
+            ? []
+            : sessions.DevicesOf(_watched).Where(use => entries.All(entry => DeviceKey.Of(use.User, entry) != use.Device));
         (HashSet<(ulong User, uint Device)> reported, HashSet<(ulong, uint)> refused) = _presence.Update(
-            _watched.Count == 0 ? [] : sessions.DevicesOf(_watched), _hasCaughtUp ? fleet.Devices.Refused : [], Time.GetElapsedTime(_start));
+            uses, _hasCaughtUp ? fleet.Devices.Refused : [], Time.GetElapsedTime(_start));
         bool isAnew = _fullReportAt is not { } last || Time.GetElapsedTime(last) >= Anew;
         if (isAnew)
         {

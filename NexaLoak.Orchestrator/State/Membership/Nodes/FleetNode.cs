@@ -61,4 +61,10 @@ internal sealed record FleetNode
 
     /// <summary>Whether it can't be reached from outside, but through others. Then its address is its <see cref="PrivateAddress"/>.</summary>
     public bool IsBehindNat { get; init; }
+
+    /// <summary>Whether it only forwards users to the other servers. It then runs no engine, and receives no secret.</summary>
+    public bool IsEntry { get; init; }
+
+    /// <summary>Whether it has been an entry server since it joined, and so has never held a secret.</summary>
+    public bool WasAlwaysEntry { get; init; }
 }

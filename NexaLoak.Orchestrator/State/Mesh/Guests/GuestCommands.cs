@@ -18,7 +18,7 @@ internal static class GuestCommands
                     + $"and two keys of {MeshKeys.Bytes} bytes.");
         }
 
-        if (!fleet.Nodes.TryGetValue(add.Gate, out FleetNode? gate) || gate.IsBehindNat)
+        if (!fleet.Nodes.TryGetValue(add.Gate, out FleetNode? gate) || gate.IsBehindNat || gate.IsEntry)
         {
             return NoGate(fleet, add.Gate);
         }
@@ -44,12 +44,14 @@ internal static class GuestCommands
     public static Transition Move(FleetData fleet, MoveGuest move) =>
         !fleet.Guests.TryGetValue(move.Id, out Guest? guest)
             ? Transition.NotFound(fleet, $"The mesh has no external peer with the ID {move.Id}.")
-        : !fleet.Nodes.TryGetValue(move.Gate, out FleetNode? gate) || gate.IsBehindNat ? NoGate(fleet, move.Gate)
+        : !fleet.Nodes.TryGetValue(move.Gate, out FleetNode? gate) || gate.IsBehindNat || gate.IsEntry ? NoGate(fleet, move.Gate)
         : Transition.Accepted(fleet with { Guests = fleet.Guests.SetItem(move.Id, guest with { Gate = gate.RaftId }) });
 
     private static Transition NoGate(FleetData fleet, string name)
     {
-        string reason = $"The fleet has no publicly reachable server {FleetRules.ToText(name)}. Choose a server that is not behind NAT.";
+        string reason = fleet.Nodes.GetValueOrDefault(name) is { IsEntry: true }
+            ? $"{name} is an entry server, which is not in the mesh. Choose another server."
+            : $"The fleet has no publicly reachable server {FleetRules.ToText(name)}. Choose a server that is not behind NAT.";
         return fleet.Nodes.ContainsKey(name) ? Transition.Refused(fleet, reason) : Transition.NotFound(fleet, reason);
     }
 }

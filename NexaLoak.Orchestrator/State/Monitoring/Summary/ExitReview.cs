@@ -31,8 +31,8 @@ internal static class ExitReview
         Verdict verdict = findings.Count > 0
             ? findings.MaxBy(finding => finding.Level)!
             : new Verdict(
-                VerdictLevel.Well, $"{view.Name} is serving, and is connected to the fleet", view.StartedUnixMs,
-                "It is an exit node, and knows only its own status.", askVoter);
+                VerdictLevel.Well, $"{view.Name} is {(view.IsEntry ? "forwarding" : "serving")}, and is connected to the fleet",
+                view.StartedUnixMs, $"It is an {(view.IsEntry ? "entry server" : "exit node")}, and knows only its own status.", askVoter);
         return new FleetSummary(verdict, own is null ? [] : [own]) { Problems = [.. findings.OrderByDescending(finding => finding.Level)] };
     }
 
@@ -79,7 +79,8 @@ internal static class ExitReview
                 VerdictLevel.NeedsYou,
                 $"{view.Name} cannot reach a voter that has a quorum",
                 since,
-                view.Vpn.State is VpnServiceState.Unconfigured
+                view.IsEntry ? "It forwards to the exits that it has learned since it booted, and learns no new ones."
+                    : view.Vpn.State is VpnServiceState.Unconfigured
                     ? "It has received no VPN config since it booted, and serves no users."
                     : "It keeps the VPN config and the users that it last received.",
                 $"Check that nexaloak is running on {voters}, and that {view.Name} can reach their fleet ports.")];

@@ -32,8 +32,10 @@ internal static class Findings
         if (findings.Count == 0)
         {
             long since = servers.Max(server => (long?)server.SinceUnixMs) ?? 0;
-            int serving = servers.Count(server => server.State == ServerState.Healthy);
-            string headline = $"All well: {serving} of {servers.Length} servers serve{Drained(servers)}{FewVoters(view, servers)}";
+            ImmutableArray<ServerSummary> exits = servers.RemoveAll(server => server.IsEntry);
+            int serving = exits.Count(server => server.State == ServerState.Healthy);
+            string headline =
+                $"All well: {serving} of {exits.Length} servers serve{Entries(servers)}{Drained(servers)}{FewVoters(view, exits)}";
             return new Verdict(VerdictLevel.Well, headline, since, "No operation is in progress.", NothingToDo);
         }
 
@@ -65,6 +67,11 @@ internal static class Findings
         ? []
         : [new Verdict(VerdictLevel.NeedsYou, $"{view.Name} reports an error", 0, Words.Sentence(view.Trouble),
             $"Fix the error on {view.Name}.")];
+
+    private static string Entries(ImmutableArray<ServerSummary> servers) =>
+        servers.Where(server => server is { IsEntry: true, State: ServerState.Healthy }).ToList() is [_, ..] entries
+            ? $", also through {ServerFindings.Names(entries)}"
+            : "";
 
     private static string Drained(ImmutableArray<ServerSummary> servers)
     {

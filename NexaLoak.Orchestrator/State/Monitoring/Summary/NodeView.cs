@@ -14,6 +14,9 @@ internal sealed record NodeView
     /// <summary>Whether it is a server that does not vote, and knows its own part of the state only.</summary>
     public bool IsExit { get; init; }
 
+    /// <summary>Whether it runs as an entry server.</summary>
+    public bool IsEntry { get; init; }
+
     /// <summary>How many servers the domain shows at most.</summary>
     public int MostPublished { get; init; } = int.MaxValue;
 

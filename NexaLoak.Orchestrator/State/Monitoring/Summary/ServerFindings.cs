@@ -61,8 +61,11 @@ internal static class ServerFindings
     // A restart does not help a server that cannot build its config.
     private static string RemedyForDown(FleetData fleet, NodeView view, List<ServerSummary> servers)
     {
-        List<ServerSummary> configured = [.. servers.Where(server => VpnFindings.ConfigErrorOf(fleet, view, server.Name) is null)];
-        IEnumerable<string?> errors = servers.Except(configured).Select(server => VpnFindings.ConfigErrorOf(fleet, view, server.Name));
+        string? ErrorOf(ServerSummary server) => server.IsEntry
+            ? $"Run 'nexaloak doctor' on the entry server {server.Name}, and allow connections to it from abroad."
+            : VpnFindings.ConfigErrorOf(fleet, view, server.Name);
+        List<ServerSummary> configured = [.. servers.Where(server => ErrorOf(server) is null)];
+        IEnumerable<string?> errors = servers.Except(configured).Select(ErrorOf);
         List<ServerSummary> failed =
             [.. configured.Where(server => fleet.Services.GetValueOrDefault(server.Name) is not { IsStopped: true })];
         IEnumerable<string?> remedies = errors.Concat(configured.Except(failed)

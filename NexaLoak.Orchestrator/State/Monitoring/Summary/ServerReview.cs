@@ -53,7 +53,11 @@ internal static class ServerReview
 
     private static ImmutableArray<ServerSummary> Review(FleetData fleet, NodeView view, Func<FleetNode, ServerSummary> review) =>
     [
-        .. fleet.Nodes.Values.Select(node => review(node) with { IsByHand = !fleet.Published.ContainsKey(node.Address) && FoundAt(fleet, node) is not null })
+        .. fleet.Nodes.Values.Select(node => review(node) with
+        {
+            IsByHand = !fleet.Published.ContainsKey(node.Address) && FoundAt(fleet, node) is not null,
+            IsEntry = node.IsEntry,
+        })
             .Concat(view.Members.Values.Where(name => !fleet.Nodes.ContainsKey(name))
                 .Select(name => new ServerSummary(name, "", ServerState.Unknown, 0, false, "has never reported to the fleet")))
             .OrderBy(server => server.Name, StringComparer.Ordinal),

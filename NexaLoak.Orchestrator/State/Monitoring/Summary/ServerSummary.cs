@@ -11,4 +11,7 @@ internal sealed record ServerSummary(string Name, string Address, ServerState St
 {
     /// <summary>Whether the domain names it by a record of somebody else, which the fleet does not touch.</summary>
     public bool IsByHand { get; init; }
+
+    /// <summary>Whether it is an entry server.</summary>
+    public bool IsEntry { get; init; }
 }

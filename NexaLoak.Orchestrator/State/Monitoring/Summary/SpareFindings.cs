@@ -42,7 +42,7 @@ internal static class SpareFindings
         else if (
             lost.Length > 0
             && admitted == 0
-            && fleet.Nodes.Values.Any(node => !fleet.Membership.Votes(node) && node.RemovalDueUnixMs == 0)
+            && fleet.Nodes.Values.Any(node => !fleet.Membership.Votes(node) && node is { RemovalDueUnixMs: 0, IsEntry: false })
         )
         {
             yield return new Verdict(

@@ -4,6 +4,7 @@ using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Features.Access;
 using NexaLoak.Orchestrator.Features.Backups;
 using NexaLoak.Orchestrator.Features.ControlChannel.Voter;
+using NexaLoak.Orchestrator.Features.Edge;
 using NexaLoak.Orchestrator.Features.Membership.Leaving;
 using NexaLoak.Orchestrator.Features.Secrets;
 using NexaLoak.Orchestrator.Features.Upgrades;
@@ -37,6 +38,9 @@ internal sealed class FleetTour : ITour
             new(StatusOperations.GetServer, N1) { Contains = "\"state\":\"drained\"" },
             new(LeavingOperations.Undrain, N1) { Contains = "\"drained\":false" },
             new(LeavingOperations.Undrain, Unknown, NotFound),
+            new(EntryOperations.Enable, N1, Conflict),
+            new(EntryOperations.Enable, Unknown, NotFound),
+            new(EntryOperations.Disable, N1) { Contains = "\"entry\":false" },
             new(StatusOperations.ListIncidents) { Contains = "\"kind\":\"undrained\"" },
             new(LeavingOperations.Remove, N1, Conflict) { After = () => fleet.State.Membership.Voters.Count == 1 },
             new(LeavingOperations.Remove, Unknown, NotFound),

@@ -55,7 +55,8 @@ internal sealed partial class ConnectionReporter(
     }
 
     // Whoever comes through another server says nothing about the way from his own network.
-    private bool IsLedHere(IPAddress address) => state.View.Fleet.Relays.Relays.Values.Any(relay => relay.IsReverse ? IPAddress.IsLoopback(address) : relay.EntryAddress == address.ToString());
+    private bool IsLedHere(IPAddress address) => state.View.Fleet.NodeByAddress(address.ToString()) is { IsEntry: true }
+        || state.View.Fleet.Relays.Relays.Values.Any(relay => relay.IsReverse ? IPAddress.IsLoopback(address) : relay.EntryAddress == address.ToString());
 
     [LoggerMessage(LogLevel.Warning, "Cannot detect bans from this server's user connections: {Reason}. Other observers are not affected.")]
     private partial void LogUnable(string reason);

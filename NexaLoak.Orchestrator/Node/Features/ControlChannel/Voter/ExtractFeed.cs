@@ -41,7 +41,7 @@ internal sealed class ExtractFeed(string server, IRaft raft, IDomainCertificate 
     /// <summary>The next messages. For a server that takes parts, none of them is large, however many users have changed.</summary>
     public IEnumerable<SessionNews> Next(FleetView view, bool takesParts)
     {
-        if (SeizedTraffic.IsSeized(view.Fleet, view.Fleet.Nodes[server]))
+        if (IsDeniedSecrets(view.Fleet))
         {
             view = new FleetView(view.AppliedIndex, view.Fleet with { Users = FleetUsers.None });
         }
@@ -76,6 +76,9 @@ internal sealed class ExtractFeed(string server, IRaft raft, IDomainCertificate 
         yield return news;
     }
 
+    // A seized server keeps its session until it is forgotten, and must not learn the secrets that replace its own.
+    private bool IsDeniedSecrets(FleetData fleet) => fleet.Nodes[server].IsEntry || SeizedTraffic.IsSeized(fleet, fleet.Nodes[server]);
+
     private SessionNews? WithoutUsers(FleetView view)
     {
         RaftStatus status = raft.Status;
@@ -87,10 +90,7 @@ internal sealed class ExtractFeed(string server, IRaft raft, IDomainCertificate 
         (_seen, _term) = (view.AppliedIndex, status.Term);
         FleetData fleet = view.Fleet;
         FleetData extract = Extract.For(fleet with { Users = FleetUsers.None }, server);
-        FleetNode self = fleet.Nodes[server];
-
-        // A seized server keeps its session until it is forgotten, and must not learn the secrets that replace its own.
-        bool isSeized = SeizedTraffic.IsSeized(fleet, self);
+        bool isDenied = IsDeniedSecrets(fleet);
         Roster roster = RosterIn(fleet);
         var news = new SessionNews
         {
@@ -98,8 +98,8 @@ internal sealed class ExtractFeed(string server, IRaft raft, IDomainCertificate 
             KeepsDocument = true,
             Leader = status.Leader.Value,
             Term = status.Term,
-            DomainTls = isSeized ? "" : certificate.PemOn(fleet, server),
-            RealityKey = isSeized ? "" : reality.KeyOn(server),
+            DomainTls = isDenied ? "" : certificate.PemOn(fleet, server),
+            RealityKey = isDenied ? "" : reality.KeyOn(server),
             Certificate = roster.Certificate,
             Voters = { roster.Voters },
         };

@@ -36,7 +36,9 @@ internal static class JoinOperations
 
         var lifetime = TimeSpan.FromMinutes(request.Minutes ?? MaxMinutes);
         (string name, string address) = (request.Name ?? "", request.Address ?? "");
-        string token = await context.Get<IJoinTokens>().MakeAsync(name, address, lifetime, secret: null, context.Cancellation);
+        string token = await context
+            .Get<JoinTokens>()
+            .MakeAsync(name, address, lifetime, secret: null, isForEntry: request.Entry ?? false, context.Cancellation);
         return new JoinTokenResponse(
             token,
             name.Length > 0 ? name : null,

@@ -16,7 +16,12 @@ internal sealed class JoinTokens(LinkSite site, FleetRequests requests, TimeProv
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
     /// <inheritdoc/>
-    public async Task<string> MakeAsync(string name, string address, TimeSpan validity, byte[]? secret, CancellationToken cancellationToken)
+    public Task<string> MakeAsync(string name, string address, TimeSpan validity, byte[]? secret, CancellationToken cancellationToken) =>
+        MakeAsync(name, address, validity, secret, isForEntry: false, cancellationToken);
+
+    /// <summary>The same, optionally for a server that joins as an entry server.</summary>
+    public async Task<string> MakeAsync(
+        string name, string address, TimeSpan validity, byte[]? secret, bool isForEntry, CancellationToken cancellationToken)
     {
         await requests.WaitForAgreementAsync(Command.KindOneofCase.OfferJoin, cancellationToken);
         await PendingRemoval.WaitAsync(requests, name, address, time, cancellationToken);
@@ -28,7 +33,8 @@ internal sealed class JoinTokens(LinkSite site, FleetRequests requests, TimeProv
         if (requests.Fleet.Membership.Offers.GetValueOrDefault(JoinCommands.Digits(hash)) is not { Key.IsEmpty: false })
         {
             var offer = new OfferJoin { SecretHash = hash, Name = name, Address = address, ExpiresUnixMs = (time.GetUtcNow() + validity).ToUnixTimeMilliseconds() };
-            await requests.SendAsync(new Command { OfferJoin = offer }, cancellationToken);
+            await requests.SendAsync(
+                isForEntry ? new Command { OfferEntryJoin = offer } : new Command { OfferJoin = offer }, cancellationToken);
             if (secret is null && !requests.Fleet.Membership.Offers.ContainsKey(JoinCommands.Digits(hash)))
             {
                 throw RequestContext.Repeated("join token");

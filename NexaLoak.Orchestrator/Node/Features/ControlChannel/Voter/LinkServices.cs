@@ -10,7 +10,8 @@ internal static class LinkServices
         return services
             .AddSingleton(site)
             .AddSingleton<MajorityWatch>()
-            .AddSingleton<IJoinTokens, JoinTokens>()
+            .AddSingleton<JoinTokens>()
+            .AddSingleton<IJoinTokens>(all => all.GetRequiredService<JoinTokens>())
             .AddSingleton<JoinDesk>()
             .AddSingleton<SessionHost>()
             .AddSingleton<BootstrapService>()

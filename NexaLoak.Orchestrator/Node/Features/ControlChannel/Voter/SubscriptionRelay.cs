@@ -13,9 +13,9 @@ internal sealed class SubscriptionRelay(ISubscriptions subscriptions, FleetState
     /// <exception cref="RpcException">The caller does not belong to the fleet.</exception>
     public async Task<SubscribeReply> FindAsync(SubscribeRequest request, ByteString key, CancellationToken cancellationToken)
     {
-        if (!state.View.Fleet.HasServer(key))
+        if (!state.View.Fleet.Nodes.Values.Any(node => !node.IsEntry && !key.IsEmpty && node.Profile.Key == key))
         {
-            throw new RpcException(new Status(StatusCode.PermissionDenied, "Only servers of the fleet may ask for subscriptions."));
+            throw new RpcException(new Status(StatusCode.PermissionDenied, "Only exits of the fleet may ask for subscriptions."));
         }
 
         var query = new SubscriptionQuery(request.Token)

@@ -29,9 +29,10 @@ internal static class CheckJudge
             return own.Fault;
         }
 
-        if (!own.Results.Any(Counts))
+        // No other server runs an entry server's check from its network, so there is nothing to compare with.
+        if (server.IsEntry || !own.Results.Any(Counts))
         {
-            return null;
+            return own.Results.FirstOrDefault(Counts)?.Fault;
         }
 
         // One target that works is enough for an inbound.

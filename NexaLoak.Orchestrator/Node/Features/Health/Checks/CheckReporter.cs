@@ -17,7 +17,8 @@ internal sealed class CheckReporter(
     IProbeBudget budget,
     TimeProvider time,
     ILogger<CheckReporter> logger,
-    LocalChecks? checks = null
+    LocalChecks? checks = null,
+    IEntryCheck? entry = null
 ) : Controller(time, logger)
 {
     /// <inheritdoc/>
@@ -56,7 +57,7 @@ internal sealed class CheckReporter(
         }
 
         CheckRound? round = checks is null
-            ? new CheckRound([])
+            ? new CheckRound(entry is null ? [] : [await entry.RunAsync(cancellationToken)])
             : await checks.RunAsync(fleet.Users, budget.IntervalOf(fleet, self), cancellationToken);
         if (round is not null && ReportOf(round, state.View.Fleet.ChecksOf(self)) is { } report)
         {

@@ -57,6 +57,11 @@ internal sealed partial class FirewallController(
             return last;
         }
 
+        if (self.IsEntry)
+        {
+            return [new PortRange("tcp", settings.Port, settings.Port)];
+        }
+
         IEnumerable<PortRange> relays = fleet
             .Relays.Relays.Values.Where(relay => relay.IsReverse && relay.Entry == site.Node)
             .SelectMany(relay => relay.EntryPorts)

@@ -1,0 +1,57 @@
+using System.CommandLine;
+using System.Text.Json;
+using NexaLoak.Orchestrator.Api.Pipeline;
+using NexaLoak.Orchestrator.Commands.Help;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Edge;
+
+namespace NexaLoak.Orchestrator.Commands;
+
+/// <summary><c>nexaloak entry</c>: turns an exit node into an entry server, or back.</summary>
+internal static class EntryCommand
+{
+    private static readonly Argument<string> Name = new("NAME") { Description = "The server's name, as in 'nexaloak status'." };
+    private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Show what would happen, and change nothing." };
+
+    public static Command Build() =>
+        new Command("entry", "Set entry servers, which forward users from inside their country to the exits.")
+        {
+            Build("on", EntryOperations.Enable, "Turn an exit node into an entry server. It needs HAProxy."),
+            Build("off", EntryOperations.Disable, "Turn an entry server into an exit node, which receives users and keys."),
+        }.WithExamples("nexaloak entry on n4 --dry-run");
+
+    /// <summary>What the change means for the operator.</summary>
+    public static string Describe(EntryResponse server, bool isDryRun)
+    {
+        string name = server.Name;
+        string result = $"{name} {(isDryRun ? "would be" : "is")} an {(server.Entry ? "entry server" : "exit node")}";
+        string?[] lines =
+        [
+            server.Entry
+                ? $"{result}: it forwards TCP port {server.Port} to the exits, and serves no other inbound. It needs HAProxy."
+                : $"{result}: it receives the users' credentials and the keys, and users exit from its address.",
+            "Connections through it are cut once, when it changes its role.",
+            server is { Entry: true, HeldSecrets: true }
+                ? "As an exit node it has held the users' credentials and subscription tokens, the VPN config, the REALITY key and the "
+                    + "domain's certificate. It deletes them, but they stay valid. A server that joins with 'nexaloak join-token --entry' "
+                    + "never receives them."
+                : null,
+            server.Reachable ? null : $"Warning: the fleet cannot reach {name}, which keeps its role and its files until contact returns.",
+            isDryRun ? "Nothing was changed." : null,
+        ];
+        return string.Join('\n', lines.OfType<string>());
+    }
+
+    private static Command Build(string verb, ApiOperation<NameRequest, EntryResponse> operation, string description)
+    {
+        var command = new Command(verb, description) { Name, DryRun, LocalNode.Config, LocalNode.Json };
+        command.SetAction((arguments, cancellation) => LocalNode.AskAsync(arguments, async node =>
+                {
+                    bool isDryRun = arguments.GetValue(DryRun);
+                    var request = new NameRequest(arguments.GetRequiredValue(Name));
+                    EntryResponse server = await node.CallAsync(operation, request, cancellation, isDryRun);
+                    return node.WantsJson ? JsonSerializer.Serialize(server, operation.ResponseType!) : Describe(server, isDryRun);
+                }));
+        return command.WithExamples($"nexaloak entry {verb} n4");
+    }
+}
