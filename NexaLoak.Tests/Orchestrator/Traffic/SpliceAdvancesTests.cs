@@ -1,7 +1,6 @@
 using System.Net;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Traffic;
-using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NUnit.Framework;
 
@@ -92,5 +91,5 @@ public sealed class SpliceAdvancesTests
             Queued = 1000,
         };
 
-    private static UserConnection Owner(ulong user) => new($"{FleetUsers.LabelPrefix}{user}-0a1b2c3d", Client);
+    private static (string, IPEndPoint) Owner(ulong user) => ($"{FleetUsers.LabelPrefix}{user}-0a1b2c3d", Client);
 }

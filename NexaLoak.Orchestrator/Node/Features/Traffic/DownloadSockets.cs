@@ -1,5 +1,4 @@
 using System.Net;
-using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Fleet.Users;
 
 namespace NexaLoak.Orchestrator.Features.Traffic;
@@ -7,7 +6,7 @@ namespace NexaLoak.Orchestrator.Features.Traffic;
 /// <summary>Measures what an engine writes to its users' sockets, by the kernel's counters. Not thread-safe.</summary>
 /// <param name="read">Lists the sockets.</param>
 /// <param name="owners">Lists the connections of the fleet's users.</param>
-internal sealed class DownloadSockets(Func<IEnumerable<TcpConnection>> read, Func<IEnumerable<UserConnection>> owners)
+internal sealed class DownloadSockets(Func<IEnumerable<TcpConnection>> read, Func<IEnumerable<(string Label, IPEndPoint Client)>> owners)
 {
     // Handshakes, padding and keep-alives are no user's traffic. This much is left out for each socket and reading.
     private const int OverheadBytes = 16 << 10;
@@ -48,16 +47,16 @@ internal sealed class DownloadSockets(Func<IEnumerable<TcpConnection>> read, Fun
     public Dictionary<ulong, long> Measure()
     {
         Dictionary<ulong, long> written = [];
-        ILookup<IPEndPoint, UserConnection>? connections = null;
+        ILookup<IPEndPoint, string>? connections = null;
         foreach (TcpConnection socket in Open())
         {
             (long marked, int missed) = _marks.GetValueOrDefault(socket.Inode);
             if (missed == 0 && WrittenTo(socket) - marked - OverheadBytes is > 0 and var bytes)
             {
-                connections ??= owners().ToLookup(connection => connection.Client);
-                if (connections[socket.Remote].ToArray() is [var owner])
+                connections ??= owners().ToLookup(connection => connection.Client, connection => connection.Label);
+                if (connections[socket.Remote].ToArray() is [var label])
                 {
-                    ulong user = FleetUsers.NumberIn(owner.Label);
+                    ulong user = FleetUsers.NumberIn(label);
                     written[user] = written.GetValueOrDefault(user) + bytes;
                 }
             }

@@ -27,7 +27,7 @@ internal static class Splice
     /// <summary>The sockets whose downloads an engine with this config may splice; <c>null</c> for none.</summary>
     public static DownloadSockets? SocketsOf(string configuration, Func<IEnumerable<UserConnection>> owners) =>
         PortsIn(configuration).Where(port => port > 0 && CanRead(port)).ToArray() is { Length: > 0 } ports
-            ? new DownloadSockets(() => ports.SelectMany(TcpTable.Read), owners)
+            ? new DownloadSockets(() => ports.SelectMany(TcpTable.Read), () => owners().Select(one => (one.Label, one.Client)))
             : null;
 
     /// <summary>Whether a VPN config turns splice on, although the node cannot measure an inbound's downloads.</summary>
