@@ -3,6 +3,8 @@ using System.Globalization;
 using NexaLoak.Orchestrator.Commands.Help;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Probe;
+using NexaLoak.Orchestrator.Protos;
+using Command = System.CommandLine.Command;
 
 namespace NexaLoak.Orchestrator.Commands;
 
@@ -19,9 +21,9 @@ internal static class ProbeCommand
 
     private static readonly Option<int> Every = new("--every")
     {
-        Description = "Minutes between rounds, with 20% jitter.",
+        Description = "Minutes between rounds, with 20% jitter. After a change, rounds follow sooner.",
         HelpName = "MINUTES",
-        DefaultValueFactory = _ => 15,
+        DefaultValueFactory = _ => 4,
     };
     private static readonly Option<bool> Once = new("--once")
     {
@@ -57,14 +59,18 @@ internal static class ProbeCommand
 
         using var stop = new StopSignal();
         TextWriter output = arguments.InvocationConfiguration.Output;
-        var agent = new ProbeAgent(token, output);
+        var every = TimeSpan.FromMinutes(arguments.GetValue(Every));
+        var agent = new ProbeAgent(token, every, output);
+        var pace = new ProbePace(every);
         try
         {
             while (true)
             {
-                bool isTold = await agent.TryAllAsync(stop.Token);
+                (IReadOnlyList<ReachSight> sights, bool isTold) = await agent.TryAllAsync(stop.Token);
                 await output.WriteLineAsync(
-                    isTold ? "Reported to the fleet." : "No server accepted the report. Check this machine's network and clock."
+                    isTold
+                        ? "Reported to the fleet."
+                        : "No server accepted the report. If other foreign sites open and the clock is right, all servers may be blocked."
                 );
                 if (arguments.GetValue(Once))
                 {
@@ -72,8 +78,7 @@ internal static class ProbeCommand
                 }
 
                 // A regular step would show on the line.
-                double minutes = arguments.GetValue(Every) * (1 - Jitter + (2 * Jitter * Random.Shared.NextDouble()));
-                await Task.Delay(TimeSpan.FromMinutes(minutes), stop.Token);
+                await Task.Delay(pace.After(sights) * (1 - Jitter + (2 * Jitter * Random.Shared.NextDouble())), stop.Token);
             }
         }
         catch (OperationCanceledException) when (stop.Token.IsCancellationRequested)

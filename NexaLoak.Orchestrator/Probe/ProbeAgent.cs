@@ -5,117 +5,176 @@ using System.Security.Cryptography;
 using Google.Protobuf;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Features.Bans.Page;
+using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Probe;
 
 /// <summary>
-/// Tries the fleet's servers from inside a country. It listens nowhere, keeps nothing, and to whoever watches the line it looks like a user of the VPN: it asks the servers themselves what there
-/// is to try, and leaves there what it has found.
+/// Tests the fleet's servers from inside a country. It listens nowhere, stores nothing, and looks like a user of the VPN: it gets the list
+/// of servers from the servers themselves, and reports to them.
 /// </summary>
-internal sealed class ProbeAgent(ProbeToken token, TextWriter output)
+internal sealed class ProbeAgent(ProbeToken token, TimeSpan every, TextWriter output)
 {
-    private const int AtOnce = 2;
+    private const int TestsAtOnce = 2;
+    private const int ListsAtOnce = 4;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
-
-    private readonly PageAddress _page = new(token.Domain, token.Page, token.IsTls, token.Pin);
+    private readonly ProbeChannel _channel = new([token.Domain, .. token.Names ?? []]);
     private readonly ConcurrentDictionary<string, IPEndPoint> _known = new(StringComparer.Ordinal);
 
-    /// <summary>Does one round.</summary>
-    /// <returns>Whether a server took what was found.</returns>
-    public async Task<bool> TryAllAsync(CancellationToken cancellationToken)
+    private PageAddress Page => new(_channel.Names[0], token.Page, token.IsTls, token.Pin);
+
+    /// <summary>Runs one round, and returns its results and whether a server accepted them.</summary>
+    public async Task<(IReadOnlyList<ReachSight> Sights, bool IsReported)> TryAllAsync(CancellationToken cancellationToken)
     {
         using ECDsa key = token.OpenKey();
         await FindAsync(key, cancellationToken);
         var sights = new ConcurrentBag<ReachSight>();
-        var check = new TransferCheck(_page);
-        var options = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancellationToken };
+        var check = new TransferCheck(Page);
+        var options = new ParallelOptions { MaxDegreeOfParallelism = TestsAtOnce, CancellationToken = cancellationToken };
         await Parallel.ForEachAsync(_known, options, async (server, cancellation) =>
         {
             (ReachClass reach, string evidence) = await check.TryAsync(server.Value, cancellation);
             sights.Add(new ReachSight { Node = server.Key, Address = server.Value.Address.ToString(), Reach = reach, Evidence = evidence });
         });
-        foreach (ReachSight sight in sights.OrderBy(sight => sight.Node, StringComparer.Ordinal))
+        var round = new ProbeRound
         {
-            await output.WriteLineAsync($"{sight.Node}  {sight.Address}  {Fleet.Bans.Ban.Word(sight.Reach)}{(sight.Evidence.Length > 0 ? $": {sight.Evidence}" : "")}");
+            Sights = { sights.OrderBy(sight => sight.Node, StringComparer.Ordinal) },
+            Control = await TryControlsAsync(cancellationToken),
+            EverySeconds = (uint)every.TotalSeconds,
+            Number = (ulong)DateTimeOffset.UtcNow.ToUnixTimeSeconds(),
+        };
+        foreach (ReachSight sight in round.Sights)
+        {
+            string evidence = sight.Evidence.Length > 0 ? $": {sight.Evidence}" : "";
+            await output.WriteLineAsync($"{sight.Node}  {sight.Address}  {Ban.Word(sight.Reach)}{evidence}");
         }
 
-        return await TellAsync(key, sights, cancellationToken);
+        if (round.Control == ReachClass.Dark)
+        {
+            await output.WriteLineAsync("No control target answers, so this network may be shut down.");
+        }
+
+        return (round.Sights, await ReportAsync(key, round, cancellationToken));
     }
 
-    // The domain names some servers, and each of them knows more. What was known before stays: a server that is banned now is asked for again.
+    private async Task<ReachClass> TryControlsAsync(CancellationToken cancellationToken)
+    {
+        IReadOnlyList<string> controls = token.Controls ?? OutsideCheck.DefaultControls;
+        foreach (string control in controls)
+        {
+            using Socket? socket = await PageConnection.ConnectAsync(IPEndPoint.Parse(control), cancellationToken);
+            if (socket is not null)
+            {
+                return ReachClass.Ok;
+            }
+        }
+
+        return controls.Count > 0 ? ReachClass.Dark : ReachClass.Unknown;
+    }
+
+    // DNS has some servers, and each of them knows more. Known servers stay, so a banned one is tested again.
     private async Task FindAsync(ECDsa key, CancellationToken cancellationToken)
     {
         var lists = new List<ProbeWork>();
-        IEnumerable<IPEndPoint> named = [.. await ResolveAsync(cancellationToken), .. token.Servers.Select(IPEndPoint.Parse)];
-        foreach (IPEndPoint server in named.Concat(_known.Values).Distinct().ToArray())
+        long now = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
+        IEnumerable<IPEndPoint> named = [.. await ResolveAsync(Page.Name, cancellationToken), .. token.Servers.Select(IPEndPoint.Parse)];
+        IEnumerable<IPEndPoint> servers = named.Where(server => server.AddressFamily == AddressFamily.InterNetwork).Concat(_known.Values);
+        foreach (IPEndPoint[] some in servers.Distinct().ToArray().Chunk(ListsAtOnce))
         {
-            long now = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
-            PageAddress signed = _page with { Authorization = ProbeSignature.Create(token.Name, key, server.Address.ToString(), now) };
-            PageAnswer? answer = await AskAsync(server, signed, "GET", ObserversPage.Work, ReadOnlyMemory<byte>.Empty, cancellationToken);
-            if (answer is { Status: 200 } && ProbeList.Read(answer.Body) is { } work)
+            PageAnswer?[] answers = await Task.WhenAll(some.Select(AskAsync));
+            foreach ((IPEndPoint server, PageAnswer? answer) in some.Zip(answers))
             {
-                lists.Add(work);
-                foreach (ProbeTarget target in work.Servers)
+                if (answer is { Status: 200 } && ProbeList.Read(answer.Body) is { } work)
                 {
-                    // A server that somebody else has must not lead the agent into the network of the home where it runs.
-                    var address = IPAddress.Parse(target.Address);
-                    if (!HomeNetworks.Contain(address) || HomeNetworks.Contain(server.Address))
-                    {
-                        _known[target.Node] = new IPEndPoint(address, (int)target.Port);
-                    }
+                    lists.Add(work);
+                    Learn(work, server);
                 }
             }
         }
 
+        // The main name changes after a block. One compromised server does not outvote the others.
+        _channel.Names =
+            lists.Where(work => work.Names.Count > 0).GroupBy(work => work.Names[0]).MaxBy(same => same.Count())
+                ?.MaxBy(work => work.Names.Count)?.Names
+            ?? _channel.Names;
         if (lists.Count > 0 && lists.TrueForAll(work => work.IsRestricted))
         {
             await output.WriteLineAsync(
                 "No server accepted this probe's signature. Check this computer's clock, "
                 + $"or create a new token with 'nexaloak ban probe {token.Name}'.");
         }
+
+        Task<PageAnswer?> AskAsync(IPEndPoint server)
+        {
+            PageAddress signed = Page with { Authorization = ProbeSignature.Create(token.Name, key, server.Address.ToString(), now) };
+            return _channel.AskAsync(server, signed, "GET", ObserversPage.Work, ReadOnlyMemory<byte>.Empty, cancellationToken);
+        }
     }
 
-    private async Task<IEnumerable<IPEndPoint>> ResolveAsync(CancellationToken cancellationToken)
+    private void Learn(ProbeWork work, IPEndPoint from)
+    {
+        foreach (ProbeTarget target in work.Servers)
+        {
+            // A compromised server must not lead the agent into the home network where it runs.
+            var address = IPAddress.Parse(target.Address);
+            if (!HomeNetworks.Contain(address) || HomeNetworks.Contain(from.Address))
+            {
+                _known[target.Node] = new IPEndPoint(address, (int)target.Port);
+            }
+        }
+    }
+
+    private async Task<IEnumerable<IPEndPoint>> ResolveAsync(string name, CancellationToken cancellationToken)
     {
         try
         {
-            IPAddress[] addresses = await Dns.GetHostAddressesAsync(token.Domain, AddressFamily.InterNetwork, cancellationToken);
-            return addresses.Select(address => new IPEndPoint(address, token.Port));
+            IPAddress[] addresses = await Dns.GetHostAddressesAsync(name, cancellationToken);
+            return addresses
+                .Where(address => name == token.Domain || !HomeNetworks.Contain(address))
+                .Select(address => new IPEndPoint(address, token.Port));
         }
         catch (SocketException error)
         {
-            await output.WriteLineAsync($"Cannot resolve {token.Domain}: {error.Message}");
+            await output.WriteLineAsync($"Cannot resolve {name}: {error.Message}");
             return [];
         }
     }
 
-    private async Task<bool> TellAsync(ECDsa key, IReadOnlyCollection<ReachSight> sights, CancellationToken cancellationToken)
+    // The tested servers come first. The names may also lead to IPv6 addresses, to a CDN, or to servers that are not known yet.
+    private async Task<bool> ReportAsync(ECDsa key, ProbeRound round, CancellationToken cancellationToken)
     {
-        ByteString round = new ProbeRound { Number = (ulong)DateTimeOffset.UtcNow.ToUnixTimeSeconds(), Sights = { sights } }.ToByteString();
-        var report = new ReportProbe { Name = token.Name, Round = round, Signature = ByteString.CopyFrom(key.SignData(round.Span, HashAlgorithmName.SHA256)) };
-        foreach (ReachSight reached in sights.OrderBy(sight => sight.Reach == ReachClass.Ok ? 0 : 1))
+        ByteString bytes = round.ToByteString();
+        ByteString signature = ByteString.CopyFrom(key.SignData(bytes.Span, HashAlgorithmName.SHA256));
+        byte[] report = new ReportProbe { Name = token.Name, Round = bytes, Signature = signature }.ToByteArray();
+        IEnumerable<IPEndPoint> tested = round.Sights.OrderBy(sight => sight.Reach == ReachClass.Unknown ? ReachClass.Dark : sight.Reach)
+            .Select(sight => _known[sight.Node]);
+        if (await SendAsync(tested, Page))
         {
-            IPEndPoint server = _known[reached.Node];
-            if (await AskAsync(server, _page, "POST", ObserversPage.Sights, report.ToByteArray(), cancellationToken) is { Status: 202 })
+            return true;
+        }
+
+        foreach (string name in _channel.Names)
+        {
+            if (await SendAsync((await ResolveAsync(name, cancellationToken)).Except(tested), Page with { Name = name }))
             {
                 return true;
             }
         }
 
         return false;
-    }
 
-    private static async Task<PageAnswer?> AskAsync(
-        IPEndPoint server, PageAddress page, string method, string purpose, ReadOnlyMemory<byte> body, CancellationToken cancellationToken)
-    {
-        if (await PageConnection.ConnectAsync(server, cancellationToken) is not { } socket)
+        async Task<bool> SendAsync(IEnumerable<IPEndPoint> servers, PageAddress page)
         {
-            return null;
-        }
+            foreach (IPEndPoint server in servers)
+            {
+                if (await _channel.AskAsync(server, page, "POST", ObserversPage.Sights, report, cancellationToken) is { Status: 202 })
+                {
+                    return true;
+                }
+            }
 
-        await using PageConnection? connection = await PageConnection.SecureAsync(socket, page, page.Name, mustBeTrusted: true, cancellationToken);
-        return connection is null ? null : await connection.AskAsync(method, page, purpose, body, Patience, cancellationToken);
+            return false;
+        }
     }
 }

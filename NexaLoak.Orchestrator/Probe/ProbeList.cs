@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Dns;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Probe;
@@ -15,6 +16,9 @@ internal static class ProbeList
             ProbeWork sent = ProbeWork.Parser.ParseFrom(body);
             var list = new ProbeWork { IsRestricted = sent.IsRestricted };
             list.Servers.AddRange(sent.Servers.Where(IsValid).Take(FleetLimits.Nodes));
+            list.Names.AddRange(
+                sent.Names.Where(name => DomainName.TryParse(name, out string read) && read == name).Take(FleetLimits.ServedNames)
+            );
             return list;
         }
         catch (InvalidProtocolBufferException)

@@ -14,7 +14,6 @@ namespace NexaLoak.Orchestrator.Probe;
 internal sealed class TransferCheck(PageAddress page)
 {
     private const int AtOnce = 4;
-    private const string OtherName = "www.example.com";
 
     // Somebody refuses there, or answers: either way packets pass.
     private static readonly int[] OtherPorts = [80, 22];
@@ -33,13 +32,14 @@ internal sealed class TransferCheck(PageAddress page)
         await using PageConnection? connection = await PageConnection.SecureAsync(socket, page, page.Name, mustBeTrusted: false, cancellationToken);
         if (connection is null)
         {
-            await using PageConnection? other = await OpenAsync(server, OtherName, cancellationToken);
+            await using PageConnection? other = await OpenAsync(server, PageAddress.OtherName, cancellationToken);
             return other is null
                 ? (ReachClass.Dark, "connections open, but carry no data")
                 : (ReachClass.Name, $"SNI {page.Name} is blocked, another name works");
         }
 
-        PageAnswer answer = await connection.AskAsync("GET", page, "", ReadOnlyMemory<byte>.Empty, TransferPatience, cancellationToken);
+        PageAnswer answer = await connection.AskAsync(
+            "GET", page, ObserversPage.Download, ReadOnlyMemory<byte>.Empty, TransferPatience, cancellationToken);
         if (answer.Status != 200)
         {
             return (
@@ -50,7 +50,7 @@ internal sealed class TransferCheck(PageAddress page)
             );
         }
 
-        return answer.Body.Length < ObserversPage.Length
+        return answer is not ({ Body.Length: ObserversPage.DownloadBytes } or { Body.Length: ObserversPage.Length, IsStalled: false })
             ? (ReachClass.Frozen, string.Create(CultureInfo.InvariantCulture, $"stalled after {answer.Body.Length} bytes"))
             : await TryMoreAsync(server, cancellationToken);
     }

@@ -37,7 +37,8 @@ internal static class Revisions
             fleet.Secrets.Secrets.GetValueOrDefault(RevisionSecrets.Latest(fleet, command.SetSecret.Name)) is { } secret
             ? Invariant($"{secret.SetUnixMs} {secret.Author}")
             : Absent,
-        Command.KindOneofCase.JudgeBan => fleet.Nodes.GetValueOrDefault(command.JudgeBan.Name) is { } node && fleet.Bans.Of(node) is { } ban
+        Command.KindOneofCase.JudgeBan or Command.KindOneofCase.DiagnoseBan =>
+            fleet.Nodes.GetValueOrDefault((command.JudgeBan ?? command.DiagnoseBan).Name) is { } node && fleet.Bans.Of(node) is { } ban
             ? Invariant($"{ban.SinceUnixMs} {(int)ban.State} {ban.IsConfirmed}")
             : Absent,
         Command.KindOneofCase.PinEngine => Invariant($"{fleet.Engine.SinceUnixMs} {fleet.Engine.Name} {fleet.Engine.Tried}"),

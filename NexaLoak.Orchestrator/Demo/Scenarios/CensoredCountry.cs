@@ -64,8 +64,8 @@ internal sealed class CensoredCountry : IAsyncDisposable
     private async Task NameAsync(IEnumerable<JsonObject> observers, CancellationToken cancellationToken)
     {
         DemoServer asked = _context.Fleet.Alive[0];
-        await File.WriteAllTextAsync(
-            _document, new JsonObject { ["everySeconds"] = 1, ["observers"] = new JsonArray([.. observers]) }.ToJsonString(), cancellationToken);
+        var config = new JsonObject { ["everySeconds"] = 1, ["controls"] = CensorEmulator.Control, ["observers"] = new JsonArray([.. observers]) };
+        await File.WriteAllTextAsync(_document, config.ToJsonString(), cancellationToken);
         await ScenarioContext.CommandAsync(cancellationToken, "ban", "observers", _document, "--config", asked.Configuration);
     }
 }

@@ -16,7 +16,11 @@ namespace NexaLoak.Orchestrator.Configuration;
 /// <param name="IsTls">Whether the services speak TLS.</param>
 /// <param name="Servers">Some servers, as <c>address:port</c>: where they are needed most, the domain does not lead to them.</param>
 /// <param name="Pin">SHA-256 of the domain's public key, for a certificate that no authority has signed; empty for none.</param>
-internal sealed partial record ProbeToken(string Name, byte[] Key, string Domain, int Port, string Page, bool IsTls, IReadOnlyList<string> Servers, byte[] Pin)
+/// <param name="Controls">The control targets, as <c>address:port</c>; <c>null</c> in older tokens.</param>
+/// <param name="Names">All names of the fleet; <c>null</c> in older tokens.</param>
+internal sealed partial record ProbeToken(
+    string Name, byte[] Key, string Domain, int Port, string Page, bool IsTls, IReadOnlyList<string> Servers, byte[] Pin,
+    IReadOnlyList<string>? Controls = null, IReadOnlyList<string>? Names = null)
 {
     private const string Prefix = "nexaloak-probe1-";
 
@@ -35,8 +39,8 @@ internal sealed partial record ProbeToken(string Name, byte[] Key, string Domain
             token = JsonSerializer.Deserialize(Base64Url.DecodeFromChars(word.AsSpan(Prefix.Length)), TokenJson.Default.ProbeToken);
             return token is { Name.Length: > 0, Key.Length: > 0, Domain.Length: > 0, Page.Length: > 0, Pin: not null, Servers: not null }
                 && token.Port is >= 0 and <= ushort.MaxValue
-                && Uri.CheckHostName(token.Domain) is not UriHostNameType.Unknown
-                && token.Servers.All(server => IPEndPoint.TryParse(server, out _));
+                && (token.Names ?? []).Append(token.Domain).All(name => Uri.CheckHostName(name) is not UriHostNameType.Unknown)
+                && token.Servers.Concat(token.Controls ?? []).All(server => IPEndPoint.TryParse(server, out _));
         }
         catch (JsonException)
         {

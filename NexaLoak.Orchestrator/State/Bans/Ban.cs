@@ -15,6 +15,12 @@ internal sealed record Ban
     /// <summary>What is in the way.</summary>
     public required ReachClass Class { get; init; }
 
+    /// <summary>The leader's diagnosis; none in a ban of an earlier version, and in an operator's.</summary>
+    public BlockCause Diagnosed { get; init; }
+
+    /// <summary>Why the server is blocked.</summary>
+    public BlockCause Cause => Diagnosed == BlockCause.None ? CauseOf(Class) : Diagnosed;
+
     /// <summary>The networks that are cut off, in ascending order.</summary>
     public ImmutableArray<string> Networks { get; init; } = [];
 
@@ -32,6 +38,15 @@ internal sealed record Ban
 
     /// <summary>The ban in a few words: "frozen from AS64501 and AS64502".</summary>
     public string Describe() => Networks.IsEmpty ? Word(Class) : $"{Word(Class)} from {Monitoring.Summary.Words.List(Networks)}";
+
+    /// <summary>The cause that a result suggests without any comparison.</summary>
+    public static BlockCause CauseOf(ReachClass reach) => reach switch
+    {
+        ReachClass.Frozen => BlockCause.Freeze,
+        ReachClass.Policed => BlockCause.ConnectionLimit,
+        ReachClass.Name => BlockCause.Name,
+        _ => BlockCause.Address,
+    };
 
     /// <summary>What is in the way, as part of a sentence.</summary>
     public static string Word(ReachClass reach) => reach switch
@@ -52,6 +67,7 @@ internal sealed record Ban
         Address = Address,
         State = State,
         Reach = Class,
+        Cause = Diagnosed,
         Networks = { Networks },
         Evidence = Evidence,
         HeldBecause = HeldBecause,
@@ -65,6 +81,7 @@ internal sealed record Ban
         Address = record.Address,
         State = record.State,
         Class = record.Reach,
+        Diagnosed = record.Cause,
         Networks = [.. record.Networks],
         Evidence = record.Evidence,
         HeldBecause = record.HeldBecause,

@@ -12,6 +12,7 @@ internal static class BanCommandTable
         [
             FromVoter(Kind.ReportReach, (fleet, command, origin) => BanCommands.Report(fleet, command.ReportReach, origin)),
             FromLeader(Kind.JudgeBan, (fleet, command, origin) => BanCommands.Judge(fleet, command.JudgeBan, origin)),
+            FromLeader(Kind.DiagnoseBan, (fleet, command, origin) => BanCommands.Judge(fleet, command.DiagnoseBan, origin)),
             FromVoter(Kind.SettleBan, (fleet, command, origin) => BanCommands.Settle(fleet, command.SettleBan, origin)),
             FromAnyServer(
                 Kind.ReportConnections,

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Provisioning;
 using NexaLoak.Orchestrator.Protos;
 
@@ -14,6 +15,9 @@ internal static class BanCommands
     // And one that says nothing for so long contradicts nobody.
     private const long QuietMs = 900_000;
 
+    /// <summary>Whether all nodes store causes and the results for control targets.</summary>
+    public static bool StoresCauses(FleetData fleet) => CommandKinds.IsAgreed(fleet, Command.KindOneofCase.DiagnoseBan);
+
     /// <summary>An observer's round.</summary>
     public static Transition Report(FleetData fleet, ReportReach report, CommandOrigin origin)
     {
@@ -23,7 +27,7 @@ internal static class BanCommands
         }
 
         ImmutableSortedDictionary<string, Observer> observers = fleet.Bans.Observers;
-        observers = observers.RemoveRange(observers.Where(known => origin.TimeUnixMs - known.Value.SeenUnixMs > ForgottenMs).Select(known => known.Key));
+        observers = observers.RemoveRange(observers.Where(known => IsForgotten(fleet, known.Value, origin)).Select(known => known.Key));
         Observer? known = observers.GetValueOrDefault(report.Observer);
         if (known is not null && report.Round <= known.Round)
         {
@@ -49,6 +53,18 @@ internal static class BanCommands
             BlindSinceUnixMs = report.ReachesSome ? 0 : before.BlindSinceUnixMs > 0 ? before.BlindSinceUnixMs : origin.TimeUnixMs,
             Servers = report.ReachesSome ? Look(fleet, before.Servers, report, origin, isAlone) : before.Servers,
         };
+        if (StoresCauses(fleet))
+        {
+            next = next with
+            {
+                IsShutDown = !report.ReachesSome && (before.IsShutDown || report.Control != ReachClass.Unknown),
+                HasReachedControl = report.ReachesSome && report.Control != ReachClass.Unknown
+                    ? report.Control == ReachClass.Ok
+                    : before.HasReachedControl,
+                EverySeconds = Math.Min(report.EverySeconds, (uint)TimeSpan.SecondsPerDay),
+            };
+        }
+
         return Transition.Accepted(fleet with { Bans = fleet.Bans with { Observers = observers.SetItem(report.Observer, next) } });
     }
 
@@ -105,6 +121,7 @@ internal static class BanCommands
             Address = node.Address,
             State = verdict.State,
             Class = verdict.Reach,
+            Diagnosed = StoresCauses(fleet) && Enum.IsDefined(verdict.Cause) ? verdict.Cause : BlockCause.None,
             Networks = [.. verdict.Networks.Order(StringComparer.Ordinal)],
             Evidence = verdict.Evidence,
             HeldBecause = verdict.HeldBecause,
@@ -156,6 +173,11 @@ internal static class BanCommands
         return Transition.Accepted(Set(told, node, known, ban, origin));
     }
 
+    // A silent probe is reported until it is revoked, and silence lifts no ban.
+    private static bool IsForgotten(FleetData fleet, Observer observer, CommandOrigin origin) =>
+        origin.TimeUnixMs - observer.SeenUnixMs > ForgottenMs
+        && !(StoresCauses(fleet) && (observer.Source == Observer.Probe || fleet.Nodes.Values.Any(node => fleet.Bans.IsAccusedBy(observer, node))));
+
     private static bool IsObserver(ReportReach report) =>
         report.Observer.Length > 0 && report.Network.Length > 0
         && ((string[])[report.Observer, report.Source, report.Network, report.Country]).All(text => text.Length <= FleetLimits.ObserverLength && FleetRules.IsText(text));
@@ -186,6 +208,7 @@ internal static class BanCommands
     private static FleetData Lift(FleetData fleet, FleetNode node, Ban known, CommandOrigin origin)
     {
         FleetData next = fleet with { Bans = fleet.Bans with { Bans = fleet.Bans.Bans.Remove(node.Name) } };
+        next = StoresCauses(fleet) ? BanRepairs.Forget(next, known) : next;
         return known.State == BanState.Standing ? next.WithIncident(IncidentKind.Unbanned, origin.TimeUnixMs, node.Name, node.Address) : next;
     }
 

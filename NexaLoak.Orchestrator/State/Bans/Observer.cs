@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Bans;
@@ -11,6 +12,12 @@ internal sealed record Observer
 
     /// <summary>The kind of the servers' own users.</summary>
     public const string Connections = "connections";
+
+    /// <summary>The kind of Globalping's probes.</summary>
+    public const string Globalping = "globalping";
+
+    // Shared services are asked every quarter of an hour, and may miss some rounds.
+    private const long FreshMs = TimeSpan.MillisecondsPerHour;
 
     /// <summary>What kind of observer it is.</summary>
     public string Source { get; init; } = "";
@@ -27,11 +34,27 @@ internal sealed record Observer
     /// <summary>When that was told.</summary>
     public long SeenUnixMs { get; init; }
 
-    /// <summary>Since when it reaches no server at all; 0 when it reaches one. Then its network is cut off from the world, and no server is to blame.</summary>
+    /// <summary>Since when it does not reach the outside world, so that no server is to blame; 0 while it does.</summary>
     public long BlindSinceUnixMs { get; init; }
+
+    /// <summary>Whether the control targets have failed too since then.</summary>
+    public bool IsShutDown { get; init; }
+
+    /// <summary>Whether a control target answered when it last reached the outside world.</summary>
+    public bool HasReachedControl { get; init; }
+
+    /// <summary>The interval of a probe; 0 if it has not reported one.</summary>
+    public uint EverySeconds { get; init; }
 
     /// <summary>How it reaches the servers, by name.</summary>
     public ImmutableSortedDictionary<string, Reach> Servers { get; init; } = ImmutableSortedDictionary.Create<string, Reach>(StringComparer.Ordinal);
+
+    /// <summary>Whether it has reported lately.</summary>
+    public bool IsFresh(long nowUnixMs) => nowUnixMs - SeenUnixMs <= FreshMs + (EverySeconds * TimeSpan.MillisecondsPerSecond);
+
+    /// <summary>Its results for a server's current address; <c>null</c> without any.</summary>
+    public Reach? Of(FleetNode node) =>
+        Servers.GetValueOrDefault(node.Name) is { IsKnown: true } reach && reach.Address == node.Address ? reach : null;
 
     /// <summary>Whether an operator's document names it. Names that a source has made of its own begin with that source's.</summary>
     public bool IsNamed(string name, IEnumerable<string> sources) =>
@@ -56,6 +79,9 @@ internal sealed record Observer
             Round = Round,
             SeenUnixMs = SeenUnixMs,
             BlindSinceUnixMs = BlindSinceUnixMs,
+            IsShutDown = IsShutDown,
+            HasReachedControl = HasReachedControl,
+            EverySeconds = EverySeconds,
         };
         record.Servers.AddRange(Servers.Select(server => server.Value.ToRecord(server.Key)));
         return record;
@@ -70,6 +96,9 @@ internal sealed record Observer
         Round = record.Round,
         SeenUnixMs = record.SeenUnixMs,
         BlindSinceUnixMs = record.BlindSinceUnixMs,
+        IsShutDown = record.IsShutDown,
+        HasReachedControl = record.HasReachedControl,
+        EverySeconds = record.EverySeconds,
         Servers = ImmutableSortedDictionary.Create<string, Reach>(StringComparer.Ordinal)
             .AddRange(record.Servers.Select(server => KeyValuePair.Create(server.Node, Reach.From(server)))),
     };

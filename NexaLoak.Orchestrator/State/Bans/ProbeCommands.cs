@@ -74,22 +74,23 @@ internal static class ProbeCommands
         }
 
         Probe probe = fleet.Bans.Probes[report.Name];
+        var reach = new ReportReach
+        {
+            Observer = ObserverOf(report.Name),
+            Source = Observer.Probe,
+            Network = probe.Network,
+            Country = probe.Country,
+            Round = round.Number,
+            ReachesSome = round.Sights.Any(sight => sight.Reach == ReachClass.Ok),
+            Sights = { round.Sights },
+            EverySeconds = round.EverySeconds,
+        };
         return BanCommands.Report(
-            fleet,
-            new ReportReach
-            {
-                Observer = ObserverOf(report.Name),
-                Source = Observer.Probe,
-                Network = probe.Network,
-                Country = probe.Country,
-                Round = round.Number,
-                ReachesSome = round.Sights.Any(sight => sight.Reach == ReachClass.Ok),
-                Sights = { round.Sights },
-            },
-            origin);
+            fleet, BanCommands.StoresCauses(fleet) ? OutsideCheck.Complete(fleet, reach, round.Sights, round.Control) : reach, origin);
     }
 
-    private static string ObserverOf(string probe) => $"{Observer.Probe}/{probe}";
+    /// <summary>The name of a probe among the observers.</summary>
+    public static string ObserverOf(string probe) => $"{Observer.Probe}/{probe}";
 
     private static bool TryRead(ByteString bytes, out ProbeRound round)
     {

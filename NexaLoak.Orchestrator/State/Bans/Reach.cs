@@ -38,6 +38,9 @@ internal sealed record Reach
     /// <summary>Whether the observer has found the server out of reach often enough to say so.</summary>
     public bool IsOpen => BadRounds >= RoundsUntilOpen;
 
+    /// <summary>Whether the last round failed, or too few good ones have followed a block.</summary>
+    public bool IsFailing => BadRounds > 0 || IsCut;
+
     /// <summary>Whether there was a round that told anything.</summary>
     public bool IsKnown => BadRounds + GoodRounds > 0 || IsCut;
 

@@ -1,32 +1,76 @@
+using NexaLoak.Orchestrator.Protos;
+
 namespace NexaLoak.Orchestrator.Fleet.Bans;
 
-/// <summary>What brings a server's users back to it, or to another one. The cheapest stand first.</summary>
-internal enum Remedy
+/// <summary>What helps against one cause. The manual has the same table.</summary>
+/// <param name="Cause">The cause, as part of a sentence.</param>
+/// <param name="Name">The remedy.</param>
+/// <param name="Advice">What the operator does where the fleet cannot act.</param>
+internal sealed record Remedy(string Cause, string Name, string Advice)
 {
-    /// <summary>Leave everything as it is, and ask a human.</summary>
-    Hold,
+    private const string AddServer = "'nexaloak join-token' adds one, and 'nexaloak clouds FILE' lets the fleet do it.";
 
-    /// <summary>Take the address out of the domain.</summary>
-    LeaveDomain,
+    private static readonly Dictionary<BlockCause, Remedy> Table = new()
+    {
+        [BlockCause.Address] = new("a blocked address", "a new address", $"Move to a new IP address, or to a new server: {AddServer}")
+        {
+            Bans = true,
+            MovesAddress = true,
+            Replaces = true,
+        },
+        [BlockCause.Range] = new("a blocked address range", "another provider", $"Use a server at another provider: {AddServer}")
+        {
+            Bans = true,
+            Replaces = true,
+        },
+        [BlockCause.Freeze] = new(
+            "connections stalled by DPI",
+            "a relay",
+            "Relay users through a server that they reach with 'nexaloak relay serve NAME', or use a server at another provider."
+        )
+        {
+            Bans = true,
+            Replaces = true,
+        },
+        [BlockCause.ConnectionLimit] = new(
+            "a limit on parallel connections",
+            "fewer connections",
+            "Have users update their subscriptions, which now use one connection: 'nexaloak announce TEXT'."
+        )
+        {
+            Bans = true,
+        },
+        [BlockCause.Name] = new(
+            "a blocked name (SNI)",
+            "a standby name",
+            "Switch to another domain name with 'nexaloak dns use NAME', and send users their new URLs."
+        ),
+        [BlockCause.Port] = new(
+            "a blocked port",
+            "another port",
+            "Add an inbound on another port with 'nexaloak vpn set FILE', or change vpn.port on every server."
+        ),
+        [BlockCause.Shutdown] = new(
+            "an internet shutdown",
+            "waiting",
+            "Wait: no new server would help. If other foreign sites open there, set 'controls' with 'nexaloak ban observers FILE'."
+        ),
+        [BlockCause.Unknown] = new(
+            "unknown",
+            "a manual test",
+            "No control target was tested. If other foreign sites open there, run 'nexaloak ban confirm NAME' for each server."
+        ),
+    };
 
-    /// <summary>Name the server's IPv6 address in the domain.</summary>
-    Ipv6,
+    /// <summary>Whether the cause is tied to a server, which then leaves DNS. The other causes affect any server alike.</summary>
+    public bool Bans { get; private init; }
 
-    /// <summary>Have the users' apps connect differently.</summary>
-    ClientSettings,
+    /// <summary>Whether a provisioned exit node first gets another address.</summary>
+    public bool MovesAddress { get; private init; }
 
-    /// <summary>Serve on another port too.</summary>
-    OtherPort,
+    /// <summary>Whether users are relayed to the server, and it gets a successor.</summary>
+    public bool Replaces { get; private init; }
 
-    /// <summary>Give the same server another address.</summary>
-    OtherAddress,
-
-    /// <summary>Lead the users through a server that they reach.</summary>
-    Relay,
-
-    /// <summary>Rent a server elsewhere.</summary>
-    OtherServer,
-
-    /// <summary>Serve under another name.</summary>
-    OtherName,
+    /// <summary>The row of a cause.</summary>
+    public static Remedy For(BlockCause cause) => Table[cause];
 }

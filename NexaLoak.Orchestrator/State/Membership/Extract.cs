@@ -76,7 +76,8 @@ internal static class Extract
     // Its own ban, without the networks of the users and observers.
     private static ImmutableSortedDictionary<string, Ban> OwnBan(FleetBans bans, FleetNode self) => bans.Of(self) is { } ban
         ? FleetBans.None.Bans.Add(
-            self.Name, new Ban { Address = ban.Address, State = ban.State, Class = ban.Class, SinceUnixMs = ban.SinceUnixMs })
+            self.Name,
+            new Ban { Address = ban.Address, State = ban.State, Class = ban.Class, Diagnosed = ban.Diagnosed, SinceUnixMs = ban.SinceUnixMs })
         : FleetBans.None.Bans;
 
     // The address that it is to take, and nothing of who rents it out and why.

@@ -54,6 +54,12 @@ internal sealed record Machine
     /// <summary>The order that failed before; empty for the first.</summary>
     public string After { get; init; } = "";
 
+    /// <summary>Whether an operator chose the provider, so that a retry keeps it.</summary>
+    public bool KeepsCloud { get; init; }
+
+    /// <summary>Whether an operator chose the region.</summary>
+    public bool KeepsRegion { get; init; }
+
     /// <summary>Why it was ordered, for people.</summary>
     public string Cause { get; init; } = "";
 
@@ -127,6 +133,8 @@ internal sealed record Machine
         Removes = Removes,
         Tries = (uint)Tries,
         After = After,
+        KeepsCloud = KeepsCloud,
+        KeepsRegion = KeepsRegion,
         Cause = Cause,
         Stages = { Stages.Select(stage => new StageTimeRecord { Stage = stage.Stage, TimeUnixMs = stage.UnixMs }) },
         MachineId = MachineId,
@@ -156,6 +164,8 @@ internal sealed record Machine
         Removes = record.Removes,
         Tries = (int)record.Tries,
         After = record.After,
+        KeepsCloud = record.KeepsCloud,
+        KeepsRegion = record.KeepsRegion,
         Cause = record.Cause,
         Stages = [.. record.Stages.Select(stage => new StageTime(stage.Stage, stage.TimeUnixMs))],
         MachineId = record.MachineId,

@@ -54,6 +54,8 @@ internal static class MachineCommands
             Removes = order.Removes,
             Tries = (machines.Machines.GetValueOrDefault(order.After)?.Tries ?? 0) + 1,
             After = order.After,
+            KeepsCloud = order.KeepsCloud && CommandKinds.IsAgreed(fleet, Command.KindOneofCase.DiagnoseBan),
+            KeepsRegion = order.KeepsRegion && CommandKinds.IsAgreed(fleet, Command.KindOneofCase.DiagnoseBan),
             Cause = order.Cause,
             Stages = [new StageTime(MachineStage.Ordered, origin.TimeUnixMs)],
         };

@@ -9,7 +9,7 @@ internal static class EntryChoice
 {
     /// <summary>Whether users reach a server only through others.</summary>
     public static bool IsNeededFor(FleetData fleet, FleetNode exit) => exit is { RemovalDueUnixMs: 0, IsEntry: false }
-        && (exit.IsBehindNat || (fleet.Bans.Of(exit) is { State: BanState.Standing } ban && RemedyLadder.For(fleet, exit, ban.Class).Contains(Remedy.Relay)));
+        && (exit.IsBehindNat || (fleet.Bans.Of(exit) is { State: BanState.Standing } ban && Remedy.For(ban.Cause).Replaces));
 
     /// <summary>The servers that can lead a server's users on, the best first.</summary>
     public static IEnumerable<FleetNode> For(FleetData fleet, FleetNode exit)
@@ -20,7 +20,7 @@ internal static class EntryChoice
                let node = fleet.Nodes.GetValueOrDefault(name)
                where node is not null && node != exit && Leads(fleet, node) && !cut.Any(network => IsCut(fleet.Bans.Between(network, "", node)))
                orderby node.Address != through,
-                   RemedyLadder.AreNeighbours(node, exit),
+                   Diagnosis.ShareProvider(node.Address, exit.Address),
                    Countries.CountryCodes.Of(node.Profile.Country) != Countries.CountryCodes.Of(exit.Profile.Country),
                    fleet.Relays.Relays.Values.Count(relay => relay.Entry == node.Name),
                    fleet.Membership.Votes(node),

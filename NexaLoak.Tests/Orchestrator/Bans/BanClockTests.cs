@@ -160,19 +160,18 @@ public sealed class BanClockTests
     {
         var raft = new FakeRaft(_log);
         raft.Lead(term);
+        var document = new ObservationDocument([_source]);
+        var plan = new ObservationPlanReader(_secrets, _log.State, document, NullLogger<ObservationPlanReader>.Instance);
+        var self = new NodeDescription("c1", "n1", "vpn.example.com", "example.com", "", "", new Dictionary<NodeId, string>());
         return RunningWork.Start(
             new ReachRounds(
                 raft,
                 _log.State,
                 new FleetProposer(raft, _clock),
-                new ObservationPlanReader(
-                    _secrets,
-                    _log.State,
-                    new ObservationDocument([_source]),
-                    NullLogger<ObservationPlanReader>.Instance
-                ),
+                plan,
                 new ConnectionSource(_log.State, _clock),
-                new NodeDescription("c1", "n1", "vpn.example.com", "example.com", "", "", new Dictionary<NodeId, string>()),
+                new ObserverAccess(plan, _log.State, self, new OtherVoters()),
+                self,
                 _source,
                 _clock,
                 NullLogger<ReachRounds>.Instance

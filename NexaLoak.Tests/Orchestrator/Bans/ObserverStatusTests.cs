@@ -45,7 +45,7 @@ public sealed class ObserverStatusTests : IDisposable
 
         long since = Fleet.Bans.Sources["home"].FailingSinceUnixMs;
         var source = new UrlSource("home", "", "AS1", "", api.Http);
-        Assert.That(BanMapping.ToObserver(source, Fleet).Error, Is.EqualTo(Error));
+        Assert.That(BanMapping.ToObserver(source, ObservationPlan.None, Fleet).Error, Is.EqualTo(Error));
         Assert.That(BanTable.Of(Fleet, _time.GetUtcNow()), Does.Contain("Observer home has been failing since").And.EndWith(Error));
         Assert.That(FleetBans.From(Fleet.Bans.ToRecord()).Sources["home"], Is.EqualTo(Fleet.Bans.Sources["home"]));
         Assert.That(_lines.Warnings, Is.EqualTo([$"Observer home: {Error}"]));
@@ -103,14 +103,17 @@ public sealed class ObserverStatusTests : IDisposable
         var raft = new FakeRaft(_log);
         raft.Lead(1);
         var document = new ObservationDocument([new UrlSourceReader(api.Http)]);
+        var plan = new ObservationPlanReader(_secrets, _log.State, document, NullLogger<ObservationPlanReader>.Instance);
+        var self = new NodeDescription("c1", "n1", "vpn.example.com", "example.com", "", "", new Dictionary<NodeId, string>());
         return RunningWork.Start(
             new ReachRounds(
                 raft,
                 _log.State,
                 new FleetProposer(raft, _time),
-                new ObservationPlanReader(_secrets, _log.State, document, NullLogger<ObservationPlanReader>.Instance),
+                plan,
                 new ConnectionSource(_log.State, _time),
-                new NodeDescription("c1", "n1", "vpn.example.com", "example.com", "", "", new Dictionary<NodeId, string>()),
+                new ObserverAccess(plan, _log.State, self, new OtherVoters()),
+                self,
                 new PlainPort(),
                 _time,
                 _lines.CreateLogger<ReachRounds>()

@@ -120,7 +120,11 @@ public sealed class ProbeTests
         await Eventually.HoldsAsync(async () => (await AskAsync("ban", "probe", "home", "--network", "AS64501")).ExitCode == 0, "the servers have a page");
         await Eventually.HoldsAsync(async () => (await AskAsync("vpn", "set", document)).ExitCode == 0, "the fleet takes the document");
         await Eventually.Holds(() => cloud.Records.Length == 1, "the server is in the domain");
+        string observers = Path.Combine(files.Root, "observers.json");
+        await File.WriteAllTextAsync(observers, """{ "controls": [], "observers": [] }""");
+        Assert.That((await AskAsync("ban", "observers", observers)).ExitCode, Is.Zero);
         string token = (await AskAsync("ban", "probe", "home", "--network", "AS64501")).Output[0];
+        Assert.That(ProbeToken.TryParse(token, out ProbeToken? read) ? read.Controls : null, Is.Empty, "the probe contacts no other host");
 
         ProgramResult tried = new(1, [], []);
         await Eventually.HoldsAsync(async () => (tried = await ProgramRun.RunAsync("probe", token, "--once")).ExitCode == 0, "the probe reaches the server");

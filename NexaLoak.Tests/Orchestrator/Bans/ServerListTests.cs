@@ -91,6 +91,15 @@ public sealed class ServerListTests : IDisposable
         Assert.That(await ReportAsync([], isExit: true), Is.EqualTo(202));
     }
 
+    [Test]
+    public async Task An_agent_downloads_more_than_a_censor_lets_pass_before_a_freeze()
+    {
+        using var body = new MemoryStream();
+        var context = new DefaultHttpContext { Request = { Method = "GET" }, Response = { Body = body } };
+        await SendAsync(context, ObserversPage.Download, "n1", isExit: false);
+        Assert.That((body.Length, context.Response.ContentLength), Is.EqualTo((65_536L, (long?)65_536)));
+    }
+
     private void Revoke() => _log.Send(new Command { AdmitProbe = new AdmitProbe { Name = "home", IsOver = true } });
 
     private string Sign(int node, long time) => ProbeSignature.Create("home", _key, FleetBuilder.Address(node), time);

@@ -108,6 +108,19 @@ public sealed class RentingTests
     }
 
     [Test]
+    public async Task The_retry_of_an_operators_order_keeps_the_chosen_provider()
+    {
+        await using var fleet = new RentingFleet();
+        fleet.Servers.Packets = (1_000, 100);
+        fleet.Start(entries: "one=other two=token");
+        await fleet.UntilAsync(() => fleet.Fleet.Machines.Limits is not null, "the limits are known");
+        await fleet.Orders.CreateAsync(new(Cloud: "two"), CancellationToken.None);
+        await fleet.UntilAsync(() => fleet.Machines.Count == 3, "the order is retried twice");
+
+        Assert.That(fleet.Machines.Select(machine => machine.Cloud), Has.All.EqualTo("two"));
+    }
+
+    [Test]
     public async Task A_server_with_a_bad_line_or_a_script_that_fails_is_given_back_and_tried_anew()
     {
         await using var fleet = new RentingFleet();

@@ -244,6 +244,10 @@ internal static class CommandGenerator
             6 when reach < 5 => new Command { OpenPage = new OpenPage { Path = text.Length == 0 ? "page" : text } },
             7 => new Command { AnnounceIpv6 = new AnnounceIpv6 { Address = reach < 2 ? text : $"2001:db8::{number}" } },
             6 => new Command { AdmitProbe = new AdmitProbe { Name = name, Key = ByteString.CopyFromUtf8(text), Network = "AS1", IsOver = reach == 7 } },
+            1 when number == 1 => new Command
+            {
+                DiagnoseBan = new() { Name = name, State = (BanState)(reach % 3), Reach = ReachClass.Dark, Cause = (BlockCause)(2 * reach) },
+            },
             1 => new Command { JudgeBan = new JudgeBan { Name = name, State = (BanState)(reach % 4), Reach = (ReachClass)reach, Networks = { "AS1" }, Evidence = text } },
             _ => new Command
             {
@@ -254,6 +258,8 @@ internal static class CommandGenerator
                     Source = text,
                     Round = round,
                     ReachesSome = reach != 1,
+                    Control = (ReachClass)(number - 1),
+                    EverySeconds = (uint)reach,
                     Sights = { new ReachSight { Node = name, Address = $"10.0.0.{number}", Reach = (ReachClass)reach, Evidence = text } },
                 },
             },

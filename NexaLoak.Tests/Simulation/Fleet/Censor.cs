@@ -4,15 +4,25 @@ using NexaLoak.Orchestrator.Providers.Reach;
 
 namespace NexaLoak.Tests.Simulation.Fleet;
 
-/// <summary>The banned addresses, and an observer that tests the servers from two networks behind the censor.</summary>
+/// <summary>
+/// The banned addresses, and an observer that tests the servers from two networks behind the censor. A <see cref="CensorCampaign"/> adds
+/// blocks by network, and its own observers.
+/// </summary>
 internal sealed class Censor(World world) : IReachSourceReader, IReachSource
 {
+    public const string Control = "192.0.2.1";
+
     private static readonly string[] Networks = ["AS1", "AS2"];
 
     public HashSet<string> Banned { get; } = [];
 
-    /// <summary>An observer that reaches no server may itself be cut off, so the fleet asks the operator.</summary>
-    public bool HasBlindedObservers => world.Fleet.Bans.Observers.Values.Any(observer => observer.BlindSinceUnixMs != 0);
+    public List<Block> Active { get; } = [];
+
+    public List<InsideObserver> Observers { get; } = [];
+
+    public bool HasDomesticServer { get; set; }
+
+    public bool IsCampaign => Observers.Count > 0;
 
     public string Key => "simulated";
 
@@ -23,8 +33,21 @@ internal sealed class Censor(World world) : IReachSourceReader, IReachSource
     public IReachSource Read(string name, SettingsSection section)
     {
         section.Text(Key);
-        return this;
+        return Observers.Find(observer => observer.Name == name) ?? (IReachSource)this;
     }
+
+    public bool IsDomestic(string address) => HasDomesticServer && world.At(address) is { Number: 1 };
+
+    /// <summary>The blocks between a network and an address, in the order in which a client meets them.</summary>
+    public IEnumerable<Block> BlocksOf(int network, string address) =>
+        Active.Where(block => block.Network == network && !IsDomestic(address) && block.Covers(address)).OrderBy(block => block.Kind);
+
+    /// <summary>Whether the fleet has a reason to give up an address: a block other than a shutdown, or a lie.</summary>
+    public bool Hinders(string address) =>
+        Banned.Contains(address)
+        || Active.Exists(block =>
+            block.Kind == BlockKind.ObserverLies || (block.Kind != BlockKind.Shutdown && !IsDomestic(address) && block.Covers(address))
+        );
 
     public Task<ReachResult?> LookAsync(IReadOnlyList<ReachTarget> servers, CancellationToken cancellationToken)
     {
@@ -45,5 +68,5 @@ internal sealed class Censor(World world) : IReachSourceReader, IReachSource
     }
 
     private ReachClass Test(string address) =>
-        world.At(address) is { AnswersProbes: true } && !Banned.Contains(address) ? ReachClass.Ok : ReachClass.Dark;
+        address == Control || (world.At(address) is { AnswersProbes: true } && !Banned.Contains(address)) ? ReachClass.Ok : ReachClass.Dark;
 }

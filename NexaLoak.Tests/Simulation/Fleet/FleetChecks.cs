@@ -47,7 +47,7 @@ internal sealed class FleetChecks(World world, UserModel users, UserApps apps, O
         !world.Faults.Has(FaultKind.DnsOutage)
         && world.Log.Voters.Any(voter => voter.IsConnected && !voter.Faults.Has(FaultKind.DnsBlocked));
 
-    private bool CanObserve => !world.Faults.Has(FaultKind.ObserverOutage) && !world.Censor.HasBlindedObservers;
+    private bool CanObserve => !world.Faults.Has(FaultKind.ObserverOutage) && world.Censor.Active.Count == 0;
 
     private bool CanProvision =>
         !world.Faults.Has(FaultKind.BadCloudConfig)
@@ -133,7 +133,7 @@ internal sealed class FleetChecks(World world, UserModel users, UserApps apps, O
 
             status ??= FleetSummary.Of(world.Fleet, ViewOf(leader));
             bool isHealthy = status.Servers.Any(one => one.Address == record.Address && one is { State: ServerState.Healthy, Why: "" });
-            if (status.Verdict.Level == VerdictLevel.Well || (isHealthy && !(isBanned && world.Censor.HasBlindedObservers)))
+            if (status.Verdict.Level == VerdictLevel.Well || isHealthy)
             {
                 string shown =
                     $"{record.Owner!.Node} is published and {problem}, but the status shows it as healthy: {status.Verdict.Headline}.";

@@ -21,4 +21,7 @@ internal enum Invariant
     VotesRecover,
     BillRecovers,
     FleetSettles,
+    BlockedFleetRecovers,
+    ShutdownCostsNothing,
+    CostLimitsHold,
 }

@@ -34,8 +34,14 @@ internal sealed class OperatorConfigs(World world)
     /// <summary>Sets the configs that the fleet does not have, and returns whether there were any.</summary>
     public bool Upload(NodeProcess voter)
     {
-        string observers =
-            $$"""{ "everySeconds": {{(int)ObserverInterval.TotalSeconds}}, "observers": [{ "name": "inside", "simulated": "yes" }] }""";
+        IEnumerable<string> sources = world
+            .Censor.Observers.Select(observer => observer.Name)
+            .DefaultIfEmpty(world.Censor.Name)
+            .Select(name => $$"""{ "name": "{{name}}", "simulated": "yes" }""");
+        string observers = $$"""
+            { "everySeconds": {{(int)ObserverInterval.TotalSeconds}}, "controls": "{{Censor.Control}}",
+              "observers": [{{string.Join(',', sources)}}] }
+            """;
         return Upload(voter, SecretNames.Clouds, Clouds()) | Upload(voter, SecretNames.Observers, observers);
     }
 
@@ -66,9 +72,14 @@ internal sealed class OperatorConfigs(World world)
         };
         int servers = world.Scenario.Servers;
         string scale = world.Scenario.Autoscales ? $$""" "scale": { "least": {{servers}}, "most": {{servers + 2}} }, """ : "";
+
+        // A campaign's limits are low enough for a lying observer to reach them.
+        (int most, int perHour, int perDay) = world.Censor.IsCampaign
+            ? (servers + 6, servers, servers + 4)
+            : ((2 * servers) + 20, servers + 10, 200);
         string document = $$"""
             {
-              "limits": { "servers": {{(2 * servers) + 20}}, "perHour": {{servers + 10}}, "perDay": 200, "monthly": 10000 }, {{scale}}
+              "limits": { "servers": {{most}}, "perHour": {{perHour}}, "perDay": {{perDay}}, "monthly": 10000 }, {{scale}}
               "clouds": [{{string.Join(
                 ',',
                 entries.Select(entry => $$"""{ "name": "{{entry.Name}}", "simulated": "{{entry.Token}}" }""")

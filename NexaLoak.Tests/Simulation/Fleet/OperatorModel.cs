@@ -264,11 +264,6 @@ internal sealed class OperatorModel(World world, UserModel users, UserApps apps,
             Chore("resumes orders", new Command { ResumeOrders = new ResumeOrders() });
         }
 
-        if (world.Censor.HasBlindedObservers)
-        {
-            ConfirmBans();
-        }
-
         ClearBans();
         Undrain();
         RemoveMoved();
@@ -330,27 +325,6 @@ internal sealed class OperatorModel(World world, UserModel users, UserApps apps,
                 Try(Leader.Voter.Get<DeletionService>().ForgetAsync(machine.Name, CancellationToken.None));
             }
         }
-    }
-
-    private void ConfirmBans()
-    {
-        foreach (
-            FleetNode node in world.Fleet.Nodes.Values.Where(node =>
-                world.Censor.Banned.Contains(node.Address) && !world.Fleet.Bans.IsStanding(node)
-            )
-        )
-        {
-            Chore(
-                $"confirms the ban of {node.Name}",
-                new Command
-                {
-                    SettleBan = new SettleBan { Name = node.Name, IsBanned = true },
-                }
-            );
-        }
-
-        // The fleet orders nothing while all servers are banned.
-        _owesScaling |= !world.Servers.Exists(server => server.Order is not null && server.RaftId == 0);
     }
 
     private void ClearBans()

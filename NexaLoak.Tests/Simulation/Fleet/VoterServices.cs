@@ -92,6 +92,7 @@ internal sealed class VoterServices : IEngineSupply, IServedPort
             .AddSingleton<IServiceDomains>(dns)
             .AddSingleton<IDnsZones>(dns)
             .AddSingleton<IReachSourceReader>(world.Censor)
+            .AddSingleton<IVoterObservers>(new Orchestrator.Bans.OtherVoters())
             .AddSingleton<ICloudReader>(provider)
             .AddSingleton<IServerShells>(new ServerShells(world))
             .AddSingleton<IJoinTokens>(new ServerShells(world))
@@ -118,7 +119,7 @@ internal sealed class VoterServices : IEngineSupply, IServedPort
 
     public IServiceProvider Services => _services;
 
-    public bool IsTls => false;
+    public bool IsTls => true;
 
     public bool HasPage => false;
 

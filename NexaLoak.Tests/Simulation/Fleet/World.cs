@@ -113,7 +113,7 @@ internal sealed class World : IDisposable
 
     public Server? At(string address) => _byAddress.GetValueOrDefault(address);
 
-    public bool GivesPages(string address) => At(address) is { Works: true } && !Censor.Banned.Contains(address);
+    public bool GivesPages(string address) => At(address) is { Works: true } && !Censor.Hinders(address);
 
     public Server AddServer(string? address = null)
     {
@@ -123,11 +123,12 @@ internal sealed class World : IDisposable
         return server;
     }
 
-    /// <summary>Each new address is in a /24 of its own. The simulation opens no socket.</summary>
+    /// <summary>Each new address is in a /24 of its own, or in a campaign one for two. The simulation opens no socket.</summary>
     public string AddAddress(Server server, string? address = null)
     {
         int number = _addresses++;
-        address ??= $"100.{64 + (number % 64)}.{number / 64 % 256}.{1 + (number / 16_384)}";
+        (int range, int host) = Censor.IsCampaign ? (number / 2, number % 2) : (number, number / 16_384);
+        address ??= $"100.{64 + (range % 64)}.{range / 64 % 256}.{1 + host}";
         _byAddress.Add(address, server);
         server.Addresses.Add(address);
         return address;

@@ -85,6 +85,7 @@ internal sealed class OutsideServices(CloudEmulator clouds, ChatEmulator chats, 
         new()
         {
             ["everySeconds"] = 5,
+            ["controls"] = CensorEmulator.Control,
             ["observers"] = new JsonArray([
                 .. CensorEmulator.Networks.Select(network => new JsonObject
                 {

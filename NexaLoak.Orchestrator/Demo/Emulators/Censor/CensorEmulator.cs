@@ -11,6 +11,11 @@ namespace NexaLoak.Orchestrator.Demo.Emulators.Censor;
 /// </summary>
 internal sealed class CensorEmulator : IAsyncDisposable
 {
+    /// <summary>The control target for the observer config. It exists only here, and is reached while the border is open.</summary>
+    public const string Control = "192.0.2.1";
+
+    private const int SshPort = 22;
+
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
     private readonly ConcurrentDictionary<(string Network, string Address), bool> _blocked = [];
@@ -81,6 +86,13 @@ internal sealed class CensorEmulator : IAsyncDisposable
             || !ushort.TryParse(context.Request.Query["port"], NumberStyles.None, CultureInfo.InvariantCulture, out ushort port))
         {
             context.Response.StatusCode = StatusCodes.Status400BadRequest;
+            return;
+        }
+
+        // The demo's servers have no SSH on the usual port, and this machine's must not answer for them.
+        if (host == Control || port == SshPort)
+        {
+            await context.Response.WriteAsync(host == Control && !_isBorderClosed ? "1" : "0", context.RequestAborted);
             return;
         }
 

@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Protos;
 using Raft.Core.Node;
@@ -36,7 +37,8 @@ internal sealed partial class BanDetection(
 
         foreach (JudgeBan verdict in BanJudge.Judge(fleet, plan.Current.Rules, proposer.NowUnixMs))
         {
-            await proposer.ProposeAsync(new Command { JudgeBan = verdict }.BasedOn(fleet), term, lost).ConfigureAwait(false);
+            Command command = BanCommands.StoresCauses(fleet) ? new() { DiagnoseBan = verdict } : new() { JudgeBan = verdict };
+            await proposer.ProposeAsync(command.BasedOn(fleet), term, lost).ConfigureAwait(false);
             LogJudged(verdict.Name, verdict.State, string.Join(", ", verdict.Networks));
         }
     }

@@ -8,8 +8,8 @@ using NexaLoak.Orchestrator.Protos;
 namespace NexaLoak.Orchestrator.Features.Bans;
 
 /// <summary>
-/// Decides which servers are banned, by what the observers have told: a pure function. An observer may lie, err or stand behind a border that has closed, so no single one
-/// decides, and never do many servers leave the domain at once.
+/// Decides which servers are banned, by the diagnosis of each network: a pure function. An observer may lie or err, so many servers leave
+/// DNS at once only after a new address has proven that this helps.
 /// </summary>
 internal static class BanJudge
 {
@@ -20,59 +20,126 @@ internal static class BanJudge
     /// <summary>The verdicts that change.</summary>
     public static IReadOnlyList<JudgeBan> Judge(FleetData fleet, BanRules rules, long nowUnixMs)
     {
-        Observer[] observers = [.. fleet.Bans.Observers.Values.Where(observer => nowUnixMs - observer.SeenUnixMs <= rules.Patience.TotalMilliseconds)];
+        IReadOnlyList<NetworkDiagnosis> networks = Diagnosis.Of(fleet, nowUnixMs);
         var verdicts = new List<JudgeBan>();
-        FleetBans bans = fleet.Bans with { Uses = fleet.Bans.Uses.RemoveRange(fleet.Bans.Uses.Where(use => !use.Value.IsFresh(nowUnixMs)).Select(use => use.Key)) };
-        FleetData next = fleet with { Bans = bans };
-        foreach (FleetNode node in fleet.Nodes.Values)
+
+        // A provisioned exit node gets a new address the fastest.
+        foreach (FleetNode node in fleet.Nodes.Values.OrderBy(node => fleet.Machines.Of(node.Name) is null || fleet.Membership.Votes(node)))
         {
-            Ban? known = fleet.Bans.Of(node);
-            JudgeBan verdict = Judge(next, node, known, NetworkReach.Of(bans, observers, node), rules, nowUnixMs);
-            if (Changes(verdict, known))
+            JudgeBan verdict = Judge(fleet, node, networks, rules, nowUnixMs);
+            if (Changes(fleet, verdict, fleet.Bans.Of(node)))
             {
                 verdicts.Add(verdict);
-                next = BanCommands.Judge(next, verdict, new CommandOrigin(0, 0, nowUnixMs)).Fleet;
+                fleet = BanCommands.Judge(fleet, verdict, new CommandOrigin(0, 0, nowUnixMs)).Fleet;
             }
         }
 
         return verdicts;
     }
 
-    private static JudgeBan Judge(FleetData fleet, FleetNode node, Ban? known, IReadOnlyList<NetworkReach> networks, BanRules rules, long nowUnixMs)
+    private static JudgeBan Judge(FleetData fleet, FleetNode node, IReadOnlyList<NetworkDiagnosis> networks, BanRules rules, long nowUnixMs)
     {
-        NetworkReach[] cut = [.. networks.Where(network => network.IsCut)];
-        bool isBanned = cut.Length > 0 && (NetworkUsers.Share(fleet.Bans, cut, networks) >= EnoughUsers || rules.Countries.Any(country => IsCut(country, networks)));
+        Ban? known = fleet.Bans.Of(node);
+        NetworkDiagnosis[] tested = [.. networks.Where(network => network.Servers.ContainsKey(node.Name))];
+        NetworkDiagnosis[] cut =
+        [
+            .. tested.Where(network => network.Servers[node.Name] is { IsBlocked: true } result && Remedy.For(result.Cause).Bans),
+        ];
 
-        // What an operator has said holds as long as anybody finds it true, and without any observer until he takes it back.
-        bool isConfirmed = known is { IsConfirmed: true } && (cut.Length > 0 || known.Networks.IsEmpty);
-        if (!isBanned && !isConfirmed)
+        // A confirmed ban lasts while any observer agrees, and without an observer until the operator clears it.
+        if (cut.Length == 0)
+        {
+            return known is { IsConfirmed: true, Networks.IsEmpty: true }
+                ? new JudgeBan { Name = node.Name, State = known.State, Reach = known.Class, Cause = known.Cause }
+                : new JudgeBan { Name = node.Name };
+        }
+
+        NetworkDiagnosis.Result worst = cut.Select(network => network.Servers[node.Name]).MinBy(result => result.Cause)!;
+        bool isWidespread = IsWidespread(fleet, node, tested, cut, rules, nowUnixMs);
+
+        // However few users a network has, they need one address that works.
+        bool isStanding = known is { State: BanState.Standing };
+        bool isTrial = Remedy.For(worst.Cause).Replaces && MayTry(fleet, node, cut, isWidespread);
+        bool isStillNeeded = isStanding && cut.Any(network => network.IsCutOff);
+        if (!isWidespread && !isTrial && !isStillNeeded && known is not { IsConfirmed: true })
         {
             return new JudgeBan { Name = node.Name };
         }
 
-        string held = known is { State: BanState.Standing } ? "" : WhyHeld(fleet, node, nowUnixMs);
-        Reach? worst = cut.Length > 0 ? cut[0].Worst : null;
+        string held = isStanding || isTrial ? "" : WhyHeld(fleet, node, cut, nowUnixMs);
         return new JudgeBan
         {
             Name = node.Name,
             State = held.Length > 0 ? BanState.Held : BanState.Standing,
-            Reach = worst?.Class ?? known?.Class ?? ReachClass.Dark,
-            Evidence = worst?.Evidence ?? "",
+            Reach = worst.Reach.Class,
+            Cause = worst.Cause,
+            Evidence = worst.Reach.Evidence,
             HeldBecause = held,
-            Networks = { cut.Select(network => network.Network).Order(StringComparer.Ordinal) },
+            Networks = { cut.Select(network => network.Network) },
         };
     }
 
-    private static bool IsCut(string country, IReadOnlyList<NetworkReach> networks)
+    // Networks without an observer count too, if the server's users there get through.
+    private static bool IsWidespread(
+        FleetData fleet,
+        FleetNode node,
+        NetworkDiagnosis[] tested,
+        NetworkDiagnosis[] cut,
+        BanRules rules,
+        long nowUnixMs
+    )
     {
-        NetworkReach[] inside = [.. networks.Where(network => network.Country.Equals(country, StringComparison.OrdinalIgnoreCase))];
-        return inside.Length > 0 && inside.All(network => network.IsCut);
+        IEnumerable<NetworkUse> served =
+            fleet.Bans.Uses.GetValueOrDefault(node.Name) is { } uses && uses.IsFresh(nowUnixMs)
+                ? uses.Networks.Values.Where(use => use.Good > use.Stalled)
+                : [];
+        Dictionary<string, string> countries = tested
+            .Select(network => (network.Network, network.Country))
+            .Concat(served.Select(use => (use.Network, use.Country)))
+            .DistinctBy(one => one.Network)
+            .ToDictionary();
+        string[] blocked = [.. cut.Select(network => network.Network)];
+        return NetworkUsers.Share(fleet.Bans, blocked, countries.Keys, nowUnixMs) >= EnoughUsers
+            || countries
+                .GroupBy(one => one.Value, one => one.Key, StringComparer.OrdinalIgnoreCase)
+                .Any(country => rules.Countries.Contains(country.Key, StringComparer.OrdinalIgnoreCase) && country.All(blocked.Contains));
     }
 
-    private static string WhyHeld(FleetData fleet, FleetNode node, long nowUnixMs)
+    // Where all servers are blocked, one gets a new address. A blocked address that is newer than the block shows that this does not help.
+    private static bool MayTry(FleetData fleet, FleetNode node, NetworkDiagnosis[] cut, bool isWidespread) =>
+        fleet.Machines.Limits is not null
+        && node is { DrainedUnixMs: 0, IsEntry: false }
+        && fleet.Machines.Of(node.Name) is not { IsComing: true }
+        && Diagnosis.IsTested(fleet, node)
+        && cut.Any(network =>
+            network.IsCutOff
+            && network.Servers[node.Name].Reach is { BadRounds: > 0 } reach
+            && !NewerThan(fleet, reach.SinceUnixMs).Any(other => other != node || !isWidespread)
+        )
+        && !BanRepairs.IsUnderWay(fleet, node);
+
+    private static IEnumerable<FleetNode> NewerThan(FleetData fleet, long unixMs) =>
+        fleet.Nodes.Values.Where(node => NodeConditions.IsWell(fleet, node) && BanRepairs.AddressSince(fleet, node) > unixMs);
+
+    private static string WhyHeld(FleetData fleet, FleetNode node, NetworkDiagnosis[] cut, long nowUnixMs)
     {
+        NetworkDiagnosis[] current = [.. cut.Where(network => network.IsCurrent && network.Servers[node.Name].Reach.BadRounds > 0)];
+        if (current.Length == 0)
+        {
+            return "no observer confirms the block at the moment.";
+        }
+
+        bool isProven = current.All(network =>
+            NewerThan(fleet, network.Servers[node.Name].Reach.SinceUnixMs)
+                .Any(other => NodeConditions.Serves(fleet, other) && network.Servers.GetValueOrDefault(other.Name)?.Cause == BlockCause.None)
+        );
+        if (isProven)
+        {
+            return "";
+        }
+
         int left = fleet.Nodes.Values.Count(other => other != node && NodeConditions.Serves(fleet, other));
-        if (left == 0)
+        if (left == 0 || current.All(network => network.IsCutOff))
         {
             return "no other server is available.";
         }
@@ -90,10 +157,11 @@ internal static class BanJudge
         return lately < most ? "" : $"at most {most} of {all} servers are removed for bans within {LimitMs / 60_000} minutes.";
     }
 
-    private static bool Changes(JudgeBan verdict, Ban? known) => known is null
+    private static bool Changes(FleetData fleet, JudgeBan verdict, Ban? known) => known is null
         ? verdict.State != BanState.None
         : verdict.State != known.State
             || verdict.Reach != known.Class
+            || (verdict.Cause != known.Cause && BanCommands.StoresCauses(fleet))
             || verdict.HeldBecause != known.HeldBecause
             || !verdict.Networks.SequenceEqual(known.Networks);
 }

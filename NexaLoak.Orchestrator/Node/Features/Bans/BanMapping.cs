@@ -1,7 +1,6 @@
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Bans;
-using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Providers.Reach;
@@ -44,7 +43,7 @@ internal static class BanMapping
     }
 
     /// <summary>A configured observer. The state has an entry for each network that it reports from.</summary>
-    public static ObserverResponse ToObserver(IReachSource source, FleetData fleet)
+    public static ObserverResponse ToObserver(IReachSource source, ObservationPlan plan, FleetData fleet)
     {
         SourceStatus status = fleet.Bans.Sources.GetValueOrDefault(source.Name, SourceStatus.Healthy);
         return new(
@@ -63,21 +62,15 @@ internal static class BanMapping
             status.Error.NullIfEmpty(),
             Timestamp.OrNull(status.FailingSinceUnixMs),
             status.Warning.NullIfEmpty(),
-            ToQuota(source, fleet)
+            ToQuota(source, plan, fleet)
         );
     }
 
     /// <summary>An observer's use of its service's free quota; <c>null</c> if the service has none.</summary>
-    public static ObserverQuota? ToQuota(IReachSource source, FleetData fleet) =>
-        source.QuotaFor(TestedServers(fleet).Count()) is { } quota
+    public static ObserverQuota? ToQuota(IReachSource source, ObservationPlan plan, FleetData fleet) =>
+        source.QuotaFor(ReachTargets.Servers(fleet).Count() + plan.Controls.Count) is { } quota
             ? new ObserverQuota(source.Name, quota.TestsPerHour, quota.FreeTestsPerHour)
             : null;
-
-    /// <summary>The servers that observers test. A server that the fleet itself cannot reach is down, not banned.</summary>
-    public static IEnumerable<FleetNode> TestedServers(FleetData fleet) =>
-        fleet.Nodes.Values.Where(node =>
-            !node.IsBehindNat && NodeConditions.Of(fleet, node) is NodeCondition.Healthy or NodeCondition.Banned
-        );
 
     private static string KindOf(ReachClass reach) =>
         reach switch

@@ -57,7 +57,7 @@ internal static class BanOperations
                 request,
                 context.Get<ObservationPlanReader>().Current.Sources,
                 source => source.Name,
-                source => BanMapping.ToObserver(source, context.Fleet)
+                source => BanMapping.ToObserver(source, context.Get<ObservationPlanReader>().Current, context.Fleet)
             )
     );
 
@@ -98,7 +98,7 @@ internal static class BanOperations
         return new ObserverConfigResponse(
             [.. plan.Sources.Select(source => source.Name)],
             plan.Every.TotalSeconds,
-            [.. plan.Sources.Select(source => BanMapping.ToQuota(source, context.Fleet)).OfType<ObserverQuota>()]
+            [.. plan.Sources.Select(source => BanMapping.ToQuota(source, plan, context.Fleet)).OfType<ObserverQuota>()]
         );
     }
 }

@@ -5,7 +5,4 @@ internal sealed record BanRules
 {
     /// <summary>Countries of which each one is reason enough when all of its networks are cut off.</summary>
     public IReadOnlyList<string> Countries { get; init; } = [];
-
-    /// <summary>Time after which an observer that says nothing is left out.</summary>
-    public TimeSpan Patience { get; init; } = TimeSpan.FromMinutes(15);
 }

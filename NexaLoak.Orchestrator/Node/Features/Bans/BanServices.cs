@@ -8,6 +8,8 @@ internal static class BanServices
         .AddSingleton<ObservationDocument>()
         .AddSingleton<ObservationPlanReader>()
         .AddSingleton<ConnectionSource>()
+        .AddSingleton<ObserverAccess>()
+        .AddSingleton<IObserverHost>(all => all.GetRequiredService<ObserverAccess>())
         .AddController<ReachRounds>()
         .AddController<BanDetection>();
 }

@@ -28,7 +28,7 @@ internal static class BanTable
 
         foreach ((string name, Observer observer) in fleet.Bans.Observers.Where(one => one.Value.BlindSinceUnixMs > 0))
         {
-            text.Append(name).Append(" in ").Append(observer.Place).Append(" has reached no server since ")
+            text.Append(name).Append(" in ").Append(observer.Place).Append(" has reached nothing abroad since ")
                 .Append(Words.Moment(observer.BlindSinceUnixMs, now.ToUnixTimeMilliseconds())).Append(", so its reports are ignored\n");
         }
 
@@ -55,7 +55,7 @@ internal static class BanTable
         null => "not banned",
         { State: BanState.Held } => $"looks banned, {ban.Describe()}; stays in DNS: {ban.HeldBecause}",
         { IsConfirmed: true } => $"banned, {ban.Describe()}, confirmed by an operator",
-        _ => $"banned, {ban.Describe()}",
+        _ => $"banned, {ban.Describe()}; the cause is {Remedy.For(ban.Cause).Cause}",
     };
 
     private static string Sight(Reach reach, DateTimeOffset now) => reach switch

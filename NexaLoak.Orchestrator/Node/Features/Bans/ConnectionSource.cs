@@ -66,7 +66,13 @@ internal sealed class ConnectionSource(FleetState state, TimeProvider time) : IR
     private static ReachSight? Judge(FleetData fleet, ReachTarget server, (ReachTarget Server, NetworkUse Use)[] uses, Observer? known, long nowUnixMs)
     {
         NetworkUse? own = uses.FirstOrDefault(use => use.Server == server).Use;
-        NetworkUse[] others = [.. uses.Where(use => use.Server != server).Select(use => use.Use)];
+
+        // A domestic server works during a shutdown too.
+        NetworkUse[] others =
+        [
+            .. uses.Where(use => use.Server != server && !Diagnosis.IsDomestic(fleet.Nodes[use.Server.Node], use.Use.Country))
+                .Select(use => use.Use),
+        ];
         if (own is not null && own.Stalled + own.Good >= Enough && Stalls(own) >= MostFail && others.Any(other => other.Good >= EnoughToCompare && Stalls(other) <= FewFail))
         {
             return Sight(ReachClass.Frozen, string.Create(

@@ -1,3 +1,4 @@
+using System.Net;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Providers.Reach;
@@ -10,9 +11,9 @@ internal sealed class ObservationDocument(IEnumerable<IReachSourceReader> kinds)
 {
     private const string File = "observers";
     private const int LongestEverySeconds = 3_600;
-
-    // An observer may miss some rounds before it is left out. Some are asked every quarter of an hour only.
-    private static readonly TimeSpan Patience = TimeSpan.FromHours(1);
+    private const string Controls = "controls";
+    private const int MaxControls = 4;
+    private const int HttpsPort = 443;
 
     /// <summary>Reads it.</summary>
     /// <exception cref="OperatorException">It can't be used; the message says where and why.</exception>
@@ -22,6 +23,7 @@ internal sealed class ObservationDocument(IEnumerable<IReachSourceReader> kinds)
         var root = new SettingsSection(source, source.Root, "$");
         var every = TimeSpan.FromSeconds(root.Number("everySeconds", 1, LongestEverySeconds, fallback: 60));
         IReadOnlyList<string> countries = root.Texts("countries");
+        IReadOnlyList<IPEndPoint> controls = root.Has(Controls) ? ReadControls(root) : ObservationPlan.None.Controls;
         IReadOnlyList<SettingsSection> sections = root.Sections("observers");
         var sources = new List<IReachSource>(sections.Count);
         foreach (SettingsSection section in sections)
@@ -34,7 +36,21 @@ internal sealed class ObservationDocument(IEnumerable<IReachSourceReader> kinds)
         }
 
         root.Close();
-        return new ObservationPlan { Every = every, Sources = sources, Rules = new BanRules { Countries = countries, Patience = Patience } };
+        return new ObservationPlan { Every = every, Sources = sources, Controls = controls, Rules = new BanRules { Countries = countries } };
+    }
+
+    // A name would be resolved by the censor's DNS.
+    private static IPEndPoint[] ReadControls(SettingsSection root)
+    {
+        IReadOnlyList<string> texts = root.TextOrTexts(Controls);
+        return texts.Count > MaxControls
+            ? throw root.Error(Controls, $"at most {MaxControls} control targets are expected.")
+            : [.. texts.Select(Read).Distinct()];
+
+        IPEndPoint Read(string text) =>
+            FleetRules.IsAddress(text) ? new IPEndPoint(IPAddress.Parse(text), HttpsPort)
+            : FleetRules.IsAddress(text.Split(':')[0]) && IPEndPoint.TryParse(text, out IPEndPoint? target) && target.Port > 0 ? target
+            : throw root.Error(Controls, $"'{FleetRules.ToText(text)}' is not an IPv4 address. Write it as 192.0.2.1 or 192.0.2.1:443.");
     }
 
     private IReachSource ReadSource(SettingsSection section)

@@ -1,3 +1,5 @@
+using System.Net;
+using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Providers.Reach;
 
 namespace NexaLoak.Orchestrator.Features.Bans;
@@ -13,6 +15,9 @@ internal sealed record ObservationPlan
 
     /// <summary>Who looks.</summary>
     public IReadOnlyList<IReachSource> Sources { get; init; } = [];
+
+    /// <summary>Foreign hosts outside the fleet. A network that reaches none of them is shut down.</summary>
+    public IReadOnlyList<IPEndPoint> Controls { get; init; } = [.. OutsideCheck.DefaultControls.Select(IPEndPoint.Parse)];
 
     /// <summary>What follows from it.</summary>
     public BanRules Rules { get; init; } = new();

@@ -6,6 +6,7 @@ using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Bans.Page;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Protos;
@@ -90,7 +91,9 @@ internal static class ProbeOperations
             fleet.Bans.Page,
             other?.IsTls ?? served.IsTls,
             PublishedEndpoints(fleet, other?.Port),
-            Pin(context.Get<IDomainCertificate>().Pem)
+            Pin(context.Get<IDomainCertificate>().Pem),
+            [.. context.Get<ObservationPlanReader>().Current.Controls.Select(control => control.ToString())],
+            ObserversPage.NamesOf(fleet, node.Domain)
         );
         return new ProbeTokenResponse(admit.Name, admit.Network, admit.Country.Length == 0 ? null : admit.Country, token.ToString());
     }

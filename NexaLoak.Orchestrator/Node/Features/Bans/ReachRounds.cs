@@ -15,7 +15,7 @@ namespace NexaLoak.Orchestrator.Features.Bans;
 /// </summary>
 internal sealed partial class ReachRounds(
     IRaft raft, FleetState state, FleetProposer proposer, ObservationPlanReader plan, ConnectionSource connections,
-    NodeDescription self, IServedPort port, TimeProvider time, ILogger<ReachRounds> logger)
+    ObserverAccess access, NodeDescription self, IServedPort port, TimeProvider time, ILogger<ReachRounds> logger)
     : LeaderController(raft, time, logger)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
@@ -77,14 +77,17 @@ internal sealed partial class ReachRounds(
 
     private async Task LookAsync(IReachSource source, ulong term, CancellationToken lost)
     {
-        string page = port.IsTls ? state.View.Fleet.Bans.Page : "";
-        string domain = state.View.Fleet.MainName(self.Domain);
+        FleetData fleet = state.View.Fleet;
+        string page = port.IsTls ? fleet.Bans.Page : "";
+        string domain = fleet.MainName(self.Domain);
         ReachTarget[] servers =
         [
-            .. from node in BanMapping.TestedServers(state.View.Fleet)
+            .. from node in ReachTargets.Servers(fleet)
                select new ReachTarget(node.Name, node.Address, node.ServicePort) { Domain = domain, Page = page },
         ];
-        if (servers.Length == 0 || await source.LookAsync(servers, lost).ConfigureAwait(false) is not { } result)
+        ReachTarget[] targets =
+            source == connections ? servers : [.. servers, .. ReachTargets.Comparisons(fleet, source, servers, plan.Current.Controls)];
+        if (servers.Length == 0 || await access.LookAsync(source, targets, lost).ConfigureAwait(false) is not { } result)
         {
             return;
         }
@@ -98,6 +101,7 @@ internal sealed partial class ReachRounds(
         foreach (ReachRound round in result.Rounds)
         {
             Observer? known = state.View.Fleet.Bans.Observers.GetValueOrDefault(round.Observer);
+            ReachSight[] sights = [.. ReachTargets.SightsOf(round, known)];
             var report = new ReportReach
             {
                 Observer = round.Observer,
@@ -105,12 +109,13 @@ internal sealed partial class ReachRounds(
                 Network = round.Network,
                 Country = round.Country,
                 Round = (known?.Round ?? 0) + 1,
-                ReachesSome = round.IsPartial || round.Sights.Any(sight => sight.Reach == ReachClass.Ok),
-                Sights = { round.Sights.Where(sight => IsNews(known, sight)) },
+                ReachesSome = true,
             };
+            report = round.IsPartial ? report : OutsideCheck.Complete(state.View.Fleet, report, sights, ReachTargets.ControlOf(round));
+            report.Sights.AddRange(sights.Where(sight => report.ReachesSome && IsNews(known, sight)));
 
             // Who says nothing at all has not seen that nothing is reached.
-            if (round.IsPartial || round.Sights.Any(sight => sight.Reach != ReachClass.Unknown))
+            if (round.IsPartial || sights.Any(sight => sight.Reach != ReachClass.Unknown))
             {
                 await proposer.ProposeAsync(new Command { ReportReach = report }, term, lost).ConfigureAwait(false);
             }

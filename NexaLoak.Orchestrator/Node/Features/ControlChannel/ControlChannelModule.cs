@@ -42,6 +42,7 @@ internal sealed class ControlChannelModule : IFeatureModule
                     BootstrapsExitsWithoutQuorum = configuration.BootstrapsExitsWithoutQuorum,
                 }
             )
+            .AddSingleton<IVoterObservers, VoterObservers>()
             .AddSingleton(all => new CommonConfiguration(configuration.Shared, all.GetRequiredService<IRaft>()))
             .AddSingleton(all => CallsTo(() => OtherVoters(all.GetRequiredService<FleetState>(), configuration), configuration));
 

@@ -42,6 +42,9 @@ internal sealed class MachineOrders(
             throw new OperatorException(lack);
         }
 
+        // A retry keeps what an operator chose.
+        clouds = need.After is { KeepsCloud: true } failed ? [.. clouds.Where(cloud => cloud.Name == failed.Cloud)] : clouds;
+        only = need.After is { KeepsRegion: true } ? need.After.Region : only;
         long now = time.GetUtcNow().ToUnixTimeMilliseconds();
         bool mayPriceMatter = MachineGates.WhyNotOrder(fleet, new OrderMachine { Replaces = need.Replaces }, now) is null;
         var skipped = new Dictionary<string, string>(StringComparer.Ordinal);
@@ -110,6 +113,8 @@ internal sealed class MachineOrders(
         Replaces = need.Replaces,
         Removes = need.Removes,
         After = need.After?.Id ?? "",
+        KeepsCloud = need.After is { KeepsCloud: true },
+        KeepsRegion = need.After is { KeepsRegion: true },
         Cause = FleetRules.ToText(need.Cause),
     };
 

@@ -175,14 +175,14 @@ internal static class MachinePlanner
         fleet.Machines.Machines.Values.Any(machine => machine.Replaces == node.Name && machine.OrderedUnixMs >= sinceUnixMs && machine.ServedUnixMs != 0);
 
     private static bool NeedsOther(FleetData fleet, CloudPlan plan, FleetNode node, long nowUnixMs) =>
-        RemedyLadder.For(fleet, node, fleet.Bans.Of(node)!.Class).Contains(Remedy.OtherServer)
+        Remedy.For(fleet.Bans.Of(node)!.Cause).Replaces
         && (fleet.Machines.Of(node.Name) is not { } machine || !IsToMove(fleet, plan, machine, node, nowUnixMs));
 
     // Another address on the same server takes seconds, and its users, keys and counters stay. Where one is blocked soon again, the range is.
     private static bool IsToMove(FleetData fleet, CloudPlan plan, Machine machine, FleetNode node, long nowUnixMs) =>
         machine.Stage == MachineStage.Serving && fleet.Bans.Of(node) is { State: BanState.Standing } ban
         && (plan.Find(machine.Cloud)?.HasFurtherAddresses ?? plan.Clouds.Any(cloud => cloud.HasFurtherAddresses))
-        && RemedyLadder.For(fleet, node, ban.Class).Contains(Remedy.OtherAddress)
+        && Remedy.For(ban.Cause).MovesAddress
         && MonthlyBudget.WhyNotAddress(fleet.Machines, machine, nowUnixMs) is null
         && node is { Health: NodeHealth.Healthy, Control: ControlState.Reachable, DrainedUnixMs: 0 } && !fleet.Membership.Votes(node)
         && !machine.Stages.Any(stage => stage.Stage == MachineStage.Moving && nowUnixMs - stage.UnixMs < TimeSpan.MillisecondsPerDay);

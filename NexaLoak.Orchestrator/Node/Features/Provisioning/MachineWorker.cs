@@ -212,8 +212,7 @@ internal sealed partial class MachineWorker(
             return await GiveUpAsync(machine, why, isBurned: false, term, lost).ConfigureAwait(false);
         }
 
-        FleetData fleet = state.View.Fleet;
-        string? burned = fleet.Machines.Burned.Keys.FirstOrDefault(address => RangeOf(address) == RangeOf(server.Address));
+        string? burned = InsideCheck.BlockedNeighborOf(state.View.Fleet, server.Address, proposer.NowUnixMs);
         return burned is null
             ? await StepAsync(machine, MachineStage.Addressed, step => step.Address = server.Address, term, lost).ConfigureAwait(false)
             : await GiveUpAsync(
@@ -344,9 +343,6 @@ internal sealed partial class MachineWorker(
 
     private static RentedServer Recorded(Machine machine, ListedServer listed) =>
         listed.Server with { Order = machine.Id, RecordedAddress = machine.Address };
-
-    // 24 bits: as much as hosters give to one building.
-    private static string RangeOf(string address) => address[..address.LastIndexOf('.')];
 
     private static string Joined(string line, string inside) => FleetRules.ToText(line.Length == 0 ? inside : $"{line.Split("; ")[0]}; {inside}");
 

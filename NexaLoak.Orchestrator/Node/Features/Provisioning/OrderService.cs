@@ -71,6 +71,7 @@ internal sealed class OrderService(IRaft raft, FleetRequests requests, CloudPlan
         OrderMachine order = await orders
             .PrepareAsync(fleet, need, checks is null ? clouds : Usable(clouds, checks), region, cancellationToken)
             .ConfigureAwait(false);
+        (order.KeepsCloud, order.KeepsRegion) = (request.Cloud is not null, region is not null);
 
         // A v1 dry run succeeds even if the order would be refused, and shows the price with the reason.
         if (

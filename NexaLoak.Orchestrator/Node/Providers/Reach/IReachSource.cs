@@ -9,6 +9,9 @@ internal interface IReachSource
     /// <summary>What kind of source it is, such as <c>url</c>. Those of one kind try the same things.</summary>
     string Kind { get; }
 
+    /// <summary>Whether it loads a target's page under the target's name. Otherwise it only connects.</summary>
+    bool LoadsPage => false;
+
     /// <summary>
     /// Tries all servers once. Whatever goes wrong on the way there makes a sight unknown, never bad: what the source says is learned, and its silence teaches nothing.
     /// </summary>

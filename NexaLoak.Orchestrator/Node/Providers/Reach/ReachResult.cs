@@ -8,6 +8,9 @@ namespace NexaLoak.Orchestrator.Providers.Reach;
 /// <param name="Warning">What else the operator should know; empty for nothing.</param>
 internal sealed record ReachResult(IReadOnlyList<ReachRound> Rounds, string Error = "", string Warning = "")
 {
+    /// <summary>Whether the observer answered no request of this node, so that another voter should ask it.</summary>
+    public bool IsUnreachable { get; init; }
+
     /// <summary>Combines the rounds with their problems. A test without a result is a warning, or an error if no test has one.</summary>
     public static ReachResult Of(IReadOnlyList<ReachRound> rounds, string error, params IEnumerable<string> warnings)
     {

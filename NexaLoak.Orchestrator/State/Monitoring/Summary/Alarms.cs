@@ -42,8 +42,8 @@ internal static class Alarms
         ServerState.Down when CheckFindings.FaultOf(fleet, server.Name) is { } fault => $"{server.Name} fails a check: {fault}.",
         ServerState.Down => $"The VPN service of {server.Name} is down. {VpnFindings.ConfigErrorOf(fleet, view, server.Name)}".TrimEnd(),
         ServerState.Silent => $"The fleet has lost contact with {server.Name}.",
-        ServerState.Banned =>
-            $"{server.Name} is banned: {fleet.Bans.Bans.GetValueOrDefault(server.Name)?.Describe() ?? "its users cannot reach it"}.",
+        ServerState.Banned when fleet.Bans.Bans.GetValueOrDefault(server.Name) is { } ban =>
+            $"{server.Name} is banned: {ban.Describe()}. The cause is {Bans.Remedy.For(ban.Cause).Cause}.",
         _ => null,
     };
 }

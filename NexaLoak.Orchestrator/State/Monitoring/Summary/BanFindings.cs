@@ -1,78 +1,132 @@
-using System.Collections.Immutable;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Provisioning;
+using NexaLoak.Orchestrator.Fleet.Relays;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 
-/// <summary>Finds what there is to say about servers that a censor keeps from their users.</summary>
+/// <summary>Finds the blocks of servers and of whole networks, each with its cause and remedy.</summary>
 internal static class BanFindings
 {
-    /// <summary>One finding for each remedy, one for bans that are held back, and one for networks that reach nothing.</summary>
+    /// <summary>The findings for standing bans, for bans that are held back, and for networks.</summary>
     public static IEnumerable<Verdict> Of(FleetData fleet, long nowUnixMs)
     {
-        var bans = fleet.Nodes.Values.Select(node => (Node: node, Ban: fleet.Bans.Of(node))).Where(one => one.Ban is not null).Select(one => (one.Node, Ban: one.Ban!)).ToList();
+        List<(FleetNode Node, Ban Ban)> bans =
+        [
+            .. from node in fleet.Nodes.Values
+            let ban = fleet.Bans.Of(node)
+            where ban is not null
+            select (node, ban),
+        ];
+        IReadOnlyList<NetworkDiagnosis> networks = Diagnosis.Of(fleet, nowUnixMs);
         return
         [
-            .. bans.Where(one => one.Ban.State == BanState.Standing).GroupBy(one => NextRemedy(fleet, one.Node, one.Ban, nowUnixMs)).Select(group => Banned(fleet, group.Key, [.. group])),
-            .. bans.Where(one => one.Ban.State == BanState.Held).Select(one => Held(one.Node, one.Ban)),
-            .. Blind(fleet),
+            .. bans.Where(one => one.Ban.State == BanState.Standing)
+                .GroupBy(one => (one.Ban.Cause, IsHandled: IsHandled(fleet, one.Node, one.Ban, nowUnixMs)))
+                .Select(group => Banned(fleet, [.. group], group.Key.IsHandled)),
+            .. bans.Where(one => one.Ban.State == BanState.Held)
+                .GroupBy(one => (one.Ban.Cause, one.Ban.HeldBecause))
+                .Select(group => Held(fleet, [.. group], nowUnixMs)),
+            .. networks
+                .Where(network => network.Outage != BlockCause.None)
+                .GroupBy(network => network.Outage)
+                .Select(group => Isolated(group.Key, [.. group], networks)),
+            .. networks.Where(network => network.IsCurrent).SelectMany(network => Unbanned(fleet, network)),
         ];
     }
 
-    // Whoever gets another address or a successor by itself needs nobody.
-    private static Remedy? NextRemedy(FleetData fleet, FleetNode node, Ban ban, long nowUnixMs)
-    {
-        ImmutableArray<Remedy> remedies = RemedyLadder.For(fleet, node, ban.Class);
-        ImmutableArray<Remedy> unattended = RemedyLadder.Unattended(fleet, node, nowUnixMs);
-        return remedies.Any(remedy => remedy is Remedy.OtherAddress or Remedy.OtherServer or Remedy.Relay && unattended.Contains(remedy)) ? null : remedies.Except(unattended).FirstOrDefault(Remedy.Hold);
-    }
+    private static bool IsHandled(FleetData fleet, FleetNode node, Ban ban, long nowUnixMs) =>
+        !node.IsEntry
+        && Remedy.For(ban.Cause).Replaces
+        && (EntryChoice.For(fleet, node).Any() || BanRepairs.IsCovered(fleet, node, nowUnixMs));
 
-    private static Verdict Banned(FleetData fleet, Remedy? next, List<(FleetNode Node, Ban Ban)> servers)
+    private static Verdict Banned(FleetData fleet, List<(FleetNode Node, Ban Ban)> servers, bool isHandled)
     {
         string names = Words.List([.. servers.Select(server => server.Node.Name)]);
         bool isOne = servers.Count == 1;
+        Remedy remedy = Remedy.For(servers[0].Ban.Cause);
         string[] relayed = [.. servers.Where(server => fleet.Relays.OpenTo(server.Node).Any()).Select(server => server.Node.Name)];
-        string meanwhile = next is not null ? "" : relayed.Length > 0 ? $" Users reach {Words.List(relayed)} through relays."
+        string meanwhile =
+            !isHandled ? ""
+            : relayed.Length > 0 ? $" Users reach {Words.List(relayed)} through relays."
+            : servers.TrueForAll(server => ReplacedServers.HasSuccessor(fleet, server.Node)) ? " A replacement serves the users."
             : " Meanwhile the fleet looks for a relay, another address or a replacement server.";
-        string where = Words.List([.. servers.SelectMany(server => server.Ban.Networks).Distinct().Order(StringComparer.Ordinal)]);
         return new Verdict(
-            next is null ? VerdictLevel.Handled : VerdictLevel.NeedsYou,
-            $"{names} {(isOne ? "is" : "are")} banned: {Ban.Word(servers[0].Ban.Class)}{(where.Length > 0 ? $" from {where}" : "")}",
+            isHandled ? VerdictLevel.Handled : VerdictLevel.NeedsYou,
+            $"{names} {(isOne ? "is" : "are")} banned: {Describe(servers)}",
             servers.Min(server => server.Ban.SinceUnixMs),
             $"{names} {(isOne ? "is" : "are")} removed from DNS until {(isOne ? "it is" : "they are")} reachable again, "
                 + $"or you clear the ban.{meanwhile}",
-            next is { } remedy ? RemedyLadder.Advice(remedy, names) : Findings.NothingToDo);
+            isHandled ? Findings.NothingToDo
+                : servers.TrueForAll(server => server.Node.IsEntry) ? "Add another entry server with 'nexaloak join-token --entry'."
+                : Advice(remedy)
+        );
     }
 
-    private static Verdict Held(FleetNode node, Ban ban) => new(
-        VerdictLevel.NeedsYou,
-        $"{node.Name} looks banned: {ban.Describe()}",
-        ban.SinceUnixMs,
-        $"{node.Name} stays in DNS: {ban.HeldBecause}",
-        $"Test {node.Name} from inside the country. Then run 'nexaloak ban confirm {node.Name}' or 'nexaloak ban clear {node.Name}'.",
-        FindingCodes.BanSuspected);
-
-    private static IEnumerable<Verdict> Blind(FleetData fleet)
+    private static Verdict Held(FleetData fleet, List<(FleetNode Node, Ban Ban)> servers, long nowUnixMs)
     {
-        List<Observer> blind = [.. fleet.Bans.Observers.Values.Where(observer => observer.BlindSinceUnixMs > 0)];
-        if (blind.Count == 0)
-        {
-            return [];
-        }
-
-        string places = Words.List([.. blind.Select(observer => observer.Place).Distinct().Order(StringComparer.Ordinal)]);
-        bool areAll = blind.Count == fleet.Bans.Observers.Count;
-        return
-        [
-            new Verdict(
-                areAll ? VerdictLevel.NeedsYou : VerdictLevel.Handled,
-                $"{places} {(blind.Count == 1 ? "reaches" : "reach")} no server at all",
-                blind.Min(observer => observer.BlindSinceUnixMs),
-                "No server is marked as banned, because this looks like an internet shutdown. DNS stays unchanged.",
-                areAll ? RemedyLadder.Advice(Remedy.Hold, "") : Findings.NothingToDo,
-                FindingCodes.NetworkIsolated),
-        ];
+        (FleetNode first, Ban ban) = servers[0];
+        string names = Words.List([.. servers.Select(server => server.Node.Name)]);
+        (bool isOne, string name) = (servers.Count == 1, servers.Count == 1 ? first.Name : "NAME");
+        Remedy remedy = Remedy.For(ban.Cause);
+        bool isHandled = remedy.Replaces && BanRepairs.IsUnderWay(fleet, first) && BanRepairs.IsCovered(fleet, first, nowUnixMs);
+        return new Verdict(
+            isHandled ? VerdictLevel.Handled : VerdictLevel.NeedsYou,
+            $"{names} {(isOne ? "looks" : "look")} banned: {Describe(servers)}",
+            servers.Min(server => server.Ban.SinceUnixMs),
+            $"{names} {(isOne ? "stays" : "stay")} in DNS: {ban.HeldBecause}"
+                + (isHandled ? " The fleet tests a new address first." : ""),
+            isHandled
+                ? Findings.NothingToDo
+                : $"Test {names} from inside the country. Then run 'nexaloak ban confirm {name}' or 'nexaloak ban clear {name}'. "
+                    + Advice(remedy),
+            FindingCodes.BanSuspected
+        );
     }
+
+    private static Verdict Isolated(BlockCause cause, NetworkDiagnosis[] isolated, IReadOnlyList<NetworkDiagnosis> all)
+    {
+        Observer[] blind = [.. isolated.SelectMany(network => network.Observers).Where(observer => observer.BlindSinceUnixMs > 0)];
+        string[] places = [.. blind.Select(observer => observer.Place).Distinct()];
+        bool isLocal =
+            cause == BlockCause.Shutdown
+            && all.Any(network => network.IsCurrent && network.Observers.Any(observer => observer.Source != Observer.Connections));
+        return new Verdict(
+            isLocal ? VerdictLevel.Handled : VerdictLevel.NeedsYou,
+            $"{Words.List(places)} {(places.Length == 1 ? "reaches" : "reach")} nothing abroad",
+            blind.Min(observer => observer.BlindSinceUnixMs),
+            "This may be an internet shutdown, so DNS stays unchanged and no server is ordered.",
+            isLocal ? Findings.NothingToDo : Advice(Remedy.For(cause)),
+            FindingCodes.NetworkIsolated
+        );
+    }
+
+    // Blocks that no ban shows: those of a name or port, and of all servers in a network with few users.
+    private static IEnumerable<Verdict> Unbanned(FleetData fleet, NetworkDiagnosis network) =>
+        from server in network.Servers
+        let node = fleet.Nodes[server.Key]
+        where server.Value.IsBlocked && Diagnosis.IsTested(fleet, node) && !fleet.Machines.IsTested(node.Name)
+        where !Remedy.For(server.Value.Cause).Bans || (network.IsCutOff && fleet.Bans.Of(node) is null)
+        group (Node: node, server.Value.Reach) by server.Value.Cause into blocked
+        let remedy = Remedy.For(blocked.Key)
+        let isHandled = remedy.Replaces && fleet.Machines.Limits is not null && BanRepairs.IsUnderWay(fleet, blocked.First().Node)
+        select new Verdict(
+            isHandled ? VerdictLevel.Handled : VerdictLevel.NeedsYou,
+            $"Users in {network.Network} cannot connect because of {remedy.Cause}",
+            blocked.Min(one => one.Reach.SinceUnixMs),
+            isHandled ? "The fleet tests a new address." : "DNS stays unchanged.",
+            isHandled ? Findings.NothingToDo : remedy.Advice
+        );
+
+    private static string Advice(Remedy remedy) => $"The cause is {remedy.Cause}. {remedy.Advice}";
+
+    private static string Describe(List<(FleetNode Node, Ban Ban)> servers) =>
+        (
+            servers[0].Ban with
+            {
+                Networks = [.. servers.SelectMany(server => server.Ban.Networks).Distinct().Order(StringComparer.Ordinal)],
+            }
+        ).Describe();
 }

@@ -1,13 +1,37 @@
+using NexaLoak.Orchestrator.Fleet.Bans;
+
 namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 
-/// <summary>Finds ban observers that keep failing.</summary>
+/// <summary>Finds ban observers that keep failing, and probes that have fallen silent.</summary>
 internal static class ObserverFindings
 {
     // Shared services run every 15 minutes by default, and one failed round needs no action.
     private const long AlertAfterMs = 20 * TimeSpan.MillisecondsPerMinute;
 
-    /// <summary>One finding for each observer. The error is the remedy, which alerts quote.</summary>
-    public static IEnumerable<Verdict> Of(FleetData fleet, long nowUnixMs) =>
+    // Older probes do not report their interval, and this was its default.
+    private const uint UsualProbeSeconds = 900;
+    private const long MissedRounds = 3;
+
+    /// <summary>One finding for each observer.</summary>
+    public static IEnumerable<Verdict> Of(FleetData fleet, long nowUnixMs) => Failing(fleet, nowUnixMs).Concat(Silent(fleet, nowUnixMs));
+
+    private static IEnumerable<Verdict> Silent(FleetData fleet, long nowUnixMs) =>
+        from name in fleet.Bans.Probes.Keys
+        let probe = fleet.Bans.Observers.GetValueOrDefault(ProbeCommands.ObserverOf(name))
+        where probe is not null
+        let seconds = probe.EverySeconds > 0 ? probe.EverySeconds : UsualProbeSeconds
+        where nowUnixMs - probe.SeenUnixMs > MissedRounds * seconds * TimeSpan.MillisecondsPerSecond
+        select new Verdict(
+            VerdictLevel.NeedsYou,
+            $"The probe {name} is silent",
+            probe.SeenUnixMs,
+            "The bans that it reported stay in force.",
+            $"It may have stopped, or {probe.Place} is shut down or blocks all servers. Read its output. If only the servers fail there, "
+                + $"run 'nexaloak ban confirm NAME' for each. 'nexaloak ban probe {name} --revoke' removes the probe."
+        );
+
+    // The error is the remedy, which alerts quote.
+    private static IEnumerable<Verdict> Failing(FleetData fleet, long nowUnixMs) =>
         from source in fleet.Bans.Sources
         where source.Value.Error.Length > 0 && nowUnixMs - source.Value.FailingSinceUnixMs >= AlertAfterMs
         select new Verdict(

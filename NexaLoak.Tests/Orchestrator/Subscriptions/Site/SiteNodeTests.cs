@@ -123,8 +123,8 @@ internal sealed class SiteNodeTests : VpnNodeTests
     {
         Assert.That(ProbeToken.TryParse(text, out ProbeToken? token), Is.True);
         using var output = new StringWriter();
-        return await new ProbeAgent(token! with { Domain = "localhost" }, output).TryAllAsync(default)
-            && output.ToString().TrimEnd().EndsWith("  reached", StringComparison.Ordinal);
+        var agent = new ProbeAgent(token! with { Domain = "localhost", Controls = [], Names = [] }, TimeSpan.Zero, output);
+        return (await agent.TryAllAsync(default)).IsReported && output.ToString().TrimEnd().EndsWith("  reached", StringComparison.Ordinal);
     }
 
     private static async Task<string> TryReadAsync(HttpClient app, string path)

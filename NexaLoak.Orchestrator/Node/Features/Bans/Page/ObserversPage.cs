@@ -19,6 +19,9 @@ internal sealed class ObserversPage(FleetState state, FleetProposer proposer, No
     /// <summary>Bytes of the page.</summary>
     public const int Length = Drops * DropBytes;
 
+    /// <summary>Bytes of the long page, which also meets a censor that counts bytes.</summary>
+    public const int DownloadBytes = 64 << 10;
+
     /// <summary>Bytes that an observer sends to try the other direction.</summary>
     public const int UploadBytes = 64 << 10;
 
@@ -31,12 +34,19 @@ internal sealed class ObserversPage(FleetState state, FleetProposer proposer, No
     /// <summary>It leaves what it has found.</summary>
     public const string Sights = "sights";
 
+    /// <summary>It wants the long page. Servers of earlier versions send the short one.</summary>
+    public const string Download = "download";
+
     private const int Drops = 40;
     private const int DropBytes = 200;
     private const int LongestReport = 256 << 10;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
     private static readonly byte[] Drop = Encoding.ASCII.GetBytes(new string('.', DropBytes - 1) + "\n");
+
+    /// <summary>The names under which an agent may report, the main one first.</summary>
+    public static string[] NamesOf(FleetData fleet, string configured) =>
+        [.. fleet.NamesInUse(configured).Union([fleet.Names.Proxied]).Where(name => name.Length > 0)];
 
     /// <summary>Answers one request.</summary>
     public Task AnswerAsync(HttpContext context)
@@ -49,22 +59,25 @@ internal sealed class ObserversPage(FleetState state, FleetProposer proposer, No
             ("POST", Sights) when isPage && context.Request.Query.Keys.Any(DryRunFlag.IsName) =>
                 RefuseAsync(context, StatusCodes.Status400BadRequest),
             ("POST", Sights) when isPage => TakeSightsAsync(context),
-            ("GET", _) when isPage => DripAsync(context),
+            ("GET", Download) when isPage => DripAsync(context, DownloadBytes),
+            ("GET", _) when isPage => DripAsync(context, Length),
             ("POST", _) when isPage => CountAsync(context),
             _ => RefuseAsync(context, StatusCodes.Status404NotFound),
         };
     }
 
-    private static async Task DripAsync(HttpContext context)
+    private static async Task DripAsync(HttpContext context, int length)
     {
         context.Response.ContentType = "text/plain";
-        context.Response.ContentLength = Length;
+        context.Response.ContentLength = length;
         for (int drop = 0; drop < Drops; drop++)
         {
             await context.Response.Body.WriteAsync(Drop, context.RequestAborted);
             await context.Response.Body.FlushAsync(context.RequestAborted);
             await Task.Delay(Pause, context.RequestAborted);
         }
+
+        await context.Response.Body.WriteAsync(new byte[length - Length], context.RequestAborted);
     }
 
     private static async Task CountAsync(HttpContext context)
@@ -84,7 +97,7 @@ internal sealed class ObserversPage(FleetState state, FleetProposer proposer, No
 
         // Older agents do not sign, and still test the servers that they find in DNS. An unpublished server does not even name itself:
         // the client may have come through a relay, or to an address that the server had before a ban.
-        var work = new ProbeWork { IsRestricted = !isAgent };
+        var work = new ProbeWork { IsRestricted = !isAgent, Names = { isAgent ? NamesOf(fleet, self.Domain) : [] } };
         int? port = served?.OtherPagePort?.Port;
         work.Servers.AddRange(fleet.Nodes.Values
             .Where(node => node is { RemovalDueUnixMs: 0, IsBehindNat: false })

@@ -11,10 +11,15 @@ namespace NexaLoak.Orchestrator.Features.Bans.Page;
 /// <param name="Pin">SHA-256 of the domain's public key; empty for a certificate that an authority has signed.</param>
 internal sealed record PageAddress(string Name, string Path, bool IsTls, byte[] Pin)
 {
+    /// <summary>A name that no censor blocks, for comparison with the fleet's.</summary>
+    public const string OtherName = "www.example.com";
+
     /// <summary>The Authorization header to send; empty for none.</summary>
     public string Authorization { get; init; } = "";
 
     /// <summary>Whether whoever shows a certificate is a server of the fleet.</summary>
-    public bool Trusts(X509Certificate? certificate, SslPolicyErrors errors) => errors == SslPolicyErrors.None
+    public bool Trusts(X509Certificate? certificate, SslPolicyErrors errors) =>
+        (errors is SslPolicyErrors.None or SslPolicyErrors.RemoteCertificateNameMismatch
+            && certificate is X509Certificate2 signed && signed.MatchesHostname(Name))
         || (Pin.Length > 0 && certificate is X509Certificate2 shown && SHA256.HashData(shown.PublicKey.ExportSubjectPublicKeyInfo()).AsSpan().SequenceEqual(Pin));
 }

@@ -9,7 +9,8 @@ namespace NexaLoak.Orchestrator.Features.ControlChannel.Voter;
 /// <summary>What a voter answers on its fleet port.</summary>
 internal sealed class LinkService(
     JoinDesk joining, SessionHost sessions, BootstrapService bootstrap, AdmissionDesk admissions, PackageDesk packages,
-    SubscriptionRelay subscriptions, LogService logs, FleetClock clock, FleetState state, IHostApplicationLifetime lifetime)
+    SubscriptionRelay subscriptions, LogService logs, FleetClock clock, FleetState state, IObserverHost observers,
+    IHostApplicationLifetime lifetime)
     : FleetLink.FleetLinkBase
 {
     /// <inheritdoc/>
@@ -53,6 +54,12 @@ internal sealed class LinkService(
 
     /// <inheritdoc/>
     public override Task<ReadLogReply> ReadLog(ReadLogRequest request, ServerCallContext context) => AnswerAsync(() => Task.FromResult(logs.ShowTo(LinkKey.Of(Caller(context)))));
+
+    /// <inheritdoc/>
+    public override Task<ObserveReply> Observe(ObserveRequest request, ServerCallContext context) =>
+        state.View.Fleet.ReachableVoters.Select(voter => voter.Profile.Key).Contains(LinkKey.Of(Caller(context)))
+            ? observers.ObserveAsync(request, context.CancellationToken)
+            : throw new RpcException(new Status(StatusCode.PermissionDenied, "Only voters may ask observers."));
 
     /// <inheritdoc/>
     public override Task<ReadClockReply> ReadClock(ReadClockRequest request, ServerCallContext context) =>

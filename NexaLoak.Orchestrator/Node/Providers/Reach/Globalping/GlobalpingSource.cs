@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Protos;
 using static System.FormattableString;
 using ProbeResult = NexaLoak.Orchestrator.Providers.Reach.Globalping.GlobalpingMeasurement.ProbeResult;
@@ -35,7 +36,10 @@ internal sealed class GlobalpingSource : IReachSource
     public string Name { get; }
 
     /// <inheritdoc/>
-    public string Kind => "globalping";
+    public string Kind => Observer.Globalping;
+
+    /// <inheritdoc/>
+    public bool LoadsPage => true;
 
     /// <inheritdoc/>
     public ReachQuota QuotaFor(int servers) => new(

@@ -44,7 +44,7 @@ internal sealed record GlobalpingVerdict(ReachClass Reach, string Evidence)
     /// <summary>The verdict after the same probe's TCP ping.</summary>
     public GlobalpingVerdict After(Finding ping) => NeedsPing && OfPing(ping) == Dropped ? Dropped : this;
 
-    // A reset or a dropped handshake is not an SNI block: a network counts only if it reaches another server under the same name.
+    // A reset or a dropped handshake is an SNI block only if another name works, which a separate test shows.
     private static GlobalpingVerdict OfFailure(Finding page)
     {
         string output = page.RawOutput ?? "";

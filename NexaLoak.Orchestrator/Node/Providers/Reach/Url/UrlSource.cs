@@ -44,15 +44,18 @@ internal sealed class UrlSource(string name, string template, string network, st
         }
 
         var sights = new ReachSight[servers.Count];
+        bool isUnreachable = true;
         await Parallel.ForAsync(0, servers.Count, new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancellationToken }, async (i, cancellation) =>
         {
-            (ReachClass reach, string evidence) = await AskAsync(servers[i], cancellation).ConfigureAwait(false);
+            (ReachClass reach, string evidence) = await AskAsync(servers[i], () => isUnreachable = false, cancellation)
+                .ConfigureAwait(false);
             sights[i] = new ReachSight { Node = servers[i].Node, Address = servers[i].Address, Reach = reach, Evidence = evidence };
         }).ConfigureAwait(false);
-        return ReachResult.Of([new ReachRound(name, network, country, sights)], error: "");
+        return ReachResult.Of([new ReachRound(name, network, country, sights)], error: "") with { IsUnreachable = isUnreachable };
     }
 
-    private async Task<(ReachClass Reach, string Evidence)> AskAsync(ReachTarget server, CancellationToken cancellationToken)
+    private async Task<(ReachClass Reach, string Evidence)> AskAsync(
+        ReachTarget server, Action onResponse, CancellationToken cancellationToken)
     {
         string url = template.Replace(Address, server.Address, StringComparison.Ordinal)
             .Replace(Port, server.Port.ToString(CultureInfo.InvariantCulture), StringComparison.Ordinal);
@@ -61,6 +64,7 @@ internal sealed class UrlSource(string name, string template, string network, st
         try
         {
             using HttpResponseMessage answer = await http.GetAsync(new Uri(url), HttpCompletionOption.ResponseHeadersRead, patience.Token).ConfigureAwait(false);
+            onResponse();
             if (!answer.IsSuccessStatusCode)
             {
                 lock (_paceLock)

@@ -1,0 +1,99 @@
+using System.Net;
+using NexaLoak.Orchestrator.Features.Bans.Page;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Bans;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Orchestrator.Providers.Reach;
+
+namespace NexaLoak.Orchestrator.Features.Bans;
+
+/// <summary>Chooses what an observer tests, and reads the comparisons in its results: pure functions.</summary>
+internal static class ReachTargets
+{
+    // Shared services count each test.
+    private const int MaxCompared = 2;
+    private const int SshPort = 22;
+
+    // No server's name has a space.
+    private const string Control = "control ";
+    private const string OtherPort = " on port 22";
+    private const string OtherName = " under another name";
+    private const string WithoutTls = " without TLS";
+
+    /// <summary>The servers whose addresses a source learns.</summary>
+    public static IEnumerable<FleetNode> Servers(FleetData fleet) => fleet.Nodes.Values.Where(node => Diagnosis.IsTested(fleet, node));
+
+    /// <summary>What a source tests besides the servers: another port and name on a few failing ones, and the control targets.</summary>
+    public static IEnumerable<ReachTarget> Comparisons(
+        FleetData fleet,
+        IReachSource source,
+        IEnumerable<ReachTarget> servers,
+        IEnumerable<IPEndPoint> controls
+    )
+    {
+        Observer[] observers = [.. fleet.Bans.Observers.Where(one => one.Value.IsFrom(one.Key, source.Name)).Select(one => one.Value)];
+        IEnumerable<ReachTarget> failing =
+            from server in servers
+            let node = fleet.Nodes[server.Node]
+            where observers.Any(observer => observer.BlindSinceUnixMs > 0 || observer.Of(node) is { BadRounds: > 0 })
+            orderby fleet.Bans.Of(node) is not null, !observers.Any(observer =>
+                observer.Of(node)?.Class is ReachClass.Name or ReachClass.Port
+            ), Diagnosis.IsDomestic(node, observers[0].Country), fleet.Machines.Of(node.Name) is null
+            select server;
+        foreach (ReachTarget server in failing.Take(MaxCompared))
+        {
+            yield return new ReachTarget(server.Node + OtherPort, server.Address, SshPort);
+            if (source.LoadsPage && server.Page.Length > 0)
+            {
+                yield return server with
+                {
+                    Node = server.Node + OtherName,
+                    Domain = PageAddress.OtherName,
+                };
+                yield return server with
+                {
+                    Node = server.Node + WithoutTls,
+                    Page = "",
+                };
+            }
+        }
+
+        // Last, so that a shutdown that begins during the round is noticed.
+        foreach (IPEndPoint control in controls)
+        {
+            yield return new ReachTarget($"{Control}{control}", control.Address.ToString(), control.Port);
+        }
+    }
+
+    /// <summary>The best result for a control target.</summary>
+    public static ReachClass ControlOf(ReachRound round) =>
+        round
+            .Sights.Where(sight => sight.Node.StartsWith(Control, StringComparison.Ordinal) && sight.Reach != ReachClass.Unknown)
+            .Select(sight => sight.Reach)
+            .OrderBy(reach => reach != ReachClass.Ok)
+            .FirstOrDefault();
+
+    /// <summary>The results for the servers, refined by their comparisons.</summary>
+    public static IEnumerable<ReachSight> SightsOf(ReachRound round, Observer? known)
+    {
+        ILookup<string, ReachClass> results = round.Sights.ToLookup(sight => sight.Node, sight => sight.Reach);
+        return round.Sights.Where(sight => !sight.Node.Contains(' ', StringComparison.Ordinal)).Select(Refine);
+
+        ReachSight Refine(ReachSight sight)
+        {
+            ReachClass[] name = [.. results[sight.Node + OtherName]];
+            ReachClass[] port = results[sight.Node + WithoutTls].Contains(ReachClass.Ok) ? [] : [.. results[sight.Node + OtherPort]];
+            ReachClass? before = known?.Servers.GetValueOrDefault(sight.Node)?.Class;
+            return sight.Reach != ReachClass.Dark ? sight
+                : name.Any(reach => reach is ReachClass.Ok or ReachClass.Frozen) ? With(ReachClass.Name, "another name works")
+                : port.Contains(ReachClass.Ok) ? With(ReachClass.Port, "the VPN port is blocked, port 22 is open")
+                // Without the comparison, the round would turn a blocked name or port into a blocked address.
+                : before is ReachClass.Name or ReachClass.Port && name.Concat(port).Contains(ReachClass.Unknown)
+                    ? With(ReachClass.Unknown, "")
+                : sight;
+
+            ReachSight With(ReachClass reach, string evidence) => new(sight) { Reach = reach, Evidence = evidence };
+        }
+    }
+}

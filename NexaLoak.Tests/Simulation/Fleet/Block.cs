@@ -1,0 +1,39 @@
+using NexaLoak.Orchestrator.Fleet.Bans;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Tests.Simulation.Fleet;
+
+/// <summary>A block, or a fault of the observer, in one network.</summary>
+/// <param name="Kind">What happens.</param>
+/// <param name="Network">The index of the network.</param>
+/// <param name="At">When it begins.</param>
+/// <param name="Duration">How long it lasts.</param>
+/// <param name="Pick">Selects the server and the variant.</param>
+internal sealed record Block(BlockKind Kind, int Network, TimeSpan At, TimeSpan Duration, int Pick)
+{
+    /// <summary>The addresses that the censor chose when it began.</summary>
+    public IReadOnlyList<string> Targets { get; init; } = [];
+
+    public BlockCause Cause =>
+        Kind switch
+        {
+            BlockKind.Shutdown => BlockCause.Shutdown,
+            BlockKind.Range => BlockCause.Range,
+            BlockKind.Address or BlockKind.AllAddresses => BlockCause.Address,
+            BlockKind.Port => BlockCause.Port,
+            BlockKind.Name => BlockCause.Name,
+            BlockKind.Freeze or BlockKind.FreezeAll => BlockCause.Freeze,
+            _ => BlockCause.None,
+        };
+
+    public bool DropsAllPackets => Kind <= BlockKind.AllAddresses;
+
+    /// <summary>Whether it affects a foreign server.</summary>
+    public bool Covers(string address) =>
+        Kind switch
+        {
+            BlockKind.Range => Diagnosis.ShareSite(address, Targets[0]),
+            BlockKind.Address or BlockKind.AllAddresses or BlockKind.Freeze => Targets.Contains(address),
+            _ => Cause != BlockCause.None,
+        };
+}
