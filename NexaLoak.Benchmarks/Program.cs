@@ -1,4 +1,5 @@
 using BenchmarkDotNet.Running;
+using NexaLoak.Benchmarks.Blocks;
 using NexaLoak.Benchmarks.Checking;
 using NexaLoak.Benchmarks.Cluster;
 using NexaLoak.Benchmarks.Consensus;
@@ -29,6 +30,11 @@ if (args is ["fleet", ..])
 if (args is ["health", ..])
 {
     return await HealthFigures.RunAsync(args[1..]);
+}
+
+if (args is ["blocks", ..])
+{
+    return await BlockFigures.RunAsync(args[1..]);
 }
 
 if (args is ["state"])

@@ -1,0 +1,254 @@
+using System.Diagnostics;
+using System.Globalization;
+using System.Net;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Builder;
+using NexaLoak.Orchestrator.Demo.Chaos;
+using NexaLoak.Orchestrator.Demo.Emulators.Clouds;
+using NexaLoak.Orchestrator.Demo.Networks;
+using NexaLoak.Orchestrator.Demo.Processes;
+using NexaLoak.Orchestrator.Processes;
+
+namespace NexaLoak.Benchmarks.Blocks;
+
+/// <summary>One block against a fleet of a voter and a provisioned server, with two providers and a standby name.</summary>
+internal sealed class BlockTrial(string kind, string observer) : INetworkScenario
+{
+    public const string Domain = "vpn.example.com";
+
+    /// <summary>In the line that ends the setup.</summary>
+    public const string Began = "the block begins";
+
+    /// <summary>Precedes the result in its line.</summary>
+    public const string Result = "measured: ";
+
+    private const string Standby = "spare.example.com";
+    private const string Country = "XX";
+    private const int UserNetwork = 11;
+
+    // A name block misses a ClientHello whose name spans two packets.
+    private const int PagesInARow = 3;
+
+    private static readonly TimeSpan SetUpTimeout = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
+
+    public static IReadOnlyList<string> Observers { get; } = ["url", "probe"];
+
+    /// <summary>How long the fleet gets.</summary>
+    public static TimeSpan Limit { get; } = TimeSpan.FromMinutes(15);
+
+    /// <inheritdoc/>
+    public string Name => $"{kind}/{observer}";
+
+    /// <inheritdoc/>
+    public async Task RunAsync(NetworkFleet fleet, CancellationToken cancellationToken)
+    {
+        fleet.Prepare = RestoreDefaultsAsync;
+        Machine users = await fleet.World.AttachAsync("users", UserNetwork, cancellationToken);
+        await FoundAsync(fleet, cancellationToken);
+        await using var first = new Provider(fleet, CloudCatalog.Hetzner, "fsn1", firstNetwork: 120);
+        await using var second = new Provider(fleet, CloudCatalog.DigitalOcean, "ams3", firstNetwork: 160);
+        await File.WriteAllTextAsync(Path.Combine(fleet.Folder, "set-up.sh"), "true\n", cancellationToken);
+        JsonNode clouds = JsonNode.Parse("""{ "limits": { "servers": 5, "monthly": 100 }, "setUp": ["set-up.sh"] }""")!;
+        clouds["clouds"] = new JsonArray(await first.OpenAsync(cancellationToken), await second.OpenAsync(cancellationToken));
+        await ApplyAsync(fleet, clouds.ToJsonString(), ["clouds"], cancellationToken);
+
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        Task providing = Repeat.EveryAsync(
+            1,
+            () => Task.WhenAll(first.UpdateAsync(stop.Token), second.UpdateAsync(stop.Token)),
+            stop.Token
+        );
+        Task measuring = MeasureAsync(fleet, users, stop.Token);
+        await Task.WhenAny(providing, measuring);
+        await stop.CancelAsync();
+        await Task.WhenAll(providing, measuring);
+    }
+
+    // The demo's fleets have faster timers.
+    private static async Task RestoreDefaultsAsync(NetworkServer server, CancellationToken cancellationToken)
+    {
+        JsonObject root = JsonNode.Parse(await File.ReadAllTextAsync(server.Configuration, cancellationToken))!.AsObject();
+        root.Remove("connections");
+        root["detection"] = new JsonObject { ["checkTargets"] = new JsonArray(), ["checkCertificates"] = false };
+        await File.WriteAllTextAsync(server.Configuration, root.ToJsonString(), cancellationToken);
+    }
+
+    private static async Task FoundAsync(NetworkFleet fleet, CancellationToken cancellationToken)
+    {
+        // Every process here trusts the certificate, and asks the emulated name server.
+        string certificate = Path.Combine(fleet.Folder, "names.pem");
+        await File.WriteAllTextAsync(certificate, CreateCertificate(), cancellationToken);
+        Environment.SetEnvironmentVariable("SSL_CERT_FILE", certificate);
+        await fleet.World.RunAsync(
+            $$"""
+            echo nameserver {{NetworkWorld.Border}} >{{fleet.Folder}}/resolv.conf
+            mount --bind {{fleet.Folder}}/resolv.conf /etc/resolv.conf
+            sysctl -qw net.ipv4.conf.all.route_localnet=1
+            nft 'table ip names { chain arrive { type nat hook prerouting priority -100; }; }'
+            nft add rule ip names arrive udp dport 53 dnat to {{fleet.Cloud.DnsEndPoint}}
+            """,
+            cancellationToken
+        );
+        await fleet.FoundAsync(["de"], cancellationToken);
+        NetworkServer voter = fleet.Servers[0];
+        await voter.CommandAsync(cancellationToken, "secrets", "set", "domain-tls", "--file", certificate);
+        JsonNode config = JsonNode.Parse(await voter.CommandAsync(cancellationToken, "vpn", "preset", "reality", "--print"))!;
+        config["outbounds"]![0]!["settings"] = new JsonObject { ["redirect"] = Website.Place.ToString() };
+        await ApplyAsync(fleet, config.ToJsonString(), ["vpn", "set"], cancellationToken);
+        await voter.CommandAsync(cancellationToken, "vpn", "rollout", "--wait");
+        await voter.CommandAsync(cancellationToken, "dns", "add", Standby);
+    }
+
+    private static string CreateCertificate()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest($"CN={Domain}", key, HashAlgorithmName.SHA256);
+        var names = new SubjectAlternativeNameBuilder();
+        Array.ForEach([Domain, Standby], names.AddDnsName);
+        request.CertificateExtensions.Add(names.Build());
+        using X509Certificate2 certificate = request.CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(90));
+        return $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n";
+    }
+
+    private static async Task ApplyAsync(NetworkFleet fleet, string config, string[] command, CancellationToken cancellationToken)
+    {
+        string file = Path.Combine(fleet.Folder, $"{command[0]}.json");
+        await File.WriteAllTextAsync(file, config, cancellationToken);
+        await fleet.Servers[0].CommandAsync(cancellationToken, [.. command, file]);
+    }
+
+    private static string[] Published(NetworkFleet fleet) =>
+        [.. fleet.Cloud.Records.Where(record => record.Type == "A").Select(record => record.Content).Distinct()];
+
+    private static async Task<string[]> ProblemsAsync(NetworkFleet fleet, CancellationToken cancellationToken) =>
+        await NetworkFleet.AskAsync(fleet.Servers[0], "status", cancellationToken) is { } status
+            ? [.. status.GetProperty("problems").EnumerateArray().Select(Describe)]
+            : [];
+
+    private static string Describe(JsonElement problem) => $"{problem.GetProperty("headline")}. {problem.GetProperty("you")}";
+
+    private static Task ConnectAsync(PinnedClient client, string address, CancellationToken cancellationToken) =>
+        NetworkFleet.ExpectAsync(
+            $"a page loads through {address}",
+            async () =>
+            {
+                await client.UpdateAsync(address, cancellationToken);
+                await Task.Delay(TimeSpan.FromSeconds(1), cancellationToken);
+                return await client.BrowseAsync(cancellationToken);
+            },
+            SetUpTimeout,
+            cancellationToken
+        );
+
+    private async Task MeasureAsync(NetworkFleet fleet, Machine users, CancellationToken cancellationToken)
+    {
+        NetworkServer voter = fleet.Servers[0];
+        await voter.CommandAsync(cancellationToken, "provision", "--cloud", CloudCatalog.Hetzner);
+        await voter.CommandAsync(cancellationToken, "vpn", "rollout", "--wait");
+        await NetworkFleet.ExpectAsync(
+            "both servers are in DNS",
+            () => Task.FromResult(Published(fleet).Length == 2),
+            SetUpTimeout,
+            cancellationToken
+        );
+        string victim = Published(fleet).Single(address => address != voter.Machine.Address.ToString());
+        await using var client = new PinnedClient(fleet, users, await fleet.AddUserAsync("anna", cancellationToken), 10_801);
+        await using var neighbor = new PinnedClient(fleet, users, await fleet.AddUserAsync("boris", cancellationToken), 10_802);
+        await ConnectAsync(client, victim, cancellationToken);
+        await ConnectAsync(neighbor, voter.Machine.Address.ToString(), cancellationToken);
+
+        // The block begins just after the first round. A probe then still repeats its rounds quickly.
+        var observed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using WebApplication service = await UrlObserver.StartAsync(users, () => observed.TrySetResult(), cancellationToken);
+        await using ChildProcess? probe = await ObserveAsync(fleet, users, observed, cancellationToken);
+        await observed.Task.WaitAsync(SetUpTimeout, cancellationToken);
+        await Task.Delay(Pause, cancellationToken);
+        string[] usual = await ProblemsAsync(fleet, cancellationToken);
+        await Censor.BlockAsync(fleet, kind, users, IPAddress.Parse(victim), cancellationToken);
+        fleet.Note(Began);
+        await FollowAsync(fleet, client, neighbor, [.. usual], cancellationToken);
+    }
+
+    private async Task<ChildProcess?> ObserveAsync(
+        NetworkFleet fleet,
+        Machine users,
+        TaskCompletionSource observed,
+        CancellationToken cancellationToken
+    )
+    {
+        string network = $"10.{UserNetwork}.0.0/16";
+        string source = $$"""{ "name": "home", "network": "{{network}}", "country": "{{Country}}", "url": "{{UrlObserver.Url}}" }""";
+        string config = $$"""{ "controls": ["{{Website.Place}}"], "observers": [{{(observer == "url" ? source : "")}}] }""";
+        await ApplyAsync(fleet, config, ["ban", "observers"], cancellationToken);
+        if (observer == "url")
+        {
+            return null;
+        }
+
+        string created = await fleet
+            .Servers[0]
+            .CommandAsync(cancellationToken, "ban", "probe", "home", "--network", network, "--country", Country);
+        string token = created.Split().First(word => word.StartsWith("nexaloak-probe", StringComparison.Ordinal));
+        ChildProcess probe = await fleet.Launcher.StartAsync("probe", users.Run([.. OwnProgram.Command, "probe", token]));
+        probe.Said += line =>
+        {
+            fleet.Note($"probe: {line}");
+            if (line.StartsWith("Reported", StringComparison.Ordinal))
+            {
+                observed.TrySetResult();
+            }
+        };
+        return probe;
+    }
+
+    private async Task FollowAsync(
+        NetworkFleet fleet,
+        PinnedClient client,
+        PinnedClient neighbor,
+        HashSet<string> problems,
+        CancellationToken cancellationToken
+    )
+    {
+        var clock = Stopwatch.StartNew();
+        string[] before = Published(fleet);
+        (TimeSpan? loaded, TimeSpan? replaced, int pages) = (null, null, 0);
+        while (clock.Elapsed < Limit && (pages < PagesInARow || (replaced is null && kind != "name")))
+        {
+            foreach (string problem in (await ProblemsAsync(fleet, cancellationToken)).Where(problems.Add))
+            {
+                fleet.Note($"second {(int)clock.Elapsed.TotalSeconds}: {problem}");
+
+                // The only remedy that needs an operator here, who follows the advice at once.
+                if (problem.Contains("nexaloak dns use", StringComparison.Ordinal))
+                {
+                    await fleet.Servers[0].CommandAsync(cancellationToken, "dns", "use", Standby);
+                }
+            }
+
+            replaced ??= Published(fleet).Except(before).Any() ? clock.Elapsed : null;
+            Task other = neighbor.BrowseAsync(cancellationToken);
+            if (pages < PagesInARow)
+            {
+                pages = await client.BrowseAsync(cancellationToken) ? pages + 1 : 0;
+                loaded = pages == 0 ? null : loaded ?? clock.Elapsed;
+            }
+
+            await Task.WhenAll(
+                other,
+                Task.Delay(Pause, cancellationToken),
+                pages == 0 ? client.UpdateAsync(null, cancellationToken) : other
+            );
+        }
+
+        fleet.Note($"{Result}a page loads {After(loaded)}; a new address is in DNS {After(replaced)}");
+
+        string After(TimeSpan? time) =>
+            time is { } elapsed
+                ? string.Create(CultureInfo.InvariantCulture, $"after {elapsed.TotalMinutes:0.0} min")
+                : string.Create(CultureInfo.InvariantCulture, $"not within {clock.Elapsed.TotalMinutes:0} min");
+    }
+}

@@ -1,0 +1,94 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Demo.Networks;
+using NexaLoak.Orchestrator.Demo.Processes;
+using NexaLoak.Orchestrator.Processes;
+
+namespace NexaLoak.Benchmarks.Blocks;
+
+/// <summary>
+/// An Xray client without failover, so that only the fleet can help it. It keeps one link for as long as the subscription lists that, and
+/// then takes the first.
+/// </summary>
+internal sealed class PinnedClient(NetworkFleet fleet, Machine network, DemoUser user, int socksPort) : IAsyncDisposable
+{
+    private const int PageBytes = 100_000;
+
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
+
+    private ChildProcess? _xray;
+    private JsonNode? _link;
+
+    /// <summary>Updates the subscription through any address in DNS, under the main name or the standby name.</summary>
+    /// <param name="wanted">The address whose link it takes if it has none yet.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    public async Task UpdateAsync(string? wanted, CancellationToken cancellationToken)
+    {
+        string?[] profiles = await Task.WhenAll(
+            fleet.Cloud.Records.Where(record => record.Type == "A").Select(one => FetchAsync(one.Name, one.Content, cancellationToken))
+        );
+        JsonNode[] links =
+        [
+            .. JsonNode
+                .Parse(profiles.FirstOrDefault(profile => profile is not null) ?? "[]")!
+                .AsArray()
+                .Where(config => config!["observatory"] is null)
+                .Select(config => config!["outbounds"]![0]!.DeepClone())
+                .Where(link => IPAddress.TryParse(AddressOf(link), out _) && (wanted is null || AddressOf(link) == wanted)),
+        ];
+        if (links.Length == 0 || links.Any(link => JsonNode.DeepEquals(link, _link)))
+        {
+            return;
+        }
+
+        _link = links[0];
+        string file = Path.Combine(fleet.Folder, $"client-{socksPort}.json");
+        string inbound = $$"""{ "protocol": "socks", "listen": "127.0.0.1", "port": {{socksPort}} }""";
+        await File.WriteAllTextAsync(file, $$"""{ "inbounds": [{{inbound}}], "outbounds": [{{_link}}] }""", cancellationToken);
+        await DisposeAsync();
+        _xray = await fleet.Launcher.StartAsync("xray", network.Run(["xray", "run", "-c", file]));
+    }
+
+    /// <summary>Loads a page over a new connection.</summary>
+    public async Task<bool> BrowseAsync(CancellationToken cancellationToken)
+    {
+        using var handler = new SocketsHttpHandler
+        {
+            Proxy = new WebProxy($"socks5://127.0.0.1:{socksPort}"),
+            ConnectCallback = network.ConnectAsync,
+        };
+        return (await GetAsync(handler, Website.Origin + Website.PathOf(PageBytes), cancellationToken))?.Length == PageBytes;
+    }
+
+    /// <inheritdoc/>
+    public ValueTask DisposeAsync() => _xray?.DisposeAsync() ?? ValueTask.CompletedTask;
+
+    private static string AddressOf(JsonNode link) => (string)link["settings"]!["vnext"]![0]!["address"]!;
+
+    private static async Task<string?> GetAsync(SocketsHttpHandler handler, string url, CancellationToken cancellationToken)
+    {
+        using var http = new HttpClient(handler, disposeHandler: false) { Timeout = Timeout };
+        try
+        {
+            return await http.GetStringAsync(new Uri(url), cancellationToken);
+        }
+        catch (Exception error)
+            when (error is HttpRequestException or IOException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
+        {
+            return null;
+        }
+    }
+
+    private async Task<string?> FetchAsync(string name, string address, CancellationToken cancellationToken)
+    {
+        using Socket socket = network.In(() => new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp));
+        using SocketsHttpHandler handler = DemoUser.CreateHandler();
+        handler.ConnectCallback = async (context, cancellation) =>
+        {
+            await socket.ConnectAsync(IPAddress.Parse(address), context.DnsEndPoint.Port, cancellation);
+            return new NetworkStream(socket);
+        };
+        return await GetAsync(handler, $"https://{name}/{user.Token}/xray", cancellationToken);
+    }
+}
