@@ -190,7 +190,12 @@ internal static class BanCommands
         {
             if (fleet.Nodes.TryGetValue(sight.Node, out FleetNode? node) && node.Address == sight.Address && Enum.IsDefined(sight.Reach))
             {
-                next[node.Name] = (next.GetValueOrDefault(node.Name) ?? new Reach { Address = node.Address }).After(sight, origin.TimeUnixMs, isAlone);
+                // Rounds in which only the name or port was blocked have reached the address, so they do not count toward its ban.
+                Reach? before = next.GetValueOrDefault(node.Name);
+                bool startsOver = before is { Class: ReachClass.Name or ReachClass.Port } && sight.Reach != before.Class
+                    && sight.Reach is not (ReachClass.Ok or ReachClass.Unknown) && fleet.Bans.Of(node) is null && StoresCauses(fleet);
+                next[node.Name] = (before is null || startsOver ? new Reach { Address = node.Address } : before)
+                    .After(sight, origin.TimeUnixMs, isAlone);
             }
         }
 

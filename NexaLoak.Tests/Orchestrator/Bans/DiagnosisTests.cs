@@ -88,6 +88,16 @@ public sealed class DiagnosisTests
     }
 
     [Test]
+    public void One_failed_round_after_a_blocked_name_bans_nothing()
+    {
+        Rounds("NNNN");
+        Rounds("..D.", count: 1);
+        Assert.That(_fleet.Bans.Bans, Is.Empty);
+        Rounds("..D.");
+        Assert.That(Standing, Is.EqualTo(["n3"]));
+    }
+
+    [Test]
     public void Controls_that_the_censor_blocks_later_hide_no_ban()
     {
         Rounds("D...");
@@ -223,7 +233,7 @@ public sealed class DiagnosisTests
 
     private void Change(FleetNode node) => _fleet = _fleet with { Nodes = _fleet.Nodes.SetItem(node.Name, node) };
 
-    private void Rounds(string results, ReachClass control = ReachClass.Ok, string network = "AS1")
+    private void Rounds(string results, ReachClass control = ReachClass.Ok, string network = "AS1", int count = 5)
     {
         ReachSight[] sights =
         [
@@ -244,7 +254,7 @@ public sealed class DiagnosisTests
                     }
             ),
         ];
-        for (int round = 0; round < 5; round++)
+        for (int round = 0; round < count; round++)
         {
             var origin = new CommandOrigin(1, 1, _now += 1_000);
             var report = new ReportReach
