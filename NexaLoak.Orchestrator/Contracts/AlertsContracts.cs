@@ -10,6 +10,13 @@ internal sealed record AlertConfigResponse(
     [property: Description("How long a problem must last before it is reported.")] double DelaySeconds
 );
 
+internal sealed record TelegramRequest(
+    [property: Sensitive, Description("The bot's token from @BotFather.")] string Token,
+    [property: Description("The number of the account that gets the alerts, and may send commands.")] string AccountId,
+    [property: OneOf("read", "operate", "users", "admin"), Description("What it may do. The default is read.")]
+        IReadOnlyList<string>? Scopes = null
+);
+
 internal sealed record AlertMuteRequest(
     [property: Description("Up to 43200 (30 days). 0 ends the mute.")] int Minutes,
     [property: Description("The default is all alerts.")] string? Server = null
@@ -27,6 +34,7 @@ internal sealed record AlertMuteResponse(
 [JsonSerializable(typeof(ContentRequest))]
 [JsonSerializable(typeof(Page<AlertResponse>))]
 [JsonSerializable(typeof(AlertConfigResponse))]
+[JsonSerializable(typeof(TelegramRequest))]
 [JsonSerializable(typeof(AlertMuteRequest))]
 [JsonSerializable(typeof(Page<AlertMuteResponse>))]
 internal sealed partial class AlertsJson : JsonSerializerContext;

@@ -9,6 +9,8 @@ internal sealed record BackupScheduleResponse(
     [property: Description("The host to which the leader uploads each backup.")] string? UploadHost
 );
 
+internal sealed record BackupKeyResponse([property: Description("The file backup.key, shown once. Null in a dry run.")] string? Key);
+
 internal sealed record ServerConfirmationRequest([property: Description("Null for all restored servers.")] string? Name = null);
 
 internal sealed record ServerConfirmationResponse(
@@ -21,5 +23,6 @@ internal sealed record ServerConfirmationResponse(
 [JsonSerializable(typeof(ContentRequest))]
 [JsonSerializable(typeof(ServerConfirmationRequest))]
 [JsonSerializable(typeof(BackupScheduleResponse))]
+[JsonSerializable(typeof(BackupKeyResponse))]
 [JsonSerializable(typeof(ServerConfirmationResponse))]
 internal sealed partial class BackupsJson : JsonSerializerContext;

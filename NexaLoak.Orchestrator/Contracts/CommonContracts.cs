@@ -38,3 +38,5 @@ internal abstract record PatchRequest
     /// <summary>Whether the caller has set the property to <c>null</c>.</summary>
     public bool Clears(string property) => NullFields.Contains(property, StringComparer.OrdinalIgnoreCase);
 }
+
+internal sealed record QrCodeResponse([property: Description("1 is dark and 0 is light, with the border.")] IReadOnlyList<string> Rows);

@@ -30,7 +30,7 @@ internal sealed record DnsAdoptionResponse(
 
 internal sealed record DnsNameResponse(
     string Name,
-    [property: OneOf("primary", "standby", "proxied", "retiring", "retired", "forgotten")]
+    [property: OneOf("primary", "standby", "proxied", "admin", "retiring", "retired", "forgotten")]
     [property: Description("The records of a retiring name are being deleted. Those of a forgotten name remain.")]
         string State,
     [property: Description("What the operator should know or do. Null for a name that was retired.")]
@@ -44,6 +44,17 @@ internal sealed record AdminNameResponse(
     IReadOnlyList<string> Warnings
 );
 
+internal sealed record DashboardRequest(
+    [property: Description("The admin name. The default is the current one, or else a random name in the zone.")] string? Name = null,
+    [property: Description("Also serve the operations that run scripts or programs on servers.")] bool AllowScripts = false
+);
+
+internal sealed record DashboardResponse(
+    [property: Description("With its secret path. Null if the dashboard is not served there, and in a dry run.")] string? Url,
+    bool AllowScripts,
+    IReadOnlyList<string> Warnings
+);
+
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(EmptyRequest))]
 [JsonSerializable(typeof(NameRequest))]
@@ -52,6 +63,8 @@ internal sealed record AdminNameResponse(
 [JsonSerializable(typeof(RetireDnsNameRequest))]
 [JsonSerializable(typeof(Page<DnsRecordResponse>))]
 [JsonSerializable(typeof(DnsAdoptionResponse))]
-[JsonSerializable(typeof(DnsNameResponse))]
+[JsonSerializable(typeof(Page<DnsNameResponse>))]
 [JsonSerializable(typeof(AdminNameResponse))]
+[JsonSerializable(typeof(DashboardRequest))]
+[JsonSerializable(typeof(DashboardResponse))]
 internal sealed partial class DnsJson : JsonSerializerContext;

@@ -15,14 +15,24 @@ internal sealed class OperatorException : Exception
     {
     }
 
+    public OperatorException(Message message, Exception? innerException = null)
+        : base(message.Text, innerException) => Detail = message;
+
+    /// <summary>The message, with a code if it has translations.</summary>
+    public Message Detail
+    {
+        get => field ?? new(Message);
+        private init;
+    }
+
     /// <summary>How the API reports it.</summary>
     public ApiError Error { get; init; } = ApiError.Conflict;
 
     /// <summary>The request is wrong in any state of the fleet.</summary>
-    public static OperatorException Invalid(string message) => new(message) { Error = ApiError.InvalidRequest };
+    public static OperatorException Invalid(Message message) => new(message) { Error = ApiError.InvalidRequest };
 
     /// <summary>The request names something that does not exist.</summary>
-    public static OperatorException NotFound(string message) => new(message) { Error = ApiError.NotFound };
+    public static OperatorException NotFound(Message message) => new(message) { Error = ApiError.NotFound };
 
     /// <summary>A server or an external service did not answer. The same request may succeed later.</summary>
     public static OperatorException Unavailable(string message, Exception? cause = null) =>
@@ -37,7 +47,7 @@ internal sealed class OperatorException : Exception
         }
         catch (OperatorException error) when (error.Error == ApiError.Conflict)
         {
-            throw new OperatorException(error.Message, error) { Error = ApiError.InvalidRequest };
+            throw new OperatorException(error.Detail, error) { Error = ApiError.InvalidRequest };
         }
     }
 }

@@ -9,6 +9,15 @@ internal sealed record CloudConfigRequest(
         IReadOnlyDictionary<string, string>? Files = null
 );
 
+internal sealed record CloudAccountRequest(
+    string Name,
+    [property: OneOf("hetzner", "digitalocean", "vultr")] string Provider,
+    [property: Sensitive] string Token,
+    IReadOnlyList<string> Regions,
+    [property: Description("limits.servers, for all accounts together.")] int MaxServers,
+    [property: Description("limits.monthly, for all accounts together.")] int MaxMonthly
+);
+
 internal sealed record CloudServerRequest([property: Description("CLOUD/ID, a server's name, or an address.")] string Server);
 
 internal sealed record CreateOrderRequest(
@@ -123,6 +132,8 @@ internal sealed record ScaleResponse(
 [JsonSerializable(typeof(EmptyRequest))]
 [JsonSerializable(typeof(ContentRequest))]
 [JsonSerializable(typeof(CloudConfigRequest))]
+[JsonSerializable(typeof(CloudAccountRequest))]
+[JsonSerializable(typeof(NameRequest))]
 [JsonSerializable(typeof(CloudServerRequest))]
 [JsonSerializable(typeof(CreateOrderRequest))]
 [JsonSerializable(typeof(CloudTestRequest))]

@@ -94,6 +94,8 @@ internal sealed record RenewUserRequest(
     [property: Description("Days, 0 to 365, for which the old UUID still works. Use 0 after a leak.")] int GraceDays
 );
 
+internal sealed record UserQrCodeRequest(string Name, [property: Description("An index into the user's links.")] int Link = 0);
+
 internal sealed record UserResponse(
     string Name,
     [property: Description("The credential in the user's links. Null in a dry run, and in the repeated result for a removed user.")]
@@ -129,6 +131,9 @@ internal sealed record UserResponse(
 
     [Description("Why the user has no links. Null if there are some, and in lists.")]
     public string? LinkProblem { get; init; }
+
+    [Description("Why the user may be unable to connect, the most certain cause first. Null in lists and dry runs.")]
+    public IReadOnlyList<Message>? ConnectionProblems { get; init; }
 
     [Description("What an update or a rotation does to the links that users hold. Null if nobody is affected.")]
     public AccessImpact? Impact { get; init; }
@@ -174,4 +179,6 @@ internal sealed record UserResponse(
 [JsonSerializable(typeof(UserUsageResponse))]
 [JsonSerializable(typeof(Page<UserResponse>))]
 [JsonSerializable(typeof(RemovedResponse))]
+[JsonSerializable(typeof(UserQrCodeRequest))]
+[JsonSerializable(typeof(QrCodeResponse))]
 internal sealed partial class UsersJson : JsonSerializerContext;

@@ -16,14 +16,20 @@ internal static partial class DashboardTunnel
 
     /// <summary>Prints a login link. If it needs a tunnel, holds the tunnel open until the process is stopped.</summary>
     /// <exception cref="OperatorException">The tunnel cannot be opened, or its connection ends.</exception>
-    public static async Task<int> RunAsync(RemoteFleet fleet, TextWriter output, bool wantsJson, CancellationToken cancellationToken)
+    public static async Task<int> RunAsync(
+        RemoteFleet fleet,
+        string[] options,
+        TextWriter output,
+        bool wantsJson,
+        CancellationToken cancellationToken
+    )
     {
         string server = await fleet.OpenAsync(cancellationToken);
         SshSession session = fleet.Session;
-        (Uri link, IPEndPoint? target) = await CreateLinkAsync(session, server, cancellationToken);
+        (Uri link, IPEndPoint? target) = await CreateLinkAsync(session, server, options, cancellationToken);
         if (target is null || session.Target.IsLocal)
         {
-            await PrintAsync(link.AbsoluteUri);
+            await PrintAsync(link.AbsoluteUri, target is null ? $"\n{QrPicture.Draw(link.AbsoluteUri)}" : "");
             return 0;
         }
 
@@ -51,13 +57,15 @@ internal static partial class DashboardTunnel
     private static async Task<(Uri Link, IPEndPoint? Target)> CreateLinkAsync(
         SshSession session,
         string server,
+        string[] options,
         CancellationToken cancellationToken
     )
     {
-        SshResult printed = await session.RunAsRootAsync("cd /; nexaloak dashboard --json", null, cancellationToken);
+        string command = string.Join(' ', options.Select(SshSession.Quote).Prepend("cd /; nexaloak dashboard --json"));
+        SshResult printed = await session.RunAsRootAsync(command, null, cancellationToken);
         JsonElement answer = printed.ExitCode == 0 ? JsonElement.Parse(printed.Output) : default;
         (string url, string target) = (answer.Text("url"), answer.Text("tunnelTarget"));
-        if (printed.ExitCode == UsageError)
+        if (printed.ExitCode == UsageError && options.Length == 0)
         {
             // An earlier version has only text.
             printed = await session.RunAsRootAsync("cd /; nexaloak dashboard", null, cancellationToken);

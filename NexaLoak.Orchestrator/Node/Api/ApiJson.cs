@@ -9,4 +9,5 @@ namespace NexaLoak.Orchestrator.Api;
 [JsonSerializable(typeof(IReadOnlyList<FleetNodeStatus>))]
 [JsonSerializable(typeof(IReadOnlyList<IncidentStatus>))]
 [JsonSerializable(typeof(LiveStatus))]
+[JsonSerializable(typeof(Message))]
 internal sealed partial class ApiJson : JsonSerializerContext;

@@ -34,6 +34,7 @@ internal sealed class LiveReader(NodeDescription node, StatusReader reader, IRaf
             ServedBy = node.Name,
             OtherDashboards = OtherDashboards(fleet),
             Verdict = StatusReader.Verdict(summary.Verdict),
+            Problems = [.. summary.Problems.Select(StatusReader.Verdict)],
             Raft = Votes(fleet, own),
             Servers = reader.Servers(fleet, summary, status),
             Vpn = StatusReader.Vpn(fleet, own),
@@ -136,7 +137,9 @@ internal sealed class LiveReader(NodeDescription node, StatusReader reader, IRaf
         DateTimeOffset.FromUnixTimeMilliseconds(episode.TimeUnixMs),
         JsonNamingPolicy.CamelCase.ConvertName(episode.Kind.ToString()),
         episode.Text,
-        episode.Outcome);
+        episode.Outcome,
+        episode.Server,
+        StatusReader.Moment(episode.EndedUnixMs));
 
     private static string Title(OperationSubject subject, string domain)
     {

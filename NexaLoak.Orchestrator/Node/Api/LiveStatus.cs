@@ -12,6 +12,9 @@ internal sealed record LiveStatus
     /// <summary>Who has to act, and why.</summary>
     public required VerdictStatus Verdict { get; init; }
 
+    /// <summary>The findings that the verdict sums up, the most severe first.</summary>
+    public IReadOnlyList<VerdictStatus> Problems { get; init; } = [];
+
     /// <summary>The cluster's votes.</summary>
     public required VotesStatus Raft { get; init; }
 

@@ -119,7 +119,10 @@ internal sealed class StatusReader(
     /// <summary>A verdict as the API words it.</summary>
     public static VerdictStatus Verdict(Verdict verdict) => new(
         JsonNamingPolicy.KebabCaseLower.ConvertName(verdict.Level.ToString()),
-        verdict.Headline, Moment(verdict.SinceUnixMs), verdict.Doing, verdict.You, verdict.Code);
+        verdict.Headline, Moment(verdict.SinceUnixMs), verdict.Doing, verdict.You, verdict.Code)
+    {
+        Messages = new VerdictMessages(verdict.Problem, verdict.Action, verdict.Remedy),
+    };
 
     /// <summary>The servers as the API words them.</summary>
     public ServerStatus[] Servers(FleetData fleet, FleetSummary summary, RaftStatus status)

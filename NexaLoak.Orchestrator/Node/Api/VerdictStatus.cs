@@ -7,4 +7,11 @@ namespace NexaLoak.Orchestrator.Api;
 /// <param name="Doing">What the fleet does about it.</param>
 /// <param name="You">What the operator has to do.</param>
 /// <param name="Code">Identifies a problem for programs; <c>null</c> for most, and in the fleet's verdict.</param>
-internal sealed record VerdictStatus(string Level, string Headline, DateTimeOffset? Since, string Doing, string You, string? Code = null);
+internal sealed record VerdictStatus(string Level, string Headline, DateTimeOffset? Since, string Doing, string You, string? Code = null)
+{
+    /// <summary>The three texts for translation; <c>null</c> from an earlier version.</summary>
+    public VerdictMessages? Messages { get; init; }
+}
+
+/// <summary>The texts of a <see cref="VerdictStatus"/>, with codes and arguments.</summary>
+internal sealed record VerdictMessages(Message Headline, Message Doing, Message You);

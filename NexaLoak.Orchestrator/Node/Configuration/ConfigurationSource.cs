@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using System.Text.Json.Nodes;
 
 namespace NexaLoak.Orchestrator.Configuration;
 
@@ -23,6 +24,11 @@ internal sealed class ConfigurationSource
 
     /// <summary>The whole document.</summary>
     public JsonElement Root { get; }
+
+    /// <summary>A copy of a stored document to change, without its comments; an empty object for none.</summary>
+    /// <exception cref="OperatorException">It is not JSON.</exception>
+    public static JsonObject Edit(string name, string? text) =>
+        text is null ? [] : JsonObject.Create(Parse(name, text, "Replace it.").Root)!;
 
     /// <summary>Reads a file, or the one with the usual name in a folder.</summary>
     /// <exception cref="OperatorException">The file can't be read, or is not JSON.</exception>

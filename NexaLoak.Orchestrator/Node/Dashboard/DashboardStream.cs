@@ -1,6 +1,9 @@
 using System.Text.Json;
 using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Api.Pipeline;
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Access;
 
 namespace NexaLoak.Orchestrator.Dashboard;
 
@@ -10,6 +13,20 @@ internal static class DashboardStream
     // Some of the status, such as the lack of a leader, changes without a new state.
     private static readonly TimeSpan MaxInterval = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MinInterval = TimeSpan.FromMilliseconds(250);
+
+    public static readonly ApiOperation<EmptyRequest, IResult> Operation = new(
+        new FleetStatusJson(ContractJson.CreateOptions()),
+        "streamStatusChanges",
+        "GET /status/changes",
+        Scopes.Read,
+        "Stream the status as patches: [value] replaces a value, and an object holds patches by property or index.",
+        IResult (_, _) => new Changes()
+    )
+    {
+        IsOpen = true,
+        MediaType = "text/event-stream",
+        EventType = ApiJson.Default.LiveStatus,
+    };
 
     /// <summary>Writes until the page disconnects or the node stops.</summary>
     public static Task ServeAsync(HttpContext context) => ServerSentEvents.SendAsync(context, WriteAsync);
@@ -33,5 +50,10 @@ internal static class DashboardStream
             await Task.Delay(MinInterval, time, end);
             await state.WaitAsync(fleet => !ReferenceEquals(fleet, known), MaxInterval, end);
         }
+    }
+
+    private sealed class Changes : IResult
+    {
+        public Task ExecuteAsync(HttpContext httpContext) => ServeAsync(httpContext);
     }
 }

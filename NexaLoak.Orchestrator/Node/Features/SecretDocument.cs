@@ -31,6 +31,11 @@ internal abstract class SecretDocument<T>(string name, T none, IFleetSecrets sec
         }
     }
 
+    /// <summary>The stored text, for a change of a part of it; <c>null</c> for none.</summary>
+    /// <exception cref="OperatorException">This server cannot decrypt it yet.</exception>
+    public string? RequireText() =>
+        IsKnown ? secrets.Read(name) : throw OperatorException.Unavailable("This voter cannot read the fleet's secrets yet. Try again.");
+
     /// <summary>Reads a document.</summary>
     /// <exception cref="OperatorException">It can't be used.</exception>
     protected abstract T Read(string text);

@@ -87,6 +87,7 @@ internal static class NodeServices
             app.MapRaft();
             app.MapApiDocument();
             app.MapDashboard();
+            app.MapOperations(DashboardStream.Operation);
         }
 
         foreach (IFeatureModule module in FeatureModules.All)

@@ -24,9 +24,16 @@ internal static class BackupFile
     /// <exception cref="IOException">The file is there already, or can't be written.</exception>
     public static string MakeKey(string file)
     {
+        (string secret, string key) = CreateKey();
+        PrivateFile.Create(file, secret);
+        return key;
+    }
+
+    /// <summary>A new key: the content of its file, and the public key.</summary>
+    public static (string Private, string Public) CreateKey()
+    {
         using var key = ECDiffieHellman.Create(ECCurve.NamedCurves.nistP256);
-        PrivateFile.Create(file, key.ExportPkcs8PrivateKeyPem() + "\n");
-        return WriteKey(key.ExportSubjectPublicKeyInfo());
+        return (key.ExportPkcs8PrivateKeyPem() + "\n", WriteKey(key.ExportSubjectPublicKeyInfo()));
     }
 
     /// <summary>The inverse of <see cref="ReadKey"/>.</summary>

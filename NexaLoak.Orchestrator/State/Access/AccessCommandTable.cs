@@ -11,6 +11,7 @@ internal static class AccessCommandTable
         [
             FromVoter(Kind.SaveToken, (fleet, command, origin) => AccessCommands.Save(fleet, command.SaveToken, origin)),
             FromVoter(Kind.RemoveToken, (fleet, command, _) => AccessCommands.Remove(fleet, command.RemoveToken)),
+            FromVoter(Kind.SetDashboard, (fleet, command, _) => AccessCommands.SetDashboard(fleet, command.SetDashboard)),
             FromVoter(Kind.RecordRequest, (fleet, command, origin) => RequestCommands.Record(fleet, command.RecordRequest, origin)),
         ];
 }

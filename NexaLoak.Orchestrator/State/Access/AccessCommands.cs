@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Security.Cryptography;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Access;
@@ -20,19 +21,30 @@ internal static class AccessCommands
             || !FleetRules.IsTime(token.ExpiresUnixMs) || token.RequestsPerSecond is 0 or > MostRequestsPerSecond || !FleetRules.IsText(token.Author))
         {
             return Transition.Invalid(fleet,
-                "The token is invalid. Give it a name of lower-case letters, digits and hyphens, a scope, and a rate limit in "
-                    + "requests per second.");
+                Message.Of("invalid_token",
+                    $"The token is invalid. Give it a name of lower-case letters, digits and hyphens, a scope, and a rate limit in "
+                    + $"requests per second."));
         }
 
+        bool isRemote = token.IsRemote && CommandKinds.IsAgreed(fleet, Command.KindOneofCase.SetDashboard);
+        ApiToken saved = ApiToken.From(token) with { MadeUnixMs = origin.TimeUnixMs, IsRemote = isRemote };
         ImmutableSortedDictionary<string, ApiToken> good = fleet.Access.Tokens.RemoveRange(
             fleet.Access.Tokens.Where(known => known.Value.IsExpired(origin.TimeUnixMs) || known.Key == token.Name).Select(known => known.Key));
         return good.Count >= FleetLimits.Tokens
-            ? Transition.Refused(fleet, $"The fleet has {FleetLimits.Tokens} tokens, which is the limit. Remove one with 'nexaloak tokens remove NAME'.")
-            : Transition.Accepted(fleet with { Access = fleet.Access with { Tokens = good.Add(token.Name, ApiToken.From(token) with { MadeUnixMs = origin.TimeUnixMs }) } });
+            ? Transition.Refused(fleet,
+                Message.Of("too_many_tokens",
+                    $"The fleet has {FleetLimits.Tokens:limit} tokens, which is the limit. Remove one with 'nexaloak tokens remove NAME'."))
+            : Transition.Accepted(fleet with { Access = fleet.Access with { Tokens = good.Add(token.Name, saved) } });
     }
+
+    /// <summary>An operator turns the dashboard at the admin URL on or off.</summary>
+    public static Transition SetDashboard(FleetData fleet, SetDashboard set) => Enum.IsDefined(set.Mode)
+        ? Transition.Accepted(fleet with { Access = fleet.Access with { Dashboard = set.Mode } })
+        : Transition.Invalid(fleet, "The dashboard's mode is unknown.");
 
     /// <summary>An operator ends a token.</summary>
     public static Transition Remove(FleetData fleet, RemoveToken remove) => fleet.Access.Tokens.ContainsKey(remove.Name)
         ? Transition.Accepted(fleet with { Access = fleet.Access with { Tokens = fleet.Access.Tokens.Remove(remove.Name) } })
-        : Transition.NotFound(fleet, $"There is no token {FleetRules.ToText(remove.Name)}. 'nexaloak tokens list' lists all.");
+        : Transition.NotFound(fleet,
+            Message.Of("no_token", $"There is no token {FleetRules.ToText(remove.Name):name}. 'nexaloak tokens list' lists all."));
 }

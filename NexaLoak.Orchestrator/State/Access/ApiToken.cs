@@ -12,6 +12,9 @@ namespace NexaLoak.Orchestrator.Fleet.Access;
 /// <param name="MadeUnixMs">When.</param>
 internal sealed record ApiToken(ByteString Hash, Scopes Scopes, long ExpiresUnixMs, uint RequestsPerSecond, string Author, long MadeUnixMs)
 {
+    /// <summary>Whether it was created at or for the admin URL, whose limits it keeps at every address.</summary>
+    public bool IsRemote { get; init; }
+
     /// <summary>Whether it opens nothing any more.</summary>
     public bool IsExpired(long nowUnixMs) => ExpiresUnixMs != 0 && ExpiresUnixMs <= nowUnixMs;
 
@@ -19,9 +22,13 @@ internal sealed record ApiToken(ByteString Hash, Scopes Scopes, long ExpiresUnix
     public TokenRecord ToRecord(string name) => new()
     {
         Name = name, Hash = Hash, Scopes = (uint)Scopes, ExpiresUnixMs = ExpiresUnixMs, RequestsPerSecond = RequestsPerSecond, Author = Author, MadeUnixMs = MadeUnixMs,
+        IsRemote = IsRemote,
     };
 
     /// <summary>The token that <see cref="ToRecord"/> was called on.</summary>
     public static ApiToken From(TokenRecord record) =>
-        new(record.Hash, (Scopes)record.Scopes, record.ExpiresUnixMs, record.RequestsPerSecond, record.Author, record.MadeUnixMs);
+        new(record.Hash, (Scopes)record.Scopes, record.ExpiresUnixMs, record.RequestsPerSecond, record.Author, record.MadeUnixMs)
+        {
+            IsRemote = record.IsRemote,
+        };
 }

@@ -22,6 +22,11 @@ internal sealed record FleetAccess
     /// <summary>The requests that came with an idempotency key.</summary>
     public IdempotencyRecords Requests { get; init; } = IdempotencyRecords.None;
 
+    /// <summary>Whether the admin URL serves the dashboard and API v2.</summary>
+    public DashboardMode Dashboard { get; init; }
+
+    private bool IsEmpty => Tokens.IsEmpty && Audited == 0 && !Requests.All.Any() && Dashboard == DashboardMode.Off;
+
     /// <summary>Whether a change was carried out already: it was sent again, because its answer got lost.</summary>
     public bool HasDone(ByteString requestId) => !requestId.IsEmpty && Audit.Exists(entry => entry.RequestId == requestId);
 
@@ -35,12 +40,13 @@ internal sealed record FleetAccess
     };
 
     /// <summary>What a snapshot holds of it; <c>null</c> for <see cref="None"/>.</summary>
-    public AccessRecord? ToRecord() => Tokens.IsEmpty && Audited == 0 && !Requests.All.Any() ? null : new AccessRecord
+    public AccessRecord? ToRecord() => IsEmpty ? null : new AccessRecord
     {
         Tokens = { Tokens.Select(token => token.Value.ToRecord(token.Key)) },
         Audit = { Audit.Select(entry => entry.ToRecord()) },
         Audited = Audited,
         Requests = { Requests.All },
+        Dashboard = Dashboard,
     };
 
     /// <summary>What <see cref="ToRecord"/> was called on.</summary>
@@ -50,5 +56,6 @@ internal sealed record FleetAccess
         Audit = [.. record.Audit.Select(AuditEntry.From)],
         Audited = record.Audited,
         Requests = IdempotencyRecords.From(record.Requests),
+        Dashboard = record.Dashboard,
     };
 }

@@ -9,7 +9,7 @@ namespace NexaLoak.Orchestrator.Fleet.Dns;
 internal sealed record InactiveZone(string Name, string Status, string Remedy)
 {
     /// <summary>The problem, without a full stop.</summary>
-    public string Headline => $"The DNS zone {Name} is {Status}";
+    public Message Headline => Message.Of("zone_inactive", $"The DNS zone {Name:zone} is {Status:status}");
 
     /// <summary>The problem, its effect and the remedy.</summary>
     public string Describe() => $"{Headline}, so users may not see its records. {Remedy}";

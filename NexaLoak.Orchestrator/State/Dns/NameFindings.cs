@@ -26,16 +26,28 @@ internal static class NameFindings
             fleet.Secrets.Secrets.ContainsKey(SecretNames.DomainTls) && !fleet.Secrets.Secrets.ContainsKey(SecretNames.Acme);
         long since = fleet.Names.ChangedUnixMs;
         bool isLate = !fleet.VpnRollout.IsActive && nowUnixMs - since > (hasOwnCertificate ? WithOwnCertificateMs : WithRenewalMs);
-        string remedy =
+        Message remedy =
             hasOwnCertificate
-                ? $"Set a certificate for {Words.List([.. fleet.CommonNames])} with 'nexaloak secrets set {SecretNames.DomainTls}'."
-            : isLate ? "Check 'nexaloak certificate' and the DNS errors in 'nexaloak status'. 'nexaloak dns retire' removes a wrong name."
+                ? Message.Of(
+                    "set_certificate",
+                    $"Set a certificate for {Message.List([.. fleet.CommonNames]):names} with 'nexaloak secrets set "
+                        + $"{SecretNames.DomainTls}'."
+                )
+            : isLate
+                ? Message.Of(
+                    "check_new_name",
+                    $"Check 'nexaloak certificate' and the DNS errors in 'nexaloak status'. 'nexaloak dns retire' removes a wrong name."
+                )
             : Findings.NothingToDo;
         yield return new Verdict(
             isLate ? VerdictLevel.NeedsYou : VerdictLevel.Handled,
-            $"{Words.List(pending)} {(pending.Length == 1 ? "is" : "are")} not in use yet",
+            Message.Of("names_pending", $"{Message.List(pending):names} {(pending.Length == 1 ? "is" : "are")} not in use yet"),
             since,
-            $"A name is used once DNS shows it and the certificate covers it. Users are served at {fleet.LatestDocument.Names[0]}.",
+            Message.Of(
+                "name_awaits_certificate",
+                $"A name is used once DNS shows it and the certificate covers it. Users are served at "
+                    + $"{fleet.LatestDocument.Names[0]:name}."
+            ),
             remedy
         );
     }

@@ -50,13 +50,16 @@ internal static class UserCommands
             {
                 return Transition.AlreadyExists(
                     fleet,
-                    $"The user {similar.Name} already exists, and {record.Name} is another spelling of it. Choose a different name.");
+                    Message.Of("similar_user_exists",
+                        $"The user {similar.Name:existing} already exists, and {record.Name:name} is another spelling of it. Choose a "
+                            + $"different name."));
             }
 
             // The same command, told twice, finds the user that it has made.
             if (save.AreNew && known is not null && (known.Id != record.Id || (isEnabled && known.Token != record.Token)))
             {
-                return Transition.AlreadyExists(fleet, $"The user {record.Name} already exists. Change it with 'nexaloak users edit'.");
+                return Transition.AlreadyExists(fleet,
+                    Message.Of("user_exists", $"The user {record.Name:name} already exists. Change it with 'nexaloak users edit'."));
             }
 
             // A repeated import must not undo the changes since the first one.
@@ -111,7 +114,8 @@ internal static class UserCommands
     }
 
     /// <summary>The error for a name that no user has.</summary>
-    public static string NoUser(string name) => $"There is no user {FleetRules.ToText(name)}. 'nexaloak users list' lists all.";
+    public static Message NoUser(string name) =>
+        Message.Of("no_user", $"There is no user {FleetRules.ToText(name):name}. 'nexaloak users list' lists all.");
 
     /// <summary>An operator removes users. Those that are not there are gone already.</summary>
     public static Transition Remove(FleetData fleet, RemoveUsers remove) => remove.Names.Count is 0 or > MostAtOnce

@@ -32,7 +32,10 @@ internal static class UserRenaming
         FleetUsers others = fleet.Users.Remove(user.Name);
         if (others.Named(renamed.Name).FirstOrDefault() is { } taken)
         {
-            return Transition.AlreadyExists(fleet, $"The user {taken.Name} already exists. Choose a different name.");
+            return Transition.AlreadyExists(
+                fleet,
+                Message.Of("user_exists", $"The user {taken.Name:name} already exists. Choose a different name.")
+            );
         }
 
         // As after a removal, a request for the old name must not reach a user with another spelling of it.

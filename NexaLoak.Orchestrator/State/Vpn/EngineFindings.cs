@@ -13,13 +13,22 @@ internal static class EngineFindings
         foreach (var group in Failures(fleet).GroupBy(failure => (failure.Value.Failed, failure.Value.Error), failure => failure.Key))
         {
             string[] servers = [.. group];
-            string headline = $"{Words.List(servers)} {(servers.Length == 1 ? "lacks" : "lack")} {group.Key.Failed}";
+            Message headline = Message.Of(
+                "engine_missing",
+                $"{Message.List(servers):servers} {(servers.Length == 1 ? "lacks" : "lack")} {group.Key.Failed:engine}"
+            );
             yield return new Verdict(VerdictLevel.NeedsYou, headline, 0, "", Words.Sentence(group.Key.Error));
         }
 
         if (VpnRevisions.QueuedEngine(fleet) is { Length: > 0 } engine)
         {
-            yield return new Verdict(VerdictLevel.Handled, $"Preparing the rollout of {engine}", 0, Waiting(fleet), Findings.NothingToDo);
+            yield return new Verdict(
+                VerdictLevel.Handled,
+                Message.Of("engine_preparing", $"Preparing the rollout of {engine:engine}"),
+                0,
+                Waiting(fleet),
+                Findings.NothingToDo
+            );
         }
     }
 
@@ -32,11 +41,15 @@ internal static class EngineFindings
         );
 
     /// <summary>What the rollout of the requested version waits for.</summary>
-    public static string Waiting(FleetData fleet) =>
+    public static Message Waiting(FleetData fleet) =>
         EngineRequests.MissingArchitectures(fleet, fleet.Engine.Requested) is { Length: > 0 } missing
-            ? $"It begins once you have installed it for {Words.List(missing)} too."
-        : Downloading(fleet) is { Length: > 0 } servers ? $"It begins after the download on {Words.List(servers)}."
-        : "It is next.";
+            ? Message.Of(
+                "engine_awaits_architecture",
+                $"It begins once you have installed it for {Message.List(missing):architectures} too."
+            )
+        : Downloading(fleet) is { Length: > 0 } servers
+            ? Message.Of("engine_awaits_download", $"It begins after the download on {Message.List(servers):servers}.")
+        : Message.Of("engine_next", $"It is next.");
 
     /// <summary>The reachable servers that have reported neither the requested version nor an error, as they do in minutes.</summary>
     public static string[] Downloading(FleetData fleet) =>

@@ -39,6 +39,18 @@ public sealed class UserChatTests
     private IChat? Chat =>
         _fleet.Node.Services.GetRequiredService<AlertPlanReader>().Current.Chats.FirstOrDefault(chat => chat.Kind == "telegram");
 
+    [TestCase(false, "in a private chat")]
+    [TestCase(true, "nexaloak dashboard enable")]
+    public async Task A_login_link_needs_a_private_chat_and_the_dashboard_over_HTTPS(bool isPrivate, string remedy)
+    {
+        var message = new ChatMessage("login", $"asker-{isPrivate}", Scopes.Admin, "/login") { IsPrivate = isPrivate };
+
+        ChatAnswer? answer = await _fleet.Node.Services.GetRequiredService<ChatDesk>().AnswerAsync(Chat!, message, CancellationToken.None);
+
+        Assert.That(answer!.Text, Does.Contain(remedy));
+        Assert.That(_fleet.State.Access.Tokens.Keys, Has.None.StartWith("link-"));
+    }
+
     [Test]
     public async Task A_user_is_added_changed_and_removed_and_a_double_tap_extends_once()
     {

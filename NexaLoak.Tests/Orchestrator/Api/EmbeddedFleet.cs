@@ -2,10 +2,12 @@ using System.Net;
 using System.Text.Json.Nodes;
 using Google.Protobuf;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Configuration;
@@ -26,6 +28,7 @@ internal sealed class EmbeddedFleet : IAsyncDisposable
     private readonly List<ApiClient> _clients = [];
     private readonly IReadOnlyList<TimeProvider>? _clocks;
     private Action<Command>? _observe;
+    private bool _hasAdminSocket;
     private string _adminToken = "";
 
     private EmbeddedFleet(CloudflareEmulator cloud, int voters, IReadOnlyList<TimeProvider>? clocks)
@@ -66,10 +69,15 @@ internal sealed class EmbeddedFleet : IAsyncDisposable
         int voters = 1,
         IReadOnlyList<TimeProvider>? clocks = null,
         Action<Command>? observe = null,
-        Action<FleetFiles>? prepare = null
+        Action<FleetFiles>? prepare = null,
+        bool hasAdminSocket = false
     )
     {
-        var fleet = new EmbeddedFleet(await Alone.StartCloudAsync(), voters, clocks) { _observe = observe };
+        var fleet = new EmbeddedFleet(await Alone.StartCloudAsync(), voters, clocks)
+        {
+            _observe = observe,
+            _hasAdminSocket = hasAdminSocket,
+        };
         try
         {
             prepare?.Invoke(fleet.Files);
@@ -120,6 +128,13 @@ internal sealed class EmbeddedFleet : IAsyncDisposable
         if (_observe is not null)
         {
             ProposalSpy.Attach(node.Services, _observe);
+        }
+
+        // A node opens it by itself only if it runs an engine.
+        if (_hasAdminSocket)
+        {
+            node.Services.GetRequiredService<IOptions<KestrelServerOptions>>()
+                .Value.ListenAdmin(AdminSocket.PathIn(configuration.DataDirectory));
         }
 
         OperatorSocket.Clear(OperatorSocket.PathIn(configuration.DataDirectory));

@@ -57,6 +57,7 @@ public sealed class OperationTourTests
     // These need WireGuard, HAProxy, an engine or an exit node. Their tours show the refusal.
     private static string[] NeedMoreServers =>
         [
+            "enableDashboard",
             "enableEntryServer",
             "forceVpnRollout",
             "getMeshPath",

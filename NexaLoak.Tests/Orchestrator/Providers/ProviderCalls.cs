@@ -60,7 +60,7 @@ internal static class ProviderCalls
             {
                 using CloudflareClient client = Client(api);
                 DnsZone zone = await new CloudflareServiceDomains(client, Settings(api)).ReadZoneAsync(Domain, stop);
-                return zone.Inactive?.Headline ?? Done;
+                return zone.Inactive?.Headline.Text ?? Done;
             }),
             new(
                 typeof(CloudflareTextRecords),

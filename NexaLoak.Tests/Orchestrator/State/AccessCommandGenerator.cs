@@ -13,11 +13,12 @@ internal static class AccessCommandGenerator
     /// <summary>Tokens that are made and end, and servers that somebody by name drains, at times twice by the same request.</summary>
     public static Gen<Command> Access() =>
         from name in Gen.Elements("t1", "t2", "T 3")
-        from kind in Gen.Choose(0, 8)
+        from kind in Gen.Choose(-1, 8)
         from number in Gen.Choose(0, 3)
         from isOver in Gen.Elements(true, false)
         select kind switch
         {
+            -1 => new Command { SetDashboard = new SetDashboard { Mode = (DashboardMode)number } },
             0 => new Command { Author = name, Action = $"delete tokens/{name}", RemoveToken = new RemoveToken { Name = name } },
             1 => new Command
             {
@@ -25,7 +26,7 @@ internal static class AccessCommandGenerator
                 Action = "tokens",
                 SaveToken = new SaveToken
                 {
-                    Token = new TokenRecord { Name = name, Hash = ByteString.CopyFrom(new byte[HashBytes - (number / 3)]), Scopes = (uint)number, RequestsPerSecond = 1, ExpiresUnixMs = number },
+                    Token = new TokenRecord { Name = name, Hash = ByteString.CopyFrom(new byte[HashBytes - (number / 3)]), Scopes = (uint)number, RequestsPerSecond = 1, ExpiresUnixMs = number, IsRemote = isOver },
                 },
             },
             2 => new Command

@@ -17,7 +17,8 @@ internal static class ExemptOperations
                 "keepCloudServer renameUser"
             ),
             .. Because("The simulation runs no edge proxy.", "enableEntryServer disableEntryServer"),
-            .. Because("The simulation runs no site.", "setAdminName"),
+            .. Because("The simulation runs no site.", "setAdminName enableDashboard disableDashboard logOut"),
+            .. Because("It edits a part of a config.", "setTelegramBot setCloudAccount deleteCloudAccount createBackupKey"),
             .. Because("It only changes the expiry, the quota or the usage.", "extendUser resetUserUsage"),
             .. Because("It replaces the credentials that identify users in the simulation's own record.", "rotateUserLinks importUsers"),
             .. Because(

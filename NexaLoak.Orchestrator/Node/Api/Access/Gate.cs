@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using System.Net;
 using Google.Protobuf;
@@ -13,7 +14,7 @@ namespace NexaLoak.Orchestrator.Api.Access;
 /// <summary>
 /// Lets requests in: those of root through the operator's socket, and those with a token. Whoever is refused learns why he is, and nothing else. Thread-safe.
 /// </summary>
-internal sealed class Gate(NodeDescription node, FleetState state, IRaft raft, FloodGuard floods, TimeProvider time)
+internal sealed class Gate(NodeDescription node, FleetState state, IRaft raft, FleetUpdates updates, FloodGuard floods, TimeProvider time)
 {
     private const string Unverified =
         "This server has no leader, so it cannot verify the token. Ask another voter, or run the command on this server as root.";
@@ -46,7 +47,7 @@ internal sealed class Gate(NodeDescription node, FleetState state, IRaft raft, F
 
         if (TokenText.In(context.Request) is not { } shown)
         {
-            return admission.IsOpen && node.IsOpen ? next(context) : RefuseStrangerAsync(context);
+            return admission.IsOpen && node.IsOpen && !AdminSocket.HasCarried(context) ? next(context) : RefuseStrangerAsync(context);
         }
 
         // An exit node knows no tokens, so one that is valid at the voters must not lock its holder out of an open route.
@@ -65,6 +66,10 @@ internal sealed class Gate(NodeDescription node, FleetState state, IRaft raft, F
         return AuthenticateAsync(context, admission, TokenText.HashOf(shown), next);
     }
 
+    /// <summary>Counts an unknown token or login code against the caller's address.</summary>
+    public FloodVerdict CountGuess(HttpContext context) =>
+        floods.Look($"stranger {context.Connection.RemoteIpAddress}", StrangersPerSecond, StrangersAtOnce);
+
     private async Task AuthenticateAsync(HttpContext context, Admission admission, ByteString hash, RequestDelegate next)
     {
         (string? name, ApiToken? token) = Find();
@@ -75,28 +80,45 @@ internal sealed class Gate(NodeDescription node, FleetState state, IRaft raft, F
             (name, token) = Find();
         }
 
-        if (token is not null && !token.IsExpired(time.GetUtcNow().ToUnixTimeMilliseconds()))
+        FloodVerdict guessing = IsValid(token) ? FloodVerdict.Welcome : CountGuess(context);
+
+        // A browser discards a login that is refused, and may have got it from another voter a moment ago.
+        if (token is null && guessing.IsWelcome && AdminSocket.HasCarried(context))
+        {
+            if (!await updates.TryCatchUpAsync(context.RequestAborted))
+            {
+                await RefuseAsync(context, ApiError.NoLeader, Unverified);
+                return;
+            }
+
+            (name, token) = Find();
+        }
+
+        if (IsValid(token))
         {
             await AuthorizeAsync(context, admission, name, token, next);
             return;
         }
 
-        FloodVerdict guessing = floods.Look($"stranger {context.Connection.RemoteIpAddress}", StrangersPerSecond, StrangersAtOnce);
         await (guessing.IsWelcome ? RefuseStrangerAsync(context) : RefuseFloodAsync(context, guessing));
 
         KeyValuePair<string, ApiToken> Find() => state.View.Fleet.Access.Tokens.FirstOrDefault(known => known.Value.Hash == hash);
     }
 
+    private bool IsValid([NotNullWhen(true)] ApiToken? token) => token?.IsExpired(time.GetUtcNow().ToUnixTimeMilliseconds()) is false;
+
     private async Task AuthorizeAsync(HttpContext context, Admission admission, string name, ApiToken token, RequestDelegate next)
     {
         await Task.Delay(_pacer.Reserve(name, token.RequestsPerSecond), time, context.RequestAborted);
         bool isRead = HttpMethods.IsGet(context.Request.Method) || HttpMethods.IsHead(context.Request.Method);
-        var caller = new Principal(name, token.Scopes);
+        var caller = new Principal(name, token.Scopes) { Token = token, IsRemote = token.IsRemote || AdminSocket.HasCarried(context) };
         Scopes needed = isRead ? admission.Read : admission.Write;
         await (!caller.May(needed)
-            ? RefuseAsync(context, ApiError.Forbidden, $"The token needs the scope {string.Join(" or ", ScopeWords.Of(needed))}.")
+            ? RefuseAsync(context, ApiError.Forbidden,
+                Message.Of("scope_missing", $"The token needs the scope {string.Join(" or ", ScopeWords.Of(needed)):scope}."))
             : context.Request.ContentLength > admission.MaxRequestBodySize
-                ? RefuseAsync(context, ApiError.TooLarge, $"The request is too large. The limit is {admission.MaxRequestBodySize} bytes.")
+                ? RefuseAsync(context, ApiError.TooLarge,
+                    Message.Of("request_too_large", $"The request is too large. The limit is {admission.MaxRequestBodySize:bytes} bytes."))
             : !isRead || needed.HasFlag(Scopes.Read) || IsCurrent() ? AdmitAsync(context, caller, next)
             : AdmitWhenCurrentAsync(context, name, token.Hash, () => AdmitAsync(context, caller, next)));
     }
@@ -151,7 +173,7 @@ internal sealed class Gate(NodeDescription node, FleetState state, IRaft raft, F
     }
 
     // What was sent behind a refused request is not read.
-    private static Task RefuseAsync(HttpContext context, ApiError error, string why)
+    private static Task RefuseAsync(HttpContext context, ApiError error, Message why)
     {
         if (context.Request.ContentLength > 0 && context.Request.Protocol == HttpProtocol.Http11)
         {

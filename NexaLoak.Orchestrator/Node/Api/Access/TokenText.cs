@@ -41,4 +41,7 @@ internal static class TokenText
 
     /// <summary>What the fleet knows of it.</summary>
     public static ByteString HashOf(string token) => ByteString.CopyFrom(SHA256.HashData(Encoding.UTF8.GetBytes(token)));
+
+    /// <summary>What the fleet knows of a login code. UTF-8 has no byte 0xFF, so a code never works as a token.</summary>
+    public static ByteString HashOfCode(string code) => ByteString.CopyFrom(SHA256.HashData([0xFF, .. Encoding.UTF8.GetBytes(code)]));
 }

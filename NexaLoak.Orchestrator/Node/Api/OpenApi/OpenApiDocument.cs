@@ -32,7 +32,7 @@ internal static class OpenApiDocument
                 .Add(route.Route.Method.ToLowerInvariant(), Describe(route, schemas));
         }
 
-        schemas.Components.Add(Problem, ProblemSchema(prefix));
+        schemas.Components.Add(Problem, ProblemSchema(prefix, schemas));
         return new JsonObject
         {
             ["openapi"] = "3.1.1",
@@ -66,7 +66,9 @@ internal static class OpenApiDocument
     {
         ApiOperation operation = route.Operation;
         bool isPublic = operation.Scope == Scopes.None;
-        JsonObject content = operation.MediaType is { } mediaType ? Content(mediaType, Binary()) : route.Response(schemas);
+        JsonObject content = operation.MediaType is { } mediaType
+            ? Content(mediaType, operation.EventType is { } events ? schemas.OfEvents(events) : Binary())
+            : route.Response(schemas);
         var entry = new JsonObject
         {
             ["operationId"] = route.Id,
@@ -149,7 +151,7 @@ internal static class OpenApiDocument
 
     private static JsonObject Binary() => new() { ["type"] = "string", ["format"] = "binary" };
 
-    private static JsonObject ProblemSchema(string prefix)
+    private static JsonObject ProblemSchema(string prefix, SchemaCatalog schemas)
     {
         var fields = new JsonObject
         {
@@ -160,6 +162,7 @@ internal static class OpenApiDocument
         if (prefix == ApiV2.Prefix)
         {
             (fields["type"], fields["detail"]) = (Scalar("string"), Scalar("string"));
+            fields["message"] = schemas.OfResponse(ApiJson.Default.Message);
         }
 
         return new JsonObject

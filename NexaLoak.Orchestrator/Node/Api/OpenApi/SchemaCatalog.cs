@@ -10,6 +10,7 @@ namespace NexaLoak.Orchestrator.Api.OpenApi;
 internal sealed class SchemaCatalog
 {
     private readonly Dictionary<string, Type> _types = [];
+    private bool _isInEvent;
 
     /// <summary>The named schemas so far.</summary>
     public JsonObject Components { get; } = [];
@@ -22,6 +23,15 @@ internal sealed class SchemaCatalog
 
     /// <summary>The schema of a response with these fields.</summary>
     public JsonObject OfResponse(IEnumerable<JsonPropertyInfo> fields) => OfObject([.. fields], isRequest: false);
+
+    /// <summary>The schema of a stream whose events describe a record.</summary>
+    public JsonObject OfEvents(JsonTypeInfo type)
+    {
+        _isInEvent = true;
+        var schema = new JsonObject { ["type"] = "string", ["contentSchema"] = Register(type) };
+        _isInEvent = false;
+        return schema;
+    }
 
     /// <summary>The schema of a path or query parameter.</summary>
     public JsonObject OfParameter(JsonPropertyInfo field) => OfValue(field, isRequest: true);
@@ -73,6 +83,9 @@ internal sealed class SchemaCatalog
     private JsonObject Register(JsonTypeInfo record)
     {
         string name = NameOf(record.Type);
+
+        // Some parts of the status have the names of other responses.
+        name = _isInEvent && name.EndsWith("Status", StringComparison.Ordinal) && name != nameof(LiveStatus) ? $"Live{name}" : name;
         if (_types.TryAdd(name, record.Type))
         {
             Components[name] = OfObject([.. record.Fields()], isRequest: false);

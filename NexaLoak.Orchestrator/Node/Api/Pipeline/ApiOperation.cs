@@ -65,6 +65,9 @@ internal abstract class ApiOperation
     /// <summary>The media type of a response that is not JSON. The handler then returns an <see cref="IResult"/>.</summary>
     public string? MediaType { get; init; }
 
+    /// <summary>The record that a stream's events keep current, for the OpenAPI document.</summary>
+    public JsonTypeInfo? EventType { get; init; }
+
     /// <summary>The request record.</summary>
     public abstract JsonTypeInfo RequestType { get; }
 

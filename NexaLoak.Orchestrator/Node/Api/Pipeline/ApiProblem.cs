@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Contracts;
@@ -5,7 +6,7 @@ using NexaLoak.Orchestrator.Contracts;
 namespace NexaLoak.Orchestrator.Api.Pipeline;
 
 /// <summary>An error response: RFC 9457 problem details in v2, and the released form on other routes.</summary>
-internal sealed class ApiProblem(ApiError error, string detail) : IResult
+internal sealed class ApiProblem(ApiError error, Message detail) : IResult
 {
     /// <summary>The media type of problem details.</summary>
     public const string MediaType = "application/problem+json";
@@ -15,12 +16,12 @@ internal sealed class ApiProblem(ApiError error, string detail) : IResult
     {
         if (httpContext.GetEndpoint()?.Metadata.GetMetadata<ErrorFormat>() is { } format)
         {
-            return format.Render(error, detail).ExecuteAsync(httpContext);
+            return format.Render(error, detail.Text).ExecuteAsync(httpContext);
         }
 
         if (!httpContext.Request.Path.StartsWithSegments(ApiV2.Prefix))
         {
-            return new ApiResult(detail, status: error.Status) { Code = error.Code }.ExecuteAsync(httpContext);
+            return new ApiResult(detail.Text, status: error.Status) { Code = error.Code }.ExecuteAsync(httpContext);
         }
 
         HttpResponse response = httpContext.Response;
@@ -35,8 +36,9 @@ internal sealed class ApiProblem(ApiError error, string detail) : IResult
             ["type"] = $"urn:nexaloak:error:{error.Code}",
             ["title"] = error.Title,
             ["status"] = error.Status,
-            ["detail"] = detail,
+            ["detail"] = detail.Text,
             ["code"] = error.Code,
+            ["message"] = JsonSerializer.SerializeToNode(detail, ApiJson.Default.Message),
         };
         return response.WriteAsync(problem.ToJsonString(), httpContext.RequestAborted);
     }

@@ -69,7 +69,7 @@ internal static partial class ApiV2
             switch (error)
             {
                 case OperatorException refusal:
-                    return new ApiProblem(refusal.Error, refusal.Message);
+                    return new ApiProblem(refusal.Error, refusal.Detail);
                 case BadHttpRequestException bad:
                     return new ApiProblem(
                         bad.StatusCode == ApiError.TooLarge.Status ? ApiError.TooLarge : ApiError.InvalidRequest,

@@ -16,8 +16,10 @@ namespace NexaLoak.Orchestrator.Api.Pipeline;
 internal sealed class FleetRequests(FleetState state, FleetProposer proposer, TimeProvider time, IVoterReferral? referral = null)
 {
     /// <summary>The error for a change that no leader has received.</summary>
-    public const string NoLeader =
-        "The fleet has no leader, so it cannot accept changes. Check 'nexaloak status', and try again when it has a leader.";
+    public static readonly Message NoLeader = Message.Of(
+        "no_leader",
+        $"The fleet has no leader, so it cannot accept changes. Check 'nexaloak status', and try again when it has a leader."
+    );
 
     private const int IdBytes = 16;
 
@@ -44,8 +46,11 @@ internal sealed class FleetRequests(FleetState state, FleetProposer proposer, Ti
         if (!await WaitAsync(fleet => CommandKinds.IsAgreed(fleet, kind), AgreementTimeout, cancellationToken).ConfigureAwait(false))
         {
             throw new OperatorException(
-                "This command is not active in the fleet yet. The servers must agree on it: run the same version on all of them, "
-                    + "with a leader, and after an upgrade run 'nexaloak upgrade finish'."
+                Message.Of(
+                    "command_inactive",
+                    $"This command is not active in the fleet yet. The servers must agree on it: run the same version on all of them, "
+                        + $"with a leader, and after an upgrade run 'nexaloak upgrade finish'."
+                )
             )
             {
                 Error = ApiError.UpgradeUnfinished,
@@ -107,8 +112,11 @@ internal sealed class FleetRequests(FleetState state, FleetProposer proposer, Ti
 
         throw new OperatorException(
             sent
-                ? $"The fleet did not answer within {timeout.TotalSeconds:0} s; the command may still be carried out. "
-                    + "Check 'nexaloak status', then try again."
+                ? Message.Of(
+                    "no_answer",
+                    $"The fleet did not answer within {Math.Round(timeout.TotalSeconds):seconds} s; the command may still be carried out. "
+                        + $"Check 'nexaloak status', then try again."
+                )
                 : NoLeader
         )
         {
@@ -119,7 +127,7 @@ internal sealed class FleetRequests(FleetState state, FleetProposer proposer, Ti
     private static CommandReply Checked(CommandReply reply) =>
         reply.Accepted
             ? reply
-            : throw new OperatorException(reply.Reason)
+            : throw new OperatorException(ReasonOf(reply))
             {
                 Error = reply.Refusal switch
                 {
@@ -129,6 +137,9 @@ internal sealed class FleetRequests(FleetState state, FleetProposer proposer, Ti
                     _ => ApiError.Conflict,
                 },
             };
+
+    private static Message ReasonOf(CommandReply reply) =>
+        new(reply.Reason, reply.Code.NullIfEmpty(), reply.Arguments.ToDictionary(one => one.Name, one => new Message(one.Text)));
 
     private async Task<(CommandReply? Answer, bool IsLost)> TryAsync(Command command, CancellationToken cancellationToken)
     {

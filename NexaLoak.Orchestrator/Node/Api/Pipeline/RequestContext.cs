@@ -62,6 +62,9 @@ internal sealed class RequestContext(HttpContext http, string action)
     /// <summary>Whether the fleet has accepted a command of this request.</summary>
     public bool HasChanged { get; set; }
 
+    /// <summary>Whether the caller may run scripts and programs on servers, or get at the keys that allow it.</summary>
+    public bool MayRunPrograms => !Caller.IsRemote || Fleet.Access.Dashboard == DashboardMode.WithScripts;
+
     /// <summary>The error for a repeated request that creates a credential.</summary>
     public static OperatorException Repeated(string credential) =>
         new(
@@ -71,6 +74,25 @@ internal sealed class RequestContext(HttpContext http, string action)
         {
             Error = ApiError.CredentialIssued,
         };
+
+    /// <summary>Refuses the request unless <see cref="MayRunPrograms"/>.</summary>
+    /// <param name="subject">What in the request needs that right.</param>
+    public void RequireMayRunPrograms(string subject)
+    {
+        if (!MayRunPrograms)
+        {
+            throw new OperatorException(
+                Message.Of(
+                    "needs_ssh",
+                    $"This could give control of the servers, so it needs SSH: {subject:subject}. "
+                        + $"To allow it here, run 'nexaloak dashboard enable --allow-scripts' over SSH."
+                )
+            )
+            {
+                Error = ApiError.Forbidden,
+            };
+        }
+    }
 
     /// <summary>A service of this node.</summary>
     public T Get<T>()

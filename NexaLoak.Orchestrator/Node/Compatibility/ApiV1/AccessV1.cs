@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Access;
@@ -48,11 +49,14 @@ internal static class AccessV1
             },
             new V1Route<EmptyRequest, CallerResponse>(AccessOperations.GetCaller, "GET /visitor", (caller, _) => caller.Name)
             {
-                Json = (caller, _) => new JsonObject { ["name"] = caller.Name, ["scopes"] = ToJson(caller.Scopes) },
+                Json = (caller, _) => JsonSerializer.SerializeToNode(caller, AccessOperations.GetCaller.ResponseType!)!,
                 JsonType = AccessOperations.GetCaller.ResponseType,
             },
-            new V1Route<EmptyRequest, LoginLinkResponse>(AccessOperations.CreateLoginLink, "POST /log-in-links", (link, _) => link.Code!)
+            new V1Route<LoginLinkRequest, LoginLinkResponse>(AccessOperations.CreateLoginLink, "POST /log-in-links", (link, _) =>
+                link.Code!
+            )
             {
+                Query = V1Query.Of(AccessOperations.GetCaller.RequestType, _ => new LoginLinkRequest(Tunnel: true)),
                 DryRunText = (_, _) => $"A login link would be created. {Unchanged}",
             },
             new V1Route<LoginRequest, LoginResponse>(AccessOperations.LogIn, "POST /log-in", (login, _) => login.Token!)

@@ -2,7 +2,6 @@ using System.ComponentModel;
 using System.Text.Json.Serialization;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet;
-using QRCoder;
 
 namespace NexaLoak.Orchestrator.Compatibility.ApiV1;
 
@@ -122,8 +121,7 @@ internal sealed class V1UserDetails : V1User
         (SubscriptionToken, SubscriptionProblem) = (user.SubscriptionToken, user.SubscriptionProblem);
         (LinkWarning, LinkProblem) = (user.LinkWarning, user.LinkProblem);
         Links = UserText.Links(user).Split('\n');
-        using QRCodeData? code = user.Links is [var first, ..] ? QRCodeGenerator.GenerateQrCode(first, QRCodeGenerator.ECCLevel.L) : null;
-        Qr = code?.ModuleMatrix.ConvertAll(row => string.Concat(row.Cast<bool>().Select(dark => dark ? '1' : '0')));
+        Qr = user.Links is [var first, ..] ? QrPicture.Rows(first) : null;
     }
 
     [JsonPropertyOrder(1)]

@@ -14,7 +14,7 @@ internal static class AccessOperations
         "listTokens",
         "GET /tokens",
         Scopes.Admin,
-        "List the API tokens that have not expired.",
+        "List the API tokens, logins and login links that have not expired.",
         (request, context) =>
             context.Page(
                 request,
@@ -30,7 +30,7 @@ internal static class AccessOperations
         "PUT /tokens/{name}",
         Scopes.Admin,
         "Create or replace an API token, and show it once.",
-        (request, context) => context.Get<AccessService>().CreateTokenAsync(request, context.Caller.Name, context.Cancellation)
+        (request, context) => context.Get<AccessService>().CreateTokenAsync(request, context.Caller, context.Cancellation)
     )
     {
         Credential = "token",
@@ -78,21 +78,21 @@ internal static class AccessOperations
         "GET /caller",
         Scopes.Read,
         "Show the caller's name and scopes.",
-        (_, context) => new CallerResponse(context.Caller.Name, ScopeWords.Of(context.Caller.Scopes))
+        (_, context) => new CallerResponse(context.Caller.Name, ScopeWords.Of(context.Caller.Scopes), context.MayRunPrograms)
     );
 
-    public static readonly ApiOperation<EmptyRequest, LoginLinkResponse> CreateLoginLink = new(
+    public static readonly ApiOperation<LoginLinkRequest, LoginLinkResponse> CreateLoginLink = new(
         Json,
         "createLoginLink",
         "POST /login-links",
         Scopes.Admin,
-        "Create a single-use login code for this node's dashboard.",
-        (_, context) => context.Get<AccessService>().CreateLinkAsync(context.Caller.Name, context.Cancellation)
+        "Create a single-use login link for the dashboard.",
+        (request, context) => context.Get<LoginService>().CreateLinkAsync(request, context)
     )
     {
         Creates = true,
         Credential = "login link",
-        WithoutSecrets = link => link with { Code = null },
+        WithoutSecrets = link => link with { Code = null, Url = null, QrCode = null },
     };
 
     public static readonly ApiOperation<LoginRequest, LoginResponse> LogIn = new(
@@ -101,16 +101,29 @@ internal static class AccessOperations
         "POST /login",
         Scopes.None,
         "Exchange a login code for a token.",
-        (request, context) => context.Get<AccessService>().LogIn(request.Code)
+        (request, context) => context.Get<LoginService>().LogInAsync(request.Code, context.Http)
     )
     {
         WithoutSecrets = _ => new LoginResponse(Token: null),
     };
 
+    public static readonly ApiOperation<EmptyRequest, RemovedResponse> LogOut = new(
+        Json,
+        "logOut",
+        "POST /logout",
+        Scopes.Read,
+        "Revoke the caller's login. Any other API token stays valid.",
+        (_, context) => context.Get<LoginService>().LogOutAsync(context)
+    )
+    {
+        IsSecurityEvent = true,
+    };
+
     /// <summary>Registers the feature.</summary>
-    public static IServiceCollection AddAccess(this IServiceCollection services) => services.AddSingleton<AccessService>();
+    public static IServiceCollection AddAccess(this IServiceCollection services) =>
+        services.AddSingleton<AccessService>().AddSingleton<LoginService>();
 
     /// <summary>Adds the routes.</summary>
     public static void MapAccess(this IEndpointRouteBuilder routes) =>
-        routes.MapOperations(ListTokens, CreateToken, DeleteToken, ListAuditEntries, GetCaller, CreateLoginLink, LogIn);
+        routes.MapOperations(ListTokens, CreateToken, DeleteToken, ListAuditEntries, GetCaller, CreateLoginLink, LogIn, LogOut);
 }

@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-using System.Security.Cryptography;
 using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
@@ -9,19 +7,15 @@ using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.Access;
 
-/// <summary>Creates API tokens, and the login links of this node's dashboard. Thread-safe.</summary>
+/// <summary>Creates and revokes API tokens. Thread-safe.</summary>
 internal sealed class AccessService(FleetRequests requests, TimeProvider time)
 {
-    private const uint DefaultRequestsPerSecond = 50;
+    /// <summary>The rate limit of a token that has none of its own.</summary>
+    public const uint DefaultRequestsPerSecond = 50;
+
     private const int MaxDays = 3_650;
-    private const int CodeDigits = 32;
 
-    private static readonly TimeSpan SessionLifetime = TimeSpan.FromHours(12);
-    private static readonly TimeSpan LinkLifetime = TimeSpan.FromMinutes(10);
-
-    private readonly ConcurrentDictionary<string, (string Token, DateTimeOffset ExpiresAt)> _links = new(StringComparer.Ordinal);
-
-    /// <summary>A token without its secret.</summary>
+    /// <summary>A stored token, without its value.</summary>
     public static TokenResponse ToResponse(string name, ApiToken token) =>
         new(
             name,
@@ -32,19 +26,30 @@ internal sealed class AccessService(FleetRequests requests, TimeProvider time)
             token.RequestsPerSecond
         );
 
-    /// <summary>Creates a token, or replaces the one of that name.</summary>
-    public Task<TokenResponse> CreateTokenAsync(TokenRequest request, string caller, CancellationToken cancellationToken)
-    {
-        if (request.ValidDays is < 1 or > MaxDays)
-        {
-            throw OperatorException.Invalid($"A token must be valid for 1 to {MaxDays} days, or have no expiry.");
-        }
+    /// <summary>The requested lifetime, if any.</summary>
+    public static TimeSpan? ReadLifetime(int? days) =>
+        days is < 1 or > MaxDays ? throw OperatorException.Invalid($"A token must be valid for 1 to {MaxDays} days, or have no expiry.")
+        : days is null ? null
+        : TimeSpan.FromDays(days.Value);
 
-        Scopes scopes = request.Scopes is { } words
-            ? OperatorException.Validate(() => ScopeWords.Read(string.Join(',', words)))
-            : Scopes.Read;
-        TimeSpan? lifetime = request.ValidDays is { } days ? TimeSpan.FromDays(days) : null;
-        return SaveAsync(request.Name, scopes, lifetime, request.RequestsPerSecond ?? DefaultRequestsPerSecond, caller, cancellationToken);
+    /// <summary>The requested scopes, if any.</summary>
+    public static Scopes? ReadScopes(IReadOnlyList<string>? words) =>
+        words is null ? null : OperatorException.Validate(() => ScopeWords.Read(string.Join(',', words)));
+
+    /// <summary>Creates a token, or replaces the one of that name.</summary>
+    public async Task<TokenResponse> CreateTokenAsync(TokenRequest request, Principal caller, CancellationToken cancellationToken)
+    {
+        string secret = TokenText.Create();
+        var record = new TokenRecord
+        {
+            Name = request.Name,
+            Hash = TokenText.HashOf(secret),
+            Scopes = (uint)(ReadScopes(request.Scopes) ?? Scopes.Read),
+            RequestsPerSecond = request.RequestsPerSecond ?? DefaultRequestsPerSecond,
+            Author = FleetRules.ToText(caller.Name),
+            IsRemote = caller.IsRemote,
+        };
+        return await SaveAsync(record, ReadLifetime(request.ValidDays), cancellationToken) with { Token = secret };
     }
 
     /// <summary>Revokes a token.</summary>
@@ -54,70 +59,13 @@ internal sealed class AccessService(FleetRequests requests, TimeProvider time)
         return new RemovedResponse(name);
     }
 
-    /// <summary>Creates an admin token, and a single-use code for it that only this node knows.</summary>
-    public async Task<LoginLinkResponse> CreateLinkAsync(string caller, CancellationToken cancellationToken)
+    /// <summary>Stores a token that expires after <paramref name="lifetime"/>, or never.</summary>
+    public async Task<TokenResponse> SaveAsync(TokenRecord record, TimeSpan? lifetime, CancellationToken cancellationToken)
     {
-        string code = RandomNumberGenerator.GetHexString(CodeDigits, lowercase: true);
-        TokenResponse session = await SaveAsync(
-            $"page-{code[..8]}",
-            ScopeWords.All,
-            SessionLifetime,
-            DefaultRequestsPerSecond,
-            caller,
-            cancellationToken
-        );
-        DateTimeOffset now = time.GetUtcNow();
-        if (!FleetRequests.IsDryRun)
-        {
-            foreach (string expired in _links.Where(link => link.Value.ExpiresAt < now).Select(link => link.Key))
-            {
-                _links.TryRemove(expired, out _);
-            }
-
-            _links[code] = (session.Token!, now + LinkLifetime);
-        }
-
-        return new LoginLinkResponse(code, now + LinkLifetime);
-    }
-
-    /// <summary>Exchanges a code for its token. A dry run leaves the code usable.</summary>
-    public LoginResponse LogIn(string code)
-    {
-        (string Token, DateTimeOffset ExpiresAt) link;
-        bool isKnown = FleetRequests.IsDryRun ? _links.TryGetValue(code, out link) : _links.TryRemove(code, out link);
-        return isKnown && link.ExpiresAt > time.GetUtcNow()
-            ? new LoginResponse(link.Token)
-            : throw new OperatorException("This login link was already used or has expired. Create a new one with 'nexaloak dashboard'.")
-            {
-                Error = ApiError.Unauthorized,
-            };
-    }
-
-    private async Task<TokenResponse> SaveAsync(
-        string name,
-        Scopes scopes,
-        TimeSpan? lifetime,
-        uint perSecond,
-        string caller,
-        CancellationToken cancellationToken
-    )
-    {
-        string secret = TokenText.Create();
-        var record = new TokenRecord
-        {
-            Name = name,
-            Hash = TokenText.HashOf(secret),
-            Scopes = (uint)scopes,
-            RequestsPerSecond = perSecond,
-            Author = FleetRules.ToText(caller),
-            ExpiresUnixMs = (time.GetUtcNow() + lifetime)?.ToUnixTimeMilliseconds() ?? 0,
-        };
+        record.ExpiresUnixMs = (time.GetUtcNow() + lifetime)?.ToUnixTimeMilliseconds() ?? 0;
         await requests.SendAsync(new Command { SaveToken = new SaveToken { Token = record } }, cancellationToken);
-        return requests.Fleet.Access.Tokens.GetValueOrDefault(name) is { } saved && saved.Hash == record.Hash
-            ? ToResponse(name, saved) with
-            {
-                Token = secret,
-            }
+        return requests.Fleet.Access.Tokens.GetValueOrDefault(record.Name) is { } saved && saved.Hash == record.Hash
+            ? ToResponse(record.Name, saved)
             : throw RequestContext.Repeated("token");
     }
 }

@@ -1,5 +1,9 @@
+using System.Globalization;
+using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Api.Pipeline;
+using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Protos;
@@ -36,6 +40,24 @@ internal static class AlertOperations
         Scopes.Admin,
         "Replace the configuration of alert channels and chat bots.",
         SetConfigAsync
+    );
+
+    public static readonly ApiOperation<EmptyRequest, AlertConfigResponse> GetConfig = new(
+        Json,
+        "getAlertConfig",
+        "GET /alert-config",
+        Scopes.Admin,
+        "List the alert channels.",
+        (_, context) => ToResponse(context.Get<AlertPlanReader>().Current)
+    );
+
+    public static readonly ApiOperation<TelegramRequest, AlertConfigResponse> SetTelegram = new(
+        Json,
+        "setTelegramBot",
+        "PUT /alert-config/telegram",
+        Scopes.Admin,
+        "Set the bot's token and add an account. Other settings stay.",
+        SetTelegramAsync
     );
 
     public static readonly ApiOperation<EmptyRequest, AlertConfigResponse> Test = new(
@@ -78,7 +100,8 @@ internal static class AlertOperations
             .AddController<Announcer>();
 
     /// <summary>Adds the routes.</summary>
-    public static void MapAlerts(this IEndpointRouteBuilder routes) => routes.MapOperations(List, SetConfig, Test, ListMutes, Mute);
+    public static void MapAlerts(this IEndpointRouteBuilder routes) =>
+        routes.MapOperations(List, GetConfig, SetConfig, SetTelegram, Test, ListMutes, Mute);
 
     /// <summary>The mutes that have not expired.</summary>
     public static AlertMuteResponse[] ActiveMutes(RequestContext context)
@@ -94,12 +117,46 @@ internal static class AlertOperations
         return ToResponse(plan);
     }
 
+    private static async Task<AlertConfigResponse> SetTelegramAsync(TelegramRequest request, RequestContext context)
+    {
+        if (!long.TryParse(request.AccountId, CultureInfo.InvariantCulture, out long account) || account <= 0)
+        {
+            throw OperatorException.Invalid(
+                Message.Of(
+                    "invalid_account",
+                    $"A Telegram account is a number such as 123456789, not a user name. @userinfobot shows yours."
+                )
+            );
+        }
+
+        FleetData basis = context.Fleet;
+        JsonObject config = ConfigurationSource.Edit("alerts", context.Get<AlertPlanReader>().RequireText());
+        JsonNode bot = config["telegram"] ??= new JsonObject();
+        bot["token"] = request.Token;
+        JsonArray people = (bot["people"] ??= new JsonArray()).AsArray();
+        people.RemoveAll(person => IsAccount(person?["id"]));
+        people.Add((JsonNode)new JsonObject { ["id"] = account, ["may"] = string.Join(',', request.Scopes ?? ["read"]) });
+        if (bot["tell"] is JsonArray recipients && !recipients.Any(IsAccount))
+        {
+            recipients.Add((JsonNode)account);
+        }
+
+        string text = config.ToJsonString();
+        AlertPlan plan = OperatorException.Validate(() => context.Get<AlertDocument>().Read(text));
+        await context.Get<IFleetSecrets>().ReplaceAsync(basis, SecretNames.Alerts, text, context.Caller.Name, context.Cancellation);
+        return ToResponse(plan);
+
+        bool IsAccount(JsonNode? id) => id?.ToString() == account.ToString(CultureInfo.InvariantCulture);
+    }
+
     private static async Task<AlertConfigResponse> TestAsync(RequestContext context)
     {
         AlertPlan plan = context.Get<AlertPlanReader>().Current;
         if (plan.IsEmpty)
         {
-            throw new OperatorException("No alert channel is configured. Set one with 'nexaloak alerts set FILE'.");
+            throw new OperatorException(
+                Message.Of("no_alert_channel", $"No alert channel is configured. Set one with 'nexaloak alerts set FILE'.")
+            );
         }
 
         string text = $"This is a test, sent by {context.Caller.Name}.";

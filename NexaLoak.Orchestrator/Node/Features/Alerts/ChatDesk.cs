@@ -5,6 +5,8 @@ using Microsoft.AspNetCore.WebUtilities;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Api.Operator;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Access;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
@@ -33,6 +35,7 @@ internal sealed partial class ChatDesk(NodeDescription self, StatusReader reader
         new("traffic", Scopes.Read, "show online users and traffic"),
         new("metrics", Scopes.Read, "show Raft's state, response times, CPU, memory, users, traffic, crashes and bans"),
         new("bans", Scopes.Read, "show ban states and observer reports") { Path = _ => "bans" },
+        new("login", Scopes.Read, "get a login link for the dashboard"),
         .. UserChatCommands.All,
         new("logs", Scopes.Operate, "SERVER: show the end of the server's log")
         {
@@ -109,6 +112,7 @@ internal sealed partial class ChatDesk(NodeDescription self, StatusReader reader
         return (message.Scopes & (command.Needs | Scopes.Admin)) == 0
             ? new ChatAnswer($"You do not have permission to use '{verb}'. Ask the fleet's operator for access.")
             : command.NeedsName && name.Length == 0 ? new ChatAnswer($"{verb} {command.Help}")
+            : verb == "login" ? new ChatAnswer(await CreateLoginLinkAsync(chat, message, cancellationToken).ConfigureAwait(false))
             : command.Path is null ? new ChatAnswer(Tell(verb))
             : await AskAsync(chat, message, command, name, consent, cancellationToken).ConfigureAwait(false);
     }
@@ -158,6 +162,28 @@ internal sealed partial class ChatDesk(NodeDescription self, StatusReader reader
         catch (OperatorException refusal)
         {
             return new ChatAnswer(refusal.Message);
+        }
+    }
+
+    private async Task<string> CreateLoginLinkAsync(IChat chat, ChatMessage message, CancellationToken cancellationToken)
+    {
+        const string Disabled = "The dashboard is not served over HTTPS. Run 'nexaloak dashboard enable' first.";
+        if (!message.IsPrivate || state.View.Fleet.Access.Dashboard == Protos.DashboardMode.Off)
+        {
+            return message.IsPrivate ? Disabled : "Others could use the link here. Send 'login' to the Telegram bot in a private chat.";
+        }
+
+        try
+        {
+            using var node = new OperatorClient(self.DataDirectory, author: $"{message.Author} ({chat.Kind})");
+            var request = new LoginLinkRequest(chat.Kind, ScopeWords.Of(message.Scopes));
+            LoginLinkResponse link =
+                await node.CallAsync(AccessOperations.CreateLoginLink, request, cancellationToken).ConfigureAwait(false);
+            return link.Url is null ? Disabled : $"This link works once, within ten minutes:\n{link.Url}";
+        }
+        catch (OperatorException refusal)
+        {
+            return refusal.Message;
         }
     }
 

@@ -4,6 +4,7 @@ using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Orchestrator.Sealing;
 
 namespace NexaLoak.Orchestrator.Features.Backups;
 
@@ -25,6 +26,32 @@ internal static class BackupOperations
         MediaType = MediaType,
         IsSecurityEvent = true,
     };
+
+    public static readonly ApiOperation<EmptyRequest, BackupKeyResponse> CreateKey = new(
+        Json,
+        "createBackupKey",
+        "POST /backup/key",
+        Scopes.Admin,
+        "Create the first backup key, show it once, and start daily backups.",
+        (_, context) => CreateKeyAsync(context)
+    )
+    {
+        Creates = true,
+        Credential = "backup key",
+        WithoutSecrets = _ => new BackupKeyResponse(Key: null),
+    };
+
+    public static readonly ApiOperation<EmptyRequest, BackupScheduleResponse> GetSchedule = new(
+        Json,
+        "getBackupSchedule",
+        "GET /backup/schedule",
+        Scopes.Admin,
+        "Show the backup schedule.",
+        (_, context) =>
+            context.Get<BackupPlanReader>().Current is { Key.Length: > 0 } plan
+                ? ToResponse(plan)
+                : throw OperatorException.NotFound(BackupPlanReader.NoKey)
+    );
 
     public static readonly ApiOperation<ContentRequest, BackupScheduleResponse> SetSchedule = new(
         Json,
@@ -52,7 +79,8 @@ internal static class BackupOperations
         services.AddSingleton<BackupPlanReader>().AddSingleton<BackupMaker>().AddController<BackupController>();
 
     /// <summary>Adds the routes.</summary>
-    public static void MapBackup(this IEndpointRouteBuilder routes) => routes.MapOperations(Download, SetSchedule, ConfirmServers);
+    public static void MapBackup(this IEndpointRouteBuilder routes) =>
+        routes.MapOperations(Download, CreateKey, GetSchedule, SetSchedule, ConfirmServers);
 
     private static IResult CreateBackup(BackupPlan plan, BackupMaker maker) =>
         Results.Stream(Sender(maker.Make(plan)), MediaType, maker.NameNow());
@@ -66,16 +94,39 @@ internal static class BackupOperations
             }
         };
 
+    private static async Task<BackupKeyResponse> CreateKeyAsync(RequestContext context)
+    {
+        FleetData basis = context.Fleet;
+        if (basis.Secrets.Secrets.ContainsKey(SecretNames.Backup))
+        {
+            throw new OperatorException("The fleet has a backup key. To replace it, run 'nexaloak snapshot schedule --key'.")
+            {
+                Error = ApiError.AlreadyExists,
+            };
+        }
+
+        (string secret, string key) = BackupFile.CreateKey();
+        string content = $$"""{ "key": "{{key}}" }""";
+        await context.Get<IFleetSecrets>().ReplaceAsync(basis, SecretNames.Backup, content, context.Caller.Name, context.Cancellation);
+        return new BackupKeyResponse(secret);
+    }
+
     private static async Task<BackupScheduleResponse> SetScheduleAsync(ContentRequest request, RequestContext context)
     {
         FleetData basis = context.Fleet;
         string content = OperatorException.Validate(() => context.Get<BackupPlanReader>().WithKey(request.Content));
         BackupPlan plan = OperatorException.Validate(() => BackupPlanReader.Parse(content));
 
+        // Whoever chooses the key can read all secrets in the next backup.
+        if (basis.Secrets.Secrets.ContainsKey(SecretNames.Backup) && !plan.Key.SequenceEqual(context.Get<BackupPlanReader>().Current.Key))
+        {
+            context.RequireMayRunPrograms("nexaloak snapshot schedule --key");
+        }
+
         // A replica that lags must not bring back a key that was replaced.
         IFleetSecrets secrets = context.Get<IFleetSecrets>();
         await (
-            content == request.Content
+            content == request.Content && context.MayRunPrograms
                 ? secrets.SetAsync(SecretNames.Backup, content, context.Caller.Name, context.Cancellation)
                 : secrets.ReplaceAsync(basis, SecretNames.Backup, content, context.Caller.Name, context.Cancellation)
         );

@@ -11,6 +11,10 @@ namespace NexaLoak.Orchestrator.Features.Backups;
 internal sealed partial class BackupPlanReader(IFleetSecrets secrets, FleetState state, ILogger<BackupPlanReader> logger)
     : SecretDocument<BackupPlan>(SecretNames.Backup, BackupPlan.None, secrets, state)
 {
+    /// <summary>The error while the fleet has no key.</summary>
+    public static readonly Message NoKey = Message.Of("no_backup_key",
+            $"No backup key is set. Create one with 'nexaloak snapshot key', and set it with 'nexaloak snapshot schedule --key'.");
+
     private const int MostHours = 24 * 30;
     private const int MostKept = 1_000;
 
@@ -46,8 +50,7 @@ internal sealed partial class BackupPlanReader(IFleetSecrets secrets, FleetState
 
     /// <summary>The current plan.</summary>
     /// <exception cref="OperatorException">It has no key.</exception>
-    public BackupPlan Require() => Current is { Key.Length: > 0 } plan ? plan : throw new OperatorException(
-        "No backup key is set. Create one with 'nexaloak snapshot key', and set it with 'nexaloak snapshot schedule --key'.");
+    public BackupPlan Require() => Current is { Key.Length: > 0 } plan ? plan : throw new OperatorException(NoKey);
 
     /// <inheritdoc/>
     protected override BackupPlan Read(string text) => Parse(text);

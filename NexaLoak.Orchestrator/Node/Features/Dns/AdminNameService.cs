@@ -9,7 +9,7 @@ using NexaLoak.Orchestrator.Protos;
 namespace NexaLoak.Orchestrator.Features.Dns;
 
 /// <summary>Sets up the admin URL: a name that leads only to voters, and a secret path.</summary>
-internal sealed class AdminNameService(FleetRequests requests, NewNameCheck check, IAdminSite site, IFleetSecrets secrets)
+internal sealed class AdminNameService(FleetRequests requests, NewNameCheck check, IAdminSite site, IFleetSecrets secrets) : IAdminUrl
 {
     private const int PathDigits = 32;
 
@@ -39,7 +39,7 @@ internal sealed class AdminNameService(FleetRequests requests, NewNameCheck chec
         return new AdminNameResponse(name, UrlIn(requests.Fleet), [.. ((string?[])[unverified, uncertified]).OfType<string>()]);
     }
 
-    /// <summary>The URL; <c>null</c> if the fleet has none.</summary>
+    /// <inheritdoc/>
     public string? UrlIn(FleetData fleet) =>
         fleet.Names.Admin is { Length: > 0 } name && secrets.Read(SecretNames.AdminPath) is { } path
             ? new UriBuilder(Uri.UriSchemeHttps, name, site.RequirePort(fleet, name), path).Uri.AbsoluteUri

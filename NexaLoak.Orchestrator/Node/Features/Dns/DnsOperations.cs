@@ -1,13 +1,16 @@
+using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet.Access;
+using NexaLoak.Orchestrator.Fleet.Dns;
 
 namespace NexaLoak.Orchestrator.Features.Dns;
 
 /// <summary>The API for the fleet's DNS names.</summary>
 internal static class DnsOperations
 {
-    private static readonly DnsJson Json = new(ContractJson.CreateOptions());
+    /// <summary>The serializer of all DNS operations.</summary>
+    public static readonly DnsJson Json = new(ContractJson.CreateOptions());
 
     public static readonly ApiOperation<PageRequest, Page<DnsRecordResponse>> ListUnmanaged = new(
         Json,
@@ -50,6 +53,21 @@ internal static class DnsOperations
         WithSecrets = (response, context) => response with { Url = context.Get<AdminNameService>().UrlIn(context.Fleet) },
     };
 
+    public static readonly ApiOperation<PageRequest, Page<DnsNameResponse>> ListNames = new(
+        Json,
+        "listDnsNames",
+        "GET /dns/names",
+        Scopes.Admin,
+        "List the fleet's names.",
+        (request, context) =>
+            context.Page(
+                request,
+                context.Fleet.Names.Served.Union(context.Fleet.Names.Retiring),
+                name => name,
+                name => new DnsNameResponse(name, RoleOf(name, context))
+            )
+    );
+
     public static readonly ApiOperation<SetDnsNameRequest, DnsNameResponse> SetName = new(
         Json,
         "setDnsName",
@@ -70,7 +88,27 @@ internal static class DnsOperations
 
     /// <summary>Adds the routes.</summary>
     public static void MapDomain(this IEndpointRouteBuilder routes) =>
-        routes.MapOperations(ListUnmanaged, Adopt, SetCdnName, SetAdminName, SetName, Retire);
+        routes.MapOperations(
+            ListUnmanaged,
+            Adopt,
+            SetCdnName,
+            SetAdminName,
+            ListNames,
+            SetName,
+            Retire,
+            DashboardOperations.Enable,
+            DashboardOperations.Disable
+        );
+
+    private static string RoleOf(string name, RequestContext context)
+    {
+        FleetNames names = context.Fleet.Names;
+        return names.Retiring.Contains(name) ? "retiring"
+            : name == names.Admin ? "admin"
+            : name == names.Proxied ? "proxied"
+            : name == (names.Primary.NullIfEmpty() ?? context.Get<NodeDescription>().Domain) ? "primary"
+            : "standby";
+    }
 
     private static async Task<Page<DnsRecordResponse>> ListUnmanagedAsync(PageRequest request, RequestContext context) =>
         context.Page(request, await context.Get<DnsNameService>().ListUnmanagedAsync(context.Cancellation), one => one.Id, one => one);

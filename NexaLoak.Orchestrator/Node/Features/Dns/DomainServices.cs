@@ -13,6 +13,7 @@ internal static class DomainServices
         .AddSingleton<NameImpact>()
         .AddSingleton<DnsNameService>()
         .AddSingleton<AdminNameService>()
+        .AddSingleton<IAdminUrl>(all => all.GetRequiredService<AdminNameService>())
         .AddController<NameAnnouncer>()
         .AddController<NameRollout>()
         .AddController<Reconciler>()

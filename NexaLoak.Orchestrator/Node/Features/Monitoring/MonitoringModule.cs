@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Features.Monitoring.Metrics;
 using NexaLoak.Orchestrator.Features.Monitoring.Reporting;
 using NexaLoak.Orchestrator.Features.Monitoring.Speed;
@@ -27,6 +28,7 @@ internal sealed class MonitoringModule : IFeatureModule
     {
         routes.MapSpeed();
         routes.MapMetrics();
+        routes.MapOperations(SetupOperations.Get);
     }
 
     /// <inheritdoc/>

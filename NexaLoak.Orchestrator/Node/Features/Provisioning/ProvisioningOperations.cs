@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Contracts;
@@ -34,7 +35,26 @@ internal static class ProvisioningOperations
         "PUT /clouds/config",
         Scopes.Operate,
         "Set the cloud config. One with scripts or SSH keys needs the scope admin.",
-        SetConfigAsync
+        (request, context) =>
+            SetConfigAsync(new DocumentBundle(request.Content, request.Files ?? new Dictionary<string, string>()), basis: null, context)
+    );
+
+    public static readonly ApiOperation<CloudAccountRequest, CloudsResponse> SetAccount = new(
+        Json,
+        "setCloudAccount",
+        "PUT /clouds/accounts/{name}",
+        Scopes.Operate,
+        "Add or replace one provider in the cloud config, and set the limits.",
+        (request, context) => EditConfigAsync(config => CloudAccounts.Set(config, request), context)
+    );
+
+    public static readonly ApiOperation<NameRequest, CloudsResponse> DeleteAccount = new(
+        Json,
+        "deleteCloudAccount",
+        "DELETE /clouds/accounts/{name}",
+        Scopes.Operate,
+        "Remove a provider that has no servers.",
+        (request, context) => EditConfigAsync(config => CloudAccounts.Remove(config, request.Name, context.Fleet), context)
     );
 
     public static readonly ApiOperation<EmptyRequest, CloudsResponse> CheckClouds = new(
@@ -141,6 +161,8 @@ internal static class ProvisioningOperations
         routes.MapOperations(
             GetClouds,
             SetConfig,
+            SetAccount,
+            DeleteAccount,
             CheckClouds,
             Resume,
             AllowDeletions,
@@ -173,9 +195,19 @@ internal static class ProvisioningOperations
         return Describe(plan, context) with { Checks = checks };
     }
 
-    private static async Task<CloudsResponse> SetConfigAsync(CloudConfigRequest request, RequestContext context)
+    private static Task<CloudsResponse> EditConfigAsync(Action<JsonObject> edit, RequestContext context)
     {
-        string text = new DocumentBundle(request.Content, request.Files ?? new Dictionary<string, string>()).ToString();
+        FleetData basis = context.Fleet;
+        DocumentBundle? stored = context.Get<CloudPlanReader>().RequireText() is { } text ? DocumentBundle.Parse(text) : null;
+        JsonObject config = ConfigurationSource.Edit("clouds", stored?.Document);
+        edit(config);
+        return SetConfigAsync(new DocumentBundle(config.ToJsonString(), stored?.Files ?? new Dictionary<string, string>()), basis, context);
+    }
+
+    // With a basis, the config is refused if the stored one has changed since.
+    private static async Task<CloudsResponse> SetConfigAsync(DocumentBundle bundle, FleetData? basis, RequestContext context)
+    {
+        string text = bundle.ToString();
         CloudPlan plan = OperatorException.Validate(() => context.Get<CloudDocument>().Read(text));
         if (plan.HasScripts && !context.Caller.May(Scopes.Admin))
         {
@@ -193,6 +225,11 @@ internal static class ProvisioningOperations
             {
                 Error = ApiError.Forbidden,
             };
+        }
+
+        if (plan.HasScripts || plan.SshKeys.Count > 0)
+        {
+            context.RequireMayRunPrograms("exec, setUp, sshKeys");
         }
 
         // An earlier version rejects the whole config over a key that it does not know, and would stop replacing servers.
@@ -220,7 +257,12 @@ internal static class ProvisioningOperations
 
         // Scripts run with the node's rights.
         context.IsSecurityEvent |= plan.HasScripts || plan.SshKeys.Count > 0;
-        await context.Get<IFleetSecrets>().SetAsync(SecretNames.Clouds, text, context.Caller.Name, context.Cancellation);
+        IFleetSecrets secrets = context.Get<IFleetSecrets>();
+        await (
+            basis is null
+                ? secrets.SetAsync(SecretNames.Clouds, text, context.Caller.Name, context.Cancellation)
+                : secrets.ReplaceAsync(basis, SecretNames.Clouds, text, context.Caller.Name, context.Cancellation)
+        );
 
         // The new config may fix what a provider has refused.
         FleetData fleet = context.Fleet;

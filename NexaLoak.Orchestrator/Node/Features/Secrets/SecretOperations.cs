@@ -51,6 +51,8 @@ internal static class SecretOperations
 
     private static async Task<SecretResponse> SetAsync(SecretRequest request, RequestContext context)
     {
+        RequireRight(request.Name, context);
+
         // In v1 an empty value deletes the secret.
         if (request.Value.Length == 0 && !context.IsCompatibility)
         {
@@ -81,8 +83,18 @@ internal static class SecretOperations
 
     private static async Task<RemovedResponse> DeleteAsync(NameRequest request, RequestContext context)
     {
+        RequireRight(request.Name, context);
         await context.Get<IFleetSecrets>().SetAsync(request.Name, "", context.Caller.Name, context.Cancellation);
         return new RemovedResponse(request.Name);
+    }
+
+    // These hold scripts, the SSH keys of new servers, and the key that opens all other secrets.
+    private static void RequireRight(string name, RequestContext context)
+    {
+        if (name is SecretNames.Clouds or SecretNames.SetUp or SecretNames.Backup)
+        {
+            context.RequireMayRunPrograms($"nexaloak secrets set {name}");
+        }
     }
 
     private static SecretResponse Describe(string name, RequestContext context) =>

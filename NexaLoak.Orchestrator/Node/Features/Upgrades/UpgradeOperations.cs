@@ -53,6 +53,7 @@ internal static class UpgradeOperations
 
     private static async Task<UpgradeResponse> StartAsync(UpgradeRequest request, RequestContext context)
     {
+        context.RequireMayRunPrograms("nexaloak upgrade");
         await context.Get<FleetRequests>().WaitForAgreementAsync(Command.KindOneofCase.BeginRollout, context.Cancellation);
         Stream package = context.Http.Request.Body;
         string hash = context.IsDryRun

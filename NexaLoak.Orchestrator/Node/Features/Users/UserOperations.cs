@@ -1,3 +1,4 @@
+using System.Text;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Users.Administration;
@@ -76,6 +77,23 @@ internal static class UserOperations
         (request, context) => UserQueries.Usage(request.Name, context.Fleet, context.NowUnixMs)
     );
 
+    public static readonly ApiOperation<UserQrCodeRequest, QrCodeResponse> GetQrCode = new(
+        Json,
+        "getUserQrCode",
+        "GET /users/{name}/qr-code",
+        Scopes.Users,
+        "Show a link as a QR code.",
+        (request, context) =>
+            context.Get<UserService>().Get(request.Name).Links?.ElementAtOrDefault(request.Link) switch
+            {
+                null => throw OperatorException.NotFound("The user has no such link. Get the user's links again."),
+                var link when Encoding.UTF8.GetByteCount(link) > QrPicture.MaxBytes => throw new OperatorException(
+                    "This link is too long for a QR code. Use the subscription URL."
+                ),
+                var link => new QrCodeResponse(QrPicture.Rows(link)),
+            }
+    );
+
     public static readonly ApiOperation<BulkUsersRequest, BulkUsersResponse> Bulk = new(
         Json,
         "changeUsers",
@@ -115,7 +133,7 @@ internal static class UserOperations
 
     /// <summary>Adds the routes.</summary>
     public static void MapUsers(this IEndpointRouteBuilder routes) =>
-        routes.MapOperations(List, Get, Create, Update, Rename, Extend, Usage, Bulk, Renew, ResetUsage, Delete);
+        routes.MapOperations(List, Get, Create, Update, Rename, Extend, Usage, GetQrCode, Bulk, Renew, ResetUsage, Delete);
 
     private static ApiOperation<TRequest, UserResponse> Change<TRequest>(
         string id,

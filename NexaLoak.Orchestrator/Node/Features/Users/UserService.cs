@@ -39,6 +39,7 @@ internal sealed class UserService(
             SubscriptionToken = null,
             SubscriptionUrl = null,
             Links = [],
+            ConnectionProblems = null,
         };
 
     /// <summary>The user with links.</summary>
@@ -74,7 +75,7 @@ internal sealed class UserService(
         // Each served name has a subscription URL, so that a censor cannot block all at once.
         SubscriptionPort port = FindSubscriptionPort(fleet);
         string[] subscriptions = port.Port is null || servers.Length == 0 ? [] : [.. names.Select(name => port.UrlOf(user, name))];
-        return response.WithProtocolCredentials(user) with
+        response = response.WithProtocolCredentials(user) with
         {
             Uuid = user.Id,
             SubscriptionToken = user.SubscriptionToken,
@@ -84,6 +85,7 @@ internal sealed class UserService(
             LinkProblem = servers.Length > 0 ? null : AccessOffer.Of(check.Stable(fleet))?.WhyNoLink(user),
             Links = [.. subscriptions, .. servers.Select(ClientLinks.Of).Where(link => link.Length > 0)],
         };
+        return response with { ConnectionProblems = [.. UserDiagnosis.Of(response, fleet)] };
     }
 
     /// <summary>Gives the subscription URL of any user, at the main name; empty if the fleet serves none.</summary>

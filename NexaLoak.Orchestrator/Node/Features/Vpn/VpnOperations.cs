@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Fleet.Access;
 
 namespace NexaLoak.Orchestrator.Features.Vpn;
@@ -29,7 +30,15 @@ internal static class VpnOperations
         "PUT /vpn/template",
         Scopes.Admin,
         "Test a VPN config template, and roll it out to all servers.",
-        (request, context) => context.Get<VpnTemplateService>().SetAsync(request, context.Caller.Name, basedOn: null, context.Cancellation)
+        (request, context) =>
+        {
+            if (!context.MayRunPrograms && LocalResources.FindAdded(context.Fleet.LatestDocument.Text, request.Content) is { } setting)
+            {
+                context.RequireMayRunPrograms(setting);
+            }
+
+            return context.Get<VpnTemplateService>().SetAsync(request, context.Caller.Name, basedOn: null, context.Cancellation);
+        }
     );
 
     public static readonly ApiOperation<ForceRequest, VpnTemplateUpdateResponse> RollBack = new(
@@ -47,7 +56,12 @@ internal static class VpnOperations
         "GET /vpn/config",
         Scopes.Admin,
         "Show the config of this node's VPN service.",
-        async (_, context) => new VpnConfigResponse(await context.Get<ServedConfiguration>().ReadAsync(context.Cancellation))
+        async (_, context) =>
+        {
+            // It has the private keys that the template only names.
+            context.RequireMayRunPrograms("GET /vpn/config");
+            return new VpnConfigResponse(await context.Get<ServedConfiguration>().ReadAsync(context.Cancellation));
+        }
     );
 
     public static readonly ApiOperation<EmptyRequest, VpnStatusResponse> GetStatus = new(

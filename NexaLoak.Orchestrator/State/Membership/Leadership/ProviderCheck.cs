@@ -18,6 +18,12 @@ internal sealed record ProviderCheck(string Provider, string Error, long SinceUn
     public static string Cloud(string name) => CloudPrefix + name;
 
     /// <summary>A provider's ID as part of a sentence.</summary>
-    public static string Describe(string provider) =>
-        provider == Dns ? "the DNS provider" : provider.Replace(CloudPrefix, "the cloud provider ", StringComparison.Ordinal);
+    public static string Describe(string provider) => NameOf(provider).Text;
+
+    /// <summary>The same as part of a finding.</summary>
+    public static Message NameOf(string provider) =>
+        provider == Dns ? Message.Of("dns_provider", $"the DNS provider")
+        : provider.StartsWith(CloudPrefix, StringComparison.Ordinal)
+            ? Message.Of("cloud_provider", $"the cloud provider {provider[CloudPrefix.Length..]:cloud}")
+        : provider;
 }

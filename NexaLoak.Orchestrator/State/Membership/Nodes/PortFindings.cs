@@ -22,10 +22,20 @@ internal static class PortFindings
         where users > 0
         select new Verdict(
             VerdictLevel.NeedsYou,
-            $"The VPN of {Words.List([.. moved.Select(node => node.Name)])} has left port {moved.Key}",
+            Message.Of(
+                "port_left",
+                $"The VPN of {Message.List([.. moved.Select(node => node.Name)]):servers} has left port {moved.Key:port}"
+            ),
             moved.Min(node => node.PortChangedUnixMs),
-            $"vpn.port was changed there. The links and subscription URLs of {Plural.Of(users, "active user")} have the old port.",
-            $"Set vpn.port back to {moved.Key} and restart the node, or send the users their new URLs. "
-                + "To move safely, first add the new port to the VPN config."
+            Message.Of(
+                "links_have_old_port",
+                $"vpn.port was changed there. The links and subscription URLs of {users:count} active user{(users == 1 ? "" : "s")} "
+                    + $"have the old port."
+            ),
+            Message.Of(
+                "restore_port",
+                $"Set vpn.port back to {moved.Key:port} and restart the node, or send the users their new URLs. "
+                    + $"To move safely, first add the new port to the VPN config."
+            )
         );
 }

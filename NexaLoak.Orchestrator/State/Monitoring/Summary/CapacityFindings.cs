@@ -27,35 +27,48 @@ internal static class CapacityFindings
 
     private static Verdict Lacking(Shortage shortage, long nowUnixMs)
     {
-        const string Headline = "The fleet lacks capacity";
+        Message headline = Message.Of("capacity_lacking", $"The fleet lacks capacity");
         return nowUnixMs - shortage.SinceUnixMs >= AlertAfterMs
-            ? new Verdict(VerdictLevel.NeedsYou, Headline, shortage.SinceUnixMs, "The fleet keeps trying.", shortage.Description)
-            : new Verdict(VerdictLevel.Handled, Headline, shortage.SinceUnixMs, shortage.Description, Findings.NothingToDo);
+            ? new Verdict(
+                VerdictLevel.NeedsYou,
+                headline,
+                shortage.SinceUnixMs,
+                Message.Of("keeps_trying", $"The fleet keeps trying."),
+                shortage.Description
+            )
+            : new Verdict(VerdictLevel.Handled, headline, shortage.SinceUnixMs, shortage.Description, Findings.NothingToDo);
     }
 
     private static Verdict Paused(string place, ClosedCloud pause, long nowUnixMs) =>
         pause.Cause == PauseCause.Refusal && !place.Contains('/', StringComparison.Ordinal)
             ? new Verdict(
                 VerdictLevel.NeedsYou,
-                $"Provisioning at {place} is suspended",
+                Message.Of("provisioning_suspended", $"Provisioning at {place:cloud} is suspended"),
                 0,
-                $"The fleet skips {place} until {Words.Moment(pause.UntilUnixMs, nowUnixMs)}.",
-                $"{Words.Sentence(pause.Reason)} After you fix that, run 'nexaloak clouds resume'."
+                Message.Of(
+                    "cloud_skipped_until",
+                    $"The fleet skips {place:cloud} until {Words.Moment(pause.UntilUnixMs, nowUnixMs):time}."
+                ),
+                Message.Of("resume_clouds", $"{Words.Sentence(pause.Reason):error} After you fix that, run 'nexaloak clouds resume'.")
             )
             : new Verdict(
                 VerdictLevel.Handled,
-                $"Orders skip {place}",
+                Message.Of("orders_skip", $"Orders skip {place:cloud}"),
                 0,
-                $"{place} is paused until {Words.Moment(pause.UntilUnixMs, nowUnixMs)}: {Words.Sentence(pause.Reason)}",
+                Message.Of(
+                    "cloud_paused",
+                    $"{place:cloud} is paused until {Words.Moment(pause.UntilUnixMs, nowUnixMs):time}: "
+                        + $"{Words.Sentence(pause.Reason):error}"
+                ),
                 Findings.NothingToDo
             );
 
     private static Verdict NotMoved(Machine machine) =>
         new(
             VerdictLevel.Handled,
-            $"{machine.Name} did not get a new address",
+            Message.Of("no_new_address", $"{machine.Name:server} did not get a new address"),
             machine.StageUnixMs,
-            $"{machine.Name} keeps its address: {Words.Sentence(machine.Note)}",
+            Message.Of("keeps_address", $"{machine.Name:server} keeps its address: {Words.Sentence(machine.Note):error}"),
             Findings.NothingToDo
         );
 }

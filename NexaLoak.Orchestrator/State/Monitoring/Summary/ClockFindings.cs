@@ -9,12 +9,19 @@ internal static class ClockFindings
     public static IEnumerable<Verdict> Of(FleetData fleet) =>
         from skew in fleet.ClockSkews
         where fleet.Nodes.GetValueOrDefault(skew.Key) is { Health: not NodeHealth.Crashed }
+        let direction = skew.Value.SkewMs > 0 ? Message.Of("clock_ahead", $"ahead") : Message.Of("clock_behind", $"behind")
         select new Verdict(
             VerdictLevel.NeedsYou,
-            $"The clock of {skew.Key} differs from the fleet's time",
+            Message.Of("clock_differs", $"The clock of {skew.Key:server} differs from the fleet's time"),
             skew.Value.SinceUnixMs,
-            $"The node on {skew.Key} ignores the difference, but its VPN engine and TLS use the system clock.",
-            $"The clock of {skew.Key} is {Words.Duration(Math.Abs(skew.Value.SkewMs))} {(skew.Value.SkewMs > 0 ? "ahead" : "behind")}: "
-                + "run 'timedatectl set-ntp true' there, or on the voters if it is right."
+            Message.Of(
+                "clock_effect",
+                $"The node on {skew.Key:server} ignores the difference, but its VPN engine and TLS use the system clock."
+            ),
+            Message.Of(
+                "set_clock",
+                $"The clock of {skew.Key:server} is {Words.Duration(Math.Abs(skew.Value.SkewMs)):duration} {direction:direction}: "
+                    + $"run 'timedatectl set-ntp true' there, or on the voters if it is right."
+            )
         );
 }

@@ -24,9 +24,13 @@ internal static class ControllerFindings
         let isPersistent = view.NowUnixMs - since >= PersistentAfterMs
         select new Verdict(
             isPersistent ? VerdictLevel.NeedsYou : VerdictLevel.Handled,
-            $"{server.Key} is degraded",
+            Message.Of("server_degraded", $"{server.Key:server} is degraded"),
             since,
-            $"{server.Key} keeps running and retries {Words.List([.. server.Select(controller => controller.Controller)])}.",
-            isPersistent ? $"See the error with 'nexaloak logs {server.Key}'." : Findings.NothingToDo
+            Message.Of(
+                "controllers_retried",
+                $"{server.Key:server} keeps running and retries "
+                    + $"{Message.List([.. server.Select(controller => controller.Controller)]):controllers}."
+            ),
+            isPersistent ? Message.Of("see_log", $"See the error with 'nexaloak logs {server.Key:server}'.") : Findings.NothingToDo
         );
 }

@@ -46,15 +46,22 @@ internal static class CostFindings
         }
 
         MachinePrice price = traffic.Price;
-        string rate =
-            price.ExtraCentsPerTerabyte > 0 ? $" at {MonthlyBudget.Money(price.ExtraCentsPerTerabyte, price.Currency)} per TB" : "";
+        Message rate =
+            price.ExtraCentsPerTerabyte > 0
+                ? Message.Of("traffic_rate", $" at {MonthlyBudget.Money(price.ExtraCentsPerTerabyte, price.Currency):price} per TB")
+                : "";
         return new Verdict(
             VerdictLevel.NeedsYou,
-            $"{traffic.Name} {(traffic.ExtraBytes > 0 ? "has exceeded" : "is running out of")} its traffic allowance",
+            traffic.ExtraBytes > 0
+                ? Message.Of("allowance_exceeded", $"{traffic.Name:server} has exceeded its traffic allowance")
+                : Message.Of("allowance_low", $"{traffic.Name:server} is running out of its traffic allowance"),
             0,
-            $"{traffic.Name} keeps serving.",
-            $"{traffic.Name} has used {Describe(traffic)} this month, and the provider may bill the excess{rate}. "
-                + $"To avoid that, run 'nexaloak drain {traffic.Name}', or replace it with a size that includes more traffic."
+            Message.Of("keeps_serving", $"{traffic.Name:server} keeps serving."),
+            Message.Of(
+                "avoid_excess_traffic",
+                $"{traffic.Name:server} has used {Describe(traffic):used} this month, and the provider may bill the excess{rate:rate}. "
+                    + $"To avoid that, run 'nexaloak drain {traffic.Name:server}', or replace it with a size that includes more traffic."
+            )
         );
     }
 
@@ -77,10 +84,10 @@ internal static class CostFindings
         && machines.Machines.GetValueOrDefault(traffic.Order) is { Stage: MachineStage.Serving } machine
             ? new Verdict(
                 VerdictLevel.NeedsYou,
-                $"The fleet cannot read prices or traffic at {machine.Cloud}",
+                Message.Of("costs_unreadable", $"The fleet cannot read prices or traffic at {machine.Cloud:cloud}"),
                 traffic.MeasuredUnixMs,
-                "The budget may miss traffic beyond the allowance.",
-                $"Fix the cause: {Words.Sentence(traffic.Error)}"
+                Message.Of("budget_incomplete", $"The budget may miss traffic beyond the allowance."),
+                Message.Of("fix_cause", $"Fix the cause: {Words.Sentence(traffic.Error):error}")
             )
             : null;
 
@@ -89,38 +96,46 @@ internal static class CostFindings
         cost.TrafficCents > 0 && limits?.MonthlyIn(cost.Currency) is { } limit && cost.TotalCents > limit
             ? new Verdict(
                 VerdictLevel.NeedsYou,
-                $"The costs exceed the monthly limit of {MonthlyBudget.Money(limit, cost.Currency)}",
+                Message.Of("budget_exceeded", $"The costs exceed the monthly limit of {MonthlyBudget.Money(limit, cost.Currency):limit}"),
                 0,
-                "The fleet orders no server or address that the limit does not cover.",
-                $"Traffic beyond the allowances costs {MonthlyBudget.Money(cost.TrafficCents, cost.Currency)} so far. "
-                    + "Run 'nexaloak clouds' for the details, then drain servers or raise limits.monthly."
+                Message.Of("orders_within_budget", $"The fleet orders no server or address that the limit does not cover."),
+                Message.Of(
+                    "reduce_costs",
+                    $"Traffic beyond the allowances costs {MonthlyBudget.Money(cost.TrafficCents, cost.Currency):cost} so far. "
+                        + $"Run 'nexaloak clouds' for the details, then drain servers or raise limits.monthly."
+                )
             )
             : null;
 
     private static Verdict? Orphaned(TrackedAddress address, string? obstacle, long nowUnixMs)
     {
-        string title = $"{address.Address} at {address.Cloud}";
+        Message title = Message.Of("address_at_cloud", $"{address.Address:address} at {address.Cloud:cloud}");
         return address.Decision switch
         {
             ServerDecision.Keep => null,
             ServerDecision.None => new Verdict(
                 obstacle is null ? VerdictLevel.Handled : VerdictLevel.NeedsYou,
-                $"The address {title} is orphaned, and still billed",
+                Message.Of("address_orphaned", $"The address {title:address} is orphaned, and still billed"),
                 address.OrphanedUnixMs,
-                obstacle ?? $"{address.Address} will be deleted.",
-                $"Run 'nexaloak clouds keep {address.Address}' or 'nexaloak clouds delete {address.Address}'."
+                obstacle ?? Message.Of("will_be_deleted", $"{address.Address:name} will be deleted."),
+                Message.Of(
+                    "keep_or_delete",
+                    $"Run 'nexaloak clouds keep {address.Address:name}' or 'nexaloak clouds delete {address.Address:name}'."
+                )
             ),
             _ when nowUnixMs - address.OrphanedUnixMs >= DeletionFindings.StuckMs => new Verdict(
                 VerdictLevel.NeedsYou,
-                $"The deletion of the address {title} is stuck, and it may still be billed",
+                Message.Of("address_deletion_stuck", $"The deletion of the address {title:address} is stuck, and it may still be billed"),
                 address.OrphanedUnixMs,
-                "The fleet keeps trying.",
-                $"Fix the cause ({(address.Error.Length > 0 ? address.Error : "the provider still lists it")}), "
-                    + "or delete the address at the provider."
+                Message.Of("keeps_trying", $"The fleet keeps trying."),
+                Message.Of(
+                    "delete_address",
+                    $"Fix the cause ({DeletionFindings.Cause(address.Error):error}), " + $"or delete the address at the provider."
+                )
             ),
             _ => new Verdict(
                 VerdictLevel.Handled,
-                $"The address {title} is being deleted",
+                Message.Of("address_being_deleted", $"The address {title:address} is being deleted"),
                 address.OrphanedUnixMs,
                 Words.Sentence(address.Error),
                 Findings.NothingToDo

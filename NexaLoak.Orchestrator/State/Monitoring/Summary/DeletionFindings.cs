@@ -41,9 +41,13 @@ internal static class DeletionFindings
             .. DeletionRules.ArePaused(fleet, view.Term) ? JoinedLater(fleet, view.Term) : [],
         ];
         return obstacle is not null && Array.Exists(findings, finding => finding.Level == VerdictLevel.NeedsYou)
-            ? [.. findings, new Verdict(VerdictLevel.NeedsYou, "Automatic deletions are on hold", 0, "", obstacle)]
+            ? [.. findings, new Verdict(VerdictLevel.NeedsYou,
+                Message.Of("deletions_on_hold", $"Automatic deletions are on hold"), 0, "", obstacle)]
             : findings;
     }
+
+    /// <summary>Why a deletion is stuck, as part of a sentence.</summary>
+    public static Message Cause(string error) => error.Length > 0 ? error : Message.Of("still_listed", $"the provider still lists it");
 
     private static Verdict? Unknown(UnknownServer server, string? obstacle, long nowUnixMs) => server.Decision switch
     {
@@ -51,44 +55,52 @@ internal static class DeletionFindings
         ServerDecision.Keep => null,
         _ when nowUnixMs - server.SinceUnixMs >= StuckMs => Stuck(server.Title, server.SinceUnixMs, server.Error, ""),
         _ => new Verdict(
-            VerdictLevel.Handled, $"{server.Title} is being deleted", server.SinceUnixMs, Words.Sentence(server.Error),
+            VerdictLevel.Handled,
+            Message.Of("being_deleted", $"{server.Title:server} is being deleted"), server.SinceUnixMs, Words.Sentence(server.Error),
             Findings.NothingToDo),
     };
 
     private static Verdict Undecided(UnknownServer server, string? obstacle) => new(
         obstacle is null ? VerdictLevel.Handled : VerdictLevel.NeedsYou,
-        $"The fleet has no record of the server {server.Title}, which carries its labels",
+        Message.Of("unknown_server", $"The fleet has no record of the server {server.Title:server}, which carries its labels"),
         server.SinceUnixMs,
-        obstacle is null ? $"{server.Title} will be deleted." : $"{server.Title} keeps running.",
-        $"Run 'nexaloak clouds keep {server.Handle}' or 'nexaloak clouds delete {server.Handle}'.");
+        obstacle is null ? Message.Of("will_be_deleted",
+            $"{server.Title:name} will be deleted.") : Message.Of("keeps_running", $"{server.Title:server} keeps running."),
+        Message.Of("keep_or_delete", $"Run 'nexaloak clouds keep {server.Handle:name}' or 'nexaloak clouds delete {server.Handle:name}'."));
 
     private static Verdict? Provisioned(FleetData fleet, Machine machine, long nowUnixMs) => machine switch
     {
         { Stage: MachineStage.Deleting } when nowUnixMs - machine.StageUnixMs >= StuckMs =>
-            Stuck(machine.Name, machine.StageUnixMs, machine.Note, $" and run 'nexaloak clouds forget {machine.Name}'"),
+            Stuck(machine.Name, machine.StageUnixMs, machine.Note,
+                Message.Of("then_forget", $" and run 'nexaloak clouds forget {machine.Name:server}'")),
         { IsComing: true } when MachineMembers.IsNameTaken(fleet, machine) => new Verdict(
-            VerdictLevel.NeedsYou, $"Another server joined as {machine.Name} while the fleet provisioned one of that name", 0, "",
-            $"Run 'nexaloak remove {machine.Name}', which also cancels the order, and join your server under another name."),
+            VerdictLevel.NeedsYou,
+            Message.Of("name_taken", $"Another server joined as {machine.Name:server} while the fleet provisioned one of that name"), 0, "",
+            Message.Of("join_under_other_name",
+                $"Run 'nexaloak remove {machine.Name:server}', which also cancels the order, and join your server under another name.")),
         { IsComing: true } when machine.Note.StartsWith(DeletionRules.HeldNote, StringComparison.Ordinal) => new Verdict(
-            VerdictLevel.NeedsYou, $"Provisioning {machine.Name} did not finish", machine.StageUnixMs, "",
-            $"Run 'nexaloak clouds delete {machine.Name}' unless it has users."),
+            VerdictLevel.NeedsYou,
+            Message.Of("provisioning_unfinished", $"Provisioning {machine.Name:server} did not finish"), machine.StageUnixMs, "",
+            Message.Of("delete_unless_used", $"Run 'nexaloak clouds delete {machine.Name:server}' unless it has users.")),
         _ => null,
     };
 
-    private static Verdict Stuck(string server, long sinceUnixMs, string error, string then) => new(
+    private static Verdict Stuck(string server, long sinceUnixMs, string error, Message then) => new(
         VerdictLevel.NeedsYou,
-        $"The deletion of {server} is stuck, and it may still be billed",
+        Message.Of("deletion_stuck", $"The deletion of {server:server} is stuck, and it may still be billed"),
         sinceUnixMs,
-        "The fleet keeps trying.",
-        $"Fix the cause ({(error.Length > 0 ? error : "the provider still lists it")}), "
-            + $"or delete the server and its addresses at the provider{then}.");
+        Message.Of("keeps_trying", $"The fleet keeps trying."),
+        Message.Of("delete_server", $"Fix the cause ({Cause(error):error}), "
+            + $"or delete the server and its addresses at the provider{then:then}."));
 
     private static IEnumerable<Verdict> Superseded(FleetData fleet, int mostPublished) =>
         from pair in MachineMembers.Superseded(fleet, mostPublished)
         where !pair.Successor.IsRequested
         select new Verdict(
-            VerdictLevel.NeedsYou, $"{pair.Member.Name} was replaced, but is not deleted", pair.Successor.ServedUnixMs, "",
-            $"'nexaloak remove {pair.Member.Name}' deletes it now.");
+            VerdictLevel.NeedsYou,
+            Message.Of("replaced_not_deleted",
+                $"{pair.Member.Name:server} was replaced, but is not deleted"), pair.Successor.ServedUnixMs, "",
+            Message.Of("remove_now", $"'nexaloak remove {pair.Member.Name:server}' deletes it now."));
 
     // No provider lists an operator's own servers. Their DNS records are the only trace of those that joined after the backup.
     private static IEnumerable<Verdict> JoinedLater(FleetData fleet, ulong term) =>
@@ -100,7 +112,9 @@ internal static class DeletionFindings
             && !fleet.Incidents.Exists(incident => incident.Kind == IncidentKind.Removed && incident.Node == record.Node)
             && !fleet.Machines.Deletions.Unknown.Values.Any(server => server.Address == record.Address || server.Name == record.Node)
         select new Verdict(
-            VerdictLevel.NeedsYou, $"The restored state has no record of {record.Node} ({record.Address})", record.BegunUnixMs,
-            $"If {record.Node} is still running, it serves the users that it last received.",
-            $"To make {record.Node} a member, join it again with 'nexaloak join-token'.");
+            VerdictLevel.NeedsYou,
+            Message.Of("missing_after_restore",
+                $"The restored state has no record of {record.Node:server} ({record.Address:address})"), record.BegunUnixMs,
+            Message.Of("serves_old_users", $"If {record.Node:server} is still running, it serves the users that it last received."),
+            Message.Of("join_again", $"To make {record.Node:server} a member, join it again with 'nexaloak join-token'."));
 }

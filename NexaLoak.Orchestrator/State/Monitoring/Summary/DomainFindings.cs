@@ -31,8 +31,8 @@ internal static class DomainFindings
 
         foreach (IGrouping<bool, FoundRecord> found in fleet.Names.Found.GroupBy(found => found.IsWanted))
         {
-            string names = Words.List([.. found.Select(record => record.Name).Distinct(StringComparer.Ordinal)]);
-            string targets = Words.List(
+            Message names = Message.List([.. found.Select(record => record.Name).Distinct(StringComparer.Ordinal)]);
+            Message targets = Message.List(
                 [.. found.Select(record => fleet.NodeByAddress(record.Address)?.Name ?? record.Address).Distinct().Order(StringComparer.Ordinal)]);
             yield return found.Key ? Adopted(targets, names) : Found(targets, names);
         }
@@ -41,10 +41,10 @@ internal static class DomainFindings
         {
             yield return new Verdict(
                 VerdictLevel.NeedsYou,
-                "DNS updates are suspended",
+                Message.Of("dns_suspended", $"DNS updates are suspended"),
                 0,
                 Words.Sentence(fleet.Domain.Frozen),
-                "Fix the cause to resume DNS updates.");
+                Message.Of("resume_dns", $"Fix the cause to resume DNS updates."));
         }
 
         Operation? failed = fleet.Operations.Values.FirstOrDefault(operation => operation.State == OperationState.Failed);
@@ -54,44 +54,48 @@ internal static class DomainFindings
         }
         else if (waiting.Count > 0)
         {
-            string names = ServerFindings.Names(waiting);
+            Message names = ServerFindings.Names(waiting);
             yield return new Verdict(
                 VerdictLevel.Handled,
-                $"{names} {ServerFindings.Are(waiting)} not in DNS yet",
+                Message.Of("not_in_dns_yet", $"{names:servers} {ServerFindings.Are(waiting)} not in DNS yet"),
                 waiting.Min(server => server.SinceUnixMs),
-                $"{names} will be added.",
+                Message.Of("will_be_added", $"{names:servers} will be added."),
                 Findings.NothingToDo);
         }
     }
 
     private static Verdict Noted(FleetData fleet, List<ServerSummary> servers) => new(
         VerdictLevel.NeedsYou,
-        $"The DNS records of {ServerFindings.Names(servers)} are incorrect",
+        Message.Of("dns_records_wrong", $"The DNS records of {ServerFindings.Names(servers):servers} are incorrect"),
         0,
         string.Join(' ', servers.Select(server => $"{server.Name}: {Words.Sentence(fleet.Names.Notes[server.Address])}")),
-        "Correct these records at the DNS provider.");
+        Message.Of("correct_records", $"Correct these records at the DNS provider."));
 
-    private static Verdict Found(string servers, string names) => new(
+    private static Verdict Found(Message servers, Message names) => new(
         VerdictLevel.NeedsYou,
-        $"Unmanaged DNS records point to {servers}",
+        Message.Of("unmanaged_records", $"Unmanaged DNS records point to {servers:servers}"),
         0,
-        $"The fleet does not change these records at {names}.",
-        "To let the fleet manage them, run 'nexaloak dns adopt'.");
+        Message.Of("records_unchanged", $"The fleet does not change these records at {names:names}."),
+        Message.Of("adopt_records", $"To let the fleet manage them, run 'nexaloak dns adopt'."));
 
-    private static Verdict Adopted(string servers, string names) => new(
-        VerdictLevel.Handled, $"The fleet is adopting the DNS records of {servers}", 0, $"They stay published at {names} meanwhile.",
+    private static Verdict Adopted(Message servers, Message names) => new(
+        VerdictLevel.Handled,
+        Message.Of("adopting_records",
+            $"The fleet is adopting the DNS records of {servers:servers}"), 0,
+                Message.Of("stay_published", $"They stay published at {names:names} meanwhile."),
         Findings.NothingToDo);
 
     private static Verdict Refused(DomainStatus domain, Operation? failed, long nowUnixMs)
     {
         long since = domain.FailingSinceUnixMs != 0 ? domain.FailingSinceUnixMs : failed?.BegunUnixMs ?? 0;
         bool isLasting = domain.NeedsOperator || (since != 0 && nowUnixMs - since > PatienceMs);
-        string doing = $"The leader keeps retrying: {Words.Sentence(domain.Error.Length > 0 ? domain.Error : failed!.Note)}";
-        const string Remedy = "Fix the error that the DNS provider reports.";
+        Message doing = Message.Of("leader_retrying",
+            $"The leader keeps retrying: {Words.Sentence(domain.Error.Length > 0 ? domain.Error : failed!.Note):error}");
+        Message remedy = Message.Of("fix_dns_error", $"Fix the error that the DNS provider reports.");
         return isLasting
-            ? new Verdict(VerdictLevel.NeedsYou, "DNS cannot be updated", since, doing, Remedy)
+            ? new Verdict(VerdictLevel.NeedsYou, Message.Of("dns_failing", $"DNS cannot be updated"), since, doing, remedy)
             : new Verdict(
-                VerdictLevel.Handled, "DNS cannot be updated at the moment", since, doing,
-                $"Nothing, if it recovers within minutes. Otherwise: {Remedy}");
+                VerdictLevel.Handled, Message.Of("dns_failing_briefly", $"DNS cannot be updated at the moment"), since, doing,
+                Message.Of("wait_minutes", $"Nothing, if it recovers within minutes. Otherwise: {remedy:remedy}"));
     }
 }

@@ -13,7 +13,13 @@ internal static class DomainHealthFindings
     {
         if (fleet.DomainHealth.InactiveZone is { } zone)
         {
-            yield return new Verdict(VerdictLevel.NeedsYou, zone.Headline, 0, "Users may not see the fleet's DNS records.", zone.Remedy);
+            yield return new Verdict(
+                VerdictLevel.NeedsYou,
+                zone.Headline,
+                0,
+                Message.Of("records_invisible", $"Users may not see the fleet's DNS records."),
+                zone.Remedy
+            );
         }
 
         foreach (Verdict finding in NameFindings.Of(fleet, nowUnixMs))
@@ -34,12 +40,18 @@ internal static class DomainHealthFindings
 
     private static Verdict NotRenewed(CertificateRenewal renewal, long nowUnixMs)
     {
-        const string Headline = "The domain's certificate cannot be renewed";
+        Message headline = Message.Of("certificate_not_renewed", $"The domain's certificate cannot be renewed");
         long since = renewal.FailingSinceUnixMs;
         string error = Words.Sentence(renewal.Error);
-        string retry = $"The leader retries at {Words.Moment(renewal.RetryUnixMs, nowUnixMs)}.";
+        Message retry = Message.Of("leader_retries_at", $"The leader retries at {Words.Moment(renewal.RetryUnixMs, nowUnixMs):time}.");
         return renewal.IsTransient && nowUnixMs - since < LastingMs
-            ? new Verdict(VerdictLevel.Handled, $"{Headline} at the moment", since, $"{error} {retry}", Findings.NothingToDo)
-            : new Verdict(VerdictLevel.NeedsYou, Headline, since, retry, $"Fix the cause: {error}");
+            ? new Verdict(
+                VerdictLevel.Handled,
+                Message.Of("at_the_moment", $"{headline:problem} at the moment"),
+                since,
+                Message.Join(" ", error, retry),
+                Findings.NothingToDo
+            )
+            : new Verdict(VerdictLevel.NeedsYou, headline, since, retry, Message.Of("fix_cause", $"Fix the cause: {error:error}"));
     }
 }

@@ -20,7 +20,8 @@ internal static class MembershipFindings
         if (summoned.Length > 0)
         {
             yield return new Verdict(
-                VerdictLevel.Handled, $"{Names(summoned)} {(summoned.Length == 1 ? "is" : "are")} being promoted to voter",
+                VerdictLevel.Handled,
+                Message.Of("being_promoted", $"{Names(summoned):servers} {(summoned.Length == 1 ? "is" : "are")} being promoted to voter"),
                 summoned.Min(node => node.SummonedUnixMs), "", Findings.NothingToDo);
         }
     }
@@ -29,11 +30,12 @@ internal static class MembershipFindings
     [
         new Verdict(
             VerdictLevel.NeedsYou,
-            $"The fleet was restored, and {Words.List([.. fleet.Membership.Unconfirmed])} "
-                + $"{(fleet.Membership.Unconfirmed.Count == 1 ? "waits" : "wait")} for your confirmation",
+            Message.Of("awaiting_confirmation", $"The fleet was restored, and {Message.List([.. fleet.Membership.Unconfirmed]):servers} "
+                + $"{(fleet.Membership.Unconfirmed.Count == 1 ? "waits" : "wait")} for your confirmation"),
             0,
-            "They keep running, but receive no updates.",
-            "Remove those that you no longer control with 'nexaloak remove NAME --seized', then run 'nexaloak confirm'."),
+            Message.Of("no_updates", $"They keep running, but receive no updates."),
+            Message.Of("remove_or_confirm",
+                $"Remove those that you no longer control with 'nexaloak remove NAME --seized', then run 'nexaloak confirm'.")),
     ];
 
     private static IEnumerable<Verdict> Contests(FleetData fleet) =>
@@ -41,10 +43,12 @@ internal static class MembershipFindings
         where offer.ContestedFrom.Length > 0 && fleet.Nodes.ContainsKey(offer.Node)
         select new Verdict(
             VerdictLevel.NeedsYou,
-            $"A client at {offer.ContestedFrom} tried to reuse the join token of {offer.Node}",
+            Message.Of("join_token_reused",
+                $"A client at {offer.ContestedFrom:address} tried to reuse the join token of {offer.Node:server}"),
             offer.ContestedUnixMs,
-            $"The token was already used from {offer.UsedFrom}, and is no longer valid.",
-            $"If the server at {offer.UsedFrom} is not yours, run 'nexaloak remove {offer.Node} --seized'.");
+            Message.Of("join_token_spent", $"The token was already used from {offer.UsedFrom:address}, and is no longer valid."),
+            Message.Of("remove_if_foreign",
+                $"If the server at {offer.UsedFrom:address} is not yours, run 'nexaloak remove {offer.Node:server} --seized'."));
 
     private static IEnumerable<Verdict> Leaving(FleetData fleet)
     {
@@ -53,12 +57,12 @@ internal static class MembershipFindings
         [
             new Verdict(
                 VerdictLevel.Handled,
-                $"{Names(leaving)} {(leaving.Length == 1 ? "is" : "are")} leaving the fleet",
+                Message.Of("servers_leaving", $"{Names(leaving):servers} {(leaving.Length == 1 ? "is" : "are")} leaving the fleet"),
                 leaving.Min(node => node.DrainedUnixMs),
-                "Connected users have time to move to other servers.",
+                Message.Of("users_move", $"Connected users have time to move to other servers."),
                 Findings.NothingToDo),
         ];
     }
 
-    private static string Names(IEnumerable<FleetNode> nodes) => Words.List([.. nodes.Select(node => node.Name)]);
+    private static Message Names(IEnumerable<FleetNode> nodes) => Message.List([.. nodes.Select(node => node.Name)]);
 }

@@ -21,26 +21,31 @@ internal static class ProviderFindings
             where check.IsFailure
             group (voter.Name, check) by check.Provider into failures
             orderby failures.Key != ProviderCheck.Dns
-            select Describe(ProviderCheck.Describe(failures.Key), [.. failures], failures.Count() == voters.Length, view);
+            select Describe(ProviderCheck.NameOf(failures.Key), [.. failures], failures.Count() == voters.Length, view);
     }
 
-    private static Verdict Describe(string provider, (string Voter, ProviderCheck Check)[] failures, bool areAll, NodeView view)
+    private static Verdict Describe(Message provider, (string Voter, ProviderCheck Check)[] failures, bool areAll, NodeView view)
     {
         long since = failures.Min(failure => failure.Check.SinceUnixMs);
         bool isLasting = view.NowUnixMs - since >= (areAll ? OutageAfterMs : VoterFaultAfterMs);
-        string names = Words.List([.. failures.Select(failure => failure.Voter)]);
+        Message names = Message.List([.. failures.Select(failure => failure.Voter)]);
         string error = Words.Sentence(failures[0].Check.Error);
-        string action =
-            areAll ? "Leadership stays where it is."
-            : failures.Any(failure => failure.Voter == view.Leader) ? "Leadership moves if another voter can use more providers."
-            : $"{view.Leader} is the leader and does that work.";
-        string remedy = areAll ? "Check the token, and the provider's status" : $"Check the network and the token on {names}";
+        Message action =
+            areAll ? Message.Of("leader_stays", $"Leadership stays where it is.")
+            : failures.Any(failure => failure.Voter == view.Leader)
+                ? Message.Of("leader_may_move", $"Leadership moves if another voter can use more providers.")
+            : Message.Of("leader_does_work", $"{view.Leader:server} is the leader and does that work.");
+        Message remedy = areAll
+            ? Message.Of("check_provider", $"Check the token, and the provider's status: {error:error}")
+            : Message.Of("check_provider_access", $"Check the network and the token on {names:servers}: {error:error}");
         return new Verdict(
             isLasting ? VerdictLevel.NeedsYou : VerdictLevel.Handled,
-            areAll ? $"No voter can use {provider}" : $"{names} cannot use {provider}",
+            areAll
+                ? Message.Of("provider_unusable", $"No voter can use {provider:provider}")
+                : Message.Of("provider_unusable_on", $"{names:servers} cannot use {provider:provider}"),
             since,
-            isLasting ? action : $"{error} {action}",
-            isLasting ? $"{remedy}: {error}" : Findings.NothingToDo
+            isLasting ? action : Message.Join(" ", error, action),
+            isLasting ? remedy : Findings.NothingToDo
         );
     }
 }

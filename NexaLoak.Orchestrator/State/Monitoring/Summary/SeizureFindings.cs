@@ -15,10 +15,10 @@ internal static class SeizureFindings
         fleet.Membership.Seizures.IsEmpty ? [] : [.. ExitNodes(fleet, view), .. Credentials(fleet), .. Users(fleet, view.NowUnixMs)];
 
     /// <summary>Names a compromised server at the start of a sentence. A present server may have the same name.</summary>
-    public static string Subject(FleetData fleet, string server) =>
+    public static Message Subject(FleetData fleet, string server) =>
         fleet.Nodes.GetValueOrDefault(server) is { } node && !SeizedTraffic.IsSeized(fleet, node)
-            ? $"A compromised earlier server named {server}"
-            : $"The compromised server {server}";
+            ? Message.Of("earlier_compromised_server", $"A compromised earlier server named {server:server}")
+            : Message.Of("compromised_server", $"The compromised server {server:server}");
 
     private static IEnumerable<Verdict> ExitNodes(FleetData fleet, NodeView view)
     {
@@ -34,10 +34,13 @@ internal static class SeizureFindings
         {
             yield return new Verdict(
                 VerdictLevel.NeedsYou,
-                $"{Words.List(names)} may still obey the compromised voters",
+                Message.Of("may_obey_compromised", $"{Message.List(names):servers} may still obey the compromised voters"),
                 seized,
-                "An exit node stays with a majority of its old voters while those run.",
-                $"Remove every compromised server. Then run 'nexaloak rejoin {view.Name}' on your own machine."
+                Message.Of("exit_follows_majority", $"An exit node stays with a majority of its old voters while those run."),
+                Message.Of(
+                    "rejoin_exits",
+                    $"Remove every compromised server. Then run 'nexaloak rejoin {view.Name:server}' on your own machine."
+                )
             );
         }
     }
@@ -51,10 +54,18 @@ internal static class SeizureFindings
         let all = held.Select(one => one.credential).DistinctBy(credential => credential.Name).ToArray()
         select new Verdict(
             VerdictLevel.NeedsYou,
-            $"{Subject(fleet, held.Key)} had access to {Words.List([.. all.Select(credential => credential.Name)])}",
+            Message.Of(
+                "credentials_exposed",
+                $"{Subject(fleet, held.Key):subject} had access to "
+                    + $"{Message.List([.. all.Select(credential => credential.Name)]):credentials}"
+            ),
             held.First().server.TimeUnixMs,
             "",
-            $"Revoke the old values, and set new ones: {string.Join("; ", all.Select(one => $"{one.Name} with {one.Remedy}"))}."
+            Message.Of(
+                "replace_credentials",
+                $"Revoke the old values, and set new ones: "
+                    + $"{string.Join("; ", all.Select(one => $"{one.Name} with {one.Remedy}")):commands}."
+            )
         );
 
     private static IEnumerable<Verdict> Users(FleetData fleet, long nowUnixMs)
@@ -64,11 +75,21 @@ internal static class SeizureFindings
         {
             yield return new Verdict(
                 VerdictLevel.NeedsYou,
-                "A compromised server had access to users' UUIDs and subscription tokens",
+                Message.Of("users_exposed", $"A compromised server had access to users' UUIDs and subscription tokens"),
                 users.Servers.Max(server => server.TimeUnixMs),
-                $"Those of {Plural.Of(users.Current.Length, "user")} are unchanged. A token lists all servers, also new ones.",
-                (Leaks.AreRecorded(fleet) ? "" : "Run 'nexaloak upgrade finish'. ")
-                    + "See what a renewal costs users with 'nexaloak users bulk renew --exposed --days 7 --dry-run'."
+                Message.Of(
+                    "users_unchanged",
+                    $"Those of {users.Current.Length:count} user{(users.Current.Length == 1 ? "" : "s")} are unchanged. "
+                        + $"A token lists all servers, also new ones."
+                ),
+                Message.Join(
+                    " ",
+                    Leaks.AreRecorded(fleet) ? "" : Message.Of("finish_upgrade", $"Run 'nexaloak upgrade finish'."),
+                    Message.Of(
+                        "preview_renewal",
+                        $"See what a renewal costs users with 'nexaloak users bulk renew --exposed --days 7 --dry-run'."
+                    )
+                )
             );
         }
 
@@ -76,12 +97,18 @@ internal static class SeizureFindings
         {
             yield return new Verdict(
                 VerdictLevel.Handled,
-                $"The compromised UUIDs and URLs of {Plural.Of(renewed.Length, "user")} are valid until "
-                    + Words.Moment(renewed.Max(user => user.LastIdUntilUnixMs)),
+                Message.Of(
+                    "grace_period",
+                    $"The compromised UUIDs and URLs of {renewed.Length:count} user{(renewed.Length == 1 ? "" : "s")} are valid until "
+                        + $"{Words.Moment(renewed.Max(user => user.LastIdUntilUnixMs)):time}"
+                ),
                 0,
-                "Until then, anyone with an old subscription URL can get the new one.",
-                "Send these users their new URLs. To revoke both the old and the new ones, "
-                    + "run 'nexaloak users bulk renew --exposed --days 0'."
+                Message.Of("old_url_gets_new", $"Until then, anyone with an old subscription URL can get the new one."),
+                Message.Of(
+                    "send_new_urls",
+                    $"Send these users their new URLs. To revoke both the old and the new ones, "
+                        + $"run 'nexaloak users bulk renew --exposed --days 0'."
+                )
             );
         }
     }

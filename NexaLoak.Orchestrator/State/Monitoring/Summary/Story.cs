@@ -9,7 +9,9 @@ internal static class Story
     /// <summary>The newest episodes, the newest first.</summary>
     public static ImmutableArray<Episode> Of(FleetData fleet, int most) =>
     [
-        .. fleet.Incidents.Reverse().Select(incident => Tell(fleet, incident)).OfType<Episode>().Take(most),
+        .. fleet.Incidents.Reverse()
+            .Select(incident => Tell(fleet, incident) is { } episode ? episode with { Server = incident.Node } : null)
+            .OfType<Episode>().Take(most),
     ];
 
     private static Episode? Tell(FleetData fleet, Incident incident)
@@ -46,7 +48,10 @@ internal static class Story
             Incident? left = later.Take(end).FirstOrDefault(other => other.Kind == IncidentKind.Unassigned);
             string? outcome = end < 0 ? null : left is null ? Capital(After(ended, later[end]))
                 : $"{After("Removed from DNS", left)}, {After(ended, later[end])}";
-            return new Episode(incident.TimeUnixMs, incident.Kind, $"{incident.Node} {what}", outcome);
+            return new Episode(incident.TimeUnixMs, incident.Kind, $"{incident.Node} {what}", outcome)
+            {
+                EndedUnixMs = end < 0 ? 0 : later[end].TimeUnixMs,
+            };
         }
 
         string After(string what, Incident other) => $"{what} after {Words.Duration(other.TimeUnixMs - incident.TimeUnixMs)}";

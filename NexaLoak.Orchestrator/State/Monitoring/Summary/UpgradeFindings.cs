@@ -17,28 +17,33 @@ internal static class UpgradeFindings
         }
 
         FleetNode[] open = [.. fleet.Nodes.Values.Where(node => !rollout.IsSettled(node))];
-        string progress = $"{fleet.Nodes.Count - open.Length} of {fleet.Nodes.Count} servers are done.";
+        Message progress =
+            Message.Of("upgrade_progress", $"{fleet.Nodes.Count - open.Length:done} of {fleet.Nodes.Count:total} servers are done.");
         return
         [
             rollout.State switch
             {
                 RolloutState.Running => new Verdict(
                     VerdictLevel.Handled,
-                    $"Version {rollout.Version} is being installed{(rollout.Current.Length > 0 ? $" on {rollout.Current}" : "")}",
+                    rollout.Current.Length > 0
+                        ? Message.Of("installing_on", $"Version {rollout.Version:version} is being installed on {rollout.Current:server}")
+                        : Message.Of("installing", $"Version {rollout.Version:version} is being installed"),
                     rollout.BegunUnixMs, progress, Findings.NothingToDo),
                 RolloutState.Stopped => new Verdict(
                     VerdictLevel.NeedsYou,
-                    $"The upgrade to {rollout.Version} has stopped at {rollout.Current}",
+                    Message.Of("upgrade_stopped", $"The upgrade to {rollout.Version:version} has stopped at {rollout.Current:server}"),
                     rollout.CurrentUnixMs,
-                    $"{progress} {rollout.Current}: {Words.Sentence(rollout.Failure)}",
-                    "Fix the cause and run 'nexaloak upgrade' again, or roll back by running it with the previous package."),
+                    Message.Join(" ", progress, $"{rollout.Current}: {Words.Sentence(rollout.Failure)}"),
+                    Message.Of("retry_upgrade",
+                        $"Fix the cause and run 'nexaloak upgrade' again, or roll back by running it with the previous package.")),
                 _ => new Verdict(
                     VerdictLevel.NeedsYou,
-                    $"All servers run version {rollout.Version}",
+                    Message.Of("upgrade_installed", $"All servers run version {rollout.Version:version}"),
                     rollout.BegunUnixMs,
-                    "Features that the previous version does not support stay off.",
-                    "If the fleet is healthy, run 'nexaloak upgrade finish'. Until then you can roll back: "
-                        + "run 'nexaloak upgrade' with the previous package.",
+                    Message.Of("new_features_off", $"Features that the previous version does not support stay off."),
+                    Message.Of("finish_or_roll_back",
+                        $"If the fleet is healthy, run 'nexaloak upgrade finish'. Until then you can roll back: "
+                        + $"run 'nexaloak upgrade' with the previous package."),
                     FindingCodes.UpgradeUnfinished),
             },
         ];
@@ -46,29 +51,33 @@ internal static class UpgradeFindings
 
     private static Verdict? WithoutRollout(FleetData fleet)
     {
-        const string Pending = "New features stay off, so every server can still return to the previous version.";
+        Message pending =
+            Message.Of("rollback_possible", $"New features stay off, so every server can still return to the previous version.");
         if (ServerVersion.TooOldFor(fleet, fleet.AgreedKinds) is { Count: > 0 } behind)
         {
             List<string> voters = [.. behind.Where(name => fleet.Membership.Votes(fleet.Nodes[name]))];
             return voters.Count == 0
-                ? Older(behind, "An exit node with an older version serves users, but cannot become a voter.", "")
+                ? Older(behind,
+                    Message.Of("old_exit_node", $"An exit node with an older version serves users, but cannot become a voter."), "")
                 : Older(
                     voters,
-                    "A voter with an older version skips changes, so its copy of the state may be wrong.",
-                    " Then remove each of these voters from the fleet, and join it again.");
+                    Message.Of("old_voter", $"A voter with an older version skips changes, so its copy of the state may be wrong."),
+                    Message.Of("then_rejoin", $"Then remove each of these voters from the fleet, and join it again."));
         }
 
         return !CommandKinds.AwaitsFinish(fleet) ? null
             : ServerVersion.TooOldFor(fleet, CommandKinds.Known) is { Count: > 0 } old
-                ? Older(old, Pending, " Then run 'nexaloak upgrade finish'.") with { Code = FindingCodes.UpgradeUnfinished }
-            : new(VerdictLevel.NeedsYou, "The upgrade is not finished", 0, Pending,
-                "If the fleet is healthy, run 'nexaloak upgrade finish'.", FindingCodes.UpgradeUnfinished);
+                ? Older(old, pending,
+                    Message.Of("then_finish", $"Then run 'nexaloak upgrade finish'.")) with { Code = FindingCodes.UpgradeUnfinished }
+            : new(VerdictLevel.NeedsYou, Message.Of("upgrade_not_finished", $"The upgrade is not finished"), 0, pending,
+                Message.Of("finish_if_healthy",
+                    $"If the fleet is healthy, run 'nexaloak upgrade finish'."), FindingCodes.UpgradeUnfinished);
     }
 
-    private static Verdict Older(List<string> servers, string effect, string nextStep) => new(
+    private static Verdict Older(List<string> servers, Message effect, Message nextStep) => new(
         VerdictLevel.NeedsYou,
-        $"{Words.List(servers)} {(servers.Count == 1 ? "runs" : "run")} an older version",
+        Message.Of("older_version", $"{Message.List(servers):servers} {(servers.Count == 1 ? "runs" : "run")} an older version"),
         0,
         effect,
-        $"Update nexaloak on {Words.List(servers)}.{nextStep}");
+        Message.Join(" ", Message.Of("update_servers", $"Update nexaloak on {Message.List(servers):servers}."), nextStep));
 }

@@ -2,9 +2,22 @@ namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 
 /// <summary>The first thing that people read about the fleet.</summary>
 /// <param name="Level">Who has to act.</param>
-/// <param name="Headline">What is the matter.</param>
+/// <param name="Problem">What is the matter.</param>
 /// <param name="SinceUnixMs">Since when; 0 when that is not known.</param>
-/// <param name="Doing">What the fleet does about it.</param>
-/// <param name="You">What the operator has to do.</param>
+/// <param name="Action">What the fleet does about it.</param>
+/// <param name="Remedy">What the operator has to do.</param>
 /// <param name="Code">Identifies a finding for programs; <c>null</c> for most.</param>
-internal sealed record Verdict(VerdictLevel Level, string Headline, long SinceUnixMs, string Doing, string You, string? Code = null);
+internal sealed record Verdict(VerdictLevel Level, Message Problem, long SinceUnixMs, Message Action, Message Remedy, string? Code = null)
+{
+    /// <summary>What the operator has to do.</summary>
+    public Message Remedy { get; } = Remedy.Text == Findings.NothingToDo ? Message.Of("nothing_to_do", $"{Findings.NothingToDo}") : Remedy;
+
+    /// <summary>The problem in English.</summary>
+    public string Headline => Problem.Text;
+
+    /// <summary>The action in English.</summary>
+    public string Doing => Action.Text;
+
+    /// <summary>The remedy in English.</summary>
+    public string You => Remedy.Text;
+}

@@ -7,8 +7,9 @@ namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 internal static class VpnFindings
 {
     /// <summary>What starts the VPN services of a new fleet.</summary>
-    public const string SetFirstDocument = "On a voter, run 'nexaloak certificate get --agree', 'nexaloak vpn example > service.json' "
-        + "and 'nexaloak vpn set service.json'.";
+    public static readonly Message SetFirstDocument =
+        Message.Of("set_first_config", $"On a voter, run 'nexaloak certificate get --agree', 'nexaloak vpn example > service.json' "
+        + $"and 'nexaloak vpn set service.json'.");
 
     /// <summary>Whether the node would run its VPN service if the fleet had a config for it.</summary>
     public static bool AwaitsFirstDocument(FleetData fleet, NodeView view) =>
@@ -26,46 +27,55 @@ internal static class VpnFindings
         List<(string Server, string Why)> refusals = [.. Refusals(fleet, view)];
         if (refusals.Count > 0)
         {
-            string names = Words.List([.. refusals.Select(refusal => refusal.Server)]);
+            Message names = Message.List([.. refusals.Select(refusal => refusal.Server)]);
             yield return new Verdict(
                 VerdictLevel.NeedsYou,
-                $"{names} cannot use the latest VPN config",
+                Message.Of("config_unusable", $"{names:servers} cannot use the latest VPN config"),
                 0,
                 string.Join(' ', refusals.Select(refusal => Words.Sentence(refusal.Why))),
-                $"Provide what {names} {(refusals.Count == 1 ? "lacks" : "lack")}, or set another VPN config with 'nexaloak vpn set'.");
+                Message.Of("provide_missing",
+                    $"Provide what {names:servers} {(refusals.Count == 1 ? "lacks" : "lack")}, or set another VPN config with 'nexaloak "
+                        + $"vpn set'."));
         }
 
         if (view.Vpn is { AcceptsUsers: false, Groups.Length: > 0 })
         {
             yield return new Verdict(
                 VerdictLevel.NeedsYou,
-                "No active user can connect",
+                Message.Of("nobody_can_connect", $"No active user can connect"),
                 0,
-                $"The VPN config accepts only users in {view.Vpn.Groups}.",
-                "Give users such a group with 'nexaloak users bulk edit', or go back with 'nexaloak vpn rollback'.");
+                Message.Of("only_groups", $"The VPN config accepts only users in {view.Vpn.Groups:groups}."),
+                Message.Of("give_group",
+                    $"Give users such a group with 'nexaloak users bulk edit', or go back with 'nexaloak vpn rollback'."));
         }
 
         if (fleet.Engine is { Tried.Length: > 0 } engine)
         {
             yield return new Verdict(
-                VerdictLevel.Handled, $"{engine.Server} is testing {engine.Tried}", engine.SinceUnixMs,
-                $"The other servers keep {engine.Name} until the test has run for ten minutes without errors.", Findings.NothingToDo);
+                VerdictLevel.Handled,
+                Message.Of("engine_trial", $"{engine.Server:server} is testing {engine.Tried:engine}"), engine.SinceUnixMs,
+                Message.Of("others_keep_engine",
+                    $"The other servers keep {engine.Name:engine} until the test has run for ten minutes without errors."),
+                Findings.NothingToDo);
         }
         else if (fleet.Engine.Failure.Length > 0)
         {
             yield return new Verdict(
-                VerdictLevel.NeedsYou, $"The new engine version failed: all servers keep {fleet.Engine.Name}", fleet.Engine.SinceUnixMs,
+                VerdictLevel.NeedsYou,
+                Message.Of("engine_failed",
+                    $"The new engine version failed: all servers keep {fleet.Engine.Name:engine}"), fleet.Engine.SinceUnixMs,
                 Words.Sentence(fleet.Engine.Failure),
-                $"Install another version, or cancel the update with 'nexaloak vpn engine \"{fleet.Engine.Name}\"'.");
+                Message.Of("choose_engine",
+                    $"Install another version, or cancel the update with 'nexaloak vpn engine \"{fleet.Engine.Name:engine}\"'."));
         }
 
         if (view.IsFresh && AwaitsFirstDocument(fleet, view))
         {
             yield return new Verdict(
                 VerdictLevel.NeedsYou,
-                "The fleet has no VPN config yet",
+                Message.Of("no_vpn_config", $"The fleet has no VPN config yet"),
                 0,
-                $"{view.Name} starts its VPN service once there is one.",
+                Message.Of("starts_with_config", $"{view.Name:server} starts its VPN service once there is one."),
                 SetFirstDocument);
         }
 
@@ -74,10 +84,10 @@ internal static class VpnFindings
         {
             yield return new Verdict(
                 VerdictLevel.Handled,
-                $"The VPN service of {view.Name} has exited",
+                Message.Of("vpn_exited", $"The VPN service of {view.Name:server} has exited"),
                 0,
                 $"{view.Name}: {Words.Sentence(view.Vpn.ProcessError)}",
-                "Nothing, if it restarts within a minute. Otherwise fix the cause of the exit.");
+                Message.Of("wait_for_restart", $"Nothing, if it restarts within a minute. Otherwise fix the cause of the exit."));
         }
     }
 

@@ -11,9 +11,11 @@ internal static class WebhookFindings
         where isFailing || (hook.Value.Dropped > 0 && hook.Value.Queue.Count > Webhook.MaxQueued / 2)
         select new Verdict(
             VerdictLevel.NeedsYou,
-            $"The webhook {hook.Key} {(isFailing ? "is failing" : "has lost events")}",
+            isFailing
+                ? Message.Of("webhook_failing", $"The webhook {hook.Key:name} is failing")
+                : Message.Of("webhook_lost_events", $"The webhook {hook.Key:name} has lost events"),
             hook.Value.Queue.FirstOrDefault()?.TimeUnixMs ?? 0,
-            "The leader keeps trying to deliver its queue.",
-            "Run 'nexaloak webhooks list' for details, and check the receiver."
+            Message.Of("webhook_retried", $"The leader keeps trying to deliver its queue."),
+            Message.Of("check_webhook", $"Run 'nexaloak webhooks list' for details, and check the receiver.")
         );
 }

@@ -6,12 +6,7 @@ namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 internal static class Words
 {
     /// <summary>"n1", "n1 and n2", or "n1, n2 and n3".</summary>
-    public static string List(IReadOnlyList<string> names) => names switch
-    {
-        [] => "",
-        [var only] => only,
-        _ => $"{string.Join(", ", names.SkipLast(1))} and {names[^1]}",
-    };
+    public static string List(IReadOnlyList<string> names) => Message.List(names).Text;
 
     /// <summary>The time of a day, with the day when it is another one than today.</summary>
     public static string Moment(long unixMs, long nowUnixMs)

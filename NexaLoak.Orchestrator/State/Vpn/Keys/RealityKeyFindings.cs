@@ -14,10 +14,13 @@ internal static class RealityKeyFindings
         {
             yield return new Verdict(
                 VerdictLevel.NeedsYou,
-                $"{SeizureFindings.Subject(fleet, seizure.Server)} had access to the fleet's REALITY key",
+                Message.Of(
+                    "reality_key_exposed",
+                    $"{SeizureFindings.Subject(fleet, seizure.Server):subject} had access to the fleet's REALITY key"
+                ),
                 seizure.TimeUnixMs,
                 "",
-                "Run 'nexaloak vpn key rotate'. All REALITY links change."
+                Message.Of("rotate_key", $"Run 'nexaloak vpn key rotate'. All REALITY links change.")
             );
         }
 
@@ -28,10 +31,13 @@ internal static class RealityKeyFindings
         {
             yield return new Verdict(
                 VerdictLevel.NeedsYou,
-                $"{SeizureFindings.Subject(fleet, known.Server)} had access to a REALITY key that servers read from a file",
+                Message.Of(
+                    "file_key_exposed",
+                    $"{SeizureFindings.Subject(fleet, known.Server):subject} had access to a REALITY key that servers read from a file"
+                ),
                 known.TimeUnixMs,
                 "",
-                $"Run 'nexaloak vpn key rotate', then {UseFleetKey}. All REALITY links change."
+                Message.Of("rotate_and_use_key", $"Run 'nexaloak vpn key rotate', then {UseFleetKey}. All REALITY links change.")
             );
         }
 
@@ -43,10 +49,16 @@ internal static class RealityKeyFindings
         {
             yield return new Verdict(
                 VerdictLevel.NeedsYou,
-                "The servers have different REALITY keys",
+                Message.Of("reality_keys_differ", $"The servers have different REALITY keys"),
                 0,
-                $"A link works only on servers with the same key. One key is on {string.Join("; another on ", groups)}.",
-                $"Import the key of your users' links with 'nexaloak vpn key import --file FILE', then {UseFleetKey}."
+                Message.Of(
+                    "key_groups",
+                    $"A link works only on servers with the same key. One key is on {string.Join("; another on ", groups):groups}."
+                ),
+                Message.Of(
+                    "import_key",
+                    $"Import the key of your users' links with 'nexaloak vpn key import --file FILE', then {UseFleetKey}."
+                )
             );
         }
     }

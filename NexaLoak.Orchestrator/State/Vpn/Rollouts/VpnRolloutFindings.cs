@@ -12,7 +12,7 @@ internal static class VpnRolloutFindings
         VpnRollout rollout = fleet.VpnRollout;
         if (rollout.IsActive)
         {
-            string headline = $"Rolling out {VpnRevisions.DescribeCandidate(fleet)}";
+            Message headline = Message.Of("rolling_out", $"Rolling out {VpnRevisions.DescribeCandidate(fleet):change}");
             yield return new Verdict(VerdictLevel.Handled, headline, rollout.SinceUnixMs, Progress(fleet), Findings.NothingToDo);
         }
 
@@ -24,36 +24,49 @@ internal static class VpnRolloutFindings
         if (rollout.Rollback is { } rollback)
         {
             // An alert consists of the headline and the remedy, so the cause is part of the remedy.
-            string remedy = $"{Words.Sentence(rollback.Cause)} {Remedy(fleet)}";
-            yield return new Verdict(VerdictLevel.NeedsYou, $"Rolled back {rollback.Change}", rollback.TimeUnixMs, "", remedy);
+            Message remedy = Message.Join(" ", Words.Sentence(rollback.Cause), Remedy(fleet));
+            yield return new Verdict(
+                VerdictLevel.NeedsYou,
+                Message.Of("rolled_back", $"Rolled back {rollback.Change:change}"),
+                rollback.TimeUnixMs,
+                "",
+                remedy
+            );
         }
 
         if (fleet.RestartDrains.Where(fleet.IsDrainedForRestart).ToList() is { Count: > 0 } drained)
         {
-            string headline = $"Draining {Words.List(drained)} for a restart of the VPN engine";
+            Message headline = Message.Of(
+                "draining_for_restart",
+                $"Draining {Message.List(drained):servers} for a restart of the VPN engine"
+            );
             yield return new Verdict(VerdictLevel.Handled, headline, 0, "", Findings.NothingToDo);
         }
     }
 
     /// <summary>How far the active rollout is.</summary>
-    public static string Progress(FleetData fleet)
+    public static Message Progress(FleetData fleet)
     {
         VpnRollout rollout = fleet.VpnRollout;
         List<string> open = [.. rollout.Steps.Where(step => step.Value.IsOpen).Select(step => step.Key)];
         int passed = rollout.Steps.Values.Count(step => step.Phase is VpnStepPhase.Passed);
         int total = VpnRevisions.Participants(fleet, rollout.Engine).Union(rollout.Steps.Keys).Count();
         string queued = VpnRevisions.DescribeQueued(fleet);
-        return $"{passed} of {total} servers have passed the checks."
-            + (open.Count == 0 ? "" : $" Updating {Words.List(open)}.")
-            + (queued.Length == 0 ? "" : $" Next: {queued}.");
+        return Message.Join(
+            " ",
+            Message.Of("rollout_progress", $"{passed:passed} of {total:total} servers have passed the checks."),
+            open.Count == 0 ? "" : Message.Of("updating_servers", $"Updating {Message.List(open):servers}."),
+            queued.Length == 0 ? "" : Message.Of("next_change", $"Next: {queued:change}.")
+        );
     }
 
     /// <summary>What an operator can do about the last rollback.</summary>
-    public static string Remedy(FleetData fleet) =>
-        "Correct the change, or dismiss this with 'nexaloak vpn rollout cancel'."
-        + (
+    public static Message Remedy(FleetData fleet) =>
+        Message.Join(
+            " ",
+            Message.Of("correct_change", $"Correct the change, or dismiss this with 'nexaloak vpn rollout cancel'."),
             fleet.VpnRollout.IsActive || VpnRevisions.CandidateInputs(fleet).Length == 0
                 ? ""
-                : " If the check is wrong, run 'nexaloak vpn rollout force'."
+                : Message.Of("force_rollout", $"If the check is wrong, run 'nexaloak vpn rollout force'.")
         );
 }

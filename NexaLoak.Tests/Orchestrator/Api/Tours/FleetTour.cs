@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Dashboard;
 using NexaLoak.Orchestrator.Features.Access;
 using NexaLoak.Orchestrator.Features.Backups;
 using NexaLoak.Orchestrator.Features.ControlChannel.Voter;
@@ -33,6 +34,7 @@ internal sealed class FleetTour : ITour
             new(StatusOperations.ListServers, """{ "limit": 0 }""", Invalid),
             new(StatusOperations.GetServer, Unknown, NotFound),
             new(StatusOperations.StreamEvents),
+            new(DashboardStream.Operation),
             new(LeavingOperations.Drain, N1) { Contains = "\"drained\":true" },
             new(LeavingOperations.Drain, Unknown, NotFound),
             new(StatusOperations.GetServer, N1) { Contains = "\"state\":\"drained\"" },
@@ -81,6 +83,8 @@ internal sealed class FleetTour : ITour
         yield return new(AccessOperations.LogIn, code) { IsDryRunOnly = true, Contains = "\"token\":null" };
         yield return new(AccessOperations.LogIn, code) { Contains = "\"token\":\"nexaloak_" };
         yield return new(AccessOperations.LogIn, code, "401 unauthorized");
+        yield return new(AccessOperations.CreateLoginLink, """{ "name": "Not A Name" }""", Invalid);
+        yield return new(AccessOperations.LogOut);
     }
 
     private static TourStep[] Secrets() =>

@@ -83,6 +83,8 @@ internal sealed class ProvisioningTour : ITour
             },
             new(DnsOperations.SetAdminName, """{ "name": "No Name" }""", Invalid),
             new(DnsOperations.SetAdminName, """{ "name": "office.example.com" }""", Conflict),
+            new(DashboardOperations.Enable, Error: Conflict),
+            new(DashboardOperations.Disable),
             new(DnsOperations.SetName, """{ "name": "No Name" }""", Invalid),
             new(DnsOperations.SetName, """{ "name": "vpn.other.test" }""", Invalid),
             new(DnsOperations.SetName, """{ "name": "standby.example.com" }"""),

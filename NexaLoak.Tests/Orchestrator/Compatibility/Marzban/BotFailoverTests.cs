@@ -5,13 +5,15 @@ using System.Net.Http.Headers;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Demo.Emulators.Chats;
 using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
+using NexaLoak.Tests.Orchestrator.Api;
 using NexaLoak.Tests.Orchestrator.Subscriptions.Site;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Compatibility.Marzban;
 
-/// <summary>A bot at the admin URL of three real voters, behind Xray with REALITY.</summary>
+/// <summary>A bot and a browser at the admin URL of three real voters, behind Xray with REALITY.</summary>
 [Platform("Linux")]
 [Long]
 public sealed class BotFailoverTests
@@ -119,6 +121,61 @@ public sealed class BotFailoverTests
         Assert.That(extended, Has.Count.GreaterThan(Users * 9 / 10));
         Assert.That(outage, Is.LessThan(TimeSpan.FromSeconds(30)));
         await Eventually.Holds(() => !Published.Contains(AddressOf(leader).ToString()), "the lost voter leaves DNS");
+    }
+
+    [Test]
+    public async Task A_login_and_a_repeated_edit_survive_the_loss_of_the_leader()
+    {
+        ProgramResult enabled = await RunAsync("dashboard", "enable");
+        Assert.That(enabled.Text, Does.Contain($"{_url}/#log-in/").And.Contain("█"));
+        string[] link = (await RunAsync("dashboard", "--name", "anna", "--scope", "users")).Output[^1].Trim().Split("#log-in/");
+        ApiClient Browser(string token, params string[] voters) =>
+            new(new Uri(link[0]), token, AdminVisitor.Create([.. voters.Select(AddressOf)]));
+        foreach (string name in Names)
+        {
+            using HttpClient one = AdminVisitor.Create(AddressOf(name));
+            await Eventually.HoldsAsync(() => ServesAsync(one), $"{name} serves the page");
+        }
+
+        await using ChatEmulator chats = await ChatEmulator.StartAsync(CancellationToken.None);
+        await RunAsync("alerts", "set", Write(chats.Document));
+        chats.Write("/login");
+        await Eventually.Holds(
+            () => chats.Replies.Any(reply => reply.Text.Contains(link[0], StringComparison.Ordinal)),
+            "the bot sends a link"
+        );
+        Assert.That((await RunAsync("tokens", "list")).Output, Has.One.Match("^link-telegram-.*: read, operate;"));
+
+        using ApiClient second = Browser("", "n2"),
+            third = Browser("", "n3");
+        string code = $$"""{ "code": "{{link[1]}}" }""";
+        string token = (string)(await second.V2Async("POST", "login", code)).Json["token"]!;
+        Assert.That((await third.V2Async("POST", "login", code)).Outcome, Is.EqualTo("401 unauthorized"), "no other voter takes it again");
+        using ApiClient reader = Browser(token, "n3");
+        string leader = (string)(await reader.V2Async("GET", "status")).Json["leader"]!;
+        using ApiClient anna = Browser(token, [.. Names.OrderBy(name => name != leader)]);
+        await anna.V2Async("POST", "users", """{ "name": "bob", "quotaBytes": 1000 }""");
+        Assert.That((await ExtendAsync()).Status, Is.EqualTo(200));
+
+        _voters[leader].Kill();
+
+        await Eventually.HoldsAsync(async () => (await ExtendAsync()).Status == 200, "another voter answers the retry");
+        Assert.That((long?)(await anna.V2Async("GET", "users/bob")).Json["quotaBytes"], Is.EqualTo(1001));
+
+        Task<ApiReply> ExtendAsync() => anna.V2Async("POST", "users/bob/extend", """{ "bytes": 1 }""", key: "edit");
+
+        // The handshake fails until the site has the certificate.
+        async Task<bool> ServesAsync(HttpClient client)
+        {
+            try
+            {
+                return (await client.GetStringAsync(link[0])).Contains("<html", StringComparison.Ordinal);
+            }
+            catch (HttpRequestException)
+            {
+                return false;
+            }
+        }
     }
 
     private static IPAddress AddressOf(string name) => IPAddress.Parse($"127.0.0.{name[1]}");

@@ -17,8 +17,10 @@ internal sealed class AdminProxy : IDisposable
     private const string ForwardedHeader = "Nexaloak-Forwarded";
     private const string Subscriptions = "/sub/";
     private const int HttpsPort = 443;
+    private const int MaxBufferedBytes = 1 << 20;
 
-    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(60);
+    // Long enough for an upload from a phone, or the test of a cloud account.
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromMinutes(20);
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
     private static readonly HttpRequestOptionsKey<string> SocketPath = new("socket");
 
@@ -54,14 +56,21 @@ internal sealed class AdminProxy : IDisposable
         // The raw target keeps a user named "a/b" apart from one named "a%2Fb".
         if (
             _admin.Find(context.Features.Get<ITlsHandshakeFeature>()?.HostName)?.Settings is not { } settings
-            || context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.Split('/', 3) is not ["", var first, var rest]
+            || context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.Split('/', 3) is not ["", var first, .. var rest]
             || !CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(first), Encoding.UTF8.GetBytes(settings.SecretPath))
         )
         {
             return false;
         }
 
-        string target = $"/{rest.TrimStart('/')}";
+        // The dashboard's URLs are relative, so its own must end with a slash.
+        if (rest is not [var path])
+        {
+            context.Response.Redirect($"/{first}/");
+            return true;
+        }
+
+        string target = $"/{path.TrimStart('/')}";
         if (target.StartsWith(Subscriptions, StringComparison.Ordinal))
         {
             // Some bots build subscription URLs from theirs. The decoy must not learn the secret path.
@@ -86,18 +95,30 @@ internal sealed class AdminProxy : IDisposable
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted);
         timeout.CancelAfter(ResponseTimeout);
         using var body = new MemoryStream();
-        await context.Request.Body.CopyToAsync(body, timeout.Token);
+
+        // An upload is streamed, and the node limits its size once it has checked the token.
+        bool isStreamed = context.Request.ContentLength > MaxBufferedBytes;
+        if (isStreamed)
+        {
+            context.Features.GetRequiredFeature<IHttpMaxRequestBodySizeFeature>().MaxRequestBodySize = null;
+        }
+        else
+        {
+            await context.Request.Body.CopyToAsync(body, timeout.Token);
+        }
+
         var untried = new Queue<string>(context.Request.Headers.ContainsKey(ForwardedHeader) ? [] : settings.Peers);
         for (string? peer = null; ; peer = untried.Dequeue())
         {
-            context.Request.Body = new MemoryStream(body.ToArray());
+            context.Request.Body = isStreamed ? context.Request.Body : new MemoryStream(body.ToArray());
             HttpRequestMessage request = peer is null ? ToNode(context, settings, target) : ToPeer(context, settings, target, peer);
+            request.Headers.ExpectContinue = isStreamed;
             context.Response.RegisterForDispose(request);
             try
             {
                 return await (peer is null ? _node : _peers).SendAsync(request, timeout.Token);
             }
-            catch (Exception error) when (untried.Count > 0 && CanRepeat(request, error))
+            catch (Exception error) when (untried.Count > 0 && CanRepeat(request, isStreamed, error))
             {
                 // The error of the last voter is reported.
             }
@@ -121,10 +142,10 @@ internal sealed class AdminProxy : IDisposable
         return request;
     }
 
-    // A request that may have arrived is repeated only if its method is idempotent.
-    private static bool CanRepeat(HttpRequestMessage request, Exception error) =>
+    // A request that may have arrived is repeated only if its method is idempotent, and its body was kept.
+    private static bool CanRepeat(HttpRequestMessage request, bool isStreamed, Exception error) =>
         error
             is OperationCanceledException { InnerException: TimeoutException }
                 or HttpRequestException { HttpRequestError: HttpRequestError.ConnectionError or HttpRequestError.SecureConnectionError }
-        || (error is HttpRequestException && request.Method.Method is "GET" or "PUT");
+        || (error is HttpRequestException && !isStreamed && request.Method.Method is "GET" or "PUT");
 }

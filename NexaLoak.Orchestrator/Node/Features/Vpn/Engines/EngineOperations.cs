@@ -40,6 +40,7 @@ internal static class EngineOperations
         "Upload the engine's program or the zip of a release, distribute it, and roll it out.",
         async (request, context) =>
         {
+            context.RequireMayRunPrograms("nexaloak vpn engine install");
             AccessImpact? impact = await context
                 .Get<EngineInstaller>()
                 .InstallFileAsync(request, context.Http.Request.Body, context.Cancellation);
@@ -59,6 +60,11 @@ internal static class EngineOperations
         "Download an official release of the engine, verify its checksum, distribute it, and roll it out.",
         async (request, context) =>
         {
+            if (request.BaseUrl is not null)
+            {
+                context.RequireMayRunPrograms("baseUrl");
+            }
+
             AccessImpact? impact = await context.Get<EngineInstaller>().InstallReleaseAsync(request, context.Cancellation);
             return ToResponse(context.Fleet) with { Impact = impact };
         }

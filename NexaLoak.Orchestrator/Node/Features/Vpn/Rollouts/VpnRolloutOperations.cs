@@ -57,8 +57,8 @@ internal static class VpnRolloutOperations
         Verdict? name = change is null && rollout.Rollback is null ? NameFindings.Of(fleet, nowUnixMs).FirstOrDefault() : null;
         return new VpnRolloutResponse(
             name is { Level: VerdictLevel.Handled } ? Words.List(NameFindings.Pending(fleet)) : change,
-            rollout.IsActive ? VpnRolloutFindings.Progress(fleet)
-                : fleet.Engine.Requested.Length > 0 ? EngineFindings.Waiting(fleet)
+            rollout.IsActive ? VpnRolloutFindings.Progress(fleet).Text
+                : fleet.Engine.Requested.Length > 0 ? EngineFindings.Waiting(fleet).Text
                 : name is not null ? $"{name.Headline}. {name.Doing} {name.You}"
                 : null,
             rollout.Rollback?.Change,

@@ -95,7 +95,10 @@ internal sealed partial class TelegramChat(
         }
 
         string id = author.Id.ToString(CultureInfo.InvariantCulture), updateId = update.UpdateId.ToString(CultureInfo.InvariantCulture);
-        var asked = new ChatMessage(updateId, author.Username ?? id, people.GetValueOrDefault(id), text);
+        var asked = new ChatMessage(updateId, author.Username ?? id, people.GetValueOrDefault(id), text)
+        {
+            IsPrivate = chat.Id == author.Id,
+        };
         if (await answer(asked, cancellationToken).ConfigureAwait(false) is not { } told)
         {
             return;

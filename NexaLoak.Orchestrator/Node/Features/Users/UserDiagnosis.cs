@@ -1,0 +1,42 @@
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Fleet;
+
+namespace NexaLoak.Orchestrator.Features.Users;
+
+/// <summary>Answers why a user cannot connect: a pure function.</summary>
+internal static class UserDiagnosis
+{
+    /// <summary>The possible causes, the most certain first.</summary>
+    /// <param name="user">The user, with links.</param>
+    /// <param name="fleet">The state.</param>
+    public static IEnumerable<Message> Of(UserResponse user, FleetData fleet)
+    {
+        string[] banned = [.. fleet.Nodes.Values.Where(fleet.Bans.IsStanding).Select(node => node.Name)];
+        bool isOutdated = !user.Online && user.LastFetchAt?.ToUnixTimeMilliseconds() < fleet.Vpn.SetUnixMs;
+        Message?[] causes =
+        [
+            user.State switch
+            {
+                "disabled" => Message.Of("user_disabled", $"The user is disabled."),
+                "expired" => Message.Of("user_expired", $"The account has expired. Extend it."),
+                "quota_exceeded" => Message.Of("user_quota_used", $"The traffic quota is used up. Add traffic, or reset the usage."),
+                _ => null,
+            },
+            fleet.Vpn.Version == 0 ? Message.Of("no_vpn_config", $"The fleet has no VPN config yet")
+            : user.LinkProblem is { } link ? Message.Of("user_no_link", $"The user has no link. {link:reason}")
+            : user.SubscriptionProblem is { } problem ? Message.Of("user_no_subscription", $"There is no subscription. {problem:reason}")
+            : null,
+            fleet.Published.IsEmpty && fleet.Names.Found.IsEmpty ? Message.Of("user_no_server", $"No server is in DNS.") : null,
+            user.RefusedDevices > 0
+                ? Message.Of("user_devices_refused", $"The device limit is reached. Refused devices: {user.RefusedDevices:count}.")
+                : null,
+            banned.Length > 0 ? Message.Of("user_servers_banned", $"Some networks block {Message.List(banned):servers}.") : null,
+            user is { LastFetchAt: null, LastSeenAt: null }
+                ? Message.Of("user_never_seen", $"No app has fetched the subscription or connected. Send the user the link.")
+            : isOutdated
+                ? Message.Of("user_app_outdated", $"The VPN config is newer than the app's copy. Update the subscription in the app.")
+            : null,
+        ];
+        return causes.OfType<Message>();
+    }
+}

@@ -1,0 +1,65 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+
+namespace NexaLoak.Orchestrator.Features.Vpn.Documents;
+
+/// <summary>
+/// Finds the settings of a VPN config that name a file or a Unix socket. The engine runs as the node's user, so with one of them it can
+/// read the node's keys, write its files, or pass clients to the operator's socket.
+/// </summary>
+internal static partial class LocalResources
+{
+    /// <summary>The JSON path of the first such setting that the current config does not have; <c>null</c> for none.</summary>
+    /// <exception cref="OperatorException">The new config is invalid.</exception>
+    public static string? FindAdded(string current, string next)
+    {
+        HashSet<(string, string)> known = current.Length == 0 ? [] : [.. In(Parse(current)).Select(Identify)];
+        return In(Parse(next)).FirstOrDefault(value => !known.Contains(Identify(value)))?.GetPath();
+    }
+
+    private static JsonObject Parse(string text) =>
+        OperatorException.Validate(() => OperatorDocument.Parse(text, "the VPN config")).ToJson();
+
+    // Inbounds may be reordered.
+    private static (string Setting, string Value) Identify(JsonNode value) => (Index().Replace(value.GetPath(), ""), value.ToString());
+
+    private static IEnumerable<JsonNode> In(JsonNode? node) =>
+        node switch
+        {
+            JsonObject fields => fields.SelectMany(field => In(field.Value)),
+            JsonArray items => items.SelectMany(In),
+            JsonValue value when value.TryGetValue(out string? text) && IsLocal(Identify(value).Setting, text) => [value],
+            _ => [],
+        };
+
+    // Engines gain settings, so any text with a slash counts, unless it is known to be something else.
+    private static bool IsLocal(string setting, string text) =>
+        Placeholders.In(text).Any(name => name == "folder" || name.StartsWith(Placeholders.FilePrefix, StringComparison.Ordinal))
+        || (text.Contains("${tls}", StringComparison.Ordinal) && !Certificate().IsMatch(setting))
+        || (FileSetting().IsMatch(setting) && text is not ("" or "none" or "${tls}"))
+        || (
+            text.Contains('/', StringComparison.Ordinal)
+            && !NoFile().IsMatch(setting)
+            && !Url().IsMatch(text)
+            && !IPNetwork.TryParse(text, out _)
+        );
+
+    [GeneratedRegex(@"\[\d+\]")]
+    private static partial Regex Index();
+
+    [GeneratedRegex(@"\.certificates\.(certificate|key)File\z")]
+    private static partial Regex Certificate();
+
+    [GeneratedRegex(@"\A\$\.(log\.(access|error)|env|geodata)|\.(masterKeyLog|dsSettings\.path)\z|File\z", RegexOptions.IgnoreCase)]
+    private static partial Regex FileSetting();
+
+    [GeneratedRegex(
+        @"\.((ws|xhttp|splithttp|httpupgrade|http)Settings|fallbacks|request)\.path\z"
+            + @"|\.(password|publicKey|certificate|html|spiderX|serviceName|domains?)\z|\.headers(\.[\w-]+|\['[\w-]+'\])\z"
+    )]
+    private static partial Regex NoFile();
+
+    [GeneratedRegex(@"\A(https?|h2c|tcp|quic)(\+local)?://[\w\[]")]
+    private static partial Regex Url();
+}
