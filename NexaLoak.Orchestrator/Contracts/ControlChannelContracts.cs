@@ -15,7 +15,8 @@ internal sealed record JoinTokenResponse(
     [property: Description("Shown once. Null in a dry run.")] string? Token,
     string? Name,
     string? Address,
-    DateTimeOffset ExpiresAt
+    DateTimeOffset ExpiresAt,
+    [property: Description("The line to run as root on the new server. Null in a dry run.")] string? Command = null
 );
 
 internal sealed record ServerLogResponse(string Name, [property: Description("Oldest first.")] IReadOnlyList<string> Lines);

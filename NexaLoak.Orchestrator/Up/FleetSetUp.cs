@@ -95,6 +95,7 @@ internal sealed class FleetSetUp(UpPlan plan, FleetConnections connections, UpPr
         progress.Line();
         progress.Line("On this machine:");
         progress.Line("  nexaloak dashboard         open the dashboard");
+        progress.Line("  nexaloak dashboard enable  serve it over HTTPS, for your phone");
         progress.Line("  nexaloak status            show the fleet");
         progress.Line("  nexaloak users add NAME    add a user");
         progress.Line(recovery);

@@ -1,5 +1,5 @@
 using System.Reflection;
-using NexaLoak.Orchestrator.Features.Provisioning;
+using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Remote;
 
 namespace NexaLoak.Orchestrator.Up;

@@ -44,7 +44,10 @@ internal static class StatusOperations
             ToResponse(
                 ServersOf(context).FirstOrDefault(server => server.Id == request.Name)
                     ?? throw OperatorException.NotFound(
-                        $"The fleet has no server {RequestBinder.Quote(request.Name)}. 'nexaloak status' lists all."
+                        Message.Of(
+                            "no_server",
+                            $"The fleet has no server {RequestBinder.Quote(request.Name):server}. 'nexaloak status' lists all."
+                        )
                     )
             )
     )

@@ -17,11 +17,16 @@ internal static class CheckFindings
         where fault is not null
         select new Verdict(
             VerdictLevel.NeedsYou,
-            $"{server.Name} fails the {fault.StageName} check",
+            Message.Of("check_fails", $"{server.Name:server} fails the {fault.StageName:check} check"),
             server.SinceUnixMs,
-            $"On {server.Name}, {fault.Detail}. It is {(server.IsPublished ? "still in" : "out of")} DNS.",
+            server.IsPublished
+                ? Message.Of("fault_in_dns", $"On {server.Name:server}, {fault.Detail:error}. It is still in DNS.")
+                : Message.Of("fault_out_of_dns", $"On {server.Name:server}, {fault.Detail:error}. It is out of DNS."),
             fleet.Nodes[server.Name].IsEntry && fault.Stage is CheckStage.Engine
-                ? $"Install HAProxy on {server.Name} with 'apt-get install haproxy', or see 'nexaloak logs {server.Name}'."
+                ? Message.Of(
+                    "install_haproxy",
+                    $"Install HAProxy on {server.Name:server} with 'apt-get install haproxy', or see 'nexaloak logs {server.Name:server}'."
+                )
                 : Remedy(fault.Stage, server.Name)
         );
 
@@ -43,14 +48,22 @@ internal static class CheckFindings
             let first = failures.First().Result
             let isEverywhere = names.Count == checking.Count
             where isEverywhere || failures.Any(failure => !HasAlternative(fleet.ChecksOf(failure.Name), failure.Result))
-            let place = isEverywhere ? "all servers" : Words.List(names)
+            let place = isEverywhere ? Message.Of("all_servers", $"all servers") : Message.List(names)
             select new Verdict(
                 VerdictLevel.NeedsYou,
-                $"The {first.Fault.StageName} check{(first.IsRequest ? $" of {first.Target}" : "")} fails on {place}",
+                first.IsRequest
+                    ? Message.Of(
+                        "target_check_fails",
+                        $"The {first.Fault.StageName:check} check of {first.Target:target} fails on {place:servers}"
+                    )
+                    : Message.Of("check_fails_on", $"The {first.Fault.StageName:check} check fails on {place:servers}"),
                 failures.Min(failure => failure.Result.SinceUnixMs),
-                $"No server leaves DNS for this: {first.Fault.Detail}.",
+                Message.Of("no_server_leaves", $"No server leaves DNS for this: {first.Fault.Detail:error}."),
                 first.Stage is CheckStage.Dns or CheckStage.Egress or CheckStage.Response
-                    ? "Check the outbounds and routing in the VPN config. If only the target is down, change detection.checkTargets."
+                    ? Message.Of(
+                        "check_outbounds",
+                        $"Check the outbounds and routing in the VPN config. If only the target is down, change detection.checkTargets."
+                    )
                     : Remedy(first.Stage, place)
             );
     }
@@ -73,13 +86,19 @@ internal static class CheckFindings
         failure.IsRequest
         && checks.Results.Any(other => other is { IsRequest: true, Stage: CheckStage.None } && other.Inbound == failure.Inbound);
 
-    private static string Remedy(CheckStage stage, string place) =>
+    private static Message Remedy(CheckStage stage, Message place) =>
         stage switch
         {
-            CheckStage.Certificate => $"Replace the certificate on {place}. If it is intended, set detection.checkCertificates to false.",
-            CheckStage.Dns => $"Check the DNS resolver of {place}.",
-            CheckStage.Egress or CheckStage.Response => $"Check the outgoing network and the firewall of {place}.",
-            CheckStage.Users => $"Check the log of {place}, and that the voters can connect to it.",
-            _ => $"Check the VPN engine and the log of {place}.",
+            CheckStage.Certificate => Message.Of(
+                "replace_certificate",
+                $"Replace the certificate on {place:servers}. If it is intended, set detection.checkCertificates to false."
+            ),
+            CheckStage.Dns => Message.Of("check_resolver", $"Check the DNS resolver of {place:servers}."),
+            CheckStage.Egress or CheckStage.Response => Message.Of(
+                "check_egress",
+                $"Check the outgoing network and the firewall of {place:servers}."
+            ),
+            CheckStage.Users => Message.Of("check_log", $"Check the log of {place:servers}, and that the voters can connect to it."),
+            _ => Message.Of("check_engine", $"Check the VPN engine and the log of {place:servers}."),
         };
 }

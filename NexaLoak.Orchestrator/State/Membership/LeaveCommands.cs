@@ -19,7 +19,9 @@ internal static class LeaveCommands
 
         if (drain.IsOver && node.RemovalDueUnixMs != 0)
         {
-            return Transition.Refused(fleet, $"{node.Name} is being removed from the fleet. To use it again, join it after the removal.");
+            return Transition.Refused(fleet,
+                Message.Of("being_removed",
+                    $"{node.Name:server} is being removed from the fleet. To use it again, join it after the removal."));
         }
 
         return drain.IsOver == (node.DrainedUnixMs == 0)
@@ -128,5 +130,6 @@ internal static class LeaveCommands
     }
 
     private static Transition Unknown(FleetData fleet, string name) =>
-        Transition.NotFound(fleet, $"The fleet has no server {FleetRules.ToText(name)}. 'nexaloak status' lists all.");
+        Transition.NotFound(fleet,
+            Message.Of("no_server", $"The fleet has no server {FleetRules.ToText(name):server}. 'nexaloak status' lists all."));
 }

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using NexaLoak.Orchestrator.Features.Provisioning;
+using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Orchestrator.Up.Preflight;

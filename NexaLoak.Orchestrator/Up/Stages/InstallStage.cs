@@ -1,5 +1,5 @@
 using System.Globalization;
-using NexaLoak.Orchestrator.Features.Provisioning;
+using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Orchestrator.Remote;
 using NexaLoak.Orchestrator.Up.Preflight;

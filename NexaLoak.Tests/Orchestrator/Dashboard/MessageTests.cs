@@ -74,6 +74,7 @@ internal sealed partial class MessageTests
             (string?)status.Json["verdict"]!["messages"]!["headline"]!["text"],
             Is.EqualTo((string?)status.Json["verdict"]!["headline"])
         );
+        Assert.That(status.Json["verdict"]!["messages"]!["headline"]!.ToJsonString(), Does.Match("\"code\":\"\\w+\""));
     }
 
     private static string Signature(string code, IEnumerable<Match> arguments) =>

@@ -4,9 +4,11 @@ using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Access;
+using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Compatibility.ApiV1;
 using NexaLoak.Orchestrator.Dashboard;
 using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Hosting;
 using NexaLoak.Tests.Orchestrator.State;
 using Raft.Core.Membership;
@@ -37,6 +39,9 @@ internal sealed class SmallNode(WebApplication app) : IAsyncDisposable
             .AddSingleton<IRaft>(raft)
             .AddSingleton(log.State)
             .AddSingleton(TimeProvider.System)
+            .AddSingleton<FleetProposer>()
+            .AddSingleton<FleetRequests>()
+            .AddSingleton<FleetUpdates>()
             .AddSingleton<IVpnReporter>(new VpnReporter(new VpnSettings(443) { Run = VpnRun.Child }))
             .AddApi(new NodeDescription("c1", "n1", "vpn.example.com", "example.com", Path.GetTempPath(), Name, new Dictionary<NodeId, string> { [raft.Id] = "n1" }));
         foreach (IStatusSource module in FeatureModules.All)

@@ -1,5 +1,4 @@
 using NexaLoak.Orchestrator.Features;
-using NexaLoak.Orchestrator.Features.Provisioning;
 using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Tests.Storage;
 using NUnit.Framework;

@@ -34,19 +34,20 @@ internal static class Findings
             long since = servers.Max(server => (long?)server.SinceUnixMs) ?? 0;
             ImmutableArray<ServerSummary> exits = servers.RemoveAll(server => server.IsEntry);
             int serving = exits.Count(server => server.State == ServerState.Healthy);
-            string headline =
-                $"All well: {serving} of {exits.Length} servers serve{Entries(servers)}{Drained(servers)}{FewVoters(view, exits)}";
-            return new Verdict(VerdictLevel.Well, headline, since, "No operation is in progress.", NothingToDo);
+            Message well = Message.Of("all_well", $"All well: {serving:serving} of {exits.Length:total} servers serve");
+            Message headline = Message.Join("; ", Message.Join(", ", well, Entries(servers)), Drained(servers), FewVoters(view, exits));
+            return new Verdict(VerdictLevel.Well, headline, since,
+                Message.Of("no_operation", $"No operation is in progress."), NothingToDo);
         }
 
         List<Verdict> gravest = [.. findings.TakeWhile(finding => finding.Level == findings[0].Level)];
-        string more = gravest.Count > 2 ? $"; and {gravest.Count - 2} more" : "";
+        Message more = gravest.Count > 2 ? Message.Of("and_more", $"and {gravest.Count - 2:count} more") : "";
         return new Verdict(
             findings[0].Level,
-            string.Join("; ", gravest.Take(2).Select(finding => finding.Headline)) + more,
+            Message.Join("; ", gravest.Take(2).Select(finding => finding.Problem).Append(more)),
             findings[0].SinceUnixMs,
-            string.Join(' ', findings.Select(finding => finding.Doing).Where(text => text.Length > 0).Distinct()),
-            string.Join(' ', gravest.Select(finding => finding.You).Distinct()));
+            Message.Join(" ", findings.Select(finding => finding.Action).DistinctBy(action => action.Text)),
+            Message.Join(" ", gravest.Select(finding => finding.Remedy).DistinctBy(remedy => remedy.Text)));
     }
 
     /// <summary>What there is to say beyond the servers' own troubles, in a fleet with a leader.</summary>
@@ -65,50 +66,56 @@ internal static class Findings
     /// <summary>What the asked node complains about.</summary>
     public static IEnumerable<Verdict> Trouble(NodeView view) => view.Trouble.Length == 0
         ? []
-        : [new Verdict(VerdictLevel.NeedsYou, $"{view.Name} reports an error", 0, Words.Sentence(view.Trouble),
-            $"Fix the error on {view.Name}.")];
+        : [new Verdict(VerdictLevel.NeedsYou,
+            Message.Of("server_error", $"{view.Name:server} reports an error"), 0, Words.Sentence(view.Trouble),
+            Message.Of("fix_server_error", $"Fix the error on {view.Name:server}."))];
 
-    private static string Entries(ImmutableArray<ServerSummary> servers) =>
+    private static Message Entries(ImmutableArray<ServerSummary> servers) =>
         servers.Where(server => server is { IsEntry: true, State: ServerState.Healthy }).ToList() is [_, ..] entries
-            ? $", also through {ServerFindings.Names(entries)}"
+            ? Message.Of("also_through", $"also through {ServerFindings.Names(entries):servers}")
             : "";
 
-    private static string Drained(ImmutableArray<ServerSummary> servers)
+    private static Message Drained(ImmutableArray<ServerSummary> servers)
     {
         List<ServerSummary> drained = [.. servers.Where(server => server.State == ServerState.Drained)];
-        return drained.Count == 0 ? "" : $"; {ServerFindings.Names(drained)} {ServerFindings.Are(drained)} drained";
+        return drained.Count == 0 ? "" :
+            Message.Of("servers_drained", $"{ServerFindings.Names(drained):servers} {ServerFindings.Are(drained)} drained");
     }
 
     // Admitted servers get their votes only after a while, and until then the fleet does not survive the loss of a voter.
-    private static string FewVoters(NodeView view, ImmutableArray<ServerSummary> servers) =>
+    private static Message FewVoters(NodeView view, ImmutableArray<ServerSummary> servers) =>
         view.Members.Count is 1 or 2 && servers.Length > view.Members.Count
-            ? $"; only {Words.List([.. view.Members.Values])} {(view.Members.Count == 1 ? "votes" : "vote")}"
+            ? Message.Of("few_voters",
+                $"only {Message.List([.. view.Members.Values]):servers} {(view.Members.Count == 1 ? "votes" : "vote")}")
             : "";
 
     private static Verdict WithoutLeader(NodeView view)
     {
         if (view.Leader is not null)
         {
-            return new Verdict(VerdictLevel.Handled, $"{view.Name} is catching up with the fleet", 0,
-                "Its status is out of date until then.", NothingToDo);
+            return new Verdict(VerdictLevel.Handled, Message.Of("catching_up", $"{view.Name:server} is catching up with the fleet"), 0,
+                Message.Of("status_outdated", $"Its status is out of date until then."), NothingToDo);
         }
 
         long since = Math.Max(view.LeaderHeardUnixMs, view.StartedUnixMs);
         if (view.NowUnixMs - since < PatienceMs)
         {
-            return new Verdict(VerdictLevel.Handled, "No leader at the moment", since, "The voters are electing one.",
-                "Nothing yet: it takes a few seconds.");
+            return new Verdict(VerdictLevel.Handled,
+                Message.Of("election", $"No leader at the moment"), since, Message.Of("electing", $"The voters are electing one."),
+                Message.Of("wait_seconds", $"Nothing yet: it takes a few seconds."));
         }
 
         int count = view.Members.Count;
         List<string> others = [.. view.Members.Values.Where(name => name != view.Name).Order(StringComparer.Ordinal)];
         return new Verdict(
             VerdictLevel.NeedsYou,
-            $"No leader: {view.Name} cannot reach a majority of the {count} voters",
+            Message.Of("no_majority", $"No leader: {view.Name:server} cannot reach a majority of the {count:voters} voters"),
             since,
-            "Without a leader the fleet makes no changes: DNS stays unchanged, and running servers keep serving.",
-            $"Check that nexaloak is running on {Words.List(others)}, and that the voters can reach each other: "
-                + $"{count / 2 + 1} of {count} are needed.");
+            Message.Of("no_changes_without_leader",
+                $"Without a leader the fleet makes no changes: DNS stays unchanged, and running servers keep serving."),
+            Message.Of("restore_majority",
+                $"Check that nexaloak is running on {Message.List(others):servers}, and that the voters can reach each other: "
+                + $"{count / 2 + 1:needed} of {count:voters} are needed."));
     }
 
     // A node that has not said what it knows since the term began, though it has been heard for longer than that takes, can't say it.
@@ -131,10 +138,10 @@ internal static class Findings
         [
             new Verdict(
                 VerdictLevel.NeedsYou,
-                $"{Words.List(old)} {(old.Count == 1 ? "runs" : "run")} an older version",
+                Message.Of("older_version", $"{Message.List(old):servers} {(old.Count == 1 ? "runs" : "run")} an older version"),
                 0,
-                "New features stay off until all servers support them.",
-                $"Update nexaloak on {Words.List(old)}."),
+                Message.Of("features_wait_for_servers", $"New features stay off until all servers support them."),
+                Message.Of("update_servers", $"Update nexaloak on {Message.List(old):servers}.")),
         ];
     }
 }

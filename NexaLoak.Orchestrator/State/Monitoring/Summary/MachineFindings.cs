@@ -26,10 +26,12 @@ internal static class MachineFindings
 
     private static Verdict UnderWay(Machine machine) => new(
         VerdictLevel.Handled,
-        $"{machine.Name} is {MachineReview.Describe(machine)}",
+        Message.Of("server_stage", $"{machine.Name:server} is {MachineReview.StageOf(machine):stage}"),
         machine.StageUnixMs,
-        $"{machine.Name} was provisioned in {machine.Place}, "
-            + $"{machine.Cause}.{(machine.Note.Length > 0 ? $" {Words.Sentence(machine.Note)}" : "")}",
+        Message.Join(
+            " ",
+            Message.Of("provisioned_in", $"{machine.Name:server} was provisioned in {machine.Place:region}, {machine.Cause:cause}."),
+            Words.Sentence(machine.Note)),
         Findings.NothingToDo);
 
     private static bool IsGivenUp(FleetMachines machines, Machine machine, long nowUnixMs) =>
@@ -39,10 +41,13 @@ internal static class MachineFindings
 
     private static Verdict GivenUp(Machine machine) => new(
         VerdictLevel.NeedsYou,
-        $"{machine.Name} could not be set up in {machine.Place}",
+        Message.Of("setup_failed", $"{machine.Name:server} could not be set up in {machine.Place:region}"),
         machine.StageUnixMs,
-        $"{machine.Name} was {(machine.IsMade ? "deleted" : "not created")}: {Words.Sentence(machine.Failure)}",
-        "If the fleet does not retry within minutes, fix the cause. 'nexaloak provision' retries immediately.");
+        machine.IsMade
+            ? Message.Of("server_deleted", $"{machine.Name:server} was deleted: {Words.Sentence(machine.Failure):error}")
+            : Message.Of("server_not_created", $"{machine.Name:server} was not created: {Words.Sentence(machine.Failure):error}"),
+        Message.Of("retry_provisioning",
+            $"If the fleet does not retry within minutes, fix the cause. 'nexaloak provision' retries immediately."));
 
     private static IEnumerable<Verdict> Held(FleetData fleet, long nowUnixMs) =>
         from node in fleet.Nodes.Values
@@ -51,5 +56,6 @@ internal static class MachineFindings
             && fleet.Machines.Machines.Values.All(machine => MachineMembers.ReplacedBy(fleet, machine) != node)
         let refusal = MachineGates.WhyNotOrder(fleet, new OrderMachine { Replaces = node.Name }, nowUnixMs)
         where refusal is not null && refusal != fleet.Machines.Shortage?.Reason
-        select new Verdict(VerdictLevel.NeedsYou, $"No replacement for {node.Name} can be provisioned", 0, "", refusal);
+        select new Verdict(VerdictLevel.NeedsYou,
+            Message.Of("no_replacement", $"No replacement for {node.Name:server} can be provisioned"), 0, "", refusal);
 }

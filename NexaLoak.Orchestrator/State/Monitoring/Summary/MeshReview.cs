@@ -35,11 +35,12 @@ internal static class MeshReview
         ];
         foreach (IGrouping<string, string> cause in without.GroupBy(one => one.Trouble, one => one.Name))
         {
-            string names = Words.List([.. cause]);
+            Message names = Message.List([.. cause]);
             yield return new Verdict(
-                VerdictLevel.NeedsYou, $"{names} {(cause.Count() == 1 ? "is" : "are")} not in the mesh", 0,
+                VerdictLevel.NeedsYou,
+                Message.Of("not_in_mesh", $"{names:servers} {(cause.Count() == 1 ? "is" : "are")} not in the mesh"), 0,
                 $"{names}: {Words.Sentence(cause.Key)}",
-                $"Fix the error on {names}, or disable the mesh with 'nexaloak mesh off'.");
+                Message.Of("fix_mesh", $"Fix the error on {names:servers}, or disable the mesh with 'nexaloak mesh off'."));
         }
     }
 }

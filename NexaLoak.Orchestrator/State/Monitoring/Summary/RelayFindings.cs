@@ -16,19 +16,22 @@ internal static class RelayFindings
         FleetNode[] alone = [.. fleet.Nodes.Values.Where(node => node is { IsBehindNat: true, RemovalDueUnixMs: 0 } && !fleet.Relays.To(node.Name).Any() && !EntryChoice.For(fleet, node).Any())];
         if (alone.Length > 0)
         {
-            string names = Words.List([.. alone.Select(node => node.Name)]);
+            Message names = Message.List([.. alone.Select(node => node.Name)]);
             yield return new Verdict(
-                VerdictLevel.NeedsYou, $"Users can't reach {names}, which {(alone.Length == 1 ? "is" : "are")} behind NAT", 0, "",
-                "Enable a relay on another server: 'nexaloak relay serve NAME'.");
+                VerdictLevel.NeedsYou,
+                Message.Of("unreachable_behind_nat",
+                    $"Users can't reach {names:servers}, which {(alone.Length == 1 ? "is" : "are")} behind NAT"), 0, "",
+                Message.Of("enable_relay", $"Enable a relay on another server: 'nexaloak relay serve NAME'."));
         }
 
         foreach (IGrouping<string, Relay> shut in fleet.Relays.Relays.Values.Where(relay => IsToBlame(fleet, relay)).GroupBy(relay => relay.Entry))
         {
             yield return new Verdict(
                 VerdictLevel.NeedsYou,
-                $"{shut.Key} cannot relay users to {Words.List([.. shut.Select(relay => relay.Exit).Distinct()])}",
+                Message.Of("relay_fails",
+                    $"{shut.Key:server} cannot relay users to {Message.List([.. shut.Select(relay => relay.Exit).Distinct()]):servers}"),
                 shut.Min(relay => relay.SinceUnixMs),
-                "Other relays take over, if there are any.",
+                Message.Of("other_relays", $"Other relays take over, if there are any."),
                 Words.Sentence(shut.First().Trouble));
         }
 
@@ -37,12 +40,16 @@ internal static class RelayFindings
         {
             yield return new Verdict(
                 VerdictLevel.NeedsYou,
-                $"No voter has tested the relay path to {Words.List([.. untried.Select(relay => $"{relay.Exit} through {relay.Entry}")])}",
+                Message.Of("relay_untested",
+                    $"No voter has tested the relay path to "
+                        + $"{Message.List([.. untried.Select(relay => $"{relay.Exit} through {relay.Entry}")]):paths}"),
                 untried.Min(relay => relay.SinceUnixMs),
-                "The path is added to subscriptions once a voter has connected through it.",
+                Message.Of("path_awaits_test", $"The path is added to subscriptions once a voter has connected through it."),
                 untried.Key is { } watcher
-                    ? $"Check that nexaloak is running on {watcher}."
-                    : "Add another voter with 'nexaloak admit': a relay cannot test its own path to a server that has a public address.");
+                    ? Message.Of("check_watcher", $"Check that nexaloak is running on {watcher:server}.")
+                    : Message.Of("add_voter_for_relay",
+                        $"Add another voter with 'nexaloak admit': a relay cannot test its own path to a server that has a public "
+                            + $"address."));
         }
     }
 

@@ -30,7 +30,7 @@ internal static class ServerFindings
     }
 
     /// <summary>The names of servers, as part of a sentence.</summary>
-    public static string Names(IReadOnlyList<ServerSummary> servers) => Words.List([.. servers.Select(server => server.Name)]);
+    public static Message Names(IReadOnlyList<ServerSummary> servers) => Message.List([.. servers.Select(server => server.Name)]);
 
     /// <summary>"is" or "are".</summary>
     public static string Are(IReadOnlyList<ServerSummary> servers) => servers.Count == 1 ? "is" : "are";
@@ -39,38 +39,43 @@ internal static class ServerFindings
 
     private static Verdict Crashed(FleetData fleet, List<ServerSummary> servers) => new(
         VerdictLevel.NeedsYou,
-        $"{Names(servers)} {Have(servers)} crashed",
+        Message.Of("servers_crashed", $"{Names(servers):servers} {Have(servers)} crashed"),
         Since(servers),
         Whereabouts(fleet, servers),
-        $"Repair {Names(servers)}, or restart nexaloak and the VPN service there.");
+        Message.Of("repair_servers", $"Repair {Names(servers):servers}, or restart nexaloak and the VPN service there."));
 
     private static Verdict Replaced(FleetData fleet, List<ServerSummary> servers) => new(
         VerdictLevel.Handled,
-        $"{Names(servers)} {Have(servers)} crashed",
+        Message.Of("servers_crashed", $"{Names(servers):servers} {Have(servers)} crashed"),
         Since(servers),
-        $"{Whereabouts(fleet, servers)} The fleet provisions a replacement if the outage continues.",
+        Message.Join(" ", Whereabouts(fleet, servers),
+            Message.Of("replacement_planned", $"The fleet provisions a replacement if the outage continues.")),
         Findings.NothingToDo);
 
     private static Verdict Down(FleetData fleet, NodeView view, List<ServerSummary> servers) => new(
         VerdictLevel.NeedsYou,
-        $"The VPN service of {Names(servers)} is down",
+        Message.Of("vpn_down", $"The VPN service of {Names(servers):servers} is down"),
         Since(servers),
         Whereabouts(fleet, servers),
         VpnFindings.AwaitsFirstDocument(fleet, view) ? VpnFindings.SetFirstDocument : RemedyForDown(fleet, view, servers));
 
     // A restart does not help a server that cannot build its config.
-    private static string RemedyForDown(FleetData fleet, NodeView view, List<ServerSummary> servers)
+    private static Message RemedyForDown(FleetData fleet, NodeView view, List<ServerSummary> servers)
     {
-        string? ErrorOf(ServerSummary server) => server.IsEntry
-            ? $"Run 'nexaloak doctor' on the entry server {server.Name}, and allow connections to it from abroad."
-            : VpnFindings.ConfigErrorOf(fleet, view, server.Name);
+        Message? ErrorOf(ServerSummary server) => server.IsEntry
+            ? Message.Of("check_entry",
+                $"Run 'nexaloak doctor' on the entry server {server.Name:server}, and allow connections to it from abroad.")
+            : VpnFindings.ConfigErrorOf(fleet, view, server.Name) is { } error ? new Message(error) : null;
         List<ServerSummary> configured = [.. servers.Where(server => ErrorOf(server) is null)];
-        IEnumerable<string?> errors = servers.Except(configured).Select(ErrorOf);
+        IEnumerable<Message> errors = servers.Select(ErrorOf).OfType<Message>();
         List<ServerSummary> failed =
             [.. configured.Where(server => fleet.Services.GetValueOrDefault(server.Name) is not { IsStopped: true })];
-        IEnumerable<string?> remedies = errors.Concat(configured.Except(failed)
-            .Select(server => $"An operator has stopped the VPN service of {server.Name}: run 'nexaloak vpn start {server.Name}'."));
-        return string.Join(' ', failed.Count == 0 ? remedies : remedies.Append($"Restart the VPN service of {Names(failed)}."));
+        IEnumerable<Message> remedies = errors.Concat(configured.Except(failed)
+            .Select(server => Message.Of("start_vpn",
+                $"An operator has stopped the VPN service of {server.Name:server}: run 'nexaloak vpn start {server.Name:server}'.")));
+        return Message.Join(" ", failed.Count == 0
+            ? remedies
+            : remedies.Append(Message.Of("restart_vpn", $"Restart the VPN service of {Names(failed):servers}.")));
     }
 
     private static Verdict Silent(FleetData fleet, List<ServerSummary> servers)
@@ -79,41 +84,53 @@ internal static class ServerFindings
         List<ServerSummary> serving = [.. servers.Where(server => ServiceElectorate.Judge(fleet, server.Name) == ServiceState.Up)];
         return new Verdict(
             VerdictLevel.NeedsYou,
-            $"The fleet has lost contact with {Names(servers)}",
+            Message.Of("contact_lost", $"The fleet has lost contact with {Names(servers):servers}"),
             Since(servers),
-            Whereabouts(fleet, servers) + (serving.Count == 0 ? "" : $" The VPN service of {Names(serving)} answers."),
+            Message.Join(" ", Whereabouts(fleet, servers),
+                serving.Count == 0 ? "" : Message.Of("vpn_answers", $"The VPN service of {Names(serving):servers} answers.")),
             servers.TrueForAll(server => fleet.Membership.Unconfirmed.Contains(server.Name))
-                ? $"After the restore, confirm {Names(servers)} with 'nexaloak confirm'."
-                : $"Check nexaloak and the network of {Names(servers)}.");
+                ? Message.Of("confirm_servers", $"After the restore, confirm {Names(servers):servers} with 'nexaloak confirm'.")
+                : Message.Of("check_servers", $"Check nexaloak and the network of {Names(servers):servers}."));
     }
 
     private static Verdict Missing(List<ServerSummary> servers) => new(
-        VerdictLevel.NeedsYou, $"{Names(servers)} {Have(servers)} never reported", 0, "", $"Start nexaloak on {Names(servers)}.");
+        VerdictLevel.NeedsYou,
+        Message.Of("never_reported",
+            $"{Names(servers):servers} {Have(servers)} never reported"), 0, "",
+                Message.Of("start_nexaloak", $"Start nexaloak on {Names(servers):servers}."));
 
     private static Verdict Tested(FleetData fleet, List<ServerSummary> servers)
     {
         // The domain never names those that only others lead to.
         List<ServerSummary> hidden = [.. servers.Where(server => fleet.Nodes[server.Name].IsBehindNat)];
         List<ServerSummary> shown = [.. servers.Except(hidden)];
-        string domain = shown.Count == 0 ? "" : $"{Names(shown)} will be published in DNS after passing the test.";
-        string relays = hidden.Count == 0
+        Message domain = shown.Count == 0 ? "" :
+            Message.Of("published_after_test", $"{Names(shown):servers} will be published in DNS after passing the test.");
+        Message relays = hidden.Count == 0
             ? ""
-            : $"Users are relayed to {Names(hidden)} once a test connection has reached {(hidden.Count == 1 ? "it" : "them")}.";
-        return new Verdict(VerdictLevel.Handled, $"{Names(servers)} {Are(servers)} being tested", Since(servers), $"{domain} {relays}".Trim(), Findings.NothingToDo);
+            : Message.Of("relayed_after_test",
+                $"Users are relayed to {Names(hidden):servers} once a test connection has reached {(hidden.Count == 1 ? "it" : "them")}.");
+        return new Verdict(VerdictLevel.Handled,
+            Message.Of("servers_tested", $"{Names(servers):servers} {Are(servers)} being tested"), Since(servers),
+            Message.Join(" ", domain, relays), Findings.NothingToDo);
     }
 
-    private static string Whereabouts(FleetData fleet, List<ServerSummary> servers)
+    private static Message Whereabouts(FleetData fleet, List<ServerSummary> servers)
     {
         List<ServerSummary> inside = [.. servers.Where(server => server.IsPublished)];
         List<ServerSummary> outside = [.. servers.Where(server => !server.IsPublished && !server.IsByHand)];
         List<ServerSummary> byHand = [.. servers.Where(server => server.IsByHand)];
         bool hasOthers = fleet.Published.Keys.Concat(fleet.Names.Found.Select(found => found.Address))
             .Any(address => fleet.NodeByAddress(address) is not { } node || NodeConditions.Of(fleet, node) is not (NodeCondition.Crashed or NodeCondition.ServiceDown));
-        string users = hasOthers ? ": users are sent to the other servers" : ", which has no working server for users";
-        string left = outside.Count == 0 ? "" : $"{Names(outside)} {Are(outside)} removed from DNS{users}.";
-        string stays = inside.Count == 0 ? "" : $"{Names(inside)} {Are(inside)} still in DNS.";
-        string shown = byHand.Count == 0 ? "" : $"{Names(byHand)} {Are(byHand)} still in DNS through an unmanaged record.";
-        return string.Join(' ', new[] { left, stays, shown }.Where(text => text.Length > 0));
+        Message left = outside.Count == 0 ? ""
+            : hasOthers ? Message.Of("removed_from_dns",
+                $"{Names(outside):servers} {Are(outside)} removed from DNS: users are sent to the other servers.")
+            : Message.Of("dns_without_servers",
+                $"{Names(outside):servers} {Are(outside)} removed from DNS, which has no working server for users.");
+        Message stays = inside.Count == 0 ? "" : Message.Of("still_in_dns", $"{Names(inside):servers} {Are(inside)} still in DNS.");
+        Message shown = byHand.Count == 0 ? "" :
+            Message.Of("in_dns_unmanaged", $"{Names(byHand):servers} {Are(byHand)} still in DNS through an unmanaged record.");
+        return Message.Join(" ", left, stays, shown);
     }
 
     private static long Since(List<ServerSummary> servers) => servers.Min(server => server.SinceUnixMs);

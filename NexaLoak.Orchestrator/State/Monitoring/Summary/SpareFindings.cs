@@ -33,9 +33,13 @@ internal static class SpareFindings
             string verb = voters.Length == 1 ? "votes" : "vote";
             yield return new Verdict(
                 VerdictLevel.NeedsYou,
-                $"Only {Names(voters)} {verb}: with fewer than {FaultTolerantVoters} voters the fleet does not survive the loss of one",
+                Message.Of(
+                    "too_few_voters",
+                    $"Only {Names(voters):servers} {verb}: with fewer than {FaultTolerantVoters:needed} voters the fleet does not survive "
+                        + $"the loss of one"
+                ),
                 0,
-                "The other servers are exit nodes, which do not vote.",
+                Message.Of("others_are_exits", $"The other servers are exit nodes, which do not vote."),
                 AdmitNew(fleet, chosen, view)
             );
         }
@@ -47,12 +51,12 @@ internal static class SpareFindings
         {
             yield return new Verdict(
                 VerdictLevel.NeedsYou,
-                $"No server is ready to replace {Names(lost)} as a voter",
+                Message.Of("no_successor", $"No server is ready to replace {Names(lost):servers} as a voter"),
                 lost.Min(node => node.ControlSinceUnixMs),
                 "",
                 chosen.Length > 0
-                    ? $"{Admit(fleet, chosen)}, or repair {Names(lost)}."
-                    : $"Repair {Names(lost)}, or add another server and run 'nexaloak admit' for it.",
+                    ? Message.Of("admit_or_repair", $"Run {AdmitCommand(fleet, chosen):command}, or repair {Names(lost):servers}.")
+                    : Message.Of("repair_or_add", $"Repair {Names(lost):servers}, or add another server and run 'nexaloak admit' for it."),
                 FindingCodes.VoterNotReplaced
             );
         }
@@ -60,31 +64,35 @@ internal static class SpareFindings
         {
             yield return new Verdict(
                 VerdictLevel.NeedsYou,
-                spares > 0 ? $"The fleet has only {spares} of {view.WantedSpares} spare voters" : "The fleet has no spare voter",
+                spares > 0
+                    ? Message.Of("few_spares", $"The fleet has only {spares:count} of {view.WantedSpares:wanted} spare voters")
+                    : Message.Of("no_spare", $"The fleet has no spare voter"),
                 0,
-                "Only an admitted server can take over from a lost voter.",
+                Message.Of("only_admitted", $"Only an admitted server can take over from a lost voter."),
                 AdmitNew(fleet, healthy, view)
             );
         }
     }
 
-    /// <summary>The instruction to admit servers, without a full stop. It names a live voter: the founders may be gone.</summary>
-    private static string Admit(FleetData fleet, IEnumerable<FleetNode> servers) => $"Run {AdmitCommand(fleet, servers)}";
-
-    private static string AdmitCommand(FleetData fleet, IEnumerable<FleetNode> servers)
+    // It names a live voter: the founders may be gone.
+    private static Message AdmitCommand(FleetData fleet, IEnumerable<FleetNode> servers)
     {
         FleetNode? voter = fleet.ReachableVoters.FirstOrDefault(node => node is { Control: ControlState.Reachable, RemovalDueUnixMs: 0 });
         string ask = voter is null ? "" : $" --ask {voter.Profile.FleetAddress}";
-        return $"'nexaloak admit {string.Join(' ', servers.Select(node => node.Name))}{ask}' on the machine that holds ca.key";
+        string command = $"nexaloak admit {string.Join(' ', servers.Select(node => node.Name))}{ask}";
+        return Message.Of("command_with_ca_key", $"'{command:command}' on the machine that holds ca.key");
     }
 
-    private static string AdmitNew(FleetData fleet, FleetNode[] servers, NodeView view)
+    private static Message AdmitNew(FleetData fleet, FleetNode[] servers, NodeView view)
     {
-        string admit = AdmitCommand(fleet, servers);
+        Message admit = AdmitCommand(fleet, servers);
         return servers.All(node => view.NowUnixMs - node.RegisteredUnixMs < SetUpMs && fleet.Machines.Of(node.Name) is null)
-            ? $"If 'nexaloak up' is still running, wait: it admits {Names(servers)} itself. Otherwise run {admit}."
-            : $"Run {admit}.";
+            ? Message.Of(
+                "wait_for_up",
+                $"If 'nexaloak up' is still running, wait: it admits {Names(servers):servers} itself. Otherwise run {admit:command}."
+            )
+            : Message.Of("run_command", $"Run {admit:command}.");
     }
 
-    private static string Names(IEnumerable<FleetNode> nodes) => Words.List([.. nodes.Select(node => node.Name)]);
+    private static Message Names(IEnumerable<FleetNode> nodes) => Message.List([.. nodes.Select(node => node.Name)]);
 }

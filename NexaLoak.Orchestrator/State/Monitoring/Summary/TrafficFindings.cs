@@ -18,12 +18,18 @@ internal static class TrafficFindings
     private static Verdict Describe(TrafficCollapse collapse, long nowUnixMs) =>
         new(
             VerdictLevel.NeedsYou,
-            "The fleet's usual traffic has collapsed",
+            Message.Of("traffic_collapsed", $"The fleet's usual traffic has collapsed"),
             0,
-            $"Users with traffic since {Words.Moment(collapse.FromUnixMs, nowUnixMs)}: {collapse.Online}, "
-                + $"instead of the usual {collapse.Usual} or more.",
-            "Check the last change with 'nexaloak audit', and undo a bad config with 'nexaloak vpn rollback'. "
-                + "Otherwise test a link from the users' network: the domain or the servers may be blocked.",
+            Message.Of(
+                "few_users_online",
+                $"Users with traffic since {Words.Moment(collapse.FromUnixMs, nowUnixMs):time}: {collapse.Online:count}, "
+                    + $"instead of the usual {collapse.Usual:usual} or more."
+            ),
+            Message.Of(
+                "check_last_change",
+                $"Check the last change with 'nexaloak audit', and undo a bad config with 'nexaloak vpn rollback'. "
+                    + $"Otherwise test a link from the users' network: the domain or the servers may be blocked."
+            ),
             FindingCodes.TrafficCollapsed
         );
 
@@ -32,9 +38,16 @@ internal static class TrafficFindings
         where server.Value.RejectedUnixMs != 0 && Math.Abs(nowUnixMs - server.Value.RejectedUnixMs) < ShownMs
         select new Verdict(
             VerdictLevel.NeedsYou,
-            $"{server.Key} reported more traffic than {TrafficBudget.GigabitsPerSecond} Gbit/s can carry",
+            Message.Of(
+                "implausible_traffic",
+                $"{server.Key:server} reported more traffic than {TrafficBudget.GigabitsPerSecond:speed} Gbit/s can carry"
+            ),
             server.Value.RejectedUnixMs,
-            "That report was not counted.",
-            $"If {server.Key} may be compromised, run 'nexaloak remove {server.Key} --seized', which also undoes its earlier reports."
+            Message.Of("report_ignored", $"That report was not counted."),
+            Message.Of(
+                "remove_if_compromised",
+                $"If {server.Key:server} may be compromised, run 'nexaloak remove {server.Key:server} --seized', which also undoes its "
+                    + $"earlier reports."
+            )
         );
 }

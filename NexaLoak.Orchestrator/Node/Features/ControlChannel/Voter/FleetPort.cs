@@ -9,7 +9,7 @@ namespace NexaLoak.Orchestrator.Features.ControlChannel.Voter;
 
 /// <summary>
 /// The port of a voter for all who don't vote. It takes any certificate, of which only the key counts; what the key may do, the fleet's state says. Nothing else than
-/// <see cref="LinkService"/> is to be had here, and that nowhere else.
+/// <see cref="LinkService"/> and <see cref="PackageDownload"/> is to be had here, and those nowhere else.
 /// </summary>
 internal static class FleetPort
 {
@@ -30,6 +30,8 @@ internal static class FleetPort
                 HandshakeTimeout = HandshakeTimeout,
                 OnConnection = handshake => gate.Knows(handshake.ClientHelloInfo.ServerName)
                     ? ValueTask.FromResult(Options(credentials))
+                    : handshake.ClientHelloInfo.ServerName == PackageDownload.ServerNameOf(gate)
+                    ? ValueTask.FromResult(OptionsForDownload(handshake, credentials))
                     : throw new AuthenticationException("The client did not send the expected TLS server name (SNI)."),
             });
         });
@@ -37,6 +39,11 @@ internal static class FleetPort
     /// <summary>Keeps the port apart from the node's other ones. Needed between routing and the endpoints.</summary>
     public static void UseFleetPort(this IApplicationBuilder app) => app.Use(static (context, next) =>
     {
+        if (context.Features.Get<DownloadConnection>() is not null)
+        {
+            return context.RequestServices.GetRequiredService<PackageDownload>().ServeAsync(context);
+        }
+
         bool isMeant = context.GetEndpoint()?.Metadata.GetMetadata<FleetPortOnly>() is not null;
         if (isMeant == context.Features.Get<FleetConnection>() is not null)
         {
@@ -59,6 +66,16 @@ internal static class FleetPort
         AllowTlsResume = false,
         RemoteCertificateValidationCallback = static (_, certificate, _, _) => certificate is not null,
     };
+
+    private static SslServerAuthenticationOptions OptionsForDownload(TlsHandshakeCallbackContext handshake, PeerAuthentication credentials)
+    {
+        handshake.Connection.Features.Set(new DownloadConnection());
+        SslServerAuthenticationOptions options = Options(credentials);
+        (options.ClientCertificateRequired, options.RemoteCertificateValidationCallback) = (false, null);
+        return options;
+    }
+
+    private sealed class DownloadConnection;
 
     private sealed class FleetConnection;
 

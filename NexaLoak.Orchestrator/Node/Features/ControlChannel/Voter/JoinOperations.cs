@@ -21,7 +21,7 @@ internal static class JoinOperations
     {
         Creates = true,
         Credential = "join token",
-        WithoutSecrets = token => token with { Token = null },
+        WithoutSecrets = token => token with { Token = null, Command = null },
     };
 
     /// <summary>Adds the route.</summary>
@@ -43,7 +43,8 @@ internal static class JoinOperations
             token,
             name.Length > 0 ? name : null,
             address.Length > 0 ? address : null,
-            Timestamp.Of(context.NowUnixMs) + lifetime
+            Timestamp.Of(context.NowUnixMs) + lifetime,
+            context.Get<PackageDownload>().CommandFor(token, request.Entry ?? false)
         );
     }
 }

@@ -19,6 +19,7 @@ internal static class LinkServices
             .AddSingleton<LogWishes>()
             .AddSingleton<LogService>()
             .AddSingleton<PackageDesk>()
+            .AddSingleton<PackageDownload>()
             .AddSingleton<SubscriptionRelay>()
             .AddSingleton<LinkService>()
             .AddController<Admitting.ReplacedVoterController>()

@@ -1,6 +1,6 @@
 using NexaLoak.Orchestrator.Processes;
 
-namespace NexaLoak.Orchestrator.Features.Provisioning;
+namespace NexaLoak.Orchestrator.Features;
 
 /// <summary>Finds the package that this server itself was installed from, for new servers.</summary>
 /// <param name="shelf">The package that the fleet was upgraded with.</param>
@@ -12,6 +12,9 @@ internal sealed class OwnPackage(PackageShelf shelf, string dataDirectory, Child
 
     /// <summary>Whether the Debian package is installed on this machine.</summary>
     public static bool IsInstalled => File.Exists(Packer);
+
+    /// <summary>Whether <see cref="FindAsync"/> finds one.</summary>
+    public bool IsAvailable => IsInstalled || shelf.Installed is not null;
 
     /// <summary>Path of the package; <c>null</c> on a server that was not installed from one: then the operator's own script has to bring the program.</summary>
     /// <exception cref="OperatorException">The installed files can't be packed.</exception>
