@@ -6,7 +6,7 @@ namespace NexaLoak.Tests.Documentation;
 /// <summary>Builds a page of the reference, and compares it with the file. <c>RAFT_REWRITE_SURFACE=1</c> rewrites the file.</summary>
 internal sealed class GeneratedPage
 {
-    private const int Width = 140;
+    public const int Width = 140;
 
     private readonly StringBuilder _text = new();
 
@@ -52,19 +52,17 @@ internal sealed class GeneratedPage
             $"| {string.Join(" | ", cells.Select(cell => cell.Replace("|", @"\|", StringComparison.Ordinal)))} |";
     }
 
-    public void AssertMatches(string name)
+    public void AssertMatches(string name) => AssertFileMatches($"docs/reference/{name}", _text.ToString().TrimEnd() + "\n");
+
+    /// <summary>Compares any generated file, whose path begins at the repository's root.</summary>
+    public static void AssertFileMatches(string path, string text)
     {
-        string file = Path.Combine(Repository.Root, "docs", "reference", name);
-        string text = _text.ToString().TrimEnd() + "\n";
+        string file = Path.Combine(Repository.Root, path);
         if (Environment.GetEnvironmentVariable("RAFT_REWRITE_SURFACE") == "1")
         {
             File.WriteAllText(file, text);
         }
 
-        Assert.That(
-            File.ReadAllText(file),
-            Is.EqualTo(text),
-            $"docs/reference/{name} is stale. Run this test with RAFT_REWRITE_SURFACE=1."
-        );
+        Assert.That(File.ReadAllText(file), Is.EqualTo(text), $"{path} is stale. Run this test with RAFT_REWRITE_SURFACE=1.");
     }
 }

@@ -33,7 +33,7 @@ public sealed class HttpApiReferenceTests
         page.AssertMatches("http-api.md");
     }
 
-    private static async Task<JsonObject> ReadDocumentAsync()
+    internal static async Task<JsonObject> ReadDocumentAsync()
     {
         using var files = new FleetFiles(Alone.Of);
         await using WebApplication app = files.BuildNode();

@@ -1,55 +1,75 @@
+using System.IO.Compression;
+using System.Reflection;
+using System.Security.Cryptography;
+using Microsoft.Net.Http.Headers;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Fleet.Access;
 
 namespace NexaLoak.Orchestrator.Dashboard;
 
-/// <summary>The page that shows the fleet in a browser. It is part of the program, and loads nothing from elsewhere.</summary>
+/// <summary>Serves the dashboard's files, which <c>Dashboard.targets</c> embeds compressed. They load nothing from elsewhere.</summary>
 internal static class DashboardEndpoints
 {
     // Text can't become a script or a style, and no other page can frame this one.
     private const string Policy = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:; "
         + "require-trusted-types-for 'script'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
-    private static readonly string[] Scripts =
-        ["tools", "panels", "api", "dialogs", "session", "actions", "users", "account", "editor", "bulk", "page"];
+    private const string Prefix = "Dashboard/";
+    private const string Page = Prefix + "page.html";
+
+    private static readonly Assembly Assembly = typeof(DashboardEndpoints).Assembly;
 
     /// <summary>Adds the page and its parts.</summary>
     public static void MapDashboard(this IEndpointRouteBuilder routes)
     {
         RouteGroupBuilder group = routes.MapGroup("").RequireKnownHost();
-        Map(group, "/", "page.html", "text/html; charset=utf-8");
-        Map(group, "/dashboard", "page.html", "text/html; charset=utf-8");
-        Map(group, "/dashboard/page.css", "page.css", "text/css; charset=utf-8");
-        Map(group, "/dashboard/users.css", "users.css", "text/css; charset=utf-8");
-        foreach (string script in Scripts)
+        foreach (string resource in Assembly.GetManifestResourceNames().Where(name => name.StartsWith(Prefix, StringComparison.Ordinal)))
         {
-            Map(group, $"/dashboard/{script}.js", $"{script}.js", "text/javascript; charset=utf-8");
+            foreach (string path in resource == Page ? ["/", "/dashboard"] : (string[])[$"/dashboard/{resource[Prefix.Length..]}"])
+            {
+                group.MapGet(path, context => Respond(context, resource).ExecuteAsync(context));
+            }
         }
 
         routes.MapGet("/dashboard/events", DashboardStream.ServeAsync)
             .WithMetadata(new Admission(Scopes.Read, Scopes.Read) { IsOpen = true });
     }
 
-    private static void Map(RouteGroupBuilder routes, string path, string file, string type)
+    private static IResult Respond(HttpContext context, string resource)
     {
-        byte[] content = Read(file);
-        routes.MapGet(path, (HttpContext context) =>
+        bool acceptsGzip = context.Request.GetTypedHeaders().AcceptEncoding.Any(coding => coding.Value == "gzip" && coding.Quality != 0);
+        byte[] content = Read(resource, isCompressed: acceptsGzip);
+        IHeaderDictionary headers = context.Response.Headers;
+        headers.ContentSecurityPolicy = Policy;
+        headers.XContentTypeOptions = "nosniff";
+        headers["Referrer-Policy"] = "no-referrer";
+        headers.CacheControl = "no-cache";
+        headers.Vary = HeaderNames.AcceptEncoding;
+        if (acceptsGzip)
         {
-            IHeaderDictionary headers = context.Response.Headers;
-            headers.ContentSecurityPolicy = Policy;
-            headers.XContentTypeOptions = "nosniff";
-            headers["Referrer-Policy"] = "no-referrer";
-            headers.CacheControl = "no-cache";
-            return Results.Bytes(content, type);
-        });
+            headers.ContentEncoding = "gzip";
+        }
+
+        var tag = new EntityTagHeaderValue($"\"{Convert.ToHexStringLower(SHA256.HashData(content), 0, 8)}\"");
+        return Results.Bytes(content, $"{MediaType(resource)}; charset=utf-8", entityTag: tag);
     }
 
-    private static byte[] Read(string file)
+    private static string MediaType(string resource) =>
+        Path.GetExtension(resource) switch
+        {
+            ".html" => "text/html",
+            ".css" => "text/css",
+            ".json" => "application/json",
+            _ => "text/javascript",
+        };
+
+    private static byte[] Read(string resource, bool isCompressed)
     {
-        using Stream resource = typeof(DashboardEndpoints).Assembly.GetManifestResourceStream($"Dashboard/{file}")!;
-        byte[] content = new byte[resource.Length];
-        resource.ReadExactly(content);
-        return content;
+        using Stream stored = Assembly.GetManifestResourceStream(resource)!;
+        using Stream source = isCompressed ? stored : new GZipStream(stored, CompressionMode.Decompress);
+        using var content = new MemoryStream();
+        source.CopyTo(content);
+        return content.ToArray();
     }
 }

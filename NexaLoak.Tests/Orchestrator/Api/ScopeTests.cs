@@ -15,7 +15,8 @@ public sealed partial class ScopeTests
 {
     // These take no API token. EtherGuard's routes check its passwords; the others reveal nothing about users or secrets.
     [GeneratedRegex(
-        @"^(/|/healthz|/readyz|/eg_net/eg_api/.*|/api/v[12]/(openapi\.json|docs.*)|/dashboard(/\w+\.(js|css))?|/page\..*|/\w+\.(js|css))$"
+        @"^(/|/healthz|/readyz|/eg_net/eg_api/.*|/api/v[12]/(openapi\.json|docs.*)|/dashboard(/[\w/]+\.(js|css|json))?|/page\..*"
+            + @"|/\w+\.(js|css))$"
     )]
     private static partial Regex WithoutToken();
 

@@ -34,6 +34,7 @@ internal sealed class Browser : IAsyncDisposable
         ProgramRun run = ProgramRun.StartTree([
             program,
             "--headless", "--hide-scrollbars", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
+            "--host-resolver-rules=MAP *.example.com 127.0.0.1", "--accept-lang=en",
             "--disable-component-update", "--disable-sync", "--remote-debugging-port=0", $"--user-data-dir={profile}", .. root, "about:blank"]);
         var browser = new Browser(run, profile);
         try
@@ -85,10 +86,10 @@ internal sealed class Browser : IAsyncDisposable
     public Task ShowsAsync(string text) =>
         Eventually.ReadsAsync(TextAsync, shown => shown.Contains(text, StringComparison.Ordinal), $"the page shows '{text}'");
 
-    /// <summary>Takes a picture of the whole page.</summary>
-    public async Task<byte[]> PhotographAsync()
+    /// <summary>Takes a picture of the window, or of the whole page.</summary>
+    public async Task<byte[]> PhotographAsync(bool isWhole = false)
     {
-        JsonElement answer = await CallAsync("Page.captureScreenshot", new JsonObject { ["captureBeyondViewport"] = true });
+        JsonElement answer = await CallAsync("Page.captureScreenshot", new JsonObject { ["captureBeyondViewport"] = isWhole });
         return answer.GetProperty("data").GetBytesFromBase64();
     }
 
@@ -141,6 +142,18 @@ internal sealed class Browser : IAsyncDisposable
         _session = session.GetProperty("sessionId").GetString();
         await CallAsync("Network.enable");
         await CallAsync("Page.enable");
+    }
+
+    /// <summary>Waits until the page has loaded again. A script that runs during a reload would fail.</summary>
+    public async Task WaitForLoadAsync()
+    {
+        using var timeout = new CancellationTokenSource(Eventually.Limit);
+        JsonElement message;
+        do
+        {
+            message = await ReceiveAsync(timeout.Token);
+        }
+        while (!message.TryGetProperty("method", out JsonElement happened) || happened.GetString() != "Page.loadEventFired");
     }
 
     /// <summary>Calls a DevTools method, one at a time. Events that come in between are kept when they matter.</summary>

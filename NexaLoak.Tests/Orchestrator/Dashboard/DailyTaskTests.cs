@@ -38,7 +38,10 @@ public sealed class DailyTaskTests
         _page = new DashboardDriver(_browser, 1440);
         await _page.OpenAsync(new Uri(_proxy.Address, link.Fragment));
         _api = new HttpClient { BaseAddress = new Uri(link, "/api/v2/") };
-        _api.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", await _page.ReadAsync("storedToken()"));
+        _api.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue(
+            "Bearer",
+            await _page.ReadAsync("sessionStorage.nexaloak")
+        );
         await ImportAsync("tg", 101, 4_899, number => 20 + (number % 90));
         await Eventually.HoldsAsync(async () => (await UserAsync("Anna")).GetProperty("online").GetBoolean(), "Anna's traffic is counted");
     }
@@ -81,11 +84,135 @@ public sealed class DailyTaskTests
         await DrainAndReadTheLogAsync();
     }
 
-    // This view polls everything that any other view polls.
+    [Test]
+    public async Task An_operator_adds_finds_extends_and_disables_a_user_in_Persian()
+    {
+        const string Customer = "مینا";
+        _page = new DashboardDriver(_browser, 390);
+        await _page.OpenAsync(_proxy.Address);
+        await _page.SwitchLanguageAsync("fa");
+        try
+        {
+            await _page.ShowsAsync("3 از 3");
+            Assert.That(await _page.ReadAsync("document.getElementById('verdict').innerText"), Does.Not.Match("[A-Za-z]{4}"));
+            await _page.WaitAsync("document.body.matches(':dir(rtl)')");
+            await _page.InspectAsync("fa-overview");
+            await _page.GoAsync("users");
+            await _page.TapAsync("افزودن کاربر");
+            await _page.TypeAsync("نام", "Anna");
+            await _page.TypeAsync("انقضا", "۲۰۹۰-۰۱-۰۱");
+            await _page.TapAsync("افزودن");
+            await _page.WaitAsync(@"/^[^A-Za-z]*Anna[^A-Za-z]*$/.test(document.querySelector('dialog [role=alert]').innerText)");
+            await _page.InspectAsync("fa-add");
+            await _page.TypeAsync("نام", Customer);
+            await _page.AnswerAsync("افزودن");
+            await _page.WaitAsync("document.querySelector('.qr')");
+            await _page.GoAsync("users");
+            await _page.TypeAsync("جستجو", Customer);
+            await _page.ListsAsync("1 کاربر", Customer);
+            await _page.TapAsync(Customer);
+            await _page.TapAsync("تمدید");
+            await _page.TapAsync("30 روز");
+            await _page.AnswerAsync("تمدید");
+            await ConfirmAsync("غیرفعال کردن", "غیرفعال کردن");
+            await _page.WaitAsync("document.querySelector('h1').innerText.includes('غیرفعال')");
+            await _page.InspectAsync("fa-user");
+            Assert.That(await FieldAsync(Customer, "expiresAt"), Does.StartWith("2090-02-01T00:00:00"));
+            Assert.That(await FieldAsync(Customer, "state"), Is.EqualTo("disabled"));
+        }
+        finally
+        {
+            await _page.SwitchLanguageAsync("en");
+            using HttpResponseMessage removal = await _api.DeleteAsync(new Uri(PathOf(Customer), UriKind.Relative));
+        }
+    }
+
+    [Test]
+    [Nightly]
+    public async Task Every_page_fits_a_phone([Values("ru", "fa", "zh")] string language)
+    {
+        _page = new DashboardDriver(_browser, 360);
+        await _page.OpenAsync(_proxy.Address);
+        await _page.SwitchLanguageAsync(language);
+        try
+        {
+            foreach (string page in (string[])["overview", "users", "servers", "vpn", "settings"])
+            {
+                await _page.GoAsync(page);
+                await _page.InspectAsync($"{language}-{page}");
+            }
+        }
+        finally
+        {
+            await _page.SwitchLanguageAsync("en");
+        }
+    }
+
+    [Test]
+    [Nightly]
+    public async Task A_preset_is_previewed_rolled_out_and_rolled_back()
+    {
+        await _page.OpenAsync(new Uri(_proxy.Address, "#vpn"));
+        string before = await TemplateAsync();
+        await _page.TapAsync("Choose a preset");
+        await _page.ChooseAsync("Preset", "VLESS over TLS");
+        await _page.TapAsync("Preview");
+        await _page.ShowsAsync("No user loses access.");
+        await _page.InspectAsync("preset");
+        Assert.That(await TemplateAsync(), Is.EqualTo(before));
+        await _page.AnswerAsync("Roll out");
+        await RolledOutAsync();
+        Assert.That(await TemplateAsync(), Is.Not.EqualTo(before));
+
+        await ConfirmAsync("Roll back", "Roll back");
+        await RolledOutAsync();
+        Assert.That(await TemplateAsync(), Is.EqualTo(before));
+
+        async Task<string> TemplateAsync() =>
+            (await _api.GetFromJsonAsync<JsonElement>("vpn/template")).GetProperty("content").GetString()!;
+
+        async Task RolledOutAsync()
+        {
+            await _page.ShowsAsync("Discard the change");
+            await _page.InspectAsync("rollout");
+            foreach (int updated in (int[])[2, 3])
+            {
+                const string Versions = @"[...document.querySelectorAll('#rollout dd')].map(one => Number(/\d+/.exec(one.innerText)))";
+                await _page.WaitAsync($"(all => all.filter(one => one === Math.max(...all)).length >= {updated})({Versions})");
+            }
+
+            await _page.ShowsAsync("No change is pending.");
+        }
+    }
+
+    [Test]
+    [Nightly]
+    public async Task The_list_works_with_100_000_users()
+    {
+        await ImportAsync("zz", 100_000, 95_100, _ => 30);
+        await _page.OpenAsync(new Uri(_proxy.Address, "#users"));
+        await _page.ListsAsync("1–25 of 100,000 users", "Anna");
+
+        (long before, long started) = (_proxy.Bytes, Stopwatch.GetTimestamp());
+        await _page.TapAsync("Last");
+        await _page.ListsAsync("99,976–100,000 of 100,000 users", "zz_195075");
+        await _page.ChooseAsync("Sort by", "Most used");
+        await _page.ListsAsync("1–25 of 100,000 users", "zz_195099");
+        await _page.TypeAsync("Search", "zz_150000");
+        await _page.ListsAsync("1 user", "zz_150000");
+
+        await TestContext.Progress.WriteLineAsync($"{Stopwatch.GetElapsedTime(started).TotalSeconds:0.0} s to page, sort and search");
+        Assert.That(_proxy.Bytes - before, Is.LessThan(1_000_000), "the browser gets only the pages that it shows");
+
+        await _page.TypeAsync("Search", "zz_");
+        await RemoveManyAsync("Change all 95,100", "95,100 users");
+    }
+
+    // All pages poll within one budget.
     [Test]
     public async Task An_idle_page_with_an_open_user_transfers_less_than_5_MB_an_hour()
     {
-        const string Polls = "performance.getEntriesByType('resource').filter(entry => entry.name.includes('audit-entries')).length";
+        const string Polls = "performance.getEntriesByType('resource').filter(entry => entry.name.endsWith('/usage')).length";
         await _page.OpenAsync(new Uri(_proxy.Address, "#user/Anna"));
         await _page.ShowsAsync("Usage by day");
 
@@ -103,8 +230,9 @@ public sealed class DailyTaskTests
     private async Task SeeTheFleetAsync()
     {
         await _page.ShowsAsync("All well: 3 of 3 servers serve");
+        await _page.InspectAsync("overview");
+        await _page.GoAsync("users");
         await _page.ListsAsync("1–25 of 5,000 users", "Anna");
-        await _page.InspectAsync("fleet");
     }
 
     private async Task ListUsersAsync()
@@ -145,7 +273,8 @@ public sealed class DailyTaskTests
             await _page.ShowsAsync(fact);
         }
 
-        await _page.WaitAsync("document.querySelectorAll('#page bdi:dir(rtl)').length === 2");
+        await _page.WaitAsync("document.querySelectorAll('.page bdi:dir(rtl)').length === 2");
+        await _page.WaitAsync("document.querySelector('.links li:has(.qr)')?.innerText.startsWith('Subscription')");
         await _page.InspectAsync("user");
         var permissions = new JsonObject { ["permissions"] = new JsonArray("clipboardReadWrite", "clipboardSanitizedWrite") };
         await _browser.CallAsync("Browser.grantPermissions", permissions);
@@ -153,21 +282,13 @@ public sealed class DailyTaskTests
         await _page.ShowsAsync("Copied.");
         JsonElement copied = await _browser.EvaluateAsync("navigator.clipboard.readText()");
         Assert.That(copied.GetString(), Is.EqualTo(await FieldAsync(Name, "subscriptionUrl")));
-        await _page.TapAsync("Close");
+        await _page.GoAsync("users");
     }
 
     private async Task FindByUuidAsync() => await OpenUserAsync(await FieldAsync(Name, "uuid"), Name);
 
     private async Task ExtendAndEditAsync()
     {
-        const string LoseNextResponse = """
-            (real => window.fetch = async (path, options) => {
-                const response = await real(path, options);
-                if (options.method !== 'POST') return response;
-                window.fetch = real;
-                throw new TypeError('Failed to fetch');
-            })(fetch)
-            """;
         await _page.TapAsync("Edit");
         await _page.TypeAsync("Expires", "2090-01-01");
         await _page.TapAsync("On hold");
@@ -183,14 +304,16 @@ public sealed class DailyTaskTests
         await _page.AnswerAsync("Extend", times: 2);
         await _page.TapAsync("Extend");
         await _page.TypeAsync("Data to add", "10");
-        await _browser.EvaluateAsync(LoseNextResponse);
+        await _page.HoldNextResponseAsync();
         await _page.TapAsync("Extend");
+        await _page.WaitAsync("window.held");
+        await _browser.EvaluateAsync("held.lose()");
         await _page.ShowsAsync("The server did not answer");
         await _page.AnswerAsync("Extend");
         await _page.ShowsAsync("2090-01-31");
         Assert.That(await FieldAsync(Name, "expiresAt"), Does.StartWith("2090-02-01T00:00:00"));
         Assert.That(await FieldAsync(Name, "quotaBytes"), Is.EqualTo($"{60 * Gigabyte}"));
-        await _page.TapAsync("Close");
+        await _page.GoAsync("users");
     }
 
     private async Task DisableResetAndReplaceLinksAsync()
@@ -204,22 +327,18 @@ public sealed class DailyTaskTests
             await _page.AnswerAsync("Cancel");
         }
 
-        JsonElement asked = await _browser.EvaluateAsync(
-            "Promise.all([commands.rotateLinks(), commands.removeUser()]).then(() => document.getElementById('question').innerText)"
-        );
-        Assert.That(asked.GetString(), Does.StartWith("Remove"), "a late preview replaces no dialog");
-        await _page.AnswerAsync("Cancel");
         Assert.That((await UserAsync(customer)).GetRawText(), Is.EqualTo(before.GetRawText()));
         foreach (string name in (string[])[$"{customer}b", customer])
         {
             await _page.TapAsync("Rename");
             await _page.TypeAsync("New name", name);
             await _page.AnswerAsync("Rename");
-            await _page.WaitAsync($"shownAccount.user.name === '{name}'");
+            await _page.WaitAsync($"document.querySelector('h1:has(.badge) bdi')?.innerText === '{name}'");
             Assert.That(await FieldAsync(name, "uuid"), Is.EqualTo(before.GetProperty("uuid").GetString()));
         }
 
         await ConfirmAsync("Disable", "Disable");
+        await _page.WaitAsync("document.getElementById('diagnosis').innerText.includes('The user is disabled.')");
         Assert.That(await FieldAsync(customer, "state"), Is.EqualTo("disabled"));
         await ConfirmAsync("Enable", "Enable");
         Assert.That(await FieldAsync(customer, "state"), Is.EqualTo("active"));
@@ -237,11 +356,11 @@ public sealed class DailyTaskTests
     {
         await OpenUserAsync("anna", "Anna");
         Assert.That(await _browser.TextAsync(), Does.Not.Contain("The user is removed."));
-        await _page.WaitAsync(@"/Last seen\s+\d+ \w+ ago/.test(document.getElementById('page').innerText)");
+        await _page.WaitAsync(@"/Last seen\s+\d+ \w+ ago/.test(document.getElementById('diagnosis').innerText)");
         await _page.WaitAsync(@"/\d{4}-\d\d-\d\d\s+[1-9][\d.]* [KM]?B/.test(document.querySelector('.days')?.innerText)");
         await _browser.EvaluateAsync("document.querySelector('.days').scrollIntoView()");
         await _page.InspectAsync("usage", isDark: true);
-        await _page.TapAsync("Close");
+        await _page.GoAsync("users");
     }
 
     private async Task ChangeManyAsync()
@@ -263,10 +382,10 @@ public sealed class DailyTaskTests
         await _page.TapAsync("Change all 4,900");
         await _page.TypeAsync("Time to add", "3d");
         await _page.TapAsync("Preview");
-        await _page.ShowsAsync("Extend 4,899 users?");
+        await _page.ShowsAsync("Extend: 4,899 users");
         await _page.InspectAsync("bulk");
         Assert.That(await ExpiryAsync(), Is.EqualTo(before));
-        await _page.AnswerAsync("Extend 4,899 users", times: 2);
+        await _page.AnswerAsync("Extend: 4,899 users", times: 2);
         Assert.That(await ExpiryAsync(), Is.EqualTo(before.AddDays(3)));
         Assert.That(await FieldAsync("Anna", "expiresAt"), Is.Empty);
 
@@ -275,10 +394,11 @@ public sealed class DailyTaskTests
 
     private async Task AnnounceAndWithdrawAsync()
     {
+        await _page.GoAsync("overview");
         await _page.TapAsync("Announce");
         await _page.TypeAsync("Text that all users see in their apps", Note);
         await _page.AnswerAsync("Announce");
-        await _page.WaitAsync("document.querySelector('#announcement-list p:dir(rtl)')");
+        await _page.WaitAsync("document.querySelector('#announcements p:dir(rtl)')");
         await _page.InspectAsync("announcement");
         await ConfirmAsync("Withdraw", "Withdraw");
         await _page.ShowsAsync("There are no announcements.");
@@ -288,14 +408,22 @@ public sealed class DailyTaskTests
     {
         const string HasLog = @"document.getElementById('log')?.innerText.split('\n').length > 3";
         await _page.TapAsync("n3");
-        await ConfirmAsync("Drain n3", "Drain n3");
-        await _page.ShowsAsync("Undrain n3");
+        await _page.HoldNextResponseAsync();
+        await _page.TapAsync("Restart");
+        await _page.WaitAsync("window.held");
+        await _page.AnswerAsync("Cancel");
+        await _page.TapAsync("Drain");
+        await _page.ShowsAsync("DNS will list 2 other servers.");
+        await _browser.EvaluateAsync("held.deliver(), new Promise(resolve => setTimeout(resolve))");
+        Assert.That(await _page.ReadAsync("question.innerText"), Does.StartWith("Drain: n3"), "a late preview replaces no dialog");
+        await _page.AnswerAsync("Drain");
+        await _page.ShowsAsync("Undrain");
         await _page.TapAsync("Show the last lines");
         await _page.WaitAsync(HasLog);
-        await _page.WaitAsync("!document.getElementById('page-content').innerText.includes('about to be removed')");
+        await _page.WaitAsync("!document.getElementById('server').innerText.includes('about to be removed')");
         await _page.InspectAsync("server");
-        await ConfirmAsync("Undrain n3", "Undrain n3");
-        await _page.ShowsAsync("Drain n3");
+        await ConfirmAsync("Undrain", "Undrain");
+        await _page.ShowsAsync("Drain");
         await _page.WaitAsync(HasLog);
     }
 
@@ -303,7 +431,7 @@ public sealed class DailyTaskTests
     {
         await _page.TapAsync(button);
         await _page.ChooseAsync("Action", "Remove");
-        await ConfirmAsync("Preview", $"Remove {count}");
+        await ConfirmAsync("Preview", $"Remove: {count}");
         await _page.ShowsAsync("No user matches.");
     }
 

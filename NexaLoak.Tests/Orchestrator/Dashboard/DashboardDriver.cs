@@ -9,21 +9,52 @@ internal sealed class DashboardDriver(Browser browser, int width)
 {
     private const string Front = "([...document.querySelectorAll('dialog[open]')].at(-1) ?? document.body)";
 
+    // Removes the invisible marks around a sentence's arguments.
+    private const string Plain = @".replace(/[\u2066-\u2069]/g, '')";
+
     public static string AxePath => Path.Combine(Repository.Root, ".ci/linters/node_modules/axe-core/axe.min.js");
 
+    /// <summary>Opens a new tab, and waits until it is logged in: by the address's link, or by another tab.</summary>
     public async Task OpenAsync(Uri address)
     {
         await browser.OpenTabAsync();
         await PaintAsync(isDark: false);
+        await browser.CallAsync("Security.setIgnoreCertificateErrors", new JsonObject { ["ignore"] = true });
         await browser.CallAsync("Page.navigate", new JsonObject { ["url"] = address.AbsoluteUri });
+        if (address.Fragment.StartsWith("#log-in/", StringComparison.Ordinal))
+        {
+            await browser.ShowsAsync("This link logs you in");
+            await TapAsync("Log in");
+        }
+
         await browser.ShowsAsync("Log out");
+        await WaitAsync("document.querySelector('nav')");
     }
 
-    /// <summary>Taps the control whose text or label starts as given.</summary>
-    public Task TapAsync(string text, int times = 1) =>
+    /// <summary>Taps the link to a page: overview, users, servers, vpn or settings. Waits until it has its data.</summary>
+    public async Task GoAsync(string page)
+    {
+        await TapElementAsync($"document.querySelector('nav [href=\"#{page}\"]')", 1);
+        await WaitAsync($"document.getElementById('page/{page}/') && !document.querySelector('[aria-busy]')");
+    }
+
+    /// <summary>Chooses a language by its code, and waits until the page has loaded in it.</summary>
+    public async Task SwitchLanguageAsync(string language)
+    {
+        await browser.EvaluateAsync(
+            $"(select => {{ select.value = '{language}'; setTimeout(() => select.dispatchEvent(new Event('input'))) }})"
+                + "(document.querySelector('.top select'))"
+        );
+        await browser.WaitForLoadAsync();
+        await WaitAsync($"document.documentElement.lang === '{language}' && document.querySelector('nav')");
+    }
+
+    /// <summary>Taps the control whose text or label starts as given, optionally within the card that has this ID.</summary>
+    public Task TapAsync(string text, int times = 1, string? card = null) =>
         TapElementAsync(
-            $"[...{Front}.querySelectorAll('button:enabled, a, summary, label.check, input')]"
-                + $".find(one => one.checkVisibility() && (one.ariaLabel ?? one.innerText).startsWith({Quote(text)}))",
+            $"[...{(card is null ? Front : $"document.getElementById('{card}')")}"
+                + "?.querySelectorAll('button:enabled, a, summary, label.check, input') ?? []]"
+                + $".find(one => one.checkVisibility() && (one.ariaLabel ?? one.innerText){Plain}.startsWith({Quote(text)}))",
             times
         );
 
@@ -42,6 +73,16 @@ internal sealed class DashboardDriver(Browser browser, int width)
         await browser.CallAsync("Input.insertText", new JsonObject { ["text"] = text });
     }
 
+    public Task<string> ValueOfAsync(string label) => ReadAsync($"{Field(label)}.value");
+
+    public async Task AttachAsync(string label, string file)
+    {
+        await WaitAsync(Field(label));
+        JsonElement input = await browser.CallAsync("Runtime.evaluate", new JsonObject { ["expression"] = Field(label) });
+        string? id = input.GetProperty("result").GetProperty("objectId").GetString();
+        await browser.CallAsync("DOM.setFileInputFiles", new JsonObject { ["objectId"] = id, ["files"] = new JsonArray(file) });
+    }
+
     // The popup of a select belongs to the operating system.
     public Task ChooseAsync(string label, string option) =>
         WaitAsync(
@@ -53,11 +94,28 @@ internal sealed class DashboardDriver(Browser browser, int width)
             """
         );
 
-    public Task ShowsAsync(string text) => ReadsAsync($"{Front}.innerText", shown => shown.Contains(text, StringComparison.Ordinal), text);
+    /// <summary>Keeps the response to the next POST from the page, until a script calls held.deliver() or held.lose().</summary>
+    public Task HoldNextResponseAsync() =>
+        browser.EvaluateAsync(
+            """
+            window.held = undefined;
+            (real => window.fetch = async (path, options) => {
+                if (options.method !== 'POST') return real(path, options);
+                window.fetch = real;
+                const response = await real(path, options), content = await response.blob(), text = await content.text();
+                response.blob = async () => Object.assign(content, { text: async () => text });
+                return new Promise((resolve, reject) =>
+                    window.held = { deliver: () => resolve(response), lose: () => reject(new TypeError('Failed to fetch')) });
+            })(fetch)
+            """
+        );
+
+    public Task ShowsAsync(string text) =>
+        ReadsAsync($"{Front}.innerText{Plain}", shown => shown.Contains(text, StringComparison.Ordinal), text);
 
     public Task ListsAsync(string count, string first) =>
         ReadsAsync(
-            "['#user-count', '#user-table a'].map(part => document.querySelector(part)?.innerText).join()",
+            $"['#user-count', '.users a'].map(part => document.querySelector(part)?.innerText).join(){Plain}",
             shown => shown == $"{count},{first}",
             $"{count}, beginning with {first}"
         );
@@ -70,9 +128,8 @@ internal sealed class DashboardDriver(Browser browser, int width)
         await PaintAsync(isDark);
         if (Environment.GetEnvironmentVariable("NEXALOAK_PICTURES") is { Length: > 0 } directory)
         {
-            JsonElement picture = await browser.CallAsync("Page.captureScreenshot");
-            string file = Path.Combine(directory, $"dashboard-{width}-{name}.png");
-            await File.WriteAllBytesAsync(file, picture.GetProperty("data").GetBytesFromBase64());
+            byte[] picture = await browser.PhotographAsync(isWhole: await ReadAsync("!document.querySelector('dialog[open]')") == "true");
+            await File.WriteAllBytesAsync(Path.Combine(directory, $"dashboard-{width}-{name}.png"), picture);
         }
 
         if (await ReadAsync("typeof axe") == "undefined")

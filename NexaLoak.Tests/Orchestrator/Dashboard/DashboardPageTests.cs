@@ -40,8 +40,8 @@ public sealed class DashboardPageTests
     public async Task On_a_phone_the_columns_fill_a_table_that_is_grouped_by_country()
     {
         const string UnusedPixels = """
-            document.querySelector("#server-table table").getBoundingClientRect().right
-                - document.querySelector("#server-table thead th:last-child").getBoundingClientRect().right
+            document.querySelector("table.servers").getBoundingClientRect().right
+                - document.querySelector(".servers thead th:last-child").getBoundingClientRect().right
             """;
         await using Browser browser = await Browser.StartAsync();
         var log = new FakeLog();
@@ -61,7 +61,7 @@ public sealed class DashboardPageTests
     [Test]
     public async Task A_hidden_page_lets_go_of_its_stream_and_takes_it_up_again()
     {
-        const string Closed = "stream.signal.aborted";
+        const string Closed = "import('./dashboard/api/live.js').then(live => live.stream.signal.aborted)";
         await using Browser browser = await Browser.StartAsync();
         FakeLog log = Healthy();
         await using SmallNode node = await SmallNode.StartAsync(log);
@@ -87,14 +87,14 @@ public sealed class DashboardPageTests
         FakeLog log = Healthy();
         log.Send(FleetBuilder.Agree());
         await using SmallNode node = await SmallNode.StartAsync(log);
-        await browser.OpenAsync(node.Address);
+        await browser.OpenAsync(new Uri(node.Address, "#vpn"));
         await browser.ShowsAsync("The fleet has no VPN config yet");
 
         log.Send(new Command { SetVpnConfiguration = new SetVpnConfiguration { Document = "{}", Author = "alice" } });
         node.Vpn.OnAccepted(1, "V2Ray 4.34.0");
         node.Vpn.OnRunning();
         await browser.ShowsAsync("VPN service of n1: V2Ray 4.34.0 is running with version 1 of the VPN config");
-        await browser.ShowsAsync("VPN config: version 1, set by alice on n1 at ");
+        await browser.ShowsAsync("Version 1, set by alice on n1 at ");
 
         node.Vpn.OnRefused($"No file {Markup}");
         await browser.ShowsAsync("n1 cannot use the latest VPN config");
@@ -109,12 +109,12 @@ public sealed class DashboardPageTests
         log.Send(FleetBuilder.Agree());
         log.Send(new Command { SetMachineLimits = new SetMachineLimits { Limits = new MachineLimits(2, 2, 2, 10_000).ToRecord() } });
         await using SmallNode node = await SmallNode.StartAsync(log);
-        await browser.OpenAsync(node.Address);
+        await browser.OpenAsync(new Uri(node.Address, "#servers"));
         await browser.ShowsAsync("Live, from n1");
 
         log.Send(new Command { OrderMachine = new OrderMachine { Id = "0123456789abcdef", Cloud = "one", Region = "a", MonthlyCents = 416, Cause = "for a test" } });
         await browser.ShowsAsync("Managed: 1 server for 4.16 a month");
-        await browser.ShowsAsync("one-1 in one/a: ordered since ");
+        await browser.ShowsAsync("one-1 · one/a: ordered since ");
 
         log.Send(new Command
         {
@@ -126,13 +126,13 @@ public sealed class DashboardPageTests
     [Test]
     public async Task The_mesh_is_drawn_as_soon_as_there_is_one()
     {
-        const string IsShown = "document.getElementById('mesh').checkVisibility()";
+        const string IsShown = "document.getElementById('mesh')?.checkVisibility() ?? false";
         await using Browser browser = await Browser.StartAsync();
         var log = new FakeLog();
         log.AddHealthyNodes(3);
         log.Send(FleetBuilder.Agree());
         await using SmallNode node = await SmallNode.StartAsync(log);
-        await browser.OpenAsync(node.Address);
+        await browser.OpenAsync(new Uri(node.Address, "#servers"));
         await browser.ShowsAsync("Live, from n1");
         Assert.That((await browser.EvaluateAsync(IsShown)).GetBoolean(), Is.False);
 
@@ -181,7 +181,7 @@ public sealed class DashboardPageTests
         // After a stall, a heartbeat can precede the change.
         JsonElement change = await Eventually.ReadsAsync(() => NextAsync(events), next => NamesOf(next) is not ["at"], "a change is sent");
 
-        string[] parts = ["announcements", "at", "countries", "domain", "incidents", "mesh", "networks", "operations", "otherDashboards", "raft", "rented", "servedBy", "servers", "traffic", "verdict", "vpn"];
+        string[] parts = ["announcements", "at", "countries", "domain", "incidents", "mesh", "networks", "operations", "otherDashboards", "problems", "raft", "rented", "servedBy", "servers", "traffic", "verdict", "vpn"];
         Assert.That(NamesOf(all), Is.EqualTo(parts));
         Assert.That(change.GetProperty("domain").GetProperty("error").GetString(), Is.EqualTo("no answer"));
         Assert.That(NamesOf(change), Does.Not.Contain("incidents").And.Not.Contain("raft"));
@@ -269,7 +269,8 @@ public sealed class DashboardPageTests
         await browser.OpenAsync(node.Address);
         await browser.ShowsAsync("Live, from n1");
 
-        JsonElement shown = await browser.EvaluateAsync($"[{string.Join(',', seconds)}].map(time => duration(time + 0.9))");
+        JsonElement shown = await browser.EvaluateAsync(
+            $"import('./dashboard/ui/format.js').then(({{ duration }}) => [{string.Join(',', seconds)}].map(time => duration(time + 0.9)))");
 
         Assert.That(shown.EnumerateArray().Select(text => text.GetString()), Is.EqualTo(seconds.Select(time => Words.Duration(time * 1_000L + 900))));
     }

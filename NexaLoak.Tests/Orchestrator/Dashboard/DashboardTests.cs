@@ -21,20 +21,23 @@ public sealed class DashboardTests
         string leader = demo.Ready.GetProperty("leader").GetString()!;
         string[] followers = [.. demo.Nodes.Where(node => node != leader)];
 
-        await browser.OpenAsync(new Uri(demo.Ready.GetProperty("log_in").GetString()!));
+        var driver = new DashboardDriver(browser, 1280);
+        await driver.OpenAsync(new Uri(demo.Ready.GetProperty("log_in").GetString()!));
         await browser.ShowsAsync("All well: 3 of 3 servers serve");
-        await browser.ShowsAsync("Audit log");
         await SaveAsync(browser, "well");
-        await DrainAsync(browser, followers[0]);
+        await DrainAsync(browser, driver, followers[0]);
 
-        await ProgramRun.SignalAsync(demo.PidOf(followers[0]), "KILL");
-        await browser.ShowsAsync($"{followers[0]} is removed from DNS: users are sent to the other servers.");
+        await LoseTheLeaderDuringAnEditAsync(browser, driver, demo, leader);
+        await driver.GoAsync("overview");
+        await browser.ShowsAsync($"{leader} is removed from DNS: users are sent to the other servers.");
+        string row = (await browser.EvaluateAsync($"document.getElementById('row/{leader}').innerText")).GetString()!;
+        Assert.That(row, Does.Contain("crashed").And.Not.Match(@"%|bit/s|\d ms"), "a crashed server has no load");
         await SaveAsync(browser, "crashed");
         await SaveAsync(browser, "crashed-dark", isDark: true);
         await SaveAsync(browser, "crashed-phone", 390);
         await AgreesAsync(browser, demo.Ready.GetProperty("api").GetString()!);
 
-        await ProgramRun.SignalAsync(demo.PidOf(leader), "KILL");
+        await ProgramRun.SignalAsync(demo.PidOf(followers[0]), "KILL");
         await browser.ShowsAsync($"No leader: {followers[1]} cannot reach a majority of the 3 voters");
         await SaveAsync(browser, "no-leader");
         await AgreesAsync(browser, demo.ApiOf(followers[1]).ToString());
@@ -52,24 +55,47 @@ public sealed class DashboardTests
         Assert.That(browser.Requests, Has.Some.EndsWith("/dashboard/page.js"));
     }
 
-    private static async Task DrainAsync(Browser browser, string server)
+    private static async Task DrainAsync(Browser browser, DashboardDriver driver, string server)
     {
         // As on a slow link, the page sees each change before the dialog gets its response.
         await browser.EvaluateAsync(
             "{ const send = fetch; window.fetch = (path, options) => send(path, options).then(response => "
                 + "new Promise(resolve => setTimeout(resolve, options?.method === 'POST' ? 1000 : 0, response))) }");
-        var driver = new DashboardDriver(browser, 1280);
         await driver.TapAsync(server);
-        await driver.TapAsync($"Drain {server}");
-        await driver.AnswerAsync($"Drain {server}");
-        await driver.ShowsAsync($"Undrain {server}");
+        await driver.TapAsync("Drain");
+        await driver.AnswerAsync("Drain");
+        await driver.ShowsAsync("Undrain");
         await SaveAsync(browser, "drained");
-        await driver.TapAsync($"Undrain {server}");
-        await driver.AnswerAsync($"Undrain {server}");
-        await driver.ShowsAsync($"Drain {server}");
-        await driver.TapAsync("Close");
-        await browser.ShowsAsync($"servers/{server}/undrain");
+        await driver.TapAsync("Undrain");
+        await driver.AnswerAsync("Undrain");
+        await driver.ShowsAsync("Drain");
+        await driver.GoAsync("settings");
+        await driver.TapAsync($"Undrained a server · {server}");
+        await browser.ShowsAsync($"undrainServer (name={server})");
+        await driver.GoAsync("overview");
         await browser.ShowsAsync("All well: 3 of 3 servers serve");
+    }
+
+    // The leader applies the change, and dies before the page has its response. The demo's user has a quota of 10 GB.
+    private static async Task LoseTheLeaderDuringAnEditAsync(Browser browser, DashboardDriver driver, DemoProcess demo, string leader)
+    {
+        await driver.GoAsync("users");
+        await driver.TapAsync("Anna");
+        await driver.TapAsync("Extend");
+        await driver.TypeAsync("Data to add", "5");
+        await driver.HoldNextResponseAsync();
+        await driver.TapAsync("Extend");
+        await driver.WaitAsync("window.held");
+        await ProgramRun.SignalAsync(demo.PidOf(leader), "KILL");
+        await browser.EvaluateAsync("held.lose()");
+        await driver.ShowsAsync("The server did not answer");
+        await browser.ShowsAsync($"{leader} has crashed");
+        Assert.That(await driver.ValueOfAsync("Data to add"), Is.EqualTo("5"));
+
+        await driver.AnswerAsync("Extend");
+        await driver.GoAsync("users");
+        await driver.ListsAsync("1 user", "Anna");
+        Assert.That(await browser.TextAsync(), Does.Contain("of 15 GB"));
     }
 
     // The verdict may change between the three reads, and the page follows the node with a delay.
@@ -90,7 +116,7 @@ public sealed class DashboardTests
     {
         if (Pictures is { Length: > 0 })
         {
-            await browser.PaintAsync(width, isDark);
+            await browser.PaintAsync(width, isDark, height: 800);
             await File.WriteAllBytesAsync(Path.Combine(Pictures, $"{name}.png"), await browser.PhotographAsync());
             await browser.PaintAsync(1280, isDark: false);
         }

@@ -1,0 +1,91 @@
+import { connection, type Fleet } from "../api/live.js";
+import type { LiveServerStatus } from "../api/schema.js";
+import { t } from "../texts/translate.js";
+import type { Child } from "../ui/dom.js";
+import { duration } from "../ui/format.js";
+import { go } from "../ui/route.js";
+import { ask } from "../ui/task.js";
+import { button, paragraph } from "../ui/widgets.js";
+import { orderServer } from "./clouds.js";
+
+/** The buttons of a server's page. The fleet checks each action in a dry run before it is confirmed. */
+export function serverActions(fleet: Fleet, server: LiveServerStatus, isSuspected: boolean): Child {
+  const { id: name, state, relays, through } = server;
+  const isAway = !fleet.raft.leader || connection === "lost";
+  const offer = (text: string, start: (task: Common) => unknown, kind?: string) =>
+    button(`${text}…`, () => start(common(text, name)), {
+      class: kind,
+      disabled: isAway,
+      title: isAway && t("Without a leader the fleet accepts no changes"),
+    });
+  return [
+    state === "drained" ? offer(t("Undrain"), undrain) : offer(t("Drain"), drain),
+    offer(t("Restart the VPN"), restart),
+    !through.length && offer(relays ? t("Stop relaying") : t("Use as a relay"), task => setRelay(task, name, !relays)),
+    offer(t("Replace"), () => orderServer(name)),
+    state === "banned" ? offer(t("Clear the ban"), clearBan) : isSuspected && offer(t("Confirm the ban"), confirmBan),
+    offer(t("Remove"), remove, "danger"),
+  ];
+}
+
+const common = (action: string, name: string) => ({
+  scope: "operate" as const,
+  title: t("{action}: {name}", { action, name }),
+  confirm: action,
+  request: () => ({ name }),
+  done: () => t("Done."),
+});
+type Common = ReturnType<typeof common>;
+
+const explaining = (text: string) => () => ({ content: paragraph(text) });
+
+const remainder = (count: number) => count > 0
+  ? paragraph(t("DNS will list {count:# other server|# other servers}.", { count }))
+  : paragraph(t("No other server is in DNS, so this address stays published until one is."), "needs-you");
+
+const drain = (task: Common) => ask({
+  ...task,
+  route: "POST /servers/{name}/drain",
+  preview: ({ otherPublishedServers }) => ({
+    content: [paragraph(t("The server leaves DNS. Connected users stay connected.")), remainder(otherPublishedServers)],
+  }),
+});
+
+const undrain = (task: Common) =>
+  ask({ ...task, route: "POST /servers/{name}/undrain", preview: explaining(t("The server returns to DNS once it is healthy.")) });
+
+const restart = (task: Common) =>
+  ask({ ...task, route: "POST /servers/{name}/service/restart", preview: explaining(t("Users on this server will have to reconnect.")) });
+
+const setRelay = (task: Common, server: string, isOn: boolean) => ask({
+  ...task,
+  route: isOn ? "PUT /relay-servers/{server}" : "DELETE /relay-servers/{server}",
+  request: () => ({ server }),
+  preview: explaining(isOn
+    ? t("It will pass users on to servers that are blocked or behind NAT. Open TCP and UDP ports 20000–29999 in its firewall.")
+    : t("Other relays take over, if there are any.")),
+});
+
+const clearBan = (task: Common) =>
+  ask({ ...task, route: "POST /bans/{name}/clear", preview: explaining(t("The server returns to DNS once it is healthy.")) });
+
+const confirmBan = (task: Common) =>
+  ask({ ...task, route: "POST /bans/{name}/confirm", preview: explaining(t("The server counts as banned, and leaves DNS.")) });
+
+const remove = (task: Common) => ask({
+  ...task,
+  route: "DELETE /servers/{name}",
+  danger: true,
+  preview: ({ waitSeconds, otherPublishedServers }) => ({
+    content: [
+      paragraph(t("The server leaves DNS now, and the fleet after {time}. A provisioned server is deleted at its provider.",
+        { time: duration(waitSeconds) })),
+      remainder(otherPublishedServers),
+      !otherPublishedServers && paragraph(t("Without another server, all users lose access."), "needs-you"),
+    ],
+  }),
+  done: () => {
+    go("#servers", "replaceState");
+    return t("Done.");
+  },
+});

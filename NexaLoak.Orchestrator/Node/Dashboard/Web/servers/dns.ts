@@ -1,0 +1,23 @@
+import type { Fleet } from "../api/live.js";
+import { english } from "../texts/messages.js";
+import { t } from "../texts/translate.js";
+import { withIcon } from "../ui/icons.js";
+import { card, hint, isolated, note, paragraph, rows } from "../ui/widgets.js";
+import { linkTo, withServerLinks } from "./state.js";
+
+/** What the domain lists, and what will change. */
+export function dnsCard(fleet: Fleet): HTMLElement {
+  const { name, frozen, error, keeps, changes } = fleet.domain;
+  const unmanaged = fleet.servers.filter(server => server.byHand).map(server => server.id);
+  const group = (label: string, servers: readonly string[]) =>
+    servers.length > 0 && hint([`${label}: `, withServerLinks(fleet, servers.join(", "))]);
+  return card("domain", "DNS", null,
+    paragraph(t("{name} lists {count:# server|# servers}", { name, count: keeps.length + unmanaged.length })),
+    frozen && paragraph([t("DNS updates are suspended:"), " ", english(frozen)], "needs-you"),
+    error && paragraph([t("The last attempt failed:"), " ", english(error)], "handled"),
+    group(t("Unchanged"), keeps),
+    group(t("unmanaged"), unmanaged),
+    rows(changes.map(({ sign, server, address, why }) =>
+      [[withIcon(sign === "+" ? "plus" : "dash", "handled", linkTo(server), " ", isolated(address)), note(english(why))]]),
+    t("No change is planned.")));
+}

@@ -1,0 +1,45 @@
+import { load } from "../api/resources.js";
+import type { Observer, ObserverConfig } from "../api/schema.js";
+import { t } from "../texts/translate.js";
+import { configText } from "../ui/configText.js";
+import type { Child } from "../ui/dom.js";
+import { field, pair } from "../ui/fields.js";
+import { ask, type Preview } from "../ui/task.js";
+import { button, card, copyable, facts, hint, isolated, loaded, note, paragraph, remarks, rows } from "../ui/widgets.js";
+
+const example = { observers: [{ name: "volunteers", globalping: ["IR", "RU"], probes: 3, everyMinutes: 15 }] };
+
+export const observersCard = () => card("observers", t("Observers"),
+  [button(t("Add a probe…"), addProbe), button(t("Edit as text…"), editConfig)],
+  loaded(load("GET /observers", {}), ({ items }) =>
+    rows(items.map(observer => [describe(observer)]), t("Observers test your servers from inside a censored country."))));
+
+const describe = ({ name, networks, error, warning }: Observer): Child => [
+  isolated(name),
+  note(networks.map(({ network }) => network).join(", ")),
+  remarks([error], "needs-you"),
+  remarks([warning], "handled"),
+];
+
+const addProbe = () => ask({
+  route: "POST /probes",
+  scope: "operate",
+  title: t("Add a probe"),
+  content: [
+    paragraph(t("A probe is the program nexaloak on a computer inside the country. It tests every server as a user would.")),
+    field(t("Name"), "name", { required: true }),
+    pair(field(t("Network"), "network", { placeholder: "AS64501" }), field(t("Country"), "country", { placeholder: "IR" })),
+  ],
+  confirm: t("Create the command"),
+  request: values => ({ name: values.text("name"), network: values.optional("network"), country: values.optional("country") }),
+  done: ({ token }) => ({
+    title: t("Run this on that computer"),
+    content: [copyable(`nexaloak probe ${token}`), hint(t("It is shown only once."))],
+  }),
+});
+
+const preview = ({ observers }: ObserverConfig): Preview => ({
+  content: [facts([[t("Observers"), observers.join(", ") || t("none")]]), hint(t("Outside services learn your servers' addresses."))],
+});
+
+const editConfig = () => ask({ ...configText(example), route: "PUT /observer-config", scope: "operate", title: t("Observers"), preview });

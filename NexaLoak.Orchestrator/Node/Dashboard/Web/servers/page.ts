@@ -1,0 +1,45 @@
+import type { Fleet } from "../api/live.js";
+import { t } from "../texts/translate.js";
+import { type Child, make } from "../ui/dom.js";
+import { field } from "../ui/fields.js";
+import { clock } from "../ui/format.js";
+import { ask } from "../ui/task.js";
+import { button, card, columns, copyable, hint, pageHeader, paragraph } from "../ui/widgets.js";
+import { bansCard } from "./bans.js";
+import { cloudsCard } from "./clouds.js";
+import { dnsCard } from "./dns.js";
+import { meshCard } from "./mesh.js";
+import { observersCard } from "./observers.js";
+import { serverTable } from "./table.js";
+
+export const serversPage = (fleet: Fleet): Child => [
+  pageHeader(t("Servers"), button(t("Add your own server…"), addOwnServer, { class: "strong" })),
+  columns(
+    [card("servers", t("Fleet"), votes(fleet), serverTable(fleet)), cloudsCard(fleet), meshCard(fleet)],
+    [bansCard(fleet), observersCard(), dnsCard(fleet)]),
+];
+
+function votes({ raft: { leader, voters, answering, needed } }: Fleet): HTMLElement {
+  return make("span", { class: `small ${leader ? "quiet" : "needs-you"}` },
+    t("{count} of {total} voters answer", { count: answering.length, total: voters.length }),
+    !leader && ` · ${t("{count} needed", { count: needed })}`);
+}
+
+export const addOwnServer = () => ask({
+  route: "POST /join-tokens",
+  scope: "admin",
+  title: t("Add your own server"),
+  content: [
+    paragraph(t("You need an empty server with Debian or Ubuntu, and its root console.")),
+    field(t("Name"), "name", { hint: t("Optional") }),
+  ],
+  confirm: t("Create the command"),
+  request: values => ({ name: values.optional("name") }),
+  done: ({ command, expiresAt }) => ({
+    title: t("Paste this line on the server, as root"),
+    content: [
+      copyable(command ?? ""),
+      hint(t("It works for one server, until {time}. The server then appears in the list.", { time: clock(expiresAt) })),
+    ],
+  }),
+});

@@ -1,0 +1,72 @@
+import { load } from "../api/resources.js";
+import type { BackupSchedule } from "../api/schema.js";
+import { t } from "../texts/translate.js";
+import type { Child } from "../ui/dom.js";
+import { field, numberField, pair } from "../ui/fields.js";
+import { ask } from "../ui/task.js";
+import { actions, button, card, facts, hint, loaded, paragraph, save } from "../ui/widgets.js";
+
+export function backupsCard(): HTMLElement {
+  const schedule = load("GET /backup/schedule", {});
+  return card("backups", t("Backups"), null, schedule.isMissing
+    ? [hint(t("A backup and its key rebuild a fleet that has lost all its servers.")), actions(button(t("Turn on…"), createBackupKey))]
+    : loaded(schedule, summary));
+}
+
+const summary = (schedule: BackupSchedule): Child => [
+  facts([
+    [t("Hours between backups"), schedule.everyHours],
+    [t("Backups to keep"), schedule.keep],
+    [t("Uploaded to"), schedule.uploadHost ?? t("none")],
+  ]),
+  actions(button(t("Download a backup…"), download), button(t("Change the schedule…"), () => editSchedule(schedule))),
+];
+
+export const createBackupKey = () => ask({
+  route: "POST /backup/key",
+  scope: "admin",
+  title: t("Turn on backups"),
+  content: paragraph(t("Backups are encrypted with a new key, which you get only once. Without it, no backup can be restored.")),
+  confirm: t("Create the key"),
+  request: () => ({}),
+  done: ({ key }) => ({
+    title: t("Keep the backup key in a safe place"),
+    content: [
+      hint(t("It is shown only once.")),
+      actions(button(t("Download the key"), () => save(new File([key ?? ""], "backup.key")), { class: "strong" })),
+    ],
+  }),
+});
+
+const download = () => ask({
+  route: "GET /backup",
+  scope: "admin",
+  title: t("Download a backup"),
+  content: paragraph(t("It is encrypted. To restore it, you need the backup key or the recovery file.")),
+  confirm: t("Download"),
+  request: () => ({}),
+  done: file => {
+    save(file);
+    return t("Downloaded.");
+  },
+});
+
+const editSchedule = ({ everyHours, keep }: BackupSchedule) => ask({
+  route: "PUT /backup/schedule",
+  scope: "admin",
+  title: t("Backups"),
+  content: [
+    pair(
+      numberField(t("Hours between backups"), "everyHours", { value: everyHours, required: true }),
+      numberField(t("Backups to keep"), "keep", { value: keep, required: true })),
+    field(t("Upload URL"), "upload", {
+      placeholder: "https://USER:PASSWORD@dav.example.org/backups/",
+      hint: t("It may contain a password, so it is never shown. Enter it again to keep uploading"),
+    }),
+  ],
+  confirm: t("Save"),
+  request: values => ({
+    content: JSON.stringify({ everyHours: values.integer("everyHours"), keep: values.integer("keep"), upload: values.optional("upload") }),
+  }),
+  preview: ({ uploadHost }) => ({ content: facts([[t("Uploaded to"), uploadHost ?? t("none")]]) }),
+});

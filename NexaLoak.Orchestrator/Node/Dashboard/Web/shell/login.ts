@@ -1,0 +1,74 @@
+import { ApiError, call, messageOf, storeToken } from "../api/client.js";
+import { endSessionEverywhere, logInWith, resumeSession } from "../api/session.js";
+import { t } from "../texts/translate.js";
+import { openDialog } from "../ui/dialog.js";
+import { make, redraw } from "../ui/dom.js";
+import { field } from "../ui/fields.js";
+import { say } from "../ui/notification.js";
+import { currentRoute } from "../ui/route.js";
+import { actions, button, paragraph } from "../ui/widgets.js";
+
+let problem = "";
+let isLoggingIn = false;
+
+/** The code of a login link that has not been used yet. In the history's state, it survives the reload for another language. */
+export const loginCode = () => (history.state as { code?: string } | null)?.code;
+
+/** Moves the code of a login link out of the address bar. */
+export function takeLoginCode(): void {
+  const { page, name } = currentRoute();
+  if (page === "log-in") history.replaceState({ code: name }, "", location.pathname);
+}
+
+// Only a tap uses the link up, so that a messenger's preview of it does not.
+async function useCode(code: string): Promise<void> {
+  isLoggingIn = true;
+  redraw();
+  try {
+    const { token } = await call("POST /login", { code });
+    storeToken(token);
+    await resumeSession();
+    history.replaceState(null, "");
+    problem = "";
+  } catch (error) {
+    const isSpent = error instanceof ApiError && error.status === 401;
+    problem = isSpent ? t("This link has been used or has expired. Get a new one.") : messageOf(error);
+  }
+  isLoggingIn = false;
+  redraw();
+}
+
+const howToLogIn = () => t("To get a login link, run 'nexaloak dashboard', or send /login to your fleet's Telegram bot.");
+
+export function loginPage(reason?: string): HTMLElement {
+  const code = loginCode();
+  return make("section", { id: "login" },
+    make("h1", {}, code ? t("Welcome") : reason ?? t("Log in to see the fleet")),
+    paragraph(code ? t("This link logs you in on this device. It works once.") : howToLogIn()),
+    make("p", { role: "alert", class: "needs-you" }, problem),
+    actions(code && button(t("Log in"), () => useCode(code), { class: "strong", disabled: isLoggingIn }),
+      button(t("Use an API token"), () => askForToken())));
+}
+
+export function askForToken(reason?: string): void {
+  openDialog({
+    title: t("Log in"),
+    content: [
+      reason && paragraph(reason),
+      paragraph(howToLogIn()),
+      field(t("API token"), "token", { type: "password", required: true, pattern: " *[!-~]+ *" }),
+    ],
+    confirm: t("Log in"),
+    submit: async values => {
+      await logInWith(values.text("token"));
+      history.replaceState(null, "");
+      return undefined;
+    },
+  });
+}
+
+export async function logOut(): Promise<void> {
+  const failure = await call("POST /logout", {}).then(() => undefined, messageOf);
+  endSessionEverywhere();
+  if (failure) say(`${t("This device is logged out, but the login is still valid. Revoke it in the settings.")} ${failure}`);
+}

@@ -1,0 +1,25 @@
+import type { Message } from "../api/schema.js";
+import { type Child, make } from "../ui/dom.js";
+import { isolate, language } from "./translate.js";
+
+async function loadTemplates(): Promise<Record<string, string>> {
+  if (language === "en") return {};
+  // The page is still usable with the server's English texts.
+  const response = await fetch(`dashboard/messages/${language}.json`).catch(() => undefined);
+  return response?.ok ? await response.json() as Record<string, string> : {};
+}
+
+const templates = await loadTemplates();
+
+/** The translation of a code of the server, if there is one. */
+export const templateOf = (code: string | null | undefined) => code ? templates[code] : undefined;
+
+/** A message of the server in the reader's language. */
+export function translated({ text, code, args, parts }: Message): string {
+  if (parts) return parts.map(translated).join("");
+  const argument = (_: string, name: string) => args?.[name] ? isolate(translated(args[name])) : "";
+  return templateOf(code)?.replace(/\{(\w+)\}/g, argument) ?? (language === "en" ? text : isolate(text));
+}
+
+/** Text that the server has only in English, such as a provider's error. */
+export const english = (...text: Child[]) => make("bdi", { lang: "en" }, text);

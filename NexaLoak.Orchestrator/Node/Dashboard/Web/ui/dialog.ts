@@ -1,0 +1,68 @@
+import { messageOf } from "../api/client.js";
+import { t } from "../texts/translate.js";
+import { byId, type Child, make } from "./dom.js";
+import { Values } from "./fields.js";
+import { say } from "./notification.js";
+import { actions, button } from "./widgets.js";
+
+/** One view of the dialog. Without "submit", it shows a result. */
+export interface Step {
+  title: string;
+  content?: Child;
+  confirm?: string;
+  danger?: boolean;
+  /** Submits at once, so that the first thing to read is the next step. */
+  isAutomatic?: boolean;
+  /** Returns the next step, or nothing to close the dialog. After an error, the form keeps its input. */
+  submit?: (values: Values) => Promise<Step | undefined>;
+}
+
+const dialog = byId("question") as HTMLDialogElement;
+
+// A result may contain a secret.
+dialog.addEventListener("close", () => dialog.open || dialog.replaceChildren());
+
+export function openDialog(step: Step, previous?: HTMLFormElement): HTMLFormElement {
+  const { title, content, confirm, danger, isAutomatic, submit } = step;
+  const progress = make("output", { class: "small quiet" });
+  const problem = make("p", { role: "alert", class: "needs-you" });
+  const send = make("button", { class: danger ? "destroy" : "strong" }, isAutomatic ? t("Try again") : confirm);
+  const form = make("form", {}, make("h2", { id: "question-title" }, title), content, progress, problem, actions(
+    previous && button(t("Back"), () => show(previous)),
+    button(submit ? t("Cancel") : t("Close"), () => dialog.close()),
+    submit && send));
+  const isShown = () => form.isConnected && dialog.open;
+
+  form.addEventListener("submit", async event => {
+    event.preventDefault();
+    if (!submit || send.disabled) return;
+    send.disabled = true;
+    problem.textContent = "";
+    progress.textContent = t("Please wait…");
+    try {
+      const next = await submit(new Values(form));
+      // A preview that arrives late must not reopen the dialog, or replace another one. A result may be the only copy of a token.
+      if (next?.submit && isShown()) openDialog(next, isAutomatic ? undefined : form);
+      else if (next && !next.submit && (isShown() || !dialog.open)) openDialog(next);
+      else if (isShown()) dialog.close();
+    } catch (error) {
+      problem.textContent = messageOf(error);
+      if (!isShown() && !isAutomatic) say(problem.textContent);
+    } finally {
+      progress.textContent = "";
+      send.disabled = false;
+      if (isShown()) send.focus();
+    }
+  });
+
+  show(form);
+  if (isAutomatic) form.requestSubmit();
+  return form;
+}
+
+function show(form: HTMLFormElement): void {
+  dialog.replaceChildren(form);
+  if (!dialog.open) dialog.showModal();
+  form.querySelector<HTMLElement>("input, select, textarea, button")?.focus({ preventScroll: true });
+  dialog.scrollTo(0, 0);
+}

@@ -1,0 +1,81 @@
+import { t } from "../texts/translate.js";
+import { type Attributes, type Child, make } from "./dom.js";
+
+/** What a form held when it was submitted. */
+export class Values {
+  private readonly data: FormData;
+
+  constructor(form?: HTMLFormElement) {
+    this.data = new FormData(form);
+  }
+
+  text(name: string): string {
+    const value = this.data.get(name);
+    return typeof value === "string" ? value.trim() : "";
+  }
+
+  optional(name: string): string | undefined {
+    return this.text(name) || undefined;
+  }
+
+  isChecked(name: string): boolean {
+    return this.data.has(name);
+  }
+
+  list(name: string): string[] {
+    return this.text(name).split(/[\s,،，]+/).filter(Boolean);
+  }
+
+  /** Accepts Persian, Arabic and full-width digits too. Undefined for an empty field. */
+  integer(name: string): number | undefined {
+    // The code points of Persian and Arabic digits end in their values.
+    const digits = this.text(name).normalize("NFKC").replace(/[۰-۹٠-٩]/g, digit => String(digit.charCodeAt(0) % 16));
+    if (!/^\d{0,15}$/.test(digits)) throw new Error(t("{text} is not a whole number, such as 3.", { text: this.text(name) }));
+    return digits ? Number(digits) : undefined;
+  }
+
+  /** An empty file without a name if none was chosen. */
+  file(name: string): File {
+    const value = this.data.get(name);
+    return value instanceof File ? value : new File([], "");
+  }
+}
+
+const plainText = { dir: "auto", autocomplete: "off", autocapitalize: "off", spellcheck: "false" };
+
+const labeled = (label: string, control: Child, hint?: string) =>
+  make("label", {}, make("span", {}, label), control, hint && make("small", {}, hint));
+
+export const field = (label: string, name: string, { hint, ...attributes }: Attributes & { hint?: string } = {}) =>
+  labeled(label, make("input", { name, ...plainText, ...attributes }), hint);
+
+export const numberField = (label: string, name: string, attributes?: Attributes & { hint?: string }) =>
+  field(label, name, { inputmode: "numeric", ...attributes });
+
+/** A secret is only ever sent, so its field is never filled in. */
+export const secretField = (label: string, name: string, hint?: string) =>
+  field(label, name, { type: "password", dir: "ltr", autocomplete: "new-password", required: true, hint });
+
+export const textArea = (label: string, name: string, text: string, placeholder?: string) =>
+  labeled(label, make("textarea", { name, ...plainText, dir: "ltr", rows: 14, required: true, placeholder }, text));
+
+export const checkbox = (label: string, name: string, attributes?: Attributes) =>
+  make("label", { class: "check" }, make("input", { type: "checkbox", name, ...attributes }), make("span", {}, label));
+
+/** The options are labels by value. */
+export const dropdown = (label: string, name: string, options: Record<string, string>, chosen?: string) =>
+  labeled(label, make("select", { name },
+    Object.entries(options).map(([value, text]) => make("option", { value, selected: value === chosen }, text))));
+
+export const pair = (...fields: Child[]) => make("div", { class: "pair" }, fields);
+
+/** Sets a field of the form in which the event occurred. */
+export function fillIn(event: Event, name: string, value: string): void {
+  const input = (event.target as Element).closest("form")?.elements.namedItem(name);
+  if (input instanceof HTMLInputElement) input.value = value;
+}
+
+/** Buttons that fill in a field. The choices are labels by value. */
+export const shortcuts = (name: string, choices: Record<string, string>, ...more: Child[]) => make("div", { class: "shortcuts" },
+  Object.entries(choices).map(([value, text]) => make("button", { type: "button", onclick: event => fillIn(event, name, value) }, text)),
+  more);

@@ -1,0 +1,73 @@
+import { ApiError, call, type RequestOf, type ResponseOf, type Route } from "../api/client.js";
+import { refresh } from "../api/resources.js";
+import type { Operations } from "../api/schema.js";
+import { may, type Scope } from "../api/session.js";
+import { askForToken } from "../shell/login.js";
+import { t } from "../texts/translate.js";
+import { openDialog, type Step } from "./dialog.js";
+import { type Child, make, redraw } from "./dom.js";
+import type { Values } from "./fields.js";
+import { say } from "./notification.js";
+
+/** What to show before a change is confirmed. Its missing parts are the task's. */
+export type Preview = Partial<Pick<Step, "title" | "confirm" | "danger">> & { content: Child };
+
+/** A change to the fleet: a form, the server's preview, a confirmation and the result. Only the call itself is required. */
+export interface Task<R extends Route> {
+  route: R;
+  scope: Operations[R]["scope"] & Scope;
+  title: string;
+  /** Explanations and fields. */
+  content?: Child;
+  confirm: string;
+  danger?: boolean;
+  /** The confirmed request also gets the preview's response. */
+  request: (values: Values, previewed?: ResponseOf<R>) => RequestOf<R>;
+  upload?: (values: Values) => Blob;
+  /** Describes a dry run's response, or returns nothing if there is nothing to confirm. */
+  preview?: (response: ResponseOf<R>, values: Values) => Preview | undefined;
+  /** The form's button applies the change, unless the preview finds something to confirm. */
+  previewsOnlyRisks?: boolean;
+  /** Returns a notification, or a result to keep on the screen. */
+  done?: (response: ResponseOf<R>) => string | Step;
+}
+
+/** Opens the dialog of a task, or asks for a login that may perform it. */
+export function ask<R extends Route>(task: Task<R>): HTMLFormElement | undefined {
+  const { title, content, confirm, danger, preview } = task;
+  if (!may(task.scope)) {
+    askForToken(t("This action needs a login with the scope {scope}.", { scope: task.scope }));
+    return undefined;
+  }
+
+  // All attempts share the key, so a retry after a lost response changes nothing twice.
+  const key = crypto.getRandomValues(new Uint32Array(4)).join("-");
+
+  async function apply(values: Values, previewed?: ResponseOf<R>): Promise<Step | undefined> {
+    const response = await call(task.route, task.request(values, previewed), { key, upload: task.upload?.(values) }).catch(explainRetry);
+    const result = task.done?.(response) ?? t("Saved.");
+    // Drawing first drops the resources of a page that the change has removed.
+    redraw();
+    queueMicrotask(refresh);
+    if (typeof result !== "string") return result;
+    say(result);
+    return undefined;
+  }
+
+  async function check(values: Values): Promise<Step | undefined> {
+    const previewed = await call(task.route, task.request(values), { dryRun: true, upload: task.upload?.(values) });
+    const shown = preview?.(previewed, values);
+    const submit = () => apply(values, previewed);
+    return shown ? { title, confirm, danger, ...shown, submit } : submit();
+  }
+
+  if (!preview) return openDialog({ title, content, confirm, danger, submit: apply });
+  if (task.previewsOnlyRisks) return openDialog({ title, content, confirm, danger, submit: check });
+  const fields = make("div", { class: "fields" }, content);
+  return openDialog({ title, content: fields, confirm: t("Preview"), isAutomatic: !fields.querySelector("[name]"), submit: check });
+}
+
+function explainRetry(error: unknown): never {
+  if (!(error instanceof ApiError) || (error.status > 0 && error.status < 500)) throw error;
+  throw new Error(`${error.message}\n${t("If you confirm again in this dialog, the change is applied only once.")}`, { cause: error });
+}

@@ -1,0 +1,93 @@
+import type { RequestOf } from "../api/client.js";
+import type { BulkUsers } from "../api/schema.js";
+import { t } from "../texts/translate.js";
+import { type Child, make } from "../ui/dom.js";
+import { dropdown, type Values } from "../ui/fields.js";
+import { forceFor, impactText } from "../ui/impact.js";
+import { ask, type Preview } from "../ui/task.js";
+import { facts, isolated, paragraph } from "../ui/widgets.js";
+import { changedSettings, extension, extensionFields, extensionRules, settingFields } from "./editor.js";
+import { currentFilter, selectedNames } from "./filter.js";
+
+type Change = RequestOf<"POST /user-changes">;
+type Kind = Exclude<Change["action"], "renew">;
+
+interface Action {
+  verb: string;
+  text: string;
+  danger?: boolean;
+  fields?: () => Child;
+  read?: (values: Values) => Partial<Change>;
+}
+
+const kinds: Record<Kind, Action> = {
+  extend: { verb: t("Extend"), text: extensionRules, fields: extensionFields, read: extension },
+  edit: { verb: t("Edit"), text: t("Fields that you leave empty keep their values."), fields: settingFields, read: changedSettings },
+  enable: { verb: t("Enable"), text: t("The same links work again, within the account's expiry and quota.") },
+  disable: { verb: t("Disable"), text: t("They are disconnected, and cannot connect until you enable them."), danger: true },
+  reset: { verb: t("Reset usage"), text: t("Their usage returns to zero. This cannot be undone."), danger: true },
+  delete: { verb: t("Remove"), text: t("They are disconnected, and their links stop working. This cannot be undone."), danger: true },
+};
+const shortening: Action = { verb: t("Shorten"), text: t("Accounts with less time left expire."), danger: true };
+const kindOf = (values: Values) => values.text("kind") as Kind;
+
+/** One change to the selected users, or to all who match the list's filter. Only the users of the preview change. */
+export function changeUsers(): void {
+  const filter = currentFilter();
+  const [title, target]: [string, Partial<Change>] = selectedNames.size
+    ? [t("Change the selected users"), { names: [...selectedNames] }]
+    : Object.keys(filter).length ? [t("Change all users who match the filter"), filter] : [t("Change all users"), { all: true }];
+  const fieldsOf = ({ text, fields }: Action) => make("div", { class: "fields" }, paragraph(text, "quiet"), fields?.());
+  const variable = make("div", {}, fieldsOf(kinds.extend));
+  const chooser = dropdown(t("Action"), "kind", Object.fromEntries(Object.entries(kinds).map(([kind, { verb }]) => [kind, verb])));
+  chooser.oninput = ({ target }) => variable.replaceChildren(fieldsOf(kinds[(target as HTMLSelectElement).value as Kind]));
+
+  ask({
+    route: "POST /user-changes",
+    scope: "users",
+    title,
+    content: [chooser, variable],
+    confirm: t("Apply"),
+    request: (values, previewed) => ({
+      action: kindOf(values),
+      ...target,
+      ...kinds[kindOf(values)].read?.(values),
+      ...previewed && { selection: previewed.selection, ...forceFor(previewed.impact) },
+    }),
+    preview,
+    done: ({ action, changed: count }) => {
+      selectedNames.clear();
+      return action === "delete" ? t("Removed {count:# user|# users}.", { count }) : t("Changed {count:# user|# users}.", { count });
+    },
+  });
+}
+
+function preview({ action, changed, matched, names, impact }: BulkUsers, values: Values): Preview {
+  if (!changed) throw new Error(t("This would have no effect on {count:# user|# users}.", { count: matched }));
+  const { verb, text, danger } = action === "shorten" ? shortening : kinds[kindOf(values)];
+  const change = kinds[kindOf(values)].read?.(values) ?? {};
+  const confirm = t("{action}: {count:# user|# users}", { action: verb, count: changed });
+  const typed = (value: string | null | undefined) => value && isolated(value);
+  return {
+    title: confirm,
+    confirm,
+    danger: danger || Boolean(impact?.loseAccess),
+    content: [
+      paragraph(text),
+      impactText(impact),
+      facts([
+        [t("Add"), typed(change.by)],
+        [t("Expires"), typed(change.expiresText)],
+        [t("On hold"), change.onHold && t("yes")],
+        [t("Quota"), typed(change.quotaText)],
+        [t("Usage resets"), typed(change.resetText)],
+        [t("Devices"), change.maxDevices],
+        [t("Groups"), typed(change.groups?.join(", "))],
+        [t("Note"), typed(change.note)],
+        [t("No effect on"), matched > changed && t("{count:# user|# users}", { count: matched - changed })],
+      ]),
+      make("ul", { class: "names" }, names.map(name => make("li", {}, isolated(name))),
+        changed > names.length && make("li", {}, t("and {count} more", { count: changed - names.length }))),
+    ],
+  };
+}

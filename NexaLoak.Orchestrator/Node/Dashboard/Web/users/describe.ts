@@ -1,0 +1,32 @@
+import type { User } from "../api/schema.js";
+import { isolate, t } from "../texts/translate.js";
+import { bytes, duration, plainUtcTime, secondsSince } from "../ui/format.js";
+import { badge, type Icon, type Tone } from "../ui/icons.js";
+
+const states: Record<User["state"] | "online", [Icon, Tone, string]> = {
+  online: ["check", "well", t("online")],
+  active: ["dash", "quiet", t("offline")],
+  on_hold: ["plus", "quiet", t("on hold")],
+  disabled: ["pause", "handled", t("disabled")],
+  expired: ["ban", "handled", t("expired")],
+  quota_exceeded: ["down", "handled", t("over quota")],
+};
+
+export const stateBadge = (user: User) => badge(...states[user.state === "active" && user.online ? "online" : user.state]);
+export const usedBytes = (user: User) => user.uploadBytes + user.downloadBytes;
+export const ago = (time: string | null) => time ? t("{time} ago", { time: duration(secondsSince(time)) }) : t("never");
+
+export const usageText = (user: User) =>
+  user.quotaBytes ? t("{used} of {limit}", { used: bytes(usedBytes(user)), limit: bytes(user.quotaBytes) }) : bytes(usedBytes(user));
+
+/** An account that expires at midnight is shown with its last day, as it was typed. */
+export const lastDay = (time: string) => new Date(Date.parse(time) - 1).toISOString().slice(0, 10);
+export const exactExpiry = (time: string) => Date.parse(time) % 86400000 === 0 ? lastDay(time) : plainUtcTime(time);
+
+export function expiryText(user: User, format = exactExpiry): string {
+  if (user.holdSeconds) return t("{time} after first use", { time: duration(user.holdSeconds) });
+  return user.expiresAt ? isolate(format(user.expiresAt)) : t("never");
+}
+
+export const limitsText = (user: User) =>
+  t("Expires: {expiry}. Quota: {quota}.", { expiry: expiryText(user), quota: user.quotaBytes ? bytes(user.quotaBytes) : t("unlimited") });
