@@ -37,7 +37,11 @@ internal sealed record Ban
     public bool IsConfirmed { get; init; }
 
     /// <summary>The ban in a few words: "frozen from AS64501 and AS64502".</summary>
-    public string Describe() => Networks.IsEmpty ? Word(Class) : $"{Word(Class)} from {Monitoring.Summary.Words.List(Networks)}";
+    public string Describe() => ToMessage().Text;
+
+    /// <summary>The same as part of a finding.</summary>
+    public Message ToMessage() =>
+        Networks.IsEmpty ? MessageOf(Class) : Message.Of("ban_from", $"{MessageOf(Class):reach} from {Message.List(Networks):networks}");
 
     /// <summary>The cause that a result suggests without any comparison.</summary>
     public static BlockCause CauseOf(ReachClass reach) => reach switch
@@ -49,15 +53,17 @@ internal sealed record Ban
     };
 
     /// <summary>What is in the way, as part of a sentence.</summary>
-    public static string Word(ReachClass reach) => reach switch
+    public static string Word(ReachClass reach) => MessageOf(reach).Text;
+
+    private static Message MessageOf(ReachClass reach) => reach switch
     {
-        ReachClass.Frozen => "frozen",
-        ReachClass.Policed => "policed",
-        ReachClass.Name => "blocked by name",
-        ReachClass.Port => "blocked by port",
-        ReachClass.Dark => "out of reach",
-        ReachClass.Ok => "reached",
-        _ => "not known to be reached",
+        ReachClass.Frozen => Message.Of("reach_frozen", $"frozen"),
+        ReachClass.Policed => Message.Of("reach_policed", $"policed"),
+        ReachClass.Name => Message.Of("reach_name", $"blocked by name"),
+        ReachClass.Port => Message.Of("reach_port", $"blocked by port"),
+        ReachClass.Dark => Message.Of("reach_dark", $"out of reach"),
+        ReachClass.Ok => Message.Of("reach_ok", $"reached"),
+        _ => Message.Of("reach_unknown", $"not known to be reached"),
     };
 
     /// <summary>What a snapshot holds of it.</summary>

@@ -6,59 +6,66 @@ namespace NexaLoak.Orchestrator.Fleet.Bans;
 /// <param name="Cause">The cause, as part of a sentence.</param>
 /// <param name="Name">The remedy.</param>
 /// <param name="Advice">What the operator does where the fleet cannot act.</param>
-internal sealed record Remedy(string Cause, string Name, string Advice)
+internal sealed record Remedy(Message Cause, string Name, Message Advice)
 {
     private const string AddServer = "'nexaloak join-token' adds one, and 'nexaloak clouds FILE' lets the fleet do it.";
 
     private static readonly Dictionary<BlockCause, Remedy> Table = new()
     {
-        [BlockCause.Address] = new("a blocked address", "a new address", $"Move to a new IP address, or to a new server: {AddServer}")
+        [BlockCause.Address] = new(Message.Of("cause_address",
+            $"a blocked address"), "a new address",
+                Message.Of("advice_address", $"Move to a new IP address, or to a new server: {AddServer}"))
         {
             Bans = true,
             MovesAddress = true,
             Replaces = true,
         },
-        [BlockCause.Range] = new("a blocked address range", "another provider", $"Use a server at another provider: {AddServer}")
+        [BlockCause.Range] = new(Message.Of("cause_range",
+            $"a blocked address range"), "another provider", Message.Of("advice_range", $"Use a server at another provider: {AddServer}"))
         {
             Bans = true,
             Replaces = true,
         },
         [BlockCause.Freeze] = new(
-            "connections stalled by DPI",
+            Message.Of("cause_freeze", $"connections stalled by DPI"),
             "a relay",
-            "Relay users through a server that they reach with 'nexaloak relay serve NAME', or use a server at another provider."
+            Message.Of("advice_freeze",
+                $"Relay users through a server that they reach with 'nexaloak relay serve NAME', or use a server at another provider.")
         )
         {
             Bans = true,
             Replaces = true,
         },
         [BlockCause.ConnectionLimit] = new(
-            "a limit on parallel connections",
+            Message.Of("cause_connection_limit", $"a limit on parallel connections"),
             "fewer connections",
-            "Have users update their subscriptions, which now use one connection: 'nexaloak announce TEXT'."
+            Message.Of("advice_connection_limit",
+                $"Have users update their subscriptions, which now use one connection: 'nexaloak announce TEXT'.")
         )
         {
             Bans = true,
         },
         [BlockCause.Name] = new(
-            "a blocked name (SNI)",
+            Message.Of("cause_name", $"a blocked name (SNI)"),
             "a standby name",
-            "Switch to another domain name with 'nexaloak dns use NAME', and send users their new URLs."
+            Message.Of("advice_name", $"Switch to another domain name with 'nexaloak dns use NAME', and send users their new URLs.")
         ),
         [BlockCause.Port] = new(
-            "a blocked port",
+            Message.Of("cause_port", $"a blocked port"),
             "another port",
-            "Add an inbound on another port with 'nexaloak vpn set FILE', or change vpn.port on every server."
+            Message.Of("advice_port", $"Add an inbound on another port with 'nexaloak vpn set FILE', or change vpn.port on every server.")
         ),
         [BlockCause.Shutdown] = new(
-            "an internet shutdown",
+            Message.Of("cause_shutdown", $"an internet shutdown"),
             "waiting",
-            "Wait: no new server would help. If other foreign sites open there, set 'controls' with 'nexaloak ban observers FILE'."
+            Message.Of("advice_shutdown",
+                $"Wait: no new server would help. If other foreign sites open there, set 'controls' with 'nexaloak ban observers FILE'.")
         ),
         [BlockCause.Unknown] = new(
-            "unknown",
+            Message.Of("cause_unknown", $"unknown"),
             "a manual test",
-            "No control target was tested. If other foreign sites open there, run 'nexaloak ban confirm NAME' for each server."
+            Message.Of("advice_unknown",
+                $"No control target was tested. If other foreign sites open there, run 'nexaloak ban confirm NAME' for each server.")
         ),
     };
 

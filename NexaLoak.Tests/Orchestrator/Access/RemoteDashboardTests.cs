@@ -153,7 +153,7 @@ internal sealed class RemoteDashboardTests
         const string Limits = """ "limits": { "servers": 1, "monthly": 5 } """;
         string script = new JsonObject
         {
-            ["content"] = $$"""{ {{Limits}}, "setUp": ["own.sh"] }""",
+            ["content"] = $$"""{ {{Limits}}, "clouds": [], "setUp": ["own.sh"] }""",
             ["files"] = new JsonObject { ["own.sh"] = "true" },
         }.ToJsonString();
         (string Method, string Path, string? Body)[] requests =

@@ -44,21 +44,24 @@ internal static class BanFindings
 
     private static Verdict Banned(FleetData fleet, List<(FleetNode Node, Ban Ban)> servers, bool isHandled)
     {
-        string names = Words.List([.. servers.Select(server => server.Node.Name)]);
+        Message names = Message.List([.. servers.Select(server => server.Node.Name)]);
         bool isOne = servers.Count == 1;
         Remedy remedy = Remedy.For(servers[0].Ban.Cause);
         string[] relayed = [.. servers.Where(server => fleet.Relays.OpenTo(server.Node).Any()).Select(server => server.Node.Name)];
-        string meanwhile =
+        Message meanwhile =
             !isHandled ? ""
-            : relayed.Length > 0 ? $" Users reach {Words.List(relayed)} through relays."
-            : servers.TrueForAll(server => ReplacedServers.HasSuccessor(fleet, server.Node)) ? " A replacement serves the users."
-            : " Meanwhile the fleet looks for a relay, another address or a replacement server.";
+            : relayed.Length > 0 ? Message.Of("reached_by_relays", $"Users reach {Message.List(relayed):servers} through relays.")
+            : servers.TrueForAll(server => ReplacedServers.HasSuccessor(fleet, server.Node)) ?
+                Message.Of("replacement_serves", $"A replacement serves the users.")
+            : Message.Of("seeking_remedy", $"Meanwhile the fleet looks for a relay, another address or a replacement server.");
         return new Verdict(
             isHandled ? VerdictLevel.Handled : VerdictLevel.NeedsYou,
-            $"{names} {(isOne ? "is" : "are")} banned: {Describe(servers)}",
+            Message.Of("servers_banned", $"{names:servers} {(isOne ? "is" : "are")} banned: {Describe(servers):ban}"),
             servers.Min(server => server.Ban.SinceUnixMs),
-            $"{names} {(isOne ? "is" : "are")} removed from DNS until {(isOne ? "it is" : "they are")} reachable again, "
-                + $"or you clear the ban.{meanwhile}",
+            Message.Join(" ",
+                Message.Of("removed_while_banned",
+                    $"{names:servers} {(isOne ? "is" : "are")} removed from DNS until {(isOne ? "it is" : "they are")} reachable again, "
+                + $"or you clear the ban."), meanwhile),
             isHandled ? Findings.NothingToDo
                 : servers.TrueForAll(server => server.Node.IsEntry) ? "Add another entry server with 'nexaloak join-token --entry'."
                 : Advice(remedy)
@@ -68,20 +71,23 @@ internal static class BanFindings
     private static Verdict Held(FleetData fleet, List<(FleetNode Node, Ban Ban)> servers, long nowUnixMs)
     {
         (FleetNode first, Ban ban) = servers[0];
-        string names = Words.List([.. servers.Select(server => server.Node.Name)]);
+        Message names = Message.List([.. servers.Select(server => server.Node.Name)]);
         (bool isOne, string name) = (servers.Count == 1, servers.Count == 1 ? first.Name : "NAME");
         Remedy remedy = Remedy.For(ban.Cause);
         bool isHandled = remedy.Replaces && BanRepairs.IsUnderWay(fleet, first) && BanRepairs.IsCovered(fleet, first, nowUnixMs);
         return new Verdict(
             isHandled ? VerdictLevel.Handled : VerdictLevel.NeedsYou,
-            $"{names} {(isOne ? "looks" : "look")} banned: {Describe(servers)}",
+            Message.Of("ban_suspected", $"{names:servers} {(isOne ? "looks" : "look")} banned: {Describe(servers):ban}"),
             servers.Min(server => server.Ban.SinceUnixMs),
-            $"{names} {(isOne ? "stays" : "stay")} in DNS: {ban.HeldBecause}"
-                + (isHandled ? " The fleet tests a new address first." : ""),
+            Message.Join(" ", Message.Of("stays_in_dns", $"{names:servers} {(isOne ? "stays" : "stay")} in DNS: {ban.HeldBecause:reason}"),
+                isHandled ? Message.Of("tests_address_first", $"The fleet tests a new address first.") : ""),
             isHandled
                 ? Findings.NothingToDo
-                : $"Test {names} from inside the country. Then run 'nexaloak ban confirm {name}' or 'nexaloak ban clear {name}'. "
-                    + Advice(remedy),
+                : Message.Join(" ",
+                    Message.Of("test_from_inside",
+                        $"Test {names:servers} from inside the country. Then run 'nexaloak ban confirm {name:name}' or 'nexaloak ban "
+                            + $"clear {name:name}'."),
+                    Advice(remedy)),
             FindingCodes.BanSuspected
         );
     }
@@ -95,9 +101,9 @@ internal static class BanFindings
             && all.Any(network => network.IsCurrent && network.Observers.Any(observer => observer.Source != Observer.Connections));
         return new Verdict(
             isLocal ? VerdictLevel.Handled : VerdictLevel.NeedsYou,
-            $"{Words.List(places)} {(places.Length == 1 ? "reaches" : "reach")} nothing abroad",
+            Message.Of("network_isolated", $"{Message.List(places):networks} {(places.Length == 1 ? "reaches" : "reach")} nothing abroad"),
             blind.Min(observer => observer.BlindSinceUnixMs),
-            "This may be an internet shutdown, so DNS stays unchanged and no server is ordered.",
+            Message.Of("may_be_shutdown", $"This may be an internet shutdown, so DNS stays unchanged and no server is ordered."),
             isLocal ? Findings.NothingToDo : Advice(Remedy.For(cause)),
             FindingCodes.NetworkIsolated
         );
@@ -114,19 +120,21 @@ internal static class BanFindings
         let isHandled = remedy.Replaces && fleet.Machines.Limits is not null && BanRepairs.IsUnderWay(fleet, blocked.First().Node)
         select new Verdict(
             isHandled ? VerdictLevel.Handled : VerdictLevel.NeedsYou,
-            $"Users in {network.Network} cannot connect because of {remedy.Cause}",
+            Message.Of("network_blocked", $"Users in {network.Network:network} cannot connect because of {remedy.Cause:cause}"),
             blocked.Min(one => one.Reach.SinceUnixMs),
-            isHandled ? "The fleet tests a new address." : "DNS stays unchanged.",
+            isHandled ?
+                Message.Of("tests_address", $"The fleet tests a new address.") : Message.Of("dns_unchanged", $"DNS stays unchanged."),
             isHandled ? Findings.NothingToDo : remedy.Advice
         );
 
-    private static string Advice(Remedy remedy) => $"The cause is {remedy.Cause}. {remedy.Advice}";
+    private static Message Advice(Remedy remedy) =>
+        Message.Of("cause_and_advice", $"The cause is {remedy.Cause:cause}. {remedy.Advice:advice}");
 
-    private static string Describe(List<(FleetNode Node, Ban Ban)> servers) =>
+    private static Message Describe(List<(FleetNode Node, Ban Ban)> servers) =>
         (
             servers[0].Ban with
             {
                 Networks = [.. servers.SelectMany(server => server.Ban.Networks).Distinct().Order(StringComparer.Ordinal)],
             }
-        ).Describe();
+        ).ToMessage();
 }

@@ -23,11 +23,15 @@ internal static class ObserverFindings
         where nowUnixMs - probe.SeenUnixMs > MissedRounds * seconds * TimeSpan.MillisecondsPerSecond
         select new Verdict(
             VerdictLevel.NeedsYou,
-            $"The probe {name} is silent",
+            Message.Of("probe_silent", $"The probe {name:name} is silent"),
             probe.SeenUnixMs,
-            "The bans that it reported stay in force.",
-            $"It may have stopped, or {probe.Place} is shut down or blocks all servers. Read its output. If only the servers fail there, "
-                + $"run 'nexaloak ban confirm NAME' for each. 'nexaloak ban probe {name} --revoke' removes the probe."
+            Message.Of("bans_stay", $"The bans that it reported stay in force."),
+            Message.Of(
+                "check_probe",
+                $"It may have stopped, or {probe.Place:network} is shut down or blocks all servers. Read its output. If only the servers "
+                    + $"fail there, "
+                    + $"run 'nexaloak ban confirm NAME' for each. 'nexaloak ban probe {name:name} --revoke' removes the probe."
+            )
         );
 
     // The error is the remedy, which alerts quote.
@@ -36,9 +40,9 @@ internal static class ObserverFindings
         where source.Value.Error.Length > 0 && nowUnixMs - source.Value.FailingSinceUnixMs >= AlertAfterMs
         select new Verdict(
             VerdictLevel.NeedsYou,
-            $"The ban observer {source.Key} is failing",
+            Message.Of("observer_failing", $"The ban observer {source.Key:name} is failing"),
             source.Value.FailingSinceUnixMs,
-            "Ban detection continues with the other observers and the users' connections.",
-            $"{Words.Sentence(source.Value.Error)} 'nexaloak ban observers' shows all observers."
+            Message.Of("detection_continues", $"Ban detection continues with the other observers and the users' connections."),
+            Message.Of("see_observers", $"{Words.Sentence(source.Value.Error):error} 'nexaloak ban observers' shows all observers.")
         );
 }
