@@ -93,6 +93,7 @@ internal static class CommandLine
         RentCommands.BuildProvision(),
         RentCommands.BuildReplace(),
         RentCommands.BuildScale(),
+        ContainmentCommand.Build(),
         CountriesCommand.Build(),
         BanCommand.Build(),
         ProbeCommand.Build(),

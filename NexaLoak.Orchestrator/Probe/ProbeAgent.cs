@@ -22,6 +22,9 @@ internal sealed class ProbeAgent(ProbeToken token, TimeSpan every, TextWriter ou
     private readonly ProbeChannel _channel = new([token.Domain, .. token.Names ?? []]);
     private readonly ConcurrentDictionary<string, IPEndPoint> _known = new(StringComparer.Ordinal);
 
+    // The fleet's name in a handshake would reveal these to the censor.
+    private readonly ConcurrentDictionary<string, IPEndPoint> _private = new(StringComparer.Ordinal);
+
     private PageAddress Page => new(_channel.Names[0], token.Page, token.IsTls, token.Pin);
 
     /// <summary>Runs one round, and returns its results and whether a server accepted them.</summary>
@@ -32,9 +35,10 @@ internal sealed class ProbeAgent(ProbeToken token, TimeSpan every, TextWriter ou
         var sights = new ConcurrentBag<ReachSight>();
         var check = new TransferCheck(Page);
         var options = new ParallelOptions { MaxDegreeOfParallelism = TestsAtOnce, CancellationToken = cancellationToken };
-        await Parallel.ForEachAsync(_known, options, async (server, cancellation) =>
+        await Parallel.ForEachAsync(_known.Concat(_private), options, async (server, cancellation) =>
         {
-            (ReachClass reach, string evidence) = await check.TryAsync(server.Value, cancellation);
+            (ReachClass reach, string evidence) =
+                await check.TryAsync(server.Value, onlyConnects: _private.ContainsKey(server.Key), cancellation);
             sights.Add(new ReachSight { Node = server.Key, Address = server.Value.Address.ToString(), Reach = reach, Evidence = evidence });
         });
         var round = new ProbeRound
@@ -114,13 +118,15 @@ internal sealed class ProbeAgent(ProbeToken token, TimeSpan every, TextWriter ou
 
     private void Learn(ProbeWork work, IPEndPoint from)
     {
-        foreach (ProbeTarget target in work.Servers)
+        foreach (ProbeTarget target in work.Servers.Concat(work.PrivateServers))
         {
             // A compromised server must not lead the agent into the home network where it runs.
             var address = IPAddress.Parse(target.Address);
             if (!HomeNetworks.Contain(address) || HomeNetworks.Contain(from.Address))
             {
-                _known[target.Node] = new IPEndPoint(address, (int)target.Port);
+                bool isPrivate = work.PrivateServers.Contains(target);
+                (isPrivate ? _known : _private).TryRemove(target.Node, out _);
+                (isPrivate ? _private : _known)[target.Node] = new IPEndPoint(address, (int)target.Port);
             }
         }
     }
@@ -148,7 +154,7 @@ internal sealed class ProbeAgent(ProbeToken token, TimeSpan every, TextWriter ou
         ByteString signature = ByteString.CopyFrom(key.SignData(bytes.Span, HashAlgorithmName.SHA256));
         byte[] report = new ReportProbe { Name = token.Name, Round = bytes, Signature = signature }.ToByteArray();
         IEnumerable<IPEndPoint> tested = round.Sights.OrderBy(sight => sight.Reach == ReachClass.Unknown ? ReachClass.Dark : sight.Reach)
-            .Select(sight => _known[sight.Node]);
+            .Select(sight => _known.GetValueOrDefault(sight.Node)).OfType<IPEndPoint>();
         if (await SendAsync(tested, Page))
         {
             return true;

@@ -16,6 +16,7 @@ internal static class ProbeList
             ProbeWork sent = ProbeWork.Parser.ParseFrom(body);
             var list = new ProbeWork { IsRestricted = sent.IsRestricted };
             list.Servers.AddRange(sent.Servers.Where(IsValid).Take(FleetLimits.Nodes));
+            list.PrivateServers.AddRange(sent.PrivateServers.Where(IsValid).Take(FleetLimits.Nodes));
             list.Names.AddRange(
                 sent.Names.Where(name => DomainName.TryParse(name, out string read) && read == name).Take(FleetLimits.ServedNames)
             );

@@ -19,14 +19,21 @@ internal sealed class TransferCheck(PageAddress page)
     private static readonly int[] OtherPorts = [80, 22];
     private static readonly TimeSpan TransferPatience = TimeSpan.FromSeconds(15);
 
-    /// <summary>Tries a server once.</summary>
-    public async Task<(ReachClass Reach, string Evidence)> TryAsync(IPEndPoint server, CancellationToken cancellationToken)
+    /// <summary>Tries a server once. With <paramref name="onlyConnects"/>, it sends nothing.</summary>
+    public async Task<(ReachClass Reach, string Evidence)> TryAsync(
+        IPEndPoint server, bool onlyConnects, CancellationToken cancellationToken)
     {
         if (await PageConnection.ConnectAsync(server, cancellationToken) is not { } socket)
         {
             return await PassesAsync(server.Address, cancellationToken)
                 ? (ReachClass.Port, string.Create(CultureInfo.InvariantCulture, $"port {server.Port} is blocked, other ports are open"))
                 : (ReachClass.Dark, "all connections fail");
+        }
+
+        if (onlyConnects)
+        {
+            socket.Dispose();
+            return (ReachClass.Ok, "");
         }
 
         await using PageConnection? connection = await PageConnection.SecureAsync(socket, page, page.Name, mustBeTrusted: false, cancellationToken);

@@ -3,6 +3,7 @@ using NexaLoak.Orchestrator.Fleet.Alerts;
 using NexaLoak.Orchestrator.Fleet.Announcements;
 using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Fleet.Clock;
+using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Countries;
 using NexaLoak.Orchestrator.Fleet.Dns;
 using NexaLoak.Orchestrator.Fleet.Dns.Operations;
@@ -35,6 +36,7 @@ internal static class CommandTable
         AnnouncementCommandTable.Rows,
         BanCommandTable.Rows,
         ClockCommandTable.Rows,
+        ContainmentCommandTable.Rows,
         DomainCommandTable.Rows,
         HealthCommandTable.Rows,
         ImportCommandTable.Rows,

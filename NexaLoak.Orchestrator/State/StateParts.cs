@@ -3,6 +3,7 @@ using NexaLoak.Orchestrator.Fleet.Alerts;
 using NexaLoak.Orchestrator.Fleet.Announcements;
 using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Fleet.Clock;
+using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Countries;
 using NexaLoak.Orchestrator.Fleet.Dns;
 using NexaLoak.Orchestrator.Fleet.Health;
@@ -32,6 +33,7 @@ internal static class StateParts
         new AnnouncementsStatePart(),
         new BansStatePart(),
         new ClockStatePart(),
+        new ContainmentStatePart(),
         new CountriesStatePart(),
         new DnsStatePart(),
         new HealthStatePart(),

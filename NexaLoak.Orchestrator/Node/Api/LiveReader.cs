@@ -1,6 +1,7 @@
 using System.Text.Json;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Bans;
+using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Countries;
 using NexaLoak.Orchestrator.Fleet.Dns.Operations;
 using NexaLoak.Orchestrator.Fleet.Health;
@@ -163,7 +164,8 @@ internal sealed class LiveReader(NodeDescription node, StatusReader reader, IRaf
             .. planned.Where(server => server.IsPublished && NodeConditions.WhyOut(fleet, fleet.Nodes[server.Name]) != UnassignReason.Unspecified),
         ];
         IEnumerable<ServerSummary> coming = planned.Where(
-            server => server is { IsPublished: false, IsByHand: false, State: ServerState.Healthy or ServerState.New } && fleet.Nodes.GetValueOrDefault(server.Name) is not { IsBehindNat: true });
+            server => server is { IsPublished: false, IsByHand: false, State: ServerState.Healthy or ServerState.New } && fleet.Nodes.GetValueOrDefault(server.Name) is not { IsBehindNat: true })
+            .Where(server => fleet.Nodes.GetValueOrDefault(server.Name) is not { } node || !Disclosure.IsPrivate(fleet, node));
         return new LiveDomain(
             name,
             fleet.Domain.Frozen.Length == 0 ? null : fleet.Domain.Frozen,

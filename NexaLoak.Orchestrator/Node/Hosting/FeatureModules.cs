@@ -6,6 +6,7 @@ using NexaLoak.Orchestrator.Features.Backups;
 using NexaLoak.Orchestrator.Features.Bans;
 using NexaLoak.Orchestrator.Features.Certificates;
 using NexaLoak.Orchestrator.Features.Clock;
+using NexaLoak.Orchestrator.Features.Containment;
 using NexaLoak.Orchestrator.Features.ControlChannel;
 using NexaLoak.Orchestrator.Features.Countries;
 using NexaLoak.Orchestrator.Features.Dns;
@@ -40,6 +41,7 @@ internal static class FeatureModules
         new CertificatesModule(),
         new ClockModule(),
         new CompatibilityModule(),
+        new ContainmentModule(),
         new ControlChannelModule(),
         new CountriesModule(),
         new DnsModule(),

@@ -25,6 +25,7 @@ internal static class BanRepairs
         )
         || fleet.Nodes.Values.Any(node =>
             node != except
+            && node.Name != fleet.Containment.QuarantineServer
             && NodeConditions.IsWell(fleet, node)
             && fleet.Bans.Of(node) is { State: BanState.Standing } ban
             && Remedy.For(ban.Cause).Replaces

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Dns;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
@@ -42,7 +43,8 @@ internal static class PoolCommands
     /// <summary>Chooses a server for a user, and counts him there.</summary>
     public static Transition Assign(FleetData fleet, AssignServer assign, CommandOrigin origin)
     {
-        FleetNode[] candidates = [.. fleet.Nodes.Values.Where(node => FleetPools.IsIn(node, assign.Country) && IsOpen(fleet, node, assign))];
+        FleetData shown = Disclosure.ToUser(fleet, assign.User);
+        FleetNode[] candidates = [.. shown.Nodes.Values.Where(node => FleetPools.IsIn(node, assign.Country) && IsOpen(fleet, node, assign))];
         if (candidates.Length == 0)
         {
             return Transition.Refused(fleet, assign.Country.Length == 0

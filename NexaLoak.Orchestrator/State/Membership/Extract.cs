@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using NexaLoak.Orchestrator.Fleet.Bans;
+using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Mesh;
@@ -43,6 +44,7 @@ internal static class Extract
         return self.IsEntry ? own : own with
         {
             Vpn = fleet.Vpn,
+            Containment = Disclosure.ToExitNode(fleet),
             RealityKeys = fleet.RealityKeys.For(name),
             VpnRollout = fleet.VpnRollout.For(name, watched.Select(node => node.Name)),
             RestartDrains = fleet.RestartDrains.Intersect([name]),
@@ -61,7 +63,8 @@ internal static class Extract
     // An entry server learns the exits, also banned ones: its own network may still reach them, and HAProxy tests that. An exit learns
     // the entry servers, whose addresses are not those of users. Without a port it does not probe them.
     private static IEnumerable<FleetNode> Forwarding(FleetData fleet, FleetNode self) => self.IsEntry
-        ? fleet.Nodes.Values.Where(node => !node.IsBehindNat && NodeConditions.IsWell(fleet, node) && !fleet.IsDrainedForRestart(node.Name))
+        ? Disclosure.ToAnyone(fleet).Nodes.Values
+            .Where(node => !node.IsBehindNat && NodeConditions.IsWell(fleet, node) && !fleet.IsDrainedForRestart(node.Name))
             .Select(node => Target(node) with { Health = NodeHealth.Healthy })
         : fleet.Nodes.Values.Where(node => node.IsEntry).Select(node => Target(node) with { ServicePort = 0 });
 

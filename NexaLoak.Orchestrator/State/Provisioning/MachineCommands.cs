@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
@@ -10,8 +11,10 @@ namespace NexaLoak.Orchestrator.Fleet.Provisioning;
 /// <summary>Commands about single servers that the fleet rents.</summary>
 internal static class MachineCommands
 {
+    /// <summary>A server with so many stages gets no further address.</summary>
+    public const int MostStages = 32;
+
     private const int IdDigits = 16;
-    private const int MostStages = 32;
     private const int MostBurned = 1_000;
     private const long BurnedMs = 30 * TimeSpan.MillisecondsPerDay;
 
@@ -181,8 +184,12 @@ internal static class MachineCommands
         }
 
         Machine? machine = machines.Of(node);
+        bool isUnexplained = !AddressBudget.ExplainsBan(fleet, address);
         FleetMachines next = machines with { Burned = burned.SetItem(address, new BurnedAddress(timeUnixMs, machine?.Place ?? "")) };
-        return fleet with { Machines = machine is null ? next : next.With(machine with { BannedUnixMs = timeUnixMs }) };
+        return fleet with
+        {
+            Machines = machine is not null && isUnexplained ? next.With(machine with { BannedUnixMs = timeUnixMs }) : next,
+        };
     }
 
     /// <summary>A server has left the fleet: if it is a rented one, it is given back.</summary>

@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Protos;
@@ -50,6 +51,8 @@ internal static class MachineMembers
 
     // While DNS is full, a successor stays in reserve. It may itself be gone by the time the replaced server can be deleted.
     private static bool HasTakenOver(FleetData fleet, Machine successor, int mostPublished) => MemberOf(fleet, successor) is { } member
-        ? NodeConditions.Serves(fleet, member) && (fleet.Published.ContainsKey(member.Address) || fleet.Published.Count >= mostPublished)
+        ? NodeConditions.Serves(fleet, member)
+            && (fleet.Published.ContainsKey(member.Address) || fleet.Published.Count >= mostPublished
+                || Disclosure.IsPrivate(fleet, member))
         : !successor.IsRequested;
 }

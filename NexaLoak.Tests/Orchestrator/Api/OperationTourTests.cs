@@ -68,6 +68,7 @@ public sealed class OperationTourTests
             "setAdminName",
             "setMeshRoutes",
             "setPublicAddress",
+            "updateSuspect",
         ];
 
     private static async Task<List<string>> RunAsync(EmbeddedFleet fleet, JsonNode document, TourStep step)

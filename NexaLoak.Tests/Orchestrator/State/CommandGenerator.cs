@@ -55,7 +55,7 @@ internal static class CommandGenerator
             // What takes several steps in the right order comes up more often.
             Begin(), Begin(), Begin(), Complete(), Complete(), Complete(), MembershipCommandGenerator.Leave(), MembershipCommandGenerator.Leave(),
             GuestCommandGenerator.Guests(), Register(), Report(), Judge(), Domain(), Names(), Names(), Vpn(), VpnRolloutCommandGenerator.Rollouts(), Gen.Constant(new Command()), Agree(), ReportServices(), JudgeService(),
-            CheckCommandGenerator.Checks(), DomainHealth(), WebhookCommandGenerator.Webhooks(),
+            CheckCommandGenerator.Checks(), DomainHealth(), WebhookCommandGenerator.Webhooks(), ContainmentCommandGenerator.Containment(),
             MembershipCommandGenerator.Join(), MembershipCommandGenerator.Leave(), MembershipCommandGenerator.Vote(), MembershipCommandGenerator.Secrets(),
             MembershipCommandGenerator.Upgrade(), Bans(), Bans(), MachineCommandGenerator.Rent(), MachineCommandGenerator.Rent(),
             MachineCommandGenerator.Delete(), MachineCommandGenerator.Refuse(), ExitReportGenerator.Reports(),

@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Features.Dns;
+using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Providers.Dns;
 
 namespace NexaLoak.Tests.Simulation.Fleet;
@@ -69,6 +70,7 @@ internal sealed class DnsProvider(World world, Server caller, string domain) : I
 
     private bool MayLeave(Server server, DomainRecord record) =>
         world.Now - server.TroubledAt < TroubleMemory
+        || Disclosure.IsPrivate(world.Fleet, server.Member!)
         || server.Member!.Address != record.Address
         || Records.Count + 1 >= ReconcilerOptions.UsualMostPublished;
 

@@ -19,6 +19,7 @@ internal static class ExemptOperations
             .. Because("The simulation runs no edge proxy.", "enableEntryServer disableEntryServer"),
             .. Because("The simulation runs no site.", "setAdminName enableDashboard disableDashboard logOut"),
             .. Because("It edits a part of a config.", "setTelegramBot setCloudAccount deleteCloudAccount createBackupKey"),
+            .. Because("The runs with a leaker call it.", "updateContainment updateSuspect"),
             .. Because("It only changes the expiry, the quota or the usage.", "extendUser resetUserUsage"),
             .. Because("It replaces the credentials that identify users in the simulation's own record.", "rotateUserLinks importUsers"),
             .. Because(

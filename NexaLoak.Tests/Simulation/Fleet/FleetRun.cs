@@ -20,7 +20,7 @@ internal sealed class FleetRun
     private readonly FaultInjector _injector;
     private readonly ServerAgents _agents;
     private readonly FleetChecks _checks;
-    private (VoterServices Services, ulong Term)? _leading;
+    private readonly VoterTurns _voters;
     private TimeSpan _browsedAt;
     private int _steps;
 
@@ -33,6 +33,7 @@ internal sealed class FleetRun
         _operator = new OperatorModel(world, _users, _apps, api);
         _injector = new FaultInjector(world, _users, _operator);
         _agents = new ServerAgents(world);
+        _voters = new VoterTurns(world);
         _checks = new FleetChecks(world, _users, _apps, _operator, new AccessCheck(world, _apps, api));
         world.Log.OnAccepted = new RemovalCheck(world).OnAccepted;
     }
@@ -120,7 +121,7 @@ internal sealed class FleetRun
         ExchangeIfChanged();
         _agents.Report();
         Browse();
-        Lead();
+        _voters.Run();
         _operator.Visit();
         ExchangeIfChanged();
         _checks.Run();
@@ -144,26 +145,5 @@ internal sealed class FleetRun
         }
 
         _users.Report();
-    }
-
-    private void Lead()
-    {
-        ReplicatedLog log = _world.Log;
-        if (_leading is var (services, term) && (log.Leader is null || term != log.Term))
-        {
-            services.StepDown(term);
-            _leading = null;
-        }
-
-        if (log.Leader is { } leader)
-        {
-            _leading = (leader.Process!.Voter, log.Term);
-            leader.Process.Voter.Lead(log.Term);
-        }
-
-        foreach (Server voter in log.Voters.Where(voter => voter.IsConnected))
-        {
-            voter.Process!.Voter.Follow();
-        }
     }
 }

@@ -9,6 +9,7 @@ using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Bans;
 using NexaLoak.Orchestrator.Features.Certificates;
 using NexaLoak.Orchestrator.Features.Clock;
+using NexaLoak.Orchestrator.Features.Containment;
 using NexaLoak.Orchestrator.Features.Dns;
 using NexaLoak.Orchestrator.Features.Health;
 using NexaLoak.Orchestrator.Features.Health.Checks;
@@ -68,6 +69,7 @@ internal sealed class VoterServices : IEngineSupply, IServedPort
             .AddSingleton<IProviderProbe, DnsProbe>()
             .AddSingleton<Reconciler>()
             .AddSingleton<TimeCorrector>()
+            .AddSingleton<ContainmentController>()
             .AddSingleton<VpnRolloutController>()
             .AddSingleton<DecommissionController>()
             .AddSingleton<VoterController>()
@@ -109,6 +111,7 @@ internal sealed class VoterServices : IEngineSupply, IServedPort
             Get<ServiceDetection>(),
             Get<ReachRounds>(),
             Get<BanDetection>(),
+            Get<ContainmentController>(),
             Get<NameRollout>(),
             Get<VpnRolloutController>(),
             Get<ProvisioningController>(),

@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Bans;
+using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Provisioning;
@@ -133,7 +134,9 @@ internal static class BanJudge
             NewerThan(fleet, network.Servers[node.Name].Reach.SinceUnixMs)
                 .Any(other => NodeConditions.Serves(fleet, other) && network.Servers.GetValueOrDefault(other.Name)?.Cause == BlockCause.None)
         );
-        if (isProven)
+
+        // The guards keep servers in DNS, where a private one never is. Its new addresses have a daily budget.
+        if (isProven || Disclosure.IsPrivate(fleet, node))
         {
             return "";
         }

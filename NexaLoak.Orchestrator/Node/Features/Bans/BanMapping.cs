@@ -68,7 +68,7 @@ internal static class BanMapping
 
     /// <summary>An observer's use of its service's free quota; <c>null</c> if the service has none.</summary>
     public static ObserverQuota? ToQuota(IReachSource source, ObservationPlan plan, FleetData fleet) =>
-        source.QuotaFor(ReachTargets.Servers(fleet).Count() + plan.Controls.Count) is { } quota
+        source.QuotaFor(ReachTargets.Servers(fleet, source).Count() + plan.Controls.Count) is { } quota
             ? new ObserverQuota(source.Name, quota.TestsPerHour, quota.FreeTestsPerHour)
             : null;
 

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Bans;
+using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Providers.Reach;
@@ -82,8 +83,13 @@ internal sealed partial class ReachRounds(
         string domain = fleet.MainName(self.Domain);
         ReachTarget[] servers =
         [
-            .. from node in ReachTargets.Servers(fleet)
-               select new ReachTarget(node.Name, node.Address, node.ServicePort) { Domain = domain, Page = page },
+            .. from node in ReachTargets.Servers(fleet, source)
+               let isHidden = Disclosure.HidesDomain(fleet, node.Name, isExitView: false)
+               select new ReachTarget(node.Name, node.Address, node.ServicePort)
+               {
+                   Domain = isHidden ? "" : domain,
+                   Page = isHidden ? "" : page,
+               },
         ];
         ReachTarget[] targets =
             source == connections ? servers : [.. servers, .. ReachTargets.Comparisons(fleet, source, servers, plan.Current.Controls)];

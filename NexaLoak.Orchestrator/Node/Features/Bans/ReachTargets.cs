@@ -2,6 +2,7 @@ using System.Net;
 using NexaLoak.Orchestrator.Features.Bans.Page;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Bans;
+using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Providers.Reach;
@@ -22,7 +23,8 @@ internal static class ReachTargets
     private const string WithoutTls = " without TLS";
 
     /// <summary>The servers whose addresses a source learns.</summary>
-    public static IEnumerable<FleetNode> Servers(FleetData fleet) => fleet.Nodes.Values.Where(node => Diagnosis.IsTested(fleet, node));
+    public static IEnumerable<FleetNode> Servers(FleetData fleet, IReachSource source) =>
+        Disclosure.ToObserver(fleet, source.Kind).Nodes.Values.Where(node => Diagnosis.IsTested(fleet, node));
 
     /// <summary>What a source tests besides the servers: another port and name on a few failing ones, and the control targets.</summary>
     public static IEnumerable<ReachTarget> Comparisons(

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Countries;
 using NexaLoak.Orchestrator.Providers.Dns;
 using Raft.Core.Node;
@@ -31,7 +32,7 @@ internal sealed partial class Ipv6Reconciler(
     /// <inheritdoc/>
     protected override async Task ReconcileAsync(ulong term, CancellationToken lost)
     {
-        FleetData fleet = state.View.Fleet;
+        FleetData fleet = Disclosure.ToAnyone(state.View.Fleet);
         ImmutableSortedDictionary<string, string> wanted = Ipv6Choice.Wanted(fleet);
         bool isNews = !wanted.SequenceEqual(_done) || !fleet.Names.Served.IsSupersetOf(_names) || (!wanted.IsEmpty && !_names.IsSupersetOf(fleet.Names.Served));
 

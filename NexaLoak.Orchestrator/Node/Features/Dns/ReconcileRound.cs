@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Dns.Operations;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Providers.Dns;
@@ -86,7 +87,8 @@ internal sealed partial class ReconcileRound(
 
     private DomainPlan Plan(DomainContent content, ulong term, ImmutableHashSet<OperationSubject> deferred) =>
         DomainPlanner.Plan(
-            state.View.Fleet, content, new PlanContext(options.Cluster, client.Name, term, options.MinPublishedShare, deferred, proposer.NowUnixMs)
+            Disclosure.ToAnyone(state.View.Fleet),
+            content, new PlanContext(options.Cluster, client.Name, term, options.MinPublishedShare, deferred, proposer.NowUnixMs)
             {
                 MostPublished = options.MostPublished,
             });

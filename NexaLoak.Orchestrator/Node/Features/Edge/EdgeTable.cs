@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Countries;
 using NexaLoak.Orchestrator.Fleet.Health;
 
@@ -17,6 +18,8 @@ internal sealed record EdgeTable(ImmutableSortedDictionary<string, int> Names, I
     /// <summary>What it is to become. Whoever is there already stays in his place: others would lose their connections.</summary>
     public EdgeTable Follow(FleetData fleet)
     {
+        // A user could read a private server's address from any site that shows its visitor's.
+        fleet = Disclosure.ToAnyone(fleet);
         Pool[] pools = [.. fleet.Pools.Pools.Values.Where(pool => pool.Name.Length > 0)];
         ImmutableSortedDictionary<string, int> names = Names.RemoveRange(Names.Keys.Where(name => pools.All(pool => pool.Name != name)));
         foreach (Pool pool in pools.Where(pool => !names.ContainsKey(pool.Name)))

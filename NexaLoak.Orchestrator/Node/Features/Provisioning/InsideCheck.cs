@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Bans;
+using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Provisioning;
@@ -32,6 +33,12 @@ internal sealed record InsideCheck(bool? IsFit, string Text)
         if (networks.Exists(network => !network.IsCutOff))
         {
             networks.RemoveAll(network => network.IsCutOff && !needing.Contains(network.Network));
+        }
+
+        if (Disclosure.IsPrivate(fleet, node))
+        {
+            networks.RemoveAll(network =>
+                network.Observers.All(one => one.Source == Observer.Connections || Disclosure.IsShared(one.Source)));
         }
 
         // A blocked name or port is no fault of the address.

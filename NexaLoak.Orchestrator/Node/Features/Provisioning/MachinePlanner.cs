@@ -1,6 +1,7 @@
 using System.Globalization;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Bans;
+using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Countries;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
@@ -66,9 +67,16 @@ internal static class MachinePlanner
     {
         foreach (Machine machine in fleet.Machines.Machines.Values.Where(machine => machine.Stage == MachineStage.Serving))
         {
-            if (fleet.Nodes.GetValueOrDefault(machine.Name) is { } node && IsToMove(fleet, plan, machine, node, nowUnixMs))
+            if (fleet.Nodes.GetValueOrDefault(machine.Name) is { } node && IsToMove(fleet, plan, machine, node, nowUnixMs)
+                && AddressBudget.Allows(fleet, node, nowUnixMs))
             {
                 yield return new Command { StepMachine = new StepMachine { Id = machine.Id, From = MachineStage.Serving, To = MachineStage.Moving } };
+
+                // The move changes the address budget.
+                if (fleet.Containment.IsOn)
+                {
+                    yield break;
+                }
             }
         }
     }
@@ -142,6 +150,7 @@ internal static class MachinePlanner
         let isBanned = !isCrashed && fleet.Bans.IsStanding(node)
         let waitMs = Math.Max(plan.ReplaceAfter.TotalMilliseconds, isCrashed ? 0 : SelfRepairMs)
         where isBanned ? NeedsOther(fleet, plan, node, nowUnixMs) : nowUnixMs - since >= waitMs
+        where !isBanned || AddressBudget.Allows(fleet, node, nowUnixMs)
         where fleet.Machines.Of(node.Name) is not { IsComing: true } || nowUnixMs - since >= SlowStartMs
         let tried = fleet.Machines.Machines.Values.Where(machine => machine.Replaces == node.Name && machine.OrderedUnixMs >= since).ToList()
         where tried.TrueForAll(machine => machine.Stage >= MachineStage.Deleting && nowUnixMs - machine.StageUnixMs >= AgainMs
@@ -185,5 +194,7 @@ internal static class MachinePlanner
         && Remedy.For(ban.Cause).MovesAddress
         && MonthlyBudget.WhyNotAddress(fleet.Machines, machine, nowUnixMs) is null
         && node is { Health: NodeHealth.Healthy, Control: ControlState.Reachable, DrainedUnixMs: 0 } && !fleet.Membership.Votes(node)
-        && !machine.Stages.Any(stage => stage.Stage == MachineStage.Moving && nowUnixMs - stage.UnixMs < TimeSpan.MillisecondsPerDay);
+        && machine.Stages.Length < MachineCommands.MostStages
+        && (AddressBudget.ExplainsBan(fleet, node.Address)
+            || !machine.Stages.Any(stage => stage.Stage == MachineStage.Moving && nowUnixMs - stage.UnixMs < TimeSpan.MillisecondsPerDay));
 }

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Countries;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Users;
@@ -48,7 +49,7 @@ internal sealed class ServerAssignment(FleetState state, FleetRequests requests,
                     AssignServer = new AssignServer { Country = country, User = user.Number, Network = query.Network, NetworkCountry = query.Country, Draw = (ulong)RandomNumberGenerator.GetInt32(int.MaxValue) },
                 },
                 cancellationToken).ConfigureAwait(false)).Server;
-            FleetData fleet = state.View.Fleet;
+            FleetData fleet = Disclosure.ToUser(state.View.Fleet, user.Number);
             return fleet.Nodes.TryGetValue(server, out FleetNode? node)
                 && ways.Into([OrderedServer.Find(fleet, node, query.Network, query.Country)], fleet, user) is [var first, ..] all
                 ? Answer(Describe(first, all, now), StatusCodes.Status200OK)
@@ -62,7 +63,7 @@ internal sealed class ServerAssignment(FleetState state, FleetRequests requests,
 
     private string? Last(FleetUser user, string country, long now)
     {
-        FleetData fleet = state.View.Fleet;
+        FleetData fleet = Disclosure.ToUser(state.View.Fleet, user.Number);
         return fleet.Pools.Reserved.Users.GetValueOrDefault(user.Number) is { } last && Math.Abs(now - last.UnixMs) < SameMs
             && fleet.Nodes.TryGetValue(last.Server, out FleetNode? node) && FleetPools.IsIn(node, country) && Fleet.Health.NodeConditions.IsWell(fleet, node) ? last.Server : null;
     }

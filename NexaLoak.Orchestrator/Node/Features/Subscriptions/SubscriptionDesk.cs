@@ -11,6 +11,7 @@ using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Fleet.Users;
@@ -31,6 +32,7 @@ internal sealed class SubscriptionDesk(
     private const int AnnouncementLength = 200;
 
     private const string NoServer = "No server is set up for this account. Contact your provider";
+    private const string Waiting = "No server is free for this account yet. Update the subscription later";
 
     private static readonly JsonSerializerOptions Readable = new() { WriteIndented = true };
 
@@ -45,7 +47,7 @@ internal sealed class SubscriptionDesk(
             ?? PanelTokens.Find(fleet.Users, query.Token, secrets.Read, now);
         return user is null ? null
             : ServerAssignment.IsMeant(query) ? await assignment.FindAsync(user, query, cancellationToken).ConfigureAwait(false)
-            : SubscriptionForms.For(query) is { } form ? Write(fleet, user, query, form, now)
+            : SubscriptionForms.For(query) is { } form ? Write(Disclosure.ToUser(fleet, user.Number), user, query, form, now)
             : null;
     }
 
@@ -58,11 +60,13 @@ internal sealed class SubscriptionDesk(
         [
             .. ways.Into(order, fleet, user),
             .. query.MayNeedIpv6 ? ways.OverIpv6(order, fleet, user) : [],
-            .. ways.ByName(order, fleet, user),
+            .. fleet.Containment.IsOn ? [] : ways.ByName(order, fleet, user),
         ];
         IReadOnlyList<ClientServer> all = CdnWays.Add(direct, order, fleet.Names.Proxied);
         bool hasAccess = user.IsServed(now) && all.Count > 0;
-        string WhyNot() => user.IsServed(now) ? NoServer : StateOf(user, fleet.Traffic, now);
+        string WhyNot() => !user.IsServed(now) ? StateOf(user, fleet.Traffic, now)
+            : fleet.Containment.IsOn && order.Count == 0 ? Waiting
+            : NoServer;
         IReadOnlyList<ClientServer> servers = hasAccess ? all : [NoticeEntry.Of(WhyNot())];
 
         // Where a name is blocked, another one that the fleet serves may not be.

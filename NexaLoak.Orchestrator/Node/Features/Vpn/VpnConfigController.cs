@@ -217,6 +217,7 @@ internal sealed partial class VpnConfigController(
     {
         RealityKey = configurator.RealityKey,
         Address = configurator.AddressIn(fleet),
+        HidesSite = configurator.HidesSite(fleet),
         Engine = configurator.Engines.Kind,
         Stock = string.Join(',', fleet.Engine.StockOf(site.Node).Names),
         Users = fleet.Users,

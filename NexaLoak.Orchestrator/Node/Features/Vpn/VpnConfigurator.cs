@@ -13,6 +13,7 @@ using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Fleet.Vpn;
@@ -59,6 +60,9 @@ internal sealed class VpnConfigurator(
         fleet.Nodes.GetValueOrDefault(site.Node) is { IsBehindNat: true } ? IPAddress.Loopback.ToString()
         : (site.IsExit ? fleet.Nodes.GetValueOrDefault(site.Node)?.Address : fleet.Machines.AddressOf(site.Node)) ?? site.Address.ToString();
 
+    /// <summary>Whether this is a private server, whose site answers only through the tunnel: it has the domain's certificate.</summary>
+    public bool HidesSite(FleetData fleet) => Disclosure.HidesDomain(fleet, site.Node, site.IsExit);
+
     /// <summary>The engine of a server, as far as the fleet knows it.</summary>
     public ServerEngine EngineOf(string node, FleetData fleet) => EngineNamed(fleet.Engine.On(node));
 
@@ -86,6 +90,11 @@ internal sealed class VpnConfigurator(
     private string Build(OperatorDocument document, IReadOnlyList<string> inside, FleetData fleet, EngineKind kind)
     {
         JsonObject root = Fill(document, fleet);
+        if (HidesSite(fleet))
+        {
+            SiteOptions.ListenOnLoopback(root);
+        }
+
         VpnDocument current = fleet.DocumentOn(site.Node);
         string address = AddressIn(fleet);
         var subscriptions = new SubscriptionRoute(WebPort.In(root, settings.Port, address), current.Names, address);

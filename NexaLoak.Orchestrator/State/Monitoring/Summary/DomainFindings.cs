@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Dns;
 using NexaLoak.Orchestrator.Fleet.Dns.Operations;
 using NexaLoak.Orchestrator.Protos;
@@ -21,6 +22,7 @@ internal static class DomainFindings
 
         // The domain never names them.
         healthy.RemoveAll(server => fleet.Nodes[server.Name].IsBehindNat);
+        healthy.RemoveAll(server => Disclosure.IsPrivate(fleet, fleet.Nodes[server.Name]));
         healthy.RemoveAll(server => fleet.IsDrainedForRestart(server.Name));
         List<ServerSummary> noted = [.. healthy.Where(server => fleet.Names.Notes.ContainsKey(server.Address))];
         List<ServerSummary> waiting = fleet.Published.Count >= view.MostPublished ? [] : [.. healthy.Where(server => !server.IsPublished).Except(noted)];

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Dns;
 using NexaLoak.Orchestrator.Fleet.Dns.Operations;
 using NexaLoak.Orchestrator.Fleet.Health;
@@ -123,6 +124,7 @@ internal static class ServerReview
             _ when fleet.Machines.IsTested(node.Name) => MachineReview.Describe(fleet.Machines.Of(node.Name)!),
             _ when fleet.IsDrainedForRestart(node.Name) => "drained for a restart of its VPN engine",
             { Health: NodeHealth.Unknown } => "not evaluated yet",
+            _ when Disclosure.IsPrivate(fleet, node) => "private: only its own users know its address",
             { IsBehindNat: true } => RelayFindings.Through(fleet, node) is { Length: > 0 } entries
                 ? $"behind NAT, and reached through {entries}"
                 : "behind NAT, and has no relay",

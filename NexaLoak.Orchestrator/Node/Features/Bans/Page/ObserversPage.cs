@@ -5,6 +5,7 @@ using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Bans;
+using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Protos;
 
@@ -99,10 +100,12 @@ internal sealed class ObserversPage(FleetState state, FleetProposer proposer, No
         // the client may have come through a relay, or to an address that the server had before a ban.
         var work = new ProbeWork { IsRestricted = !isAgent, Names = { isAgent ? NamesOf(fleet, self.Domain) : [] } };
         int? port = served?.OtherPagePort?.Port;
-        work.Servers.AddRange(fleet.Nodes.Values
+        ILookup<bool, FleetNode> byPrivacy = fleet.Nodes.Values
             .Where(node => node is { RemovalDueUnixMs: 0, IsBehindNat: false })
             .Where(node => isAgent || (node.Name == self.Name && fleet.Published.ContainsKey(node.Address)))
-            .Select(node => Server(node, port ?? node.ServicePort)));
+            .ToLookup(node => Disclosure.HidesDomain(fleet, node.Name, self.IsExit));
+        work.Servers.AddRange(byPrivacy[false].Select(node => Server(node, port ?? node.ServicePort)));
+        work.PrivateServers.AddRange(byPrivacy[true].Select(node => Server(node, node.ServicePort)));
         return WriteAsync(context, work.ToByteArray());
     }
 

@@ -15,6 +15,15 @@ internal sealed record SiteOptions(int Port, string Listen, string Decoy, string
     /// <summary>The public port that a config sets; 0 for none.</summary>
     public static int PortIn(JsonObject document) => (int?)Find(document)?["port"] ?? 0;
 
+    /// <summary>Closes the site's own port to other machines, if a config has one.</summary>
+    public static void ListenOnLoopback(JsonObject document)
+    {
+        if (PortIn(document) > 0)
+        {
+            Find(document)!["listen"] = IPAddress.Loopback.ToString();
+        }
+    }
+
     /// <summary>Reads them from a config whose placeholders are filled in.</summary>
     /// <exception cref="OperatorException">They are invalid.</exception>
     public static SiteOptions Read(JsonObject document, string domain)

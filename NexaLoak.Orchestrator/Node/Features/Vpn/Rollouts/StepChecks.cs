@@ -88,7 +88,7 @@ internal sealed class StepChecks(
             && fleet.Users.Users.Values.FirstOrDefault() is { } user
                 ? await SubscriptionCheck.RunAsync(
                     new Uri(new SubscriptionPort(port, null).UrlOf(user, stable.Names[0])),
-                    address,
+                    configurator.HidesSite(fleet) ? IPAddress.Loopback : address,
                     RequestTimeout,
                     cancellationToken
                 )

@@ -1,0 +1,76 @@
+using NexaLoak.Orchestrator.Api.Pipeline;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Containment;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Features.Containment;
+
+/// <summary>The evidence about users. It names only banned addresses, because shop bots may read it.</summary>
+internal sealed class SuspectReport
+{
+    private const int Thousand = 1_000;
+
+    private readonly FleetData _fleet;
+    private readonly Cohort[] _cohorts;
+    private readonly ulong[] _firstUsers;
+    private readonly (string Address, GivenAddress History, int Users)[] _bans;
+
+    public SuspectReport(FleetData fleet, long nowUnixMs)
+    {
+        (_fleet, _cohorts) = (fleet, Cohorts.Of(fleet, nowUnixMs));
+        _firstUsers = Array.ConvertAll(_cohorts, cohort => cohort.Users[0]);
+        _bans =
+        [
+            .. from address in fleet.Containment.Addresses
+            where address.Value.IsEvidence
+            orderby address.Value.EndedUnixMs
+            select (
+                address.Key,
+                address.Value,
+                _cohorts.Where(one => one.KnownSince(address.Value) is not null).Sum(one => one.Users.Count)
+            ),
+        ];
+    }
+
+    /// <summary>The numbers of the users who are quarantined, suspected or trusted.</summary>
+    public IEnumerable<ulong> Listed => _cohorts.Where(cohort => StatusOf(cohort) != "cleared").SelectMany(cohort => cohort.Users);
+
+    /// <summary>A key that puts quarantined users first, and then the most suspect.</summary>
+    public string KeyOf(ulong user)
+    {
+        Cohort cohort = CohortOf(user);
+        return Paging.KeyOf(cohort.Ruling.IsQuarantine ? 0 : 1 + (ulong)(Thousand * (1 - cohort.Suspicion))) + Paging.KeyOf(user);
+    }
+
+    /// <summary>One user, who must exist.</summary>
+    public SuspectResponse Describe(ulong user)
+    {
+        Cohort cohort = CohortOf(user);
+        return new SuspectResponse(
+            _fleet.Users.ByNumber[user].Name,
+            StatusOf(cohort),
+            Math.Round(cohort.Suspicion, 4),
+            cohort.Ruling.Kind is not (RulingKind.None or RulingKind.QuarantinedByFleet),
+            Timestamp.OrNull(cohort.Ruling.SinceUnixMs),
+            [
+                .. from ban in _bans
+                let since = cohort.KnownSince(ban.History)
+                where since is not null
+                select new SuspectBan(ban.Address, Timestamp.Of(ban.History.EndedUnixMs), Timestamp.Of(since.Value), ban.Users),
+            ]
+        );
+    }
+
+    private static string StatusOf(Cohort cohort) =>
+        cohort.Ruling.IsQuarantine ? "quarantined"
+        : cohort.Ruling.Kind == RulingKind.Trusted ? "trusted"
+        : cohort.IsSuspected ? "suspected"
+        : "cleared";
+
+    private Cohort CohortOf(ulong user)
+    {
+        int index = Array.BinarySearch(_firstUsers, user);
+        return _cohorts[index >= 0 ? index : ~index - 1];
+    }
+}

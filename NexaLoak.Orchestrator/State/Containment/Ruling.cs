@@ -1,0 +1,10 @@
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Fleet.Containment;
+
+/// <summary>A decision about one user. The default value means that there is none.</summary>
+internal readonly record struct Ruling(RulingKind Kind, long SinceUnixMs)
+{
+    /// <summary>Whether the user gets only the quarantine server.</summary>
+    public bool IsQuarantine => Kind is RulingKind.QuarantinedByFleet or RulingKind.QuarantinedByOperator;
+}

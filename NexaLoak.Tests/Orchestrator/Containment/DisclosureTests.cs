@@ -1,0 +1,223 @@
+using System.Buffers.Text;
+using System.Diagnostics;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Google.Protobuf;
+using NexaLoak.Orchestrator.Compatibility.Marzban;
+using NexaLoak.Orchestrator.Features;
+using NexaLoak.Orchestrator.Features.Containment;
+using NexaLoak.Orchestrator.Features.Edge;
+using NexaLoak.Orchestrator.Features.Subscriptions.Site;
+using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
+using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Containment;
+using NexaLoak.Orchestrator.Fleet.Membership;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Relays;
+using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Tests.Simulation.Fleet;
+using NexaLoak.Tests.Simulation.Leaks;
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Orchestrator.Containment;
+
+/// <summary>Searches the whole output of each route for servers' addresses.</summary>
+[Slow]
+internal sealed partial class DisclosureTests
+{
+    [Test]
+    public void Each_route_shows_a_user_only_the_own_addresses()
+    {
+        using var fleet = new LeakFleet(seed: 1, users: 12);
+        FleetUser[] users = [.. fleet.Fleet.Users.Users.Values];
+        AddIpv6AndRelays(fleet);
+        Assert.That(AddressesIn(Fetch(fleet, users[0], "links")), Has.Count.EqualTo(16), "Without the mode, a user learns all.");
+
+        fleet.Enable();
+        foreach (FleetUser user in users)
+        {
+            string[] own =
+            [
+                .. fleet.Fleet.Containment.Addresses.Where(one => one.Value.GivenTo(user.Number) is not null).Select(one => one.Key),
+            ];
+            Assert.That(own, Has.Length.EqualTo(2));
+            foreach (string form in (string[])["", "links", "sing-box", "clash", "xray"])
+            {
+                Assert.That(AddressesIn(Fetch(fleet, user, form)), Is.EquivalentTo(own), form);
+            }
+
+            Assert.That(Fetch(fleet, user, "links"), Does.Not.Contain($"@{World.FirstDomain}").And.Not.Contain($"sni={World.FirstDomain}"));
+            Assert.That(AddressesIn(Fetch(fleet, user, "assign")), Has.Count.EqualTo(1).And.SubsetOf(own));
+            Assert.That(AddressesIn(Fetch(fleet, user, "outline")), Is.SubsetOf(own));
+
+            // Shop bots, chat bots and webhooks pass these on.
+            VoterServices voter = fleet.Leader.Voter;
+            string links = JsonSerializer.Serialize(voter.Get<UserService>().Get(user.Name), UserOperations.Get.ResponseType!);
+            JsonObject marzban = new MarzbanUserWriter(voter.Services, fleet.Fleet).Write(user, fleet.World.UnixMs);
+            Assert.That(links + marzban.ToJsonString(), Does.Contain("vless://"));
+            Assert.That(AddressesIn(links + marzban.ToJsonString()), Is.Empty);
+        }
+    }
+
+    [Test]
+    public void Only_public_servers_are_published_until_the_mode_is_switched_off()
+    {
+        using var fleet = new LeakFleet(seed: 1, users: 12);
+        string[] voters = [.. fleet.World.Log.Voters.Select(voter => voter.Addresses[0])];
+        fleet.Enable();
+        fleet.Run(TimeSpan.FromMinutes(5));
+        Assert.That(fleet.World.Records.Select(record => record.Address), Is.EquivalentTo(voters));
+
+        // The TXT record lists the voters.
+        Assert.That(fleet.Fleet.ReachableVoters.Where(node => Disclosure.IsPrivate(fleet.Fleet, node)), Is.Empty);
+        Assert.That(AddressesIn(string.Join(' ', EdgeTable.Empty.Follow(fleet.Fleet).Places.Values)), Is.EquivalentTo(voters));
+
+        FleetNode entry = fleet.Fleet.Nodes.Values.First(node => Disclosure.IsPrivate(fleet.Fleet, node)) with { IsEntry = true };
+        FleetData onEntry = Extract.For(fleet.Fleet with { Nodes = fleet.Fleet.Nodes.SetItem(entry.Name, entry) }, entry.Name);
+        Assert.That(onEntry.Nodes.Values.Select(node => node.Address), Is.EquivalentTo(voters.Append(entry.Address)));
+
+        // No new address is published, not even for a moment.
+        string banned = fleet.AddressesOf(fleet.Fleet.Users.Users["u0"])[0];
+        fleet.Block(banned);
+        fleet.Run(TimeSpan.FromHours(1), afterStep: () => Assert.That(fleet.World.Records, Has.Count.EqualTo(voters.Length)));
+        Assert.That(fleet.Fleet.NodeByAddress(banned), Is.Null);
+
+        fleet.Call(ContainmentOperations.Update, new() { ["enabled"] = false });
+        fleet.Run(TimeSpan.FromMinutes(5));
+        Assert.That(fleet.World.Records, Has.Count.EqualTo(8));
+        Assert.That(fleet.AddressesOf(fleet.Fleet.Users.Users["u0"]), Has.Length.EqualTo(8));
+        Assert.That(fleet.Fleet.Containment.ToRecord(), Is.Null);
+    }
+
+    [Test]
+    public void A_private_server_closes_the_port_that_shows_the_certificate()
+    {
+        using var fleet = new LeakFleet(seed: 1, users: 2);
+        Server exit = fleet.World.Servers.First(server => !fleet.World.Log.Voters.Contains(server));
+        Assert.That(SiteOn(exit), Is.EqualTo(new SiteOptions(2053, "", "", "")));
+
+        fleet.Enable();
+        Assert.That(SiteOn(exit), Is.EqualTo(new SiteOptions(2053, "127.0.0.1", "", "")));
+        Assert.That(Extract.For(fleet.Fleet, exit.Name).Containment.Addresses, Is.Empty);
+
+        SiteOptions SiteOn(Server server)
+        {
+            VpnSite site = EngineModel.SiteOf(fleet.World, server) with { IsExit = true };
+            var secrets = new PlainSecrets(server.Replica, server.Name);
+            var engines = new EngineShelf(EngineModel.Settings, site, EngineModel.Launcher, server.Replica);
+            var configurator = new VpnConfigurator(
+                EngineModel.Settings,
+                site,
+                EngineModel.Launcher,
+                engines,
+                new CertificateFile(site, secrets),
+                server.Process!.Clock,
+                reality: secrets
+            );
+            FleetData own = Extract.For(fleet.Fleet, server.Name);
+            return SiteSettings.In(configurator.Merge(OperatorDocument.Parse(own.Vpn.Text, "it"), [], own, EngineKind.Xray))!.Options;
+        }
+    }
+
+    [Test]
+    [Nightly]
+    public void Subscriptions_of_100000_users_are_at_most_a_fifth_slower()
+    {
+        using var fleet = new LeakFleet(seed: 1, users: 1_000);
+        fleet.AddUsers(99_000);
+        FleetView off = fleet.World.Log.State.View;
+        fleet.Enable();
+        FleetView on = fleet.World.Log.State.View;
+
+        // Far more grants than a month of bans leaves.
+        IEnumerable<GivenAddressRecord> grants = Enumerable
+            .Range(0, 5)
+            .Select(index => new GivenAddressRecord
+            {
+                Address = on.Fleet.Containment.Addresses.Keys.ElementAt(index),
+                Grants =
+                {
+                    Enumerable
+                        .Range(0, 2_000)
+                        .Select(n => (ulong)((n * 50) + (index * 10)))
+                        .Select(first => new GrantRecord { First = first, End = first + 20 }),
+                },
+            });
+        FleetContainment divided = (on.Fleet.Containment with { Addresses = FleetContainment.None.Addresses }).With(grants);
+        on = new FleetView(on.AppliedIndex, on.Fleet with { Containment = divided });
+        FleetUser[] users = [.. on.Fleet.Users.Users.Values.Where(user => user.Number % 50 == 15)];
+        (double Off, double On)[] rounds = [.. Enumerable.Range(0, 9).Select(_ => (Microseconds(off), Microseconds(on)))];
+        (double without, double with) = (rounds.Min(round => round.Off), rounds.Min(round => round.On));
+        TestContext.Out.WriteLine($"One subscription takes {without:F0} µs with the mode off, and {with:F0} µs with it on.");
+        Assert.That(with, Is.LessThan(1.2 * without));
+
+        double Microseconds(FleetView view)
+        {
+            Internals.Publish(fleet.World.Log.State, view);
+            ISubscriptions desk = fleet.Leader.Voter.Get<ISubscriptions>();
+            long begun = Stopwatch.GetTimestamp();
+            Array.ForEach(users, user => desk.FindAsync(new SubscriptionQuery(user.SubscriptionToken), CancellationToken.None).Finish());
+            return Stopwatch.GetElapsedTime(begun).TotalMicroseconds / users.Length;
+        }
+    }
+
+    // Each server gets an IPv6 address, and a relay through each other one.
+    private static void AddIpv6AndRelays(LeakFleet fleet)
+    {
+        FleetNode[] nodes = [.. fleet.Fleet.Nodes.Values];
+        IEnumerable<Relay> relays =
+            from exit in nodes
+            from entry in nodes
+            where entry != exit
+            select new Relay
+            {
+                Number = (100 * exit.RaftId) + entry.RaftId,
+                Entry = entry.Name,
+                Exit = exit.Name,
+                EntryAddress = entry.Address,
+                ExitAddress = exit.Address,
+                Ports = [new RelayPort(exit.ServicePort, 20_000 + (int)exit.RaftId)],
+                Secret = ByteString.Empty,
+                State = RelayState.Open,
+                SinceUnixMs = 1,
+            };
+        FleetView view = fleet.World.Log.State.View;
+        FleetData changed = view.Fleet with
+        {
+            Ipv6 = view.Fleet.Ipv6.AddRange(nodes.Select(node => KeyValuePair.Create(node.Name, $"2001:db8::{node.RaftId}"))),
+            Relays = FleetRelays.None with
+            {
+                Relays = FleetRelays.None.Relays.AddRange(relays.Select(one => KeyValuePair.Create(one.Number, one))),
+            },
+        };
+        Internals.Publish(fleet.World.Log.State, new FleetView(view.AppliedIndex, changed));
+    }
+
+    private static string Fetch(LeakFleet fleet, FleetUser user, string form)
+    {
+        var query = new SubscriptionQuery(user.SubscriptionToken)
+        {
+            Form = form,
+            Accept = "text/html",
+            MayNeedIpv6 = true,
+        };
+        Task<Subscription?> request = fleet.Leader.Voter.Get<ISubscriptions>().FindAsync(query, CancellationToken.None);
+        request.Finish();
+        string body = request.Result!.Body;
+        return string.Join(
+            '\n',
+            request.Result.Headers.Values.Append(Base64.IsValid(body) ? Encoding.UTF8.GetString(Convert.FromBase64String(body)) : body)
+        );
+    }
+
+    private static HashSet<string> AddressesIn(string text) => [.. ServerAddress().Matches(text).Select(match => match.Value)];
+
+    [GeneratedRegex(@"100\.\d+\.\d+\.[1-9]\d*|2001:db8::\d+")]
+    private static partial Regex ServerAddress();
+}
