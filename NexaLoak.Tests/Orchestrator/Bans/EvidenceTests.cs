@@ -6,7 +6,6 @@ using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Features.Bans;
 using NexaLoak.Orchestrator.Features.Bans.Page;
-using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Probe;
 using NexaLoak.Orchestrator.Protos;
@@ -65,7 +64,7 @@ public sealed class EvidenceTests
             measurement.StartsWith("ping", StringComparison.Ordinal) ? """{ "status": "finished", "stats": { "rcv": 3 } }"""
             : ++pages == 2 ? """{ "status": "failed", "rawOutput": "read ECONNRESET" }"""
             : FakeGlobalping.WholePage;
-        IReachSource source = service.CreateSource();
+        var source = service.CreateSource();
         ReachTarget[] servers = [.. Servers.Select(server => server with { Domain = "vpn.example.com", Page = "abc" })];
         ReachTarget[] more = [.. ReachTargets.Comparisons(fleet.Fleet, source, servers, [IPEndPoint.Parse("192.0.2.1:443")])];
 
