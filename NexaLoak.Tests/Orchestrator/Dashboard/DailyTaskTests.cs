@@ -469,7 +469,9 @@ public sealed class DailyTaskTests
                 used_traffic = number * 10_000_000L,
                 note = number % 3 == 0 ? Note : "",
             });
-        using HttpResponseMessage response = await _api.PostAsJsonAsync("user-imports", new { users });
+
+        // The demo's gateway does not wait for a large import.
+        using HttpResponseMessage response = await _api.PostAsJsonAsync(new Uri(_demo.ApiOf("n1"), "/api/v2/user-imports"), new { users });
         Assert.That(await response.Content.ReadAsStringAsync(), Does.Contain($"\"imported\":{count}"));
     }
 }
