@@ -140,7 +140,7 @@ internal static class Diagnosis
             own.Class != ReachClass.Dark
                 ? own.Class
                 : compared
-                    .Where(one => fleet.Bans.Of(one.Node) is null)
+                    .Where(one => fleet.Bans.Of(one.Node)?.Networks.Contains(observer.Network) is not true)
                     .Select(one => one.Reach.Class)
                     .FirstOrDefault(reach => reach == ReachClass.Port || (reach == ReachClass.Name && observer.Source != Observer.Probe));
         int reached = compared.Count(one => !one.Reach.IsFailing && one.Reach.SinceUnixMs <= own.SinceUnixMs);

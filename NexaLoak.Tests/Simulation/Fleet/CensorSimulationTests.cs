@@ -8,9 +8,7 @@ internal sealed class CensorSimulationTests
 {
     private const int FixedSeeds = 8;
     private const int DescribedFailures = 3;
-
-    // This guards against regressions. The goal is 99 %, and the fixed seeds reach 96 %.
-    private const double RequiredAccuracy = 0.95;
+    private const double RequiredAccuracy = 0.99;
 
     [Test]
     public void A_fleet_whose_addresses_are_all_blocked_recovers_and_a_shutdown_costs_nothing([Values(1, 3)] int networks)

@@ -1,7 +1,6 @@
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
-using NexaLoak.Orchestrator.Fleet.Provisioning;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Tests.Simulation.Fleet;
@@ -164,8 +163,10 @@ internal sealed class DiagnosisCheck(World world)
             }
         }
 
-        Record(block ?? last, block?.Cause ?? BlockCause.None, found, $"{node.Name} at {node.Address}");
+        Record(block ?? last, block?.Cause ?? BlockCause.None, found, $"{node.Name} at {node.Address} ({Describe(node)})");
     }
+
+    private string Describe(FleetNode node) => world.Fleet.Bans.Of(node) is { } ban ? $"{ban.Cause}, {ban.Describe()}" : "no ban";
 
     private bool LooksLikeRange(InsideObserver observer, FleetNode node, FleetNode[] tested)
     {

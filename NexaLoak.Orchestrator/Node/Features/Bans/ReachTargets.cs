@@ -35,15 +35,18 @@ internal static class ReachTargets
     )
     {
         Observer[] observers = [.. fleet.Bans.Observers.Where(one => one.Value.IsFrom(one.Key, source.Name)).Select(one => one.Value)];
-        IEnumerable<ReachTarget> failing =
+        IEnumerable<(ReachTarget Server, bool IsKept)> failing =
             from server in servers
             let node = fleet.Nodes[server.Node]
+            let isBanned = fleet.Bans.Of(node) is not null
+            let isFiltered = observers.Any(observer => IsFiltered(observer.Of(node)))
             where observers.Any(observer => observer.BlindSinceUnixMs > 0 || observer.Of(node) is { BadRounds: > 0 })
-            orderby fleet.Bans.Of(node) is not null, !observers.Any(observer =>
-                observer.Of(node)?.Class is ReachClass.Name or ReachClass.Port
-            ), Diagnosis.IsDomestic(node, observers[0].Country), fleet.Machines.Of(node.Name) is null
-            select server;
-        foreach (ReachTarget server in failing.Take(MaxCompared))
+            orderby isBanned, !isFiltered, Diagnosis.IsDomestic(node, observers[0].Country), fleet.Machines.Of(node.Name) is null
+            select (server, isBanned || isFiltered);
+
+        // A blocked name or port would hide the end of a ban, so banned servers are then compared too, until that block ends.
+        bool hasFilter = observers.Any(observer => observer.Servers.Values.Any(IsFiltered));
+        foreach ((ReachTarget server, _) in failing.Where((one, index) => index < MaxCompared || (hasFilter && one.IsKept)))
         {
             yield return new ReachTarget(server.Node + OtherPort, server.Address, SshPort);
             if (source.LoadsPage && server.Page.Length > 0)
@@ -98,4 +101,6 @@ internal static class ReachTargets
             ReachSight With(ReachClass reach, string evidence) => new(sight) { Reach = reach, Evidence = evidence };
         }
     }
+
+    private static bool IsFiltered(Reach? reach) => reach?.Class is ReachClass.Name or ReachClass.Port;
 }
