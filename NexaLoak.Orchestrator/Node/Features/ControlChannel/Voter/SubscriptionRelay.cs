@@ -15,7 +15,8 @@ internal sealed class SubscriptionRelay(ISubscriptions subscriptions, FleetState
     {
         if (!state.View.Fleet.Nodes.Values.Any(node => !node.IsEntry && !key.IsEmpty && node.Profile.Key == key))
         {
-            throw new RpcException(new Status(StatusCode.PermissionDenied, "Only exits of the fleet may ask for subscriptions."));
+            throw new RpcException(
+                new Status(StatusCode.PermissionDenied, "Only servers of the fleet may ask for subscriptions, and entry servers may not."));
         }
 
         var query = new SubscriptionQuery(request.Token)
