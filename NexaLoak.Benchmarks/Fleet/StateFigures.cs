@@ -25,6 +25,7 @@ internal static class StateFigures
             ReportVitals = new ReportVitals { Processor = (uint)number % 1_000, Memory = 500, Responses = { new ResponseTime { Node = "n1", Milliseconds = 20 } } },
         });
         Measure("users are sent to servers", number => new Command { AssignServer = new AssignServer { User = (ulong)(number % Users), Draw = (ulong)number } });
+        BulkChanges.Measure();
         return 0;
     }
 

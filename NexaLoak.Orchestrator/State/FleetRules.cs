@@ -48,7 +48,8 @@ internal static class FleetRules
     public static bool IsPort(uint port) => port is >= 1 and <= MaxPort;
 
     /// <summary>True for a text of bounded length on one line.</summary>
-    public static bool IsText(string text) => text.Length <= FleetLimits.TextLength && !text.Any(char.IsControl);
+    public static bool IsText(string text) =>
+        text.Length <= FleetLimits.TextLength && !text.ContainsAnyInRange('\0', '\x1f') && !text.ContainsAnyInRange('\x7f', '\x9f');
 
     /// <summary>True for milliseconds between 1970 and 9999.</summary>
     public static bool IsTime(long unixMs) => unixMs is >= 0 and <= MaxUnixMs;

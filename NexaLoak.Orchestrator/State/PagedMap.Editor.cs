@@ -1,3 +1,5 @@
+using System.Runtime.InteropServices;
+
 namespace NexaLoak.Orchestrator.Fleet;
 
 internal sealed partial class PagedMap<TKey, TValue>
@@ -45,36 +47,36 @@ internal sealed partial class PagedMap<TKey, TValue>
     /// <summary>A batch of changes, which copies each page at most once. Not thread-safe.</summary>
     internal sealed class Editor(PagedMap<TKey, TValue> basis)
     {
-        private readonly HashSet<List<KeyValuePair<TKey, TValue>>> _copied = [];
+        private readonly List<Page> _copied = [];
         private PagedMap<TKey, TValue> _basis = basis;
-        private List<List<KeyValuePair<TKey, TValue>>> _pages = basis._pages;
+        private List<Page> _pages = basis._pages;
         private int _count = basis.Count;
-        private ulong _digest = basis.Digest;
+
+        // Keys often arrive in order.
+        private int _lastPage;
 
         /// <summary>Adds or replaces an entry.</summary>
         public void Set(TKey key, TValue value)
         {
-            (int page, int slot) = _basis.Locate(_pages, key);
+            (int page, int slot) = Locate(key);
             if (slot >= 0)
             {
                 if (!EqualityComparer<TValue>.Default.Equals(_pages[page][slot].Value, value))
                 {
-                    _digest += _basis._digestOf(key, value) - _basis._digestOf(key, _pages[page][slot].Value);
                     Writable(page)[slot] = new(key, value);
                 }
 
                 return;
             }
 
-            List<KeyValuePair<TKey, TValue>> entries = Writable(page);
+            Page entries = Writable(page);
             entries.Insert(~slot, new(key, value));
             _count++;
-            _digest += _basis._digestOf(key, value);
             if (entries.Count == PageSize)
             {
                 // Keys that arrive in ascending order leave full pages behind.
                 int kept = page == _pages.Count - 1 && ~slot == PageSize - 1 ? ~slot : PageSize / 2;
-                _pages.Insert(page + 1, entries[kept..]);
+                _pages.Insert(page + 1, Copy(CollectionsMarshal.AsSpan(entries)[kept..]));
                 entries.RemoveRange(kept, PageSize - kept);
             }
         }
@@ -82,14 +84,13 @@ internal sealed partial class PagedMap<TKey, TValue>
         /// <summary>Removes an entry, if it exists.</summary>
         public void Remove(TKey key)
         {
-            (int page, int slot) = _basis.Locate(_pages, key);
+            (int page, int slot) = Locate(key);
             if (slot < 0)
             {
                 return;
             }
 
-            List<KeyValuePair<TKey, TValue>> entries = Writable(page);
-            _digest -= _basis._digestOf(key, entries[slot].Value);
+            Page entries = Writable(page);
             entries.RemoveAt(slot);
             _count--;
             if (entries.Count == 0)
@@ -106,36 +107,38 @@ internal sealed partial class PagedMap<TKey, TValue>
         /// <summary>The map with the changes so far.</summary>
         public PagedMap<TKey, TValue> Commit()
         {
-            foreach (List<KeyValuePair<TKey, TValue>> page in _copied)
+            foreach (Page page in _copied)
             {
                 page.TrimExcess();
+                page.Owner = null;
             }
 
             _copied.Clear();
-            return _basis = _pages == _basis._pages ? _basis : new(_basis, _pages, _count, _digest);
+            return _basis = _pages == _basis._pages ? _basis : new(_basis, _pages, _count);
         }
 
-        private List<KeyValuePair<TKey, TValue>> Writable(int page)
+        private (int Page, int Slot) Locate(TKey key)
+        {
+            (_lastPage, int slot) = _basis.Locate(_pages, key, _lastPage);
+            return (_lastPage, slot);
+        }
+
+        private Page Writable(int page)
         {
             if (_pages == _basis._pages || _pages.Count == 0)
             {
-                _pages =
-                    _pages.Count == 0
-                        ?
-                        [
-                            [],
-                        ]
-                        : [.. _pages];
+                _pages = _pages.Count == 0 ? [Copy([])] : [.. _pages];
             }
 
-            if (!_copied.Contains(_pages[page]))
-            {
-                var copy = new List<KeyValuePair<TKey, TValue>>(_pages[page].Count + 4);
-                copy.AddRange(_pages[page]);
-                _copied.Add(_pages[page] = copy);
-            }
+            return _pages[page].Owner == this ? _pages[page] : _pages[page] = Copy(CollectionsMarshal.AsSpan(_pages[page]));
+        }
 
-            return _pages[page];
+        private Page Copy(ReadOnlySpan<KeyValuePair<TKey, TValue>> entries)
+        {
+            var copy = new Page(entries.Length + 4) { Owner = this };
+            copy.AddRange(entries);
+            _copied.Add(copy);
+            return copy;
         }
     }
 }

@@ -15,7 +15,7 @@ internal sealed partial class PagedMap<TKey, TValue> : IReadOnlyDictionary<TKey,
     private readonly Func<TKey, TValue, ulong> _digestOf;
 
     // In ascending order. No page is empty.
-    private readonly List<List<KeyValuePair<TKey, TValue>>> _pages;
+    private readonly List<Page> _pages;
 
     /// <summary>Creates an empty map.</summary>
     /// <param name="order">The order of the keys; <c>null</c> for the default.</param>
@@ -23,11 +23,17 @@ internal sealed partial class PagedMap<TKey, TValue> : IReadOnlyDictionary<TKey,
     public PagedMap(IComparer<TKey>? order = null, Func<TKey, TValue, ulong>? digestOf = null) =>
         (_order, _digestOf, _pages) = (order ?? Comparer<TKey>.Default, digestOf ?? ((_, _) => 0), []);
 
-    private PagedMap(PagedMap<TKey, TValue> basis, List<List<KeyValuePair<TKey, TValue>>> pages, int count, ulong digest) =>
-        (_order, _digestOf, _pages, Count, Digest) = (basis._order, basis._digestOf, pages, count, digest);
+    private PagedMap(PagedMap<TKey, TValue> basis, List<Page> pages, int count) =>
+        (_order, _digestOf, _pages, Count) = (basis._order, basis._digestOf, pages, count);
 
-    /// <summary>The sum of the entries' digests. It depends on the content alone, and not on the order of the changes.</summary>
-    public ulong Digest { get; }
+    /// <summary>
+    /// The sum of the entries' digests. It depends on the content alone, and not on the order of the changes. A change computes nothing:
+    /// the first reader does, for the pages that are new.
+    /// </summary>
+    public ulong Digest => _pages.Aggregate(0UL, (sum, page) => sum + page.Digests(_digestOf).Sum);
+
+    /// <summary>The same with an exclusive or.</summary>
+    public ulong XorDigest => _pages.Aggregate(0UL, (xor, page) => xor ^ page.Digests(_digestOf).Xor);
 
     /// <inheritdoc/>
     public int Count { get; }
@@ -43,7 +49,7 @@ internal sealed partial class PagedMap<TKey, TValue> : IReadOnlyDictionary<TKey,
     {
         get
         {
-            foreach (List<KeyValuePair<TKey, TValue>> page in _pages)
+            foreach (Page page in _pages)
             {
                 for (int i = 0; i < page.Count; i++)
                 {
@@ -81,8 +87,8 @@ internal sealed partial class PagedMap<TKey, TValue> : IReadOnlyDictionary<TKey,
             right = default;
         while (this != known && (left.Page < known._pages.Count || right.Page < _pages.Count))
         {
-            List<KeyValuePair<TKey, TValue>>? old = left.Page < known._pages.Count ? known._pages[left.Page] : null;
-            List<KeyValuePair<TKey, TValue>>? current = right.Page < _pages.Count ? _pages[right.Page] : null;
+            Page? old = left.Page < known._pages.Count ? known._pages[left.Page] : null;
+            Page? current = right.Page < _pages.Count ? _pages[right.Page] : null;
             if (old == current && left.Slot == right.Slot)
             {
                 (left, right) = ((left.Page + 1, 0), (right.Page + 1, 0));
@@ -126,10 +132,14 @@ internal sealed partial class PagedMap<TKey, TValue> : IReadOnlyDictionary<TKey,
     }
 
     // For a missing key, the slot is the complement of the one where it belongs.
-    private (int Page, int Slot) Locate(List<List<KeyValuePair<TKey, TValue>>> pages, TKey key)
+    private (int Page, int Slot) Locate(List<Page> pages, TKey key, int likelyPage = int.MaxValue)
     {
-        int page = 0;
-        for (int last = pages.Count - 1; page < last; )
+        bool isLikely =
+            likelyPage < pages.Count
+            && _order.Compare(pages[likelyPage][0].Key, key) <= 0
+            && (likelyPage == pages.Count - 1 || _order.Compare(key, pages[likelyPage + 1][0].Key) < 0);
+        int page = isLikely ? likelyPage : 0;
+        for (int last = isLikely ? page : pages.Count - 1; page < last; )
         {
             int middle = (page + last + 1) / 2;
             (page, last) = _order.Compare(pages[middle][0].Key, key) <= 0 ? (middle, last) : (page, middle - 1);
@@ -150,5 +160,32 @@ internal sealed partial class PagedMap<TKey, TValue> : IReadOnlyDictionary<TKey,
         }
 
         return (page, ~low);
+    }
+
+    private sealed record PageDigests(ulong Sum, ulong Xor);
+
+    // Only the editor that created a page changes it, and only until it commits.
+    private sealed class Page(int capacity) : List<KeyValuePair<TKey, TValue>>(capacity)
+    {
+        private PageDigests? _digests;
+
+        public Editor? Owner { get; set; }
+
+        public PageDigests Digests(Func<TKey, TValue, ulong> digestOf)
+        {
+            if (_digests is { } known)
+            {
+                return known;
+            }
+
+            (ulong sum, ulong xor) = (0, 0);
+            foreach ((TKey key, TValue value) in this)
+            {
+                ulong digest = digestOf(key, value);
+                (sum, xor) = (sum + digest, xor ^ digest);
+            }
+
+            return _digests = new(sum, xor);
+        }
     }
 }

@@ -37,7 +37,8 @@ internal static class SeededUsers
         }
     }
 
-    private static FleetData Create(int count, long now)
+    /// <summary>The state itself.</summary>
+    public static FleetData Create(int count, long now)
     {
         var random = new Random(1);
         FleetUsers users = FleetUsers.None.Set(

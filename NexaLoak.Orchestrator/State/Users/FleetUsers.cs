@@ -14,10 +14,9 @@ internal sealed record FleetUsers
 
     private const int DigestDigits = 8;
 
-    private readonly UserIndex _names = new(user => [Hash(UserNames.Fold(user.Name))]);
-    private readonly UserIndex _credentials = new(user => [.. CredentialsOf(user).Select(Hash)]);
-    private readonly UserIndex _deadlines = new(user =>
-        Array.FindAll([user.ExpiresUnixMs, user.LastIdUntilUnixMs, user.UsedUpUntilUnixMs], time => time != 0));
+    private readonly UserIndex _names = new((user, add) => add(Hash(UserNames.Fold(user.Name))), (one, other) => one.Name == other.Name);
+    private readonly UserIndex _credentials = new((user, add) => Array.ForEach(CredentialsOf(user), text => add(Hash(text))), HaveSameCredentials);
+    private readonly UserIndex _deadlines = new(AddDeadlines, (one, other) => DeadlinesOf(one) == DeadlinesOf(other));
     private readonly int _signed;
 
     /// <summary>Before the first one.</summary>
@@ -35,16 +34,15 @@ internal sealed record FleetUsers
                 .RemoveRange(changes.Where(user => user.Before is { } old && old.Number != user.After?.Number).Select(user => user.Before!.Number))
                 .SetItems(changes.Select(user => user.After).OfType<FleetUser>().Select(user => KeyValuePair.Create(user.Number, user)));
             (_names, _credentials, _deadlines) = (_names.After(changes), _credentials.After(changes), _deadlines.After(changes));
-            AccessDigest = changes.Aggregate(AccessDigest, (digest, user) => digest ^ AccessOf(user.Before) ^ AccessOf(user.After));
             _signed += changes.Count(user => user.After?.HasSignedTokens == true) - changes.Count(user => user.Before?.HasSignedTokens == true);
         }
     } = new(StringComparer.Ordinal, (_, user) => RowDigest.Of(user.ToRecord().ToByteArray()));
 
     /// <summary>The users by number.</summary>
-    public PagedMap<ulong, FleetUser> ByNumber { get; private init; } = new();
+    public PagedMap<ulong, FleetUser> ByNumber { get; private init; } = new(digestOf: (_, user) => AccessOf(user));
 
     /// <summary>Changes with whatever decides who is let in. It is the same on voters and exit nodes, and at any time.</summary>
-    public ulong AccessDigest { get; private init; }
+    public ulong AccessDigest => ByNumber.XorDigest;
 
     /// <summary>Whether any user has subscription URLs that another panel signed.</summary>
     public bool HasSignedTokens => _signed > 0;
@@ -140,7 +138,7 @@ internal sealed record FleetUsers
     private static long Hash(string text) => text.GetHashCode(StringComparison.Ordinal);
 
     // Servers of different versions compare it, so it must never change.
-    private static ulong AccessOf(FleetUser? user) => user is null ? 0 : RowDigest.Of(
+    private static ulong AccessOf(FleetUser user) => RowDigest.Of(
         Encoding.UTF8.GetBytes(new ServedUser(user.Id, user).Credentials + user.Groups),
         user.Number, user.IsOff ? 1UL : 0, (ulong)user.ExpiresUnixMs, (ulong)user.UsedUpUntilUnixMs);
 
@@ -152,6 +150,26 @@ internal sealed record FleetUsers
             SignedSubscription.NameOf(user) is var signed && signed != user.Name ? SignedSubscription.NameKey(signed) : "",
         ],
         text => text.Length > 0);
+
+    private static bool HaveSameCredentials(FleetUser one, FleetUser other) =>
+        (one.Name, one.Id, one.LastId, one.Token, one.LastToken, one.PanelToken)
+            == (other.Name, other.Id, other.LastId, other.Token, other.LastToken, other.PanelToken)
+        && (one.VmessId, one.TrojanPassword, one.ShadowsocksPassword) == (other.VmessId, other.TrojanPassword, other.ShadowsocksPassword)
+        && (one.LastVmessId, one.LastTrojanPassword, one.LastShadowsocksPassword)
+            == (other.LastVmessId, other.LastTrojanPassword, other.LastShadowsocksPassword);
+
+    private static (long, long, long) DeadlinesOf(FleetUser user) => (user.ExpiresUnixMs, user.LastIdUntilUnixMs, user.UsedUpUntilUnixMs);
+
+    private static void AddDeadlines(FleetUser user, Action<long> add)
+    {
+        foreach (long time in (ReadOnlySpan<long>)[user.ExpiresUnixMs, user.LastIdUntilUnixMs, user.UsedUpUntilUnixMs])
+        {
+            if (time != 0)
+            {
+                add(time);
+            }
+        }
+    }
 
     private IEnumerable<FleetUser> Candidates(UserIndex index, string text)
     {

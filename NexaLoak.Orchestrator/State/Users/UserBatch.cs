@@ -6,6 +6,9 @@ namespace NexaLoak.Orchestrator.Fleet.Users;
 internal sealed class UserBatch(FleetData fleet, long nowUnixMs)
 {
     private readonly bool _isEnabled = UserAdministration.IsEnabled(fleet);
+    private readonly bool _hasLinkSettings = LinkSettings.IsEnabled(fleet);
+    private readonly bool _carriesUsageOver = FleetTraffic.IsGuarded(fleet);
+    private readonly List<ulong> _newDeviceLimits = [];
     private readonly Dictionary<string, FleetUser> _saved = new(StringComparer.Ordinal);
     private readonly Dictionary<string, string> _newCredentials = new(StringComparer.Ordinal);
     private readonly Dictionary<string, FleetUser> _newNames = new(StringComparer.Ordinal);
@@ -42,7 +45,7 @@ internal sealed class UserBatch(FleetData fleet, long nowUnixMs)
         }
 
         // Earlier versions do not know these fields, and all replicas must store the same.
-        if (!LinkSettings.IsEnabled(fleet))
+        if (!_hasLinkSettings)
         {
             user = user with { LinkSettings = LinkSettings.None, LastLinkSettings = LinkSettings.None };
         }
@@ -52,13 +55,20 @@ internal sealed class UserBatch(FleetData fleet, long nowUnixMs)
             _newNames[UserNames.Fold(user.Name)] = user;
         }
 
-        UserTraffic? counted = _traffic.GetValueOrDefault(user.Number) ?? fleet.Traffic.Users.GetValueOrDefault(user.Number);
-
-        // An import may change the usage together with the period.
-        before = _isEnabled && before is not null ? before with { UsedBytes = user.UsedBytes } : before;
-        if (before is not null && FleetTraffic.IsGuarded(fleet) && Quota.CarryOver(counted, before, user, nowUnixMs) is { } carried)
+        if (before?.Devices != user.Devices)
         {
-            (_traffic[user.Number], user) = (carried, user with { UsedBytes = 0 });
+            _newDeviceLimits.Add(user.Number);
+        }
+
+        if (before is not null && _carriesUsageOver && (before.ResetDays, before.ResetDayOfMonth) != (user.ResetDays, user.ResetDayOfMonth))
+        {
+            // An import may change the usage together with the period.
+            before = _isEnabled ? before with { UsedBytes = user.UsedBytes } : before;
+            UserTraffic? counted = _traffic.GetValueOrDefault(user.Number) ?? fleet.Traffic.Users.GetValueOrDefault(user.Number);
+            if (Quota.CarryOver(counted, before, user, nowUnixMs) is { } carried)
+            {
+                (_traffic[user.Number], user) = (carried, user with { UsedBytes = 0 });
+            }
         }
 
         _saved[user.Name] = user;
@@ -74,7 +84,7 @@ internal sealed class UserBatch(FleetData fleet, long nowUnixMs)
         {
             Traffic = traffic,
             Users = users with { NumbersGiven = _numbersGiven },
-            Devices = _isEnabled ? fleet.Devices.Judge(users, _saved.Values.Select(user => user.Number)) : fleet.Devices.Judge(users),
+            Devices = _isEnabled ? fleet.Devices.Judge(users, _newDeviceLimits) : fleet.Devices.Judge(users),
         };
     }
 

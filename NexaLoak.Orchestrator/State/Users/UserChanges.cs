@@ -68,7 +68,7 @@ internal static class UserChanges
     /// <summary>Changes <paramref name="user"/> in place, and returns it.</summary>
     public static UserRecord Apply(UserRecord user, ChangeUsers change, long nowUnixMs)
     {
-        Patches.Apply(user, change.Patch ?? new PatchUser(), nowUnixMs);
+        user = change.Patch is { } patch ? Patches.Apply(user, patch, nowUnixMs) : user;
         user.ResetDayOfMonth = change.HasResetDayOfMonth ? change.ResetDayOfMonth : user.ResetDayOfMonth;
         user.ResetDays = change.ResetDayOfMonth > 0 ? 0 : user.ResetDays;
         user.Id = change.HasId ? change.Id : user.Id;

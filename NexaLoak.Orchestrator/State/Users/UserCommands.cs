@@ -1,3 +1,4 @@
+using System.Buffers;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Users.Input;
 using NexaLoak.Orchestrator.Protos;
@@ -23,6 +24,8 @@ internal static class UserCommands
     public const long LongestHoldMs = 36_525 * TimeSpan.MillisecondsPerDay;
 
     private const int MostUsersBeforeUpgrade = 20_000;
+
+    private static readonly SearchValues<char> IdCharacters = SearchValues.Create("0123456789abcdef-");
 
     /// <summary>The number of users that all servers of this fleet accept.</summary>
     public static int MaxUsers(FleetData fleet) => UserAdministration.IsEnabled(fleet) ? MostUsers : MostUsersBeforeUpgrade;
@@ -138,7 +141,7 @@ internal static class UserCommands
         {
             Users = users,
             Traffic = fleet.Traffic with { Users = fleet.Traffic.Users.RemoveRange(numbers) },
-            Devices = UserAdministration.IsEnabled(fleet) ? fleet.Devices.Judge(users, numbers) : fleet.Devices.Judge(users),
+            Devices = UserAdministration.IsEnabled(fleet) ? fleet.Devices.Judge(users, fleet.Devices.Refused.IsEmpty ? [] : numbers) : fleet.Devices.Judge(users),
         };
     }
 
@@ -170,9 +173,13 @@ internal static class UserCommands
         && FleetRules.IsTime(user.ExpiresUnixMs) && FleetRules.IsTime(user.LastIdUntilUnixMs) && FleetRules.IsTime(user.CountedFromUnixMs) && FleetRules.IsText(user.Note)
         && AreGroups(user.Groups) && user.HoldMs is >= 0 and <= LongestHoldMs && user.ResetDays <= MostResetDays && FleetRules.IsText(user.PanelToken);
 
-    private static bool HasSoundTokens(UserRecord user) =>
-        ((string[])[user.Token, user.LastToken]).All(
-            token => token.Length == 0 || (IsId(token) && token != user.Id && token != user.LastId));
+    private static bool HasSoundTokens(UserRecord user) => IsToken(user, user.Token) && IsToken(user, user.LastToken);
 
-    private static bool IsId(string text) => Guid.TryParseExact(text, "D", out Guid id) && id.ToString() == text;
+    private static bool IsToken(UserRecord user, string token) =>
+        token.Length == 0 || (IsId(token) && token != user.Id && token != user.LastId);
+
+    // A UUID as Guid.ToString writes it.
+    private static bool IsId(string text) =>
+        text.Length == 36 && (text[8], text[13], text[18], text[23]) is ('-', '-', '-', '-') && text.Count('-') == 4
+        && !text.ContainsAnyExcept(IdCharacters);
 }

@@ -43,7 +43,25 @@ public sealed class PagedMapTests
             Assert.That(map.ChangesSince(old).SequenceEqual(changes), $"changes after batch {batch}");
             Assert.That(map.From(first).SequenceEqual(model.Where(entry => entry.Key >= first)), $"range after batch {batch}");
             Assert.That((map.Count, map.Digest), Is.EqualTo((model.Count, (ulong)model.Sum(entry => entry.Key * entry.Value))));
+            Assert.That(map.XorDigest, Is.EqualTo(model.Aggregate(0UL, (xor, entry) => xor ^ (ulong)(entry.Key * entry.Value))));
         }
+    }
+
+    [Test]
+    public void Digests_are_computed_when_they_are_read_and_only_for_new_pages()
+    {
+        int computed = 0;
+        PagedMap<int, int> map = new PagedMap<int, int>(
+            digestOf: (_, value) =>
+            {
+                computed++;
+                return (ulong)value;
+            }
+        ).AddRange(Enumerable.Range(0, 10_000).Select(i => KeyValuePair.Create(i, 1)));
+
+        Assert.That(computed, Is.Zero);
+        Assert.That((map.Digest, map.SetItem(7, 2).Digest), Is.EqualTo((10_000UL, 10_001UL)));
+        Assert.That(computed, Is.InRange(10_001, 10_200));
     }
 
     [Test]
@@ -60,6 +78,9 @@ public sealed class PagedMapTests
         PagedMap<int, int> map = new PagedMap<int, int>(order).AddRange(
             Enumerable.Range(0, 100_000).Select(i => KeyValuePair.Create(2 * i, 1))
         );
+        comparisons = 0;
+        Assert.That(map.SetItems(map.Keys.Select(key => KeyValuePair.Create(key, 2))).Count, Is.EqualTo(map.Count));
+        Assert.That(comparisons, Is.LessThan(10 * map.Count), "keys in order are sought only in their page");
         comparisons = 0;
 
         Assert.That(map.Add(777, 2).RemoveRange([90_000]).ChangesSince(map).ToList(), Is.EqualTo([(777, 0, 2), (90_000, 1, 0)]));

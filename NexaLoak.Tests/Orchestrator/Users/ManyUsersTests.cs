@@ -83,6 +83,22 @@ public sealed class ManyUsersTests
     }
 
     [Test]
+    public void A_change_of_all_users_allocates_little_more_than_their_new_versions()
+    {
+        var change = new ChangeUsers
+        {
+            Selection = UserSelections.Of(Fleet.Users.Users.Values),
+            Patch = new() { IsOff = true },
+        };
+
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        FleetData next = Apply(Fleet, new Command { ChangeUsers = change });
+
+        Assert.That((GC.GetAllocatedBytesForCurrentThread() - before) / Count, Is.LessThan(3_000));
+        Assert.That(next.Users.Users.Values.Count(user => user.IsOff), Is.EqualTo(Count));
+    }
+
+    [Test]
     public void A_snapshot_in_small_parts_is_the_whole_snapshot_to_any_parser()
     {
         var view = new FleetView(7, Fleet);
