@@ -1,10 +1,11 @@
 using NexaLoak.Orchestrator.Demo.Networks;
+using NexaLoak.Orchestrator.Demo.Processes;
 using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Benchmarks.Blocks;
 
 /// <summary>
-/// The time from each kind of block until a client loads a page again, with default timers. <c>blocks [KIND/OBSERVER...]</c>
+/// The time from each kind of block until a client loads a page again, with default timers. <c>blocks --program FILE [KIND/OBSERVER...]</c>
 /// </summary>
 internal static class BlockFigures
 {
@@ -18,24 +19,33 @@ internal static class BlockFigures
     /// <returns>0 if every case was measured, whatever its result.</returns>
     public static async Task<int> RunAsync(string[] args)
     {
-        if (args is [Inside, var one] && one.Split('/') is [var kind, var observer])
+        if (args is [Inside, var build, var one] && one.Split('/') is [var kind, var observer])
         {
+            OwnProgram.Command = [build];
             var trial = new BlockTrial(kind, observer);
             return await new NetworkRun(trial, BlockTrial.Limit, isJson: false, Console.Out).RunAsync(isXray: true) ? 0 : 1;
         }
 
-        if (args.Except(Cases).Any() || !Environment.IsPrivilegedProcess || !OwnNetworks.IsOnPath("xray"))
+        if (
+            args is not ["--program", var program, .. var chosen]
+            || chosen.Except(Cases).Any()
+            || !File.Exists(program)
+            || !Environment.IsPrivilegedProcess
+            || !OwnNetworks.IsOnPath("xray")
+        )
         {
-            await Console.Error.WriteLineAsync($"Usage, as root and with xray and sshd: blocks [{string.Join('|', Cases)}]...");
+            await Console.Error.WriteLineAsync(
+                $"Usage, as root and with xray and sshd: blocks --program FILE [{string.Join('|', Cases)}]..."
+            );
             return 2;
         }
 
         // The cases are mostly idle, so they run side by side. Their setup is not, so each waits for that of the last.
         using var launcher = new ChildLauncher();
         List<ChildProcess> runs = [];
-        foreach (string name in args.Length > 0 ? args : Cases)
+        foreach (string name in chosen.Length > 0 ? chosen : Cases)
         {
-            runs.Add(await StartAsync(launcher, name));
+            runs.Add(await StartAsync(launcher, Path.GetFullPath(program), name));
         }
 
         int[] codes = await Task.WhenAll(runs.Select(run => run.Exited));
@@ -49,16 +59,15 @@ internal static class BlockFigures
         return codes.Max();
     }
 
-    private static async Task<ChildProcess> StartAsync(ChildLauncher launcher, string name)
+    private static async Task<ChildProcess> StartAsync(ChildLauncher launcher, string program, string name)
     {
-        // Started through the .NET host, the harness finds nexaloak beside this assembly.
-        string[] command = ["dotnet", typeof(BlockFigures).Assembly.Location, "blocks", Inside, name];
+        string[] command = ["dotnet", typeof(BlockFigures).Assembly.Location, "blocks", Inside, program, name];
         ChildProcess run = await launcher.StartAsync(name, ["unshare", "--net", "--pid", "--mount-proc", "--kill-child", .. command]);
         var isSetUp = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         run.Said += line =>
         {
             Console.Error.WriteLine($"{name}: {line}");
-            if (line.Contains(BlockTrial.Began, StringComparison.Ordinal))
+            if (line.Contains(BlockTrial.Ready, StringComparison.Ordinal))
             {
                 isSetUp.TrySetResult();
             }

@@ -20,7 +20,7 @@ internal sealed class BlockTrial(string kind, string observer) : INetworkScenari
     public const string Domain = "vpn.example.com";
 
     /// <summary>In the line that ends the setup.</summary>
-    public const string Began = "the block begins";
+    public const string Ready = "both clients load pages";
 
     /// <summary>Precedes the result in its line.</summary>
     public const string Result = "measured: ";
@@ -31,6 +31,9 @@ internal sealed class BlockTrial(string kind, string observer) : INetworkScenari
 
     // A name block misses a ClientHello whose name spans two packets.
     private const int PagesInARow = 3;
+
+    // A new probe repeats its rounds quickly.
+    private const int RoundsUntilUsualPace = 9;
 
     private static readonly TimeSpan SetUpTimeout = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(5);
@@ -161,7 +164,9 @@ internal sealed class BlockTrial(string kind, string observer) : INetworkScenari
         await ConnectAsync(client, victim, cancellationToken);
         await ConnectAsync(neighbor, voter.Machine.Address.ToString(), cancellationToken);
 
-        // The block begins just after the first round. A probe then still repeats its rounds quickly.
+        fleet.Note(Ready);
+
+        // The worst case: the block begins just after a round.
         var observed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await using WebApplication service = await UrlObserver.StartAsync(users, () => observed.TrySetResult(), cancellationToken);
         await using ChildProcess? probe = await ObserveAsync(fleet, users, observed, cancellationToken);
@@ -169,7 +174,7 @@ internal sealed class BlockTrial(string kind, string observer) : INetworkScenari
         await Task.Delay(Pause, cancellationToken);
         string[] usual = await ProblemsAsync(fleet, cancellationToken);
         await Censor.BlockAsync(fleet, kind, users, IPAddress.Parse(victim), cancellationToken);
-        fleet.Note(Began);
+        fleet.Note("the block begins");
         await FollowAsync(fleet, client, neighbor, [.. usual], cancellationToken);
     }
 
@@ -194,10 +199,11 @@ internal sealed class BlockTrial(string kind, string observer) : INetworkScenari
             .CommandAsync(cancellationToken, "ban", "probe", "home", "--network", network, "--country", Country);
         string token = created.Split().First(word => word.StartsWith("nexaloak-probe", StringComparison.Ordinal));
         ChildProcess probe = await fleet.Launcher.StartAsync("probe", users.Run([.. OwnProgram.Command, "probe", token]));
+        int rounds = 0;
         probe.Said += line =>
         {
             fleet.Note($"probe: {line}");
-            if (line.StartsWith("Reported", StringComparison.Ordinal))
+            if (line.StartsWith("Reported", StringComparison.Ordinal) && ++rounds == RoundsUntilUsualPace)
             {
                 observed.TrySetResult();
             }

@@ -14,9 +14,12 @@ namespace NexaLoak.Benchmarks.Blocks;
 internal sealed class PinnedClient(NetworkFleet fleet, Machine network, DemoUser user, int socksPort) : IAsyncDisposable
 {
     private const int PageBytes = 100_000;
+    private const int OpenConnections = 6;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan BrowserTimeout = TimeSpan.FromSeconds(30);
 
+    private readonly Queue<SocketsHttpHandler> _open = [];
     private ChildProcess? _xray;
     private JsonNode? _link;
 
@@ -50,25 +53,45 @@ internal sealed class PinnedClient(NetworkFleet fleet, Machine network, DemoUser
         _xray = await fleet.Launcher.StartAsync("xray", network.Run(["xray", "run", "-c", file]));
     }
 
-    /// <summary>Loads a page over a new connection.</summary>
+    /// <summary>Whether a page loads promptly over a new connection. As in a browser, that stays open for a while either way.</summary>
     public async Task<bool> BrowseAsync(CancellationToken cancellationToken)
     {
-        using var handler = new SocketsHttpHandler
+        var handler = new SocketsHttpHandler
         {
             Proxy = new WebProxy($"socks5://127.0.0.1:{socksPort}"),
             ConnectCallback = network.ConnectAsync,
         };
-        return (await GetAsync(handler, Website.Origin + Website.PathOf(PageBytes), cancellationToken))?.Length == PageBytes;
+        _open.Enqueue(handler);
+        if (_open.Count > OpenConnections)
+        {
+            _open.Dequeue().Dispose();
+        }
+
+        Task<string?> page = GetAsync(handler, Website.Origin + Website.PathOf(PageBytes), BrowserTimeout, cancellationToken);
+        return await Task.WhenAny(page, Task.Delay(Timeout, cancellationToken)) == page && (await page)?.Length == PageBytes;
     }
 
     /// <inheritdoc/>
-    public ValueTask DisposeAsync() => _xray?.DisposeAsync() ?? ValueTask.CompletedTask;
+    public ValueTask DisposeAsync()
+    {
+        while (_open.TryDequeue(out SocketsHttpHandler? handler))
+        {
+            handler.Dispose();
+        }
+
+        return _xray?.DisposeAsync() ?? ValueTask.CompletedTask;
+    }
 
     private static string AddressOf(JsonNode link) => (string)link["settings"]!["vnext"]![0]!["address"]!;
 
-    private static async Task<string?> GetAsync(SocketsHttpHandler handler, string url, CancellationToken cancellationToken)
+    private static async Task<string?> GetAsync(
+        SocketsHttpHandler handler,
+        string url,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
     {
-        using var http = new HttpClient(handler, disposeHandler: false) { Timeout = Timeout };
+        using var http = new HttpClient(handler, disposeHandler: false) { Timeout = timeout };
         try
         {
             return await http.GetStringAsync(new Uri(url), cancellationToken);
@@ -87,8 +110,8 @@ internal sealed class PinnedClient(NetworkFleet fleet, Machine network, DemoUser
         handler.ConnectCallback = async (context, cancellation) =>
         {
             await socket.ConnectAsync(IPAddress.Parse(address), context.DnsEndPoint.Port, cancellation);
-            return new NetworkStream(socket);
+            return new NetworkStream(socket, ownsSocket: true);
         };
-        return await GetAsync(handler, $"https://{name}/{user.Token}/xray", cancellationToken);
+        return await GetAsync(handler, $"https://{name}/{user.Token}/xray", Timeout, cancellationToken);
     }
 }

@@ -9,8 +9,9 @@ internal static class OwnProgram
 
     /// <summary>
     /// The program and its first arguments: the executable itself, or the .NET host and the assembly when it was started that way.
+    /// A benchmark may set another build.
     /// </summary>
-    public static IReadOnlyList<string> Command => ThisProgram.Command;
+    public static IReadOnlyList<string> Command { get; set; } = ThisProgram.Command;
 
     /// <summary>How to start another build of this program.</summary>
     /// <param name="folder">Folder of the build.</param>
