@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -62,6 +63,22 @@ public sealed class AlertControllerTests
 
             log.Send(Mute("n2", isOver: true));
             await time.AdvanceUntilAsync(() => heard.Any(text => text.Contains("n2 has crashed", StringComparison.Ordinal)), "now he does");
+        }
+
+        await using (Start())
+        {
+            await ChangeBanAsync(BanState.Held, "n3 looks banned: out of reach from AS1.", "AS1");
+            await ChangeBanAsync(BanState.Held, "n3 looks banned: out of reach from AS1 and AS2.", "AS1", "AS2");
+            await ChangeBanAsync(BanState.Standing, "n3 is banned", "AS1", "AS2");
+            Assert.That(heard, Has.None.Match("Resolved after .* banned"), "a problem that changes is not resolved");
+            await ChangeBanAsync(BanState.None, "Resolved after [^:]*: n3 is banned");
+            Assert.That(heard, Has.None.Match("Resolved after .* looks banned"));
+        }
+
+        Task ChangeBanAsync(BanState state, string alert, params string[] networks)
+        {
+            log.Send(new Command { JudgeBan = new() { Name = "n3", State = state, Reach = ReachClass.Dark, Networks = { networks } } });
+            return time.AdvanceUntilAsync(() => heard.Any(text => Regex.IsMatch(text, alert)), alert);
         }
 
         RunningWork Start()

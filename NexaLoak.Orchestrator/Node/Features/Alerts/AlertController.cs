@@ -22,6 +22,7 @@ internal sealed class AlertController(
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(30);
 
     private readonly Dictionary<string, long> _seen = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string?> _topics = new(StringComparer.Ordinal);
     private long? _pinged;
 
     /// <inheritdoc/>
@@ -58,6 +59,7 @@ internal sealed class AlertController(
         foreach (Alarm alarm in alarms)
         {
             _seen.TryAdd(alarm.Key, now);
+            _topics[alarm.Key] = alarm.Topic;
         }
 
         foreach (string gone in _seen.Keys.Except(alarms.Select(alarm => alarm.Key)).ToArray())
@@ -65,11 +67,20 @@ internal sealed class AlertController(
             _seen.Remove(gone);
         }
 
+        foreach (string closed in _topics.Keys.Except(_seen.Keys).Except(fleet.Alerts.Open.Keys).ToArray())
+        {
+            _topics.Remove(closed);
+        }
+
         Alarm[] begun =
         [
             .. alarms.Where(alarm => now - _seen[alarm.Key] >= (long)plan.After.TotalMilliseconds && !fleet.Alerts.Open.ContainsKey(alarm.Key) && !fleet.Alerts.IsMuted(alarm.Server, now)),
         ];
-        KeyValuePair<string, Alert>[] over = [.. fleet.Alerts.Open.Where(alert => alarms.All(alarm => alarm.Key != alert.Key))];
+
+        // A problem whose wording has changed is not resolved: its alert stays open until the next one replaces it.
+        KeyValuePair<string, Alert>[] ended = [.. fleet.Alerts.Open.Where(alert => !_seen.ContainsKey(alert.Key))];
+        Alarm[] untold = [.. alarms.Where(alarm => !fleet.Alerts.Open.ContainsKey(alarm.Key))];
+        KeyValuePair<string, Alert>[] over = [.. ended.Where(alert => !untold.Any(alarm => Follows(alarm, alert.Key)))];
         if (begun.Length == 0 && over.Length == 0)
         {
             return;
@@ -88,8 +99,15 @@ internal sealed class AlertController(
         }
 
         var note = new NoteAlerts();
-        note.Open.AddRange(fleet.Alerts.Open.Except(over).Concat(begun.Select(alarm => KeyValuePair.Create(alarm.Key, new Alert(FleetRules.ToText(alarm.Text), now))))
+        IEnumerable<KeyValuePair<string, Alert>> opened =
+            from alarm in begun
+            let since = ended.Where(alert => Follows(alarm, alert.Key)).Min(alert => (long?)alert.Value.SinceUnixMs) ?? now
+            select KeyValuePair.Create(alarm.Key, new Alert(FleetRules.ToText(alarm.Text), since));
+        IEnumerable<KeyValuePair<string, Alert>> replaced = ended.Where(alert => begun.Any(alarm => Follows(alarm, alert.Key)));
+        note.Open.AddRange(fleet.Alerts.Open.Except(over).Except(replaced).Concat(opened)
             .Select(alert => new AlertRecord { Key = alert.Key, Text = alert.Value.Text, SinceUnixMs = alert.Value.SinceUnixMs }));
         await proposer.ProposeAsync(new Command { NoteAlerts = note }, term, lost).ConfigureAwait(false);
     }
+
+    private bool Follows(Alarm alarm, string key) => alarm.Topic is not null && alarm.Topic == _topics.GetValueOrDefault(key);
 }

@@ -29,9 +29,15 @@ internal static class Alarms
                         + "'nexaloak certificate' shows why.")]
                 : (Alarm[])[],
             .. Findings.Beside(fleet, view, servers).Where(finding => finding.Level == VerdictLevel.NeedsYou).DistinctBy(finding => finding.Headline)
-                .Select(finding => new Alarm($"fleet/{FleetRules.ToText(finding.Headline, FleetLimits.TextLength / 2)}", "", $"{Words.Sentence(finding.Headline)} {finding.You}")),
+                .Select(OfFinding),
         ];
     }
+
+    private static Alarm OfFinding(Verdict finding) => new(
+        $"fleet/{FleetRules.ToText(finding.Headline, FleetLimits.TextLength / 2)}",
+        "",
+        $"{Words.Sentence(finding.Headline)} {finding.You}",
+        finding.Problem.Code is "ban_suspected" or "network_blocked" or "blocked_for_some" ? "servers_banned" : finding.Problem.Code);
 
     private static Alarm Full(string server, ServerVitals vitals) =>
         new($"disk/{server}", server, $"The disk of {server} is nearly full: {vitals.DiskFreeMib} MiB are free. The node stops when it can't write.");
