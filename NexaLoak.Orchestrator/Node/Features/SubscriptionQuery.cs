@@ -4,6 +4,9 @@ namespace NexaLoak.Orchestrator.Features;
 /// <param name="Token">The part of the path by which the user is known: the subscription token, or another panel's.</param>
 internal sealed record SubscriptionQuery(string Token)
 {
+    /// <summary>The <see cref="Agent"/> of the fleet's own checks, which are not shown as a user's last fetch.</summary>
+    public const string OwnAgent = "nexaloak-check";
+
     /// <summary>The form that the path names; empty to choose by who asks.</summary>
     public string Form { get; init; } = "";
 

@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Protos;
@@ -21,6 +22,7 @@ public sealed class LastFetchTests
         fleet.Pass(40);
         fetches.Add(1, "curl/8.5.0", Now - 2);
         fetches.Add(1, "Happ/3.1.0/Android/17401234567", Now - 1);
+        fetches.Add(1, SubscriptionQuery.OwnAgent, Now);
         fetches.Add(2, "an app of a removed user", Now);
         Assert.That(fetches.NextReport(fleet.State, Time)!.Fetches, Has.Count.EqualTo(1));
         ulong digest = fleet.State.Traffic.Users.Digest;

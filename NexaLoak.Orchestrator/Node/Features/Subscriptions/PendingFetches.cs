@@ -12,13 +12,18 @@ internal sealed class PendingFetches
     private readonly ConcurrentDictionary<ulong, UserFetch> _byUser = new();
 
     /// <summary>Notes a fetch.</summary>
-    public void Add(ulong user, string agent, long nowUnixMs) =>
-        _byUser[user] = new UserFetch
+    public void Add(ulong user, string agent, long nowUnixMs)
+    {
+        if (agent != SubscriptionQuery.OwnAgent)
         {
-            User = user,
-            TimeUnixMs = nowUnixMs,
-            App = UserAgent.Parse(agent).Product,
-        };
+            _byUser[user] = new UserFetch
+            {
+                User = user,
+                TimeUnixMs = nowUnixMs,
+                App = UserAgent.Parse(agent).Product,
+            };
+        }
+    }
 
     /// <summary>Forgets the fetches that the state has, and returns a report of the others; <c>null</c> if there are none.</summary>
     public ReportFetches? NextReport(FleetData fleet, TimeProvider time)

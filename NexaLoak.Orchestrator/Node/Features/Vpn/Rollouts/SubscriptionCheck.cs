@@ -28,6 +28,7 @@ internal static class SubscriptionCheck
             return certificate is not null;
         };
         using var http = new HttpClient(handler) { Timeout = timeout };
+        http.DefaultRequestHeaders.UserAgent.ParseAdd(SubscriptionQuery.OwnAgent);
         bool answers;
         try
         {
