@@ -68,8 +68,9 @@ internal static class ProbeCommand
             {
                 (IReadOnlyList<ReachSight> sights, bool isTold) = await agent.TryAllAsync(stop.Token);
                 await output.WriteLineAsync(
-                    isTold
-                        ? "Reported to the fleet."
+                    isTold ? "Reported to the fleet."
+                        : sights.Any(sight => sight.Reach == ReachClass.Ok)
+                        ? "Servers answer, but none accepted the report. The token may be revoked, or the fleet has no leader."
                         : "No server accepted the report. If other foreign sites open and the clock is right, all servers may be blocked."
                 );
                 if (arguments.GetValue(Once))

@@ -56,7 +56,7 @@ internal sealed class ProbeAgent(ProbeToken token, TimeSpan every, TextWriter ou
 
         if (round.Control == ReachClass.Dark)
         {
-            await output.WriteLineAsync("No control target answers, so this network may be shut down.");
+            await output.WriteLineAsync("No control target answers. This network is shut down, or the fleet needs other 'controls'.");
         }
 
         return (round.Sights, await ReportAsync(key, round, cancellationToken));

@@ -23,11 +23,17 @@ internal sealed class TransferCheck(PageAddress page)
     public async Task<(ReachClass Reach, string Evidence)> TryAsync(
         IPEndPoint server, bool onlyConnects, CancellationToken cancellationToken)
     {
-        if (await PageConnection.ConnectAsync(server, cancellationToken) is not { } socket)
+        Socket? socket = await PageConnection.ConnectAsync(server, cancellationToken);
+        if (socket is null && !await PassesAsync(server.Address, cancellationToken))
         {
-            return await PassesAsync(server.Address, cancellationToken)
-                ? (ReachClass.Port, string.Create(CultureInfo.InvariantCulture, $"port {server.Port} is blocked, other ports are open"))
-                : (ReachClass.Dark, "all connections fail");
+            return (ReachClass.Dark, "all connections fail");
+        }
+
+        // A block of the address may have ended between the two tests.
+        socket ??= await PageConnection.ConnectAsync(server, cancellationToken);
+        if (socket is null)
+        {
+            return (ReachClass.Port, string.Create(CultureInfo.InvariantCulture, $"port {server.Port} is blocked, other ports are open"));
         }
 
         if (onlyConnects)

@@ -126,23 +126,23 @@ internal static class Diagnosis
             where reach is not null && (other == node || (IsTested(fleet, other) && !IsDomestic(other, observer.Country)))
             select (other, reach),
         ];
-        Ban? known = fleet.Bans.Of(node) is { } ban && ban.Class == own.Class && ban.Networks.Contains(observer.Network) ? ban : null;
+        Ban? known = BanFor(fleet, observer, node);
         return known is null && SharedCause(fleet, observer, own, compared) is { } shared ? shared
             : IsRange(node, own, known, compared) ? BlockCause.Range
             : BlockCause.Address;
     }
 
+    // The ban that rests on what this observer still finds.
+    private static Ban? BanFor(FleetData fleet, Observer observer, FleetNode node) =>
+        fleet.Bans.Of(node) is { } ban && ban.Class == observer.Of(node)!.Class && ban.Networks.Contains(observer.Network) ? ban : null;
+
     // A name or port that works on most other servers is blocked only together with this address.
     private static BlockCause? SharedCause(FleetData fleet, Observer observer, Reach own, (FleetNode Node, Reach Reach)[] compared)
     {
-        // Not every server has a second open port, and only a probe tries another name on each. So a few servers speak for the others.
-        ReachClass filter =
-            own.Class != ReachClass.Dark
-                ? own.Class
-                : compared
-                    .Where(one => fleet.Bans.Of(one.Node)?.Networks.Contains(observer.Network) is not true)
-                    .Select(one => one.Reach.Class)
-                    .FirstOrDefault(reach => reach == ReachClass.Port || (reach == ReachClass.Name && observer.Source != Observer.Probe));
+        // Not every server has a second open port, so those that have one speak for the others.
+        bool IsWitness((FleetNode Node, Reach Reach) one) =>
+            one.Reach.Class == ReachClass.Port && !one.Reach.HasLeftBehind(own) && BanFor(fleet, observer, one.Node) is null;
+        ReachClass filter = own.Class == ReachClass.Dark && compared.Any(IsWitness) ? ReachClass.Port : own.Class;
         int reached = compared.Count(one => !one.Reach.IsFailing && one.Reach.SinceUnixMs <= own.SinceUnixMs);
         int alike = compared.Count(one => one.Reach.Class == filter || one.Reach.Class == ReachClass.Dark);
         return filter is not (ReachClass.Name or ReachClass.Port) || alike <= reached ? null
@@ -158,7 +158,8 @@ internal static class Diagnosis
         bool Fails(int octets, int servers)
         {
             Reach[] inside = [.. compared.Where(one => SharePrefix(one.Node.Address, node.Address, octets)).Select(one => one.Reach)];
-            return inside.Length >= servers && inside.All(reach => reach.IsFailing && reach.Class == own.Class);
+            return inside.Length >= servers
+                && inside.All(reach => reach.IsFailing && reach.Class == own.Class && !reach.HasLeftBehind(own));
         }
     }
 

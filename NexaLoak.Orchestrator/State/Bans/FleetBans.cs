@@ -36,7 +36,8 @@ internal sealed record FleetBans
     public bool IsStanding(FleetNode node) => Of(node) is { State: BanState.Standing };
 
     /// <summary>Whether a server's ban rests on an observer.</summary>
-    public bool IsAccusedBy(Observer observer, FleetNode node) => Of(node) is not null && observer.Of(node) is { IsCut: true };
+    public bool IsAccusedBy(Observer observer, FleetNode node) =>
+        Of(node) is { } ban && ban.Networks.Contains(observer.Network) && observer.Of(node) is { IsCut: true };
 
     /// <summary>The networks from which an observer does not reach a server, in ascending order.</summary>
     public IReadOnlyList<string> Accusers(FleetNode node) =>

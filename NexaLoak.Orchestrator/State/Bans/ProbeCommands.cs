@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Google.Protobuf;
+using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Bans;
@@ -85,8 +86,16 @@ internal static class ProbeCommands
             Sights = { round.Sights },
             EverySeconds = round.EverySeconds,
         };
-        return BanCommands.Report(
-            fleet, BanCommands.StoresCauses(fleet) ? OutsideCheck.Complete(fleet, reach, round.Sights, round.Control) : reach, origin);
+        if (!BanCommands.StoresCauses(fleet))
+        {
+            return BanCommands.Report(fleet, reach, origin);
+        }
+
+        // A probe tests every server that it has ever heard of, and one that is down is not blocked.
+        reach.Sights.Clear();
+        reach.Sights.AddRange(round.Sights.Where(sight => fleet.Nodes.GetValueOrDefault(sight.Node) is not { } node
+            || NodeConditions.Of(fleet, node) is not (NodeCondition.Crashed or NodeCondition.ServiceDown)));
+        return BanCommands.Report(fleet, OutsideCheck.Complete(fleet, reach, reach.Sights, round.Control), origin);
     }
 
     /// <summary>The name of a probe among the observers.</summary>

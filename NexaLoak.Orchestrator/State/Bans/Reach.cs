@@ -44,6 +44,9 @@ internal sealed record Reach
     /// <summary>Whether there was a round that told anything.</summary>
     public bool IsKnown => BadRounds + GoodRounds > 0 || IsCut;
 
+    /// <summary>Whether this server has answered for some rounds while another still fails, so that they share no block.</summary>
+    public bool HasLeftBehind(Reach other) => GoodRounds >= RoundsUntilCut && other.BadRounds >= RoundsUntilCut;
+
     /// <summary>Takes in the next round.</summary>
     /// <param name="sight">What the observer found.</param>
     /// <param name="timeUnixMs">When.</param>

@@ -53,7 +53,10 @@ internal sealed record Remedy(Message Cause, string Name, Message Advice)
         [BlockCause.Port] = new(
             Message.Of("cause_port", $"a blocked port"),
             "another port",
-            Message.Of("advice_port", $"Add an inbound on another port with 'nexaloak vpn set FILE', or change vpn.port on every server.")
+            Message.Of("advice_port",
+                $"Add an inbound on another port with 'nexaloak vpn set FILE'. Send users who have no working link their new ones: "
+                    + $"their apps cannot update through the blocked port. Observers test only vpn.port, so change that on every server, "
+                    + $"or end this alert with 'nexaloak ban clear NAME'.")
         ),
         [BlockCause.Shutdown] = new(
             Message.Of("cause_shutdown", $"an internet shutdown"),

@@ -71,6 +71,19 @@ public sealed class ConnectionVerdictTests
     }
 
     [Test]
+    public void Users_counted_by_prefix_do_not_outvote_an_observer_whose_network_they_may_be_in()
+    {
+        var fleet = new BannedFleet();
+        Tell(fleet, 2, Network("5.1.0.0/16", good: 9), Network("5.2.0.0/16", good: 9), Network("5.3.0.0/16", good: 9));
+        for (int round = 0; round < 5; round++)
+        {
+            fleet.Round(["AS1"], 2);
+        }
+
+        Assert.That(fleet.Banned, Is.EqualTo([2]));
+    }
+
+    [Test]
     public void A_small_network_that_is_cut_off_is_shown_and_changes_nothing()
     {
         var fleet = new BannedFleet();

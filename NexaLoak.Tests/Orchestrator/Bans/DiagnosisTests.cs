@@ -97,6 +97,29 @@ public sealed class DiagnosisTests
         Assert.That(Standing, Is.EqualTo(["n3"]));
     }
 
+    [TestCase("DPPP", "D...", "Address None None None")]
+    [TestCase("FFFF", "DPPP", "Port Port Port Port")]
+    [TestCase("DD..", ".D..", "None Address None None")]
+    public void Three_rounds_after_one_block_gives_way_to_another_its_cause_is_found(string before, string after, string causes)
+    {
+        Rounds(before);
+        Rounds(after, count: 3);
+        IEnumerable<BlockCause> found = Diagnosis
+            .Of(_fleet, _now)
+            .Single()
+            .Servers.Values.Select(result => result.Reach.BadRounds > 0 ? result.Cause : BlockCause.None);
+        Assert.That(string.Join(' ', found), Is.EqualTo(causes));
+    }
+
+    [Test]
+    public void Bans_that_are_held_back_name_the_entry_server_that_still_works()
+    {
+        _fleet = _fleet with { Machines = FleetMachines.None };
+        Change(_fleet.Nodes["n4"] with { IsEntry = true });
+        Rounds("DDD.");
+        Assert.That(_fleet.Bans.Bans["n3"].HeldBecause, Is.EqualTo("users there connect only through the entry server n4."));
+    }
+
     [Test]
     public void Controls_that_the_censor_blocks_later_hide_no_ban()
     {
@@ -143,6 +166,28 @@ public sealed class DiagnosisTests
     }
 
     [Test]
+    public void A_server_that_is_blocked_for_few_users_is_reported_until_the_operator_accepts_it()
+    {
+        Rounds("....", network: "AS2");
+        Rounds("....", network: "AS3");
+        Rounds("..D.");
+        Assert.That(_fleet.Bans.Bans, Is.Empty);
+        Assert.That(Alerts, Does.StartWith("Users in AS1 cannot reach n3. The cause is a blocked address."));
+
+        _fleet = BanCommands.Settle(_fleet, new SettleBan { Name = "n3" }, new CommandOrigin(1, 1, _now)).Fleet;
+        Rounds("..D.");
+        Assert.That(Alerts, Is.Empty);
+        Assert.That(BanTable.Of(_fleet, DateTimeOffset.UnixEpoch), Does.Contain("AS1 (IR): blocked, but dismissed by an operator"));
+    }
+
+    [Test]
+    public void A_ban_that_no_observer_reports_is_said_to_last_until_it_is_cleared()
+    {
+        _fleet = BanCommands.Settle(_fleet, new SettleBan { Name = "n3", IsBanned = true }, new CommandOrigin(1, 1, _now)).Fleet;
+        Assert.That(BanFindings.Of(_fleet, _now).Single().Doing, Does.StartWith("No observer reports this ban, so it lasts until you"));
+    }
+
+    [Test]
     public void A_replacement_in_progress_needs_no_operator()
     {
         Rounds("..D.");
@@ -176,6 +221,17 @@ public sealed class DiagnosisTests
         Rounds("....");
         Assert.That(Standing, Is.Empty);
         Assert.That(Alerts, Is.Empty);
+    }
+
+    [Test]
+    public void A_silent_probe_that_a_ban_does_not_rest_on_does_not_lift_it()
+    {
+        Rounds("NNNN", network: "AS2");
+        _now += 2 * TimeSpan.MillisecondsPerHour;
+        Rounds("....", network: "AS3");
+        Rounds("..D.");
+        Assert.That(Standing, Is.EqualTo(["n3"]));
+        Assert.That(BanJudge.Judge(_fleet, new BanRules(), _now), Is.Empty);
     }
 
     [Test]

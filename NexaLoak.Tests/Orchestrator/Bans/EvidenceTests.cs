@@ -86,6 +86,66 @@ public sealed class EvidenceTests
         [Values("example.com", "192.0.2.1:0", "192.0.2.1:70000", "443", "2001:db8::1")] string text
     ) => Assert.That(() => Read($"[\"{text}\"]"), Throws.TypeOf<OperatorException>().With.Message.Contains("Write it as 192.0.2.1"));
 
+    [TestCase("""{ "controls": "10.0.0.2", "observers": [] }""", "10.0.0.2 is the fleet's server n2")]
+    [TestCase("""{ "observers": [{ "name": "a", "url": "http://127.0.0.1/{adress}/{port}" }] }""", "{adress} is not replaced")]
+    [TestCase("""{ "observers": [{ "name": "a", "url": "http://127.0.0.1/{address}/{Port}" }] }""", "{Port} is not replaced")]
+    [TestCase("""{ "observers": [{ "name": "a", "country": "Iran", "url": "http://127.0.0.1/{address}" }] }""", "not a country code")]
+    [TestCase("""{ "countries": ["ir", "Russia"], "observers": [] }""", "'Russia' is not a country code")]
+    public void A_mistake_in_a_new_config_is_refused_but_a_stored_config_stays_in_use(string config, string error)
+    {
+        using var http = new HttpClient();
+        var document = new ObservationDocument([new UrlSourceReader(http)]);
+        Assert.That(() => document.Read(config, new BannedFleet(2).Fleet), Throws.TypeOf<OperatorException>().With.Message.Contains(error));
+        Assert.That(() => document.Read(config), Throws.Nothing);
+    }
+
+    [TestCase(nameof(ReachClass.Ok), "AS1 reaches no control target. Set other 'controls'.")]
+    [TestCase(nameof(ReachClass.Dark), "")]
+    public void A_control_target_that_fails_while_the_servers_answer_is_reported(string server, string warning)
+    {
+        using var service = new FakeGlobalping();
+        ReachTarget control = ReachTargets
+            .Comparisons(new BannedFleet(1).Fleet, service.CreateSource(), [], [IPEndPoint.Parse("192.0.2.1:433")])
+            .Single();
+        ReachSight[] sights =
+        [
+            new() { Node = "n1", Reach = Enum.Parse<ReachClass>(server) },
+            new() { Node = control.Node, Reach = ReachClass.Dark },
+        ];
+        Assert.That(
+            ReachTargets.WithControlWarning(new ReachResult([new ReachRound("a", "AS1", "", sights)])).Warning,
+            Is.EqualTo(warning)
+        );
+    }
+
+    [Test]
+    public void Failing_servers_take_turns_on_port_22_and_a_blocked_name_is_compared_on_all()
+    {
+        var fleet = new BannedFleet(6);
+        using var service = new FakeGlobalping();
+        ReachTarget[] servers =
+        [
+            .. fleet.Fleet.Nodes.Values.Select(node => new ReachTarget(node.Name, node.Address, 443) { Page = "abc" }),
+        ];
+
+        Assert.That(
+            Enumerable.Range(1, 3).SelectMany(round => After(round, ReachClass.Dark, one => one.Port == 22)).ToList(),
+            Is.EquivalentTo(servers.Select(one => one.Address))
+        );
+        Assert.That(After(4, ReachClass.Name, one => one.Domain == PageAddress.OtherName), Has.Length.EqualTo(6));
+
+        string[] After(int round, ReachClass reach, Func<ReachTarget, bool> isCounted)
+        {
+            Command report = fleet.Report("gp/AS64501", reach, (ulong)round, 1, 2, 3, 4, 5, 6);
+            report.ReportReach.ReachesSome = true;
+            fleet.State.Send(report);
+            return
+            [
+                .. ReachTargets.Comparisons(fleet.Fleet, service.CreateSource(), servers, []).Where(isCounted).Select(one => one.Address),
+            ];
+        }
+    }
+
     [Test]
     public void A_probe_confirms_a_change_quickly_and_then_slows_down()
     {

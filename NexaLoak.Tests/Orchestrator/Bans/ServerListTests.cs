@@ -68,6 +68,28 @@ public sealed class ServerListTests : IDisposable
     }
 
     [Test]
+    public async Task An_agent_gets_the_list_through_an_entry_server()
+    {
+        _log.Send(new Command { SetVoters = new SetVoters { RaftIds = { 1, 2 } } });
+        Assert.That(_log.Send(new Command { SetEntry = new SetEntry { Name = "n3", IsEntry = true } }).Reason, Is.Empty);
+        Assert.That(await ListAsync("n2", Sign(3, Now)), Is.EqualTo(["n1", "n2", "n3"]));
+    }
+
+    [Test]
+    public void An_agent_does_not_accuse_a_crashed_server()
+    {
+        _log.Send(FleetBuilder.Judge(3, NodeHealth.Crashed, ControlState.Unreachable));
+        var round = new ProbeRound { Number = 1, Control = ReachClass.Ok };
+        round.Sights.AddRange(
+            from id in Enumerable.Range(2, 2)
+            select new ReachSight { Node = $"n{id}", Address = FleetBuilder.Address(id), Reach = ReachClass.Dark });
+        ByteString signature = ByteString.CopyFrom(_key.SignData(round.ToByteArray(), HashAlgorithmName.SHA256));
+        _log.Send(new Command { ReportProbe = new ReportProbe { Name = "home", Round = round.ToByteString(), Signature = signature } });
+
+        Assert.That(_log.State.View.Fleet.Bans.Observers["probe/home"].Servers.Keys, Is.EqualTo(["n2"]));
+    }
+
+    [Test]
     public void An_exit_node_can_verify_an_agent_without_knowing_where_it_is()
     {
         FleetData view = Extract.For(_log.State.View.Fleet, "n2");

@@ -6,6 +6,7 @@ using NexaLoak.Orchestrator.Features.Alerts;
 using NexaLoak.Orchestrator.Features.Backups;
 using NexaLoak.Orchestrator.Features.Bans;
 using NexaLoak.Orchestrator.Features.Provisioning;
+using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Hosting;
 using NexaLoak.Orchestrator.Providers.Chats.Discord;
 using NexaLoak.Orchestrator.Providers.Chats.Telegram;
@@ -73,7 +74,7 @@ public sealed class SettingsFuzzTests
             new GlobalpingReader(http, time),
             new CheckHostReader(http, time),
         ]);
-        Run([Released("observers")], reader.Read);
+        Run([Released("observers")], text => reader.Read(text, FleetData.Empty));
     }
 
     [Test]

@@ -41,12 +41,13 @@ internal sealed class CensorSimulationTests
         List<string> failures = [];
         List<(BlockKind Kind, string? Error)> episodes = [];
         HashSet<string> seen = [];
-        (int repaired, int mostServers) = (0, 0);
+        (int repaired, int mostServers, int hidden) = (0, 0, 0);
         foreach (int seed in Enumerable.Range(start, seeds ?? FixedSeeds))
         {
             (FleetResult result, DiagnosisCheck check) = CensorCampaign.Draw(seed, days).Run();
             episodes.AddRange(check.Episodes.Select(one => (one.Key.Kind, one.Value is null ? null : $"Seed {seed}, {one.Value}")));
             seen.UnionWith(result.Seen);
+            hidden += check.HiddenEnds.Count;
             (repaired, mostServers) = (repaired + check.RepairedFleets, Math.Max(mostServers, check.MostServersInADay));
             if (result.Violation is not null)
             {
@@ -61,6 +62,7 @@ internal sealed class CensorSimulationTests
 
         string[] wrong = [.. episodes.Select(one => one.Error).OfType<string>()];
         TestContext.Out.WriteLine($"{wrong.Length} of {episodes.Count} episodes were wrong.\n{string.Join('\n', wrong)}");
+        TestContext.Out.WriteLine($"In {hidden}, a blocked port hid the end of a ban, which no observer could see.");
         TestContext.Out.WriteLine(
             $"{repaired} blocks of all addresses had to be repaired. At most {mostServers} servers were rented in a day."
         );

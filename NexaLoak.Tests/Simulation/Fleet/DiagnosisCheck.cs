@@ -22,6 +22,9 @@ internal sealed class DiagnosisCheck(World world)
     /// <summary>Each block that an honest observer could tell apart, with the first wrong verdict on it; null if all were right.</summary>
     public Dictionary<Block, string?> Episodes { get; } = [];
 
+    /// <summary>The port blocks that hid the end of an address block on a server without a second open port.</summary>
+    public HashSet<Block> HiddenEnds { get; } = [];
+
     public int RepairedFleets { get; private set; }
 
     public int MostServersInADay { get; private set; }
@@ -161,6 +164,13 @@ internal sealed class DiagnosisCheck(World world)
             {
                 return;
             }
+        }
+
+        // The observer's results are the same whether or not the earlier block of this address has ended.
+        if (block?.Kind == BlockKind.Port && found is BlockCause.Address or BlockCause.Range && observer.MissesEndOfBlock(node.Address))
+        {
+            HiddenEnds.Add(block);
+            return;
         }
 
         Record(block ?? last, block?.Cause ?? BlockCause.None, found, $"{node.Name} at {node.Address} ({Describe(node)})");

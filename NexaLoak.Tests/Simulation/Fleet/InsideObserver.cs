@@ -12,6 +12,9 @@ internal sealed class InsideObserver(World world, int index, string kind, Action
 
     private const int SshPort = 22;
 
+    // Addresses that were reported as unreachable for another reason than their port, and have not answered since.
+    private readonly HashSet<string> _unanswered = [];
+
     public int Index => index;
 
     public string Network => $"AS{index + 1}";
@@ -29,6 +32,9 @@ internal sealed class InsideObserver(World world, int index, string kind, Action
 
     /// <summary>Some of the operator's own servers have a firewall in front of SSH.</summary>
     public static bool HasOpenSsh(Server server) => server.Account is not null || server.Number % 2 == 1;
+
+    /// <summary>Whether an address was blocked, and has no open port on which a test could show that this has ended.</summary>
+    public bool MissesEndOfBlock(string address) => _unanswered.Contains(address) && !HasOpenSsh(world.At(address)!);
 
     public Task<ReachResult?> LookAsync(IReadOnlyList<ReachTarget> servers, CancellationToken cancellationToken)
     {
@@ -57,6 +63,17 @@ internal sealed class InsideObserver(World world, int index, string kind, Action
                 Reach = Answer(one),
             }),
         ];
+        _unanswered.UnionWith(
+            from sight in sights
+            where sight.Reach == ReachClass.Dark
+            where
+                Fault(BlockKind.ObserverLies) is not null
+                || world.Censor.BlocksOf(index, sight.Address).Any(block => block.DropsAllPackets && block.Kind != BlockKind.Shutdown)
+            select sight.Address
+        );
+        _unanswered.ExceptWith(
+            sights.Where(sight => IsHonest && sight.Reach is not (ReachClass.Dark or ReachClass.Unknown)).Select(sight => sight.Address)
+        );
         return Task.FromResult<ReachResult?>(ReachResult.Of([new ReachRound(Name, Network, "IR", sights)], error: ""));
     }
 

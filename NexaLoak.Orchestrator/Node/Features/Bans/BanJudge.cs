@@ -90,9 +90,11 @@ internal static class BanJudge
         long nowUnixMs
     )
     {
+        // Without a table of AS numbers, users are counted by prefix. Any prefix may then belong to the observer's network.
+        bool comparesPrefixes = cut.Any(network => network.Network.Contains('/'));
         IEnumerable<NetworkUse> served =
             fleet.Bans.Uses.GetValueOrDefault(node.Name) is { } uses && uses.IsFresh(nowUnixMs)
-                ? uses.Networks.Values.Where(use => use.Good > use.Stalled)
+                ? uses.Networks.Values.Where(use => use.Good > use.Stalled && (comparesPrefixes || !use.Network.Contains('/')))
                 : [];
         Dictionary<string, string> countries = tested
             .Select(network => (network.Network, network.Country))
@@ -132,8 +134,10 @@ internal static class BanJudge
 
         bool isProven = current.All(network =>
             NewerThan(fleet, network.Servers[node.Name].Reach.SinceUnixMs)
-                .Any(other => NodeConditions.Serves(fleet, other) && network.Servers.GetValueOrDefault(other.Name)?.Cause == BlockCause.None)
+                .Any(other => Reaches(network, other))
         );
+        bool Reaches(NetworkDiagnosis network, FleetNode other) =>
+            NodeConditions.AcceptsUsers(fleet, other) && network.Servers.GetValueOrDefault(other.Name)?.Cause == BlockCause.None;
 
         // The guards keep servers in DNS, where a private one never is. Its new addresses have a daily budget.
         if (isProven || Disclosure.IsPrivate(fleet, node))
@@ -144,7 +148,9 @@ internal static class BanJudge
         int left = fleet.Nodes.Values.Count(other => other != node && NodeConditions.Serves(fleet, other));
         if (left == 0 || current.All(network => network.IsCutOff))
         {
-            return "no other server is available.";
+            return fleet.Nodes.Values.FirstOrDefault(other => other.IsEntry && current.All(network => Reaches(network, other))) is { } entry
+                ? $"users there connect only through the entry server {entry.Name}."
+                : "no other server is available.";
         }
 
         int all = ReplacedServers.Remaining(fleet)

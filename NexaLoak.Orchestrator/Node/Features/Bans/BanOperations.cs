@@ -93,7 +93,7 @@ internal static class BanOperations
 
     private static async Task<ObserverConfigResponse> SetObserverConfigAsync(ContentRequest request, RequestContext context)
     {
-        ObservationPlan plan = OperatorException.Validate(() => context.Get<ObservationDocument>().Read(request.Content));
+        ObservationPlan plan = OperatorException.Validate(() => context.Get<ObservationDocument>().Read(request.Content, context.Fleet));
         await context.Get<IFleetSecrets>().SetAsync(SecretNames.Observers, request.Content, context.Caller.Name, context.Cancellation);
         return new ObserverConfigResponse(
             [.. plan.Sources.Select(source => source.Name)],

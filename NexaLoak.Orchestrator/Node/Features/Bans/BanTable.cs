@@ -19,9 +19,11 @@ internal static class BanTable
             text.Append(node.Name).Append("  ").Append(node.Address).Append("  ").Append(Verdict(fleet.Bans.Of(node))).Append('\n');
             foreach ((string name, Observer observer) in fleet.Bans.Observers)
             {
-                if (observer.Servers.GetValueOrDefault(node.Name) is { IsKnown: true } reach && reach.Address == node.Address)
+                if (observer.Servers.GetValueOrDefault(node.Name) is ({ IsKnown: true } or { IsDismissed: true }) and var reach
+                    && reach.Address == node.Address)
                 {
-                    text.Append("  ").Append(name).Append(" in ").Append(observer.Place).Append(": ").Append(Sight(reach, now)).Append('\n');
+                    text.Append("  ").Append(name).Append(" in ").Append(observer.Place).Append(": ").Append(Sight(reach, now))
+                        .Append(observer.BlindSinceUnixMs > 0 ? ", before the outage\n" : "\n");
                 }
             }
         }
@@ -60,7 +62,7 @@ internal static class BanTable
 
     private static string Sight(Reach reach, DateTimeOffset now) => reach switch
     {
-        { IsDismissed: true } => "dismissed by an operator",
+        { IsDismissed: true } => "blocked, but dismissed by an operator",
         { BadRounds: 0 } => "reached",
         _ => $"{Ban.Word(reach.Class)} since {Words.Moment(reach.SinceUnixMs, now.ToUnixTimeMilliseconds())}{(reach.Evidence.Length > 0 ? $" ({reach.Evidence})" : "")}",
     };

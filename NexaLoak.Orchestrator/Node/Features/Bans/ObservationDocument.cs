@@ -1,13 +1,15 @@
 using System.Net;
+using System.Text.RegularExpressions;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Providers.Reach;
+using NexaLoak.Orchestrator.Providers.Reach.Url;
 
 namespace NexaLoak.Orchestrator.Features.Bans;
 
 /// <summary>Reads the document in which an operator names those who look at the servers.</summary>
 /// <param name="kinds">The kinds of observers that there are.</param>
-internal sealed class ObservationDocument(IEnumerable<IReachSourceReader> kinds)
+internal sealed partial class ObservationDocument(IEnumerable<IReachSourceReader> kinds)
 {
     private const string File = "observers";
     private const int LongestEverySeconds = 3_600;
@@ -16,14 +18,16 @@ internal sealed class ObservationDocument(IEnumerable<IReachSourceReader> kinds)
     private const int HttpsPort = 443;
 
     /// <summary>Reads it.</summary>
+    /// <param name="text">The document.</param>
+    /// <param name="submittedTo">The state, if an operator is setting the document. A stored one is not checked for typos again.</param>
     /// <exception cref="OperatorException">It can't be used; the message says where and why.</exception>
-    public ObservationPlan Read(string text)
+    public ObservationPlan Read(string text, FleetData? submittedTo = null)
     {
         ConfigurationSource source = ConfigurationSource.Parse(File, text, "Correct it.");
         var root = new SettingsSection(source, source.Root, "$");
         var every = TimeSpan.FromSeconds(root.Number("everySeconds", 1, LongestEverySeconds, fallback: 60));
         IReadOnlyList<string> countries = root.Texts("countries");
-        IReadOnlyList<IPEndPoint> controls = root.Has(Controls) ? ReadControls(root) : ObservationPlan.None.Controls;
+        IReadOnlyList<IPEndPoint> controls = ReadControls(root);
         IReadOnlyList<SettingsSection> sections = root.Sections("observers");
         var sources = new List<IReachSource>(sections.Count);
         foreach (SettingsSection section in sections)
@@ -36,15 +40,49 @@ internal sealed class ObservationDocument(IEnumerable<IReachSourceReader> kinds)
         }
 
         root.Close();
+        if (submittedTo is not null)
+        {
+            RefuseTypos(root, controls, submittedTo);
+        }
+
         return new ObservationPlan { Every = every, Sources = sources, Controls = controls, Rules = new BanRules { Countries = countries } };
     }
 
+    private static void RefuseTypos(SettingsSection root, IReadOnlyList<IPEndPoint> controls, FleetData fleet)
+    {
+        if (fleet.Nodes.Values.FirstOrDefault(node => controls.Any(one => one.Address.ToString() == node.Address)) is { } own)
+        {
+            throw root.Error(Controls, $"{own.Address} is the fleet's server {own.Name}. Choose a foreign host outside the fleet.");
+        }
+
+        if (root.Texts("countries").Select(ObserverPlace.CountryError).FirstOrDefault(error => error is not null) is { } listed)
+        {
+            throw root.Error("countries", listed);
+        }
+
+        foreach (SettingsSection section in root.Sections("observers"))
+        {
+            if (Placeholder().Match(section.Text("url", "")) is { Success: true } unknown)
+            {
+                throw section.Error("url", $"{unknown.Value} is not replaced. Write {UrlSource.Address} or {UrlSource.Port}.");
+            }
+
+            if (ObserverPlace.CountryError(ObserverPlace.Read(section, "country", "")) is { } error)
+            {
+                throw section.Error("country", error);
+            }
+        }
+    }
+
+    [GeneratedRegex(@"\{(?!address\}|port\})\s*[A-Za-z]{1,20}\s*\}")]
+    private static partial Regex Placeholder();
+
     // A name would be resolved by the censor's DNS.
-    private static IPEndPoint[] ReadControls(SettingsSection root)
+    private static IReadOnlyList<IPEndPoint> ReadControls(SettingsSection root)
     {
         IReadOnlyList<string> texts = root.TextOrTexts(Controls);
-        return texts.Count > MaxControls
-            ? throw root.Error(Controls, $"at most {MaxControls} control targets are expected.")
+        return !root.Has(Controls) ? ObservationPlan.None.Controls
+            : texts.Count > MaxControls ? throw root.Error(Controls, $"at most {MaxControls} control targets are expected.")
             : [.. texts.Select(Read).Distinct()];
 
         IPEndPoint Read(string text) =>

@@ -10,6 +10,7 @@ using NexaLoak.Orchestrator.Features.Bans.Page;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Orchestrator.Providers.Reach;
 
 namespace NexaLoak.Orchestrator.Features.Bans;
 
@@ -62,7 +63,7 @@ internal static class ProbeOperations
         }
 
         IServedPort served = context.Get<IServedPort>();
-        if (served.PageProblem is { } problem)
+        if ((ObserverPlace.CountryError(request.Country ?? "") ?? served.PageProblem) is { } problem)
         {
             throw OperatorException.Invalid(problem);
         }

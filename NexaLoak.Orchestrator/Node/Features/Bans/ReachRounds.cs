@@ -100,6 +100,7 @@ internal sealed partial class ReachRounds(
 
         if (source != connections)
         {
+            result = ReachTargets.WithControlWarning(result);
             Log(source.Name, result);
             await ReportStatusAsync(source.Name, result, term, lost).ConfigureAwait(false);
         }

@@ -35,27 +35,48 @@ internal static class ReachTargets
     )
     {
         Observer[] observers = [.. fleet.Bans.Observers.Where(one => one.Value.IsFrom(one.Key, source.Name)).Select(one => one.Value)];
-        IEnumerable<(ReachTarget Server, bool IsKept)> failing =
-            from server in servers
+        (ReachTarget Target, FleetNode Node)[] failing =
+        [
+            .. from server in servers
             let node = fleet.Nodes[server.Node]
-            let isBanned = fleet.Bans.Of(node) is not null
-            let isFiltered = observers.Any(observer => IsFiltered(observer.Of(node)))
             where observers.Any(observer => observer.BlindSinceUnixMs > 0 || observer.Of(node) is { BadRounds: > 0 })
-            orderby isBanned, !isFiltered, Diagnosis.IsDomestic(node, observers[0].Country), fleet.Machines.Of(node.Name) is null
-            select (server, isBanned || isFiltered);
+            select (server, node),
+        ];
 
-        // A blocked name or port would hide the end of a ban, so banned servers are then compared too, until that block ends.
-        bool hasFilter = observers.Any(observer => observer.Servers.Values.Any(IsFiltered));
-        foreach ((ReachTarget server, _) in failing.Where((one, index) => index < MaxCompared || (hasFilter && one.IsKept)))
+        // Port 22 is open on provisioned servers, but may be closed on others, which therefore take turns.
+        long turn = observers.Select(observer => (long)observer.Round).DefaultIfEmpty().Max() * MaxCompared;
+        IEnumerable<(ReachTarget Target, bool IsKept)> ordered =
+            from one in failing.Index()
+            let node = one.Item.Node
+            let isBanned = fleet.Bans.Of(node) is not null
+            let hasOpenPort = observers.Any(observer => observer.Of(node)?.Class == ReachClass.Port)
+            let isDomestic = Diagnosis.IsDomestic(node, observers[0].Country)
+            orderby isBanned, !hasOpenPort, isDomestic, fleet.Machines.Of(node.Name) is null, (one.Index + turn) % failing.Length
+            select (one.Item.Target, isBanned || hasOpenPort);
+
+        // A blocked name hides the bans of all servers, and a blocked port the end of a ban.
+        bool isNameBlocked = observers.Any(observer => Finds(observer, ReachClass.Name));
+        bool isPortBlocked = observers.Any(observer => Finds(observer, ReachClass.Port));
+        foreach ((int index, (ReachTarget server, bool isKept)) in ordered.Index())
         {
-            yield return new ReachTarget(server.Node + OtherPort, server.Address, SshPort);
-            if (source.LoadsPage && server.Page.Length > 0)
+            bool isCompared = index < MaxCompared || (isPortBlocked && isKept);
+            bool usesTls = source.LoadsPage && server.Page.Length > 0;
+            if (isCompared)
+            {
+                yield return new ReachTarget(server.Node + OtherPort, server.Address, SshPort);
+            }
+
+            if (usesTls && (isCompared || isNameBlocked))
             {
                 yield return server with
                 {
                     Node = server.Node + OtherName,
                     Domain = PageAddress.OtherName,
                 };
+            }
+
+            if (usesTls && isCompared)
+            {
                 yield return server with
                 {
                     Node = server.Node + WithoutTls,
@@ -79,28 +100,39 @@ internal static class ReachTargets
             .OrderBy(reach => reach != ReachClass.Ok)
             .FirstOrDefault();
 
+    /// <summary>Warns of control targets that fail while all servers answer: a block of all servers would pass for a shutdown.</summary>
+    public static ReachResult WithControlWarning(ReachResult result) =>
+        result.Rounds.FirstOrDefault(round =>
+            ControlOf(round) == ReachClass.Dark && SightsOf(round, null).All(sight => sight.Reach == ReachClass.Ok)
+        )
+            is { } open
+            ? result with
+            {
+                Warning = $"{result.Warning} {open.Network} reaches no control target. Set other 'controls'.".TrimStart(),
+            }
+            : result;
+
     /// <summary>The results for the servers, refined by their comparisons.</summary>
     public static IEnumerable<ReachSight> SightsOf(ReachRound round, Observer? known)
     {
         ILookup<string, ReachClass> results = round.Sights.ToLookup(sight => sight.Node, sight => sight.Reach);
+        bool isFiltered = known is not null && (Finds(known, ReachClass.Name) || Finds(known, ReachClass.Port));
         return round.Sights.Where(sight => !sight.Node.Contains(' ', StringComparison.Ordinal)).Select(Refine);
 
         ReachSight Refine(ReachSight sight)
         {
             ReachClass[] name = [.. results[sight.Node + OtherName]];
             ReachClass[] port = results[sight.Node + WithoutTls].Contains(ReachClass.Ok) ? [] : [.. results[sight.Node + OtherPort]];
-            ReachClass? before = known?.Servers.GetValueOrDefault(sight.Node)?.Class;
             return sight.Reach != ReachClass.Dark ? sight
                 : name.Any(reach => reach is ReachClass.Ok or ReachClass.Frozen) ? With(ReachClass.Name, "another name works")
                 : port.Contains(ReachClass.Ok) ? With(ReachClass.Port, "the VPN port is blocked, port 22 is open")
                 // Without the comparison, the round would turn a blocked name or port into a blocked address.
-                : before is ReachClass.Name or ReachClass.Port && name.Concat(port).Contains(ReachClass.Unknown)
-                    ? With(ReachClass.Unknown, "")
+                : isFiltered && name.Concat(port).Contains(ReachClass.Unknown) ? With(ReachClass.Unknown, "")
                 : sight;
 
             ReachSight With(ReachClass reach, string evidence) => new(sight) { Reach = reach, Evidence = evidence };
         }
     }
 
-    private static bool IsFiltered(Reach? reach) => reach?.Class is ReachClass.Name or ReachClass.Port;
+    private static bool Finds(Observer observer, ReachClass filter) => observer.Servers.Values.Any(reach => reach.Class == filter);
 }

@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet.Bans;
+using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Provisioning;
 using NexaLoak.Orchestrator.Fleet.Relays;
@@ -24,7 +25,7 @@ internal static class BanFindings
         return
         [
             .. bans.Where(one => one.Ban.State == BanState.Standing)
-                .GroupBy(one => (one.Ban.Cause, IsHandled: IsHandled(fleet, one.Node, one.Ban, nowUnixMs)))
+                .GroupBy(one => (one.Ban.Cause, one.Ban.Networks.IsEmpty, IsHandled: IsHandled(fleet, one.Node, one.Ban, nowUnixMs)))
                 .Select(group => Banned(fleet, [.. group], group.Key.IsHandled)),
             .. bans.Where(one => one.Ban.State == BanState.Held)
                 .GroupBy(one => (one.Ban.Cause, one.Ban.HeldBecause))
@@ -34,6 +35,7 @@ internal static class BanFindings
                 .GroupBy(network => network.Outage)
                 .Select(group => Isolated(group.Key, [.. group], networks)),
             .. networks.Where(network => network.IsCurrent).SelectMany(network => Unbanned(fleet, network)),
+            .. OfFewUsers(fleet, networks),
         ];
     }
 
@@ -47,6 +49,7 @@ internal static class BanFindings
         Message names = Message.List([.. servers.Select(server => server.Node.Name)]);
         bool isOne = servers.Count == 1;
         Remedy remedy = Remedy.For(servers[0].Ban.Cause);
+        bool isManual = servers[0].Ban is { IsConfirmed: true, Networks.IsEmpty: true };
         string[] relayed = [.. servers.Where(server => fleet.Relays.OpenTo(server.Node).Any()).Select(server => server.Node.Name)];
         Message meanwhile =
             !isHandled ? ""
@@ -59,6 +62,7 @@ internal static class BanFindings
             Message.Of("servers_banned", $"{names:servers} {(isOne ? "is" : "are")} banned: {Describe(servers):ban}"),
             servers.Min(server => server.Ban.SinceUnixMs),
             Message.Join(" ",
+                isManual ? Message.Of("removed_until_cleared", $"No observer reports this ban, so it lasts until you clear it.") :
                 Message.Of("removed_while_banned",
                     $"{names:servers} {(isOne ? "is" : "are")} removed from DNS until {(isOne ? "it is" : "they are")} reachable again, "
                 + $"or you clear the ban."), meanwhile),
@@ -125,6 +129,27 @@ internal static class BanFindings
             isHandled ?
                 Message.Of("tests_address", $"The fleet tests a new address.") : Message.Of("dns_unchanged", $"DNS stays unchanged."),
             isHandled ? Findings.NothingToDo : remedy.Advice
+        );
+
+    // A server that is blocked for a minority of the users is not banned, but they do notice.
+    private static IEnumerable<Verdict> OfFewUsers(FleetData fleet, IEnumerable<NetworkDiagnosis> networks) =>
+        from network in networks
+        where network is { IsCurrent: true, IsCutOff: false }
+        from server in network.Servers
+        let node = fleet.Nodes[server.Key]
+        where server.Value is { IsBlocked: true, Reach.BadRounds: > 0 } && Remedy.For(server.Value.Cause).Bans
+        where fleet.Bans.Of(node) is null && NodeConditions.AcceptsUsers(fleet, node)
+        group (node.Name, network.Network, server.Value.Reach) by server.Value.Cause into blocked
+        let names = Message.List([.. blocked.Select(one => one.Name).Distinct()])
+        let places = Message.List([.. blocked.Select(one => one.Network).Distinct()])
+        select new Verdict(
+            VerdictLevel.NeedsYou,
+            Message.Of("blocked_for_some", $"Users in {places:networks} cannot reach {names:servers}"),
+            blocked.Min(one => one.Reach.SinceUnixMs),
+            Message.Of("most_get_through", $"DNS stays unchanged, because most users are in other networks."),
+            Message.Of("confirm_or_clear",
+                $"The cause is {Remedy.For(blocked.Key).Cause:cause}. 'nexaloak ban confirm NAME' treats it as a ban, and 'nexaloak ban "
+                    + $"clear NAME' accepts it.")
         );
 
     private static Message Advice(Remedy remedy) =>

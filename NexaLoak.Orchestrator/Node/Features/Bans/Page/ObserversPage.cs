@@ -93,8 +93,13 @@ internal sealed class ObserversPage(FleetState state, FleetProposer proposer, No
     private Task TellWorkAsync(HttpContext context)
     {
         FleetData fleet = state.View.Fleet;
-        bool isAgent = fleet.Nodes.GetValueOrDefault(self.Name) is { } own
-            && ProbeSignature.IsValid(context.Request.Headers.Authorization.ToString(), fleet.Bans, own.Address, proposer.NowUnixMs / 1000);
+        bool IsSignedFor(FleetNode node) =>
+            ProbeSignature.IsValid(context.Request.Headers.Authorization.ToString(), fleet.Bans, node.Address, proposer.NowUnixMs / 1000);
+        bool isDirect = fleet.Nodes.GetValueOrDefault(self.Name) is { } own && IsSignedFor(own);
+        bool isAgent = isDirect || fleet.Nodes.Values.Any(node => node.IsEntry && IsSignedFor(node));
+
+        // Any exit behind an entry server could replay a request to it, so that gets only the addresses that the entry server has.
+        fleet = isAgent && !isDirect ? Disclosure.ToAnyone(fleet) : fleet;
 
         // Older agents do not sign, and still test the servers that they find in DNS. An unpublished server does not even name itself:
         // the client may have come through a relay, or to an address that the server had before a ban.
