@@ -152,7 +152,7 @@ run_all_tests() {
 
     use_native_binary
     run_beside execute_serially demo "$in_ci&($(any_of "${demos[@]}"))" \
-        run_regular_tests fleet "$in_ci&($(any_of "${fleet[@]}"))&$(none_of "${demos[@]}")"
+        run_tests fleet 3600 "$in_ci&($(any_of "${fleet[@]}"))&$(none_of "${demos[@]}")" $(($(nproc) + 4))
 
     # Simulations run in virtual time, so they can use the CPU that the acceptance tests leave idle.
     run_beside execute_at_low_priority simulation "$in_ci&$(any_of Simulation)" run_acceptance_tests all-acceptance

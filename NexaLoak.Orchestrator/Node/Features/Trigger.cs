@@ -60,7 +60,7 @@ internal sealed record Trigger
             }
             else if (!_isDue && trigger.Change is var (state, part, timeout))
             {
-                await state.WaitAsync(fleet => !ReferenceEquals(part(fleet), _seen), timeout, cancellationToken);
+                await state.WaitAsync(fleet => !ReferenceEquals(part(fleet), _seen), timeout, time, cancellationToken);
             }
 
             if (trigger.Condition is var (source, holds) && !holds(source.View.Fleet))

@@ -4,15 +4,24 @@ namespace NexaLoak.Orchestrator.Fleet;
 internal static class FleetStateExtensions
 {
     /// <summary>Waits until a condition holds; false after the time limit.</summary>
-    public static async Task<bool> WaitAsync(
+    public static Task<bool> WaitAsync(
         this FleetState state,
         Func<FleetData, bool> holds,
         TimeSpan limit,
         CancellationToken cancellationToken
+    ) => state.WaitAsync(holds, limit, TimeProvider.System, cancellationToken);
+
+    /// <summary>The same by another clock.</summary>
+    public static async Task<bool> WaitAsync(
+        this FleetState state,
+        Func<FleetData, bool> holds,
+        TimeSpan limit,
+        TimeProvider time,
+        CancellationToken cancellationToken
     )
     {
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        either.CancelAfter(limit);
+        using var timeout = new CancellationTokenSource(limit, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, timeout.Token);
         FleetView view = state.View;
         try
         {

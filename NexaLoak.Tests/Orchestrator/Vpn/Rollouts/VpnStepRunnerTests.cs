@@ -265,7 +265,7 @@ public sealed class VpnStepRunnerTests : IDisposable
         _log = RolloutLog.Create(servers);
         _raft = new FakeRaft(_log);
         _raft.Lead(1);
-        var clock = new ManualTimeProvider();
+        var clock = new StoppedClock(_time.GetUtcNow());
         _leader = new VpnRolloutController(
             _raft,
             _log.State,
@@ -278,5 +278,13 @@ public sealed class VpnStepRunnerTests : IDisposable
         _servers = [.. Enumerable.Range(1, servers).Select(id => new RolloutServer(_log, id, _time, isXray))];
         await Task.WhenAll(_servers.Select(server => server.StartAsync()).Append(_leader.StartAsync(CancellationToken.None)));
         await UntilAsync(() => Fleet.DocumentUses.Count == servers && IsSettled(1), "all servers run the first template");
+    }
+
+    /// <summary>No deadline passes, but timers fire in real time.</summary>
+    private sealed class StoppedClock(DateTimeOffset now) : TimeProvider
+    {
+        public override long GetTimestamp() => 0;
+
+        public override DateTimeOffset GetUtcNow() => now;
     }
 }
