@@ -30,6 +30,7 @@ internal static class EntryCommand
             server.Entry
                 ? $"{result}: it forwards TCP port {server.Port} to the exits, and serves no other inbound. It needs HAProxy."
                 : $"{result}: it receives the users' credentials and the keys, and users exit from its address.",
+            server.Entry ? "Every subscription lists its address, also with leak containment." : null,
             "Connections through it are cut once, when it changes its role.",
             server is { Entry: true, HeldSecrets: true }
                 ? "As an exit node it has held the users' credentials and subscription tokens, the VPN config, the REALITY key and the "

@@ -48,6 +48,15 @@ internal static class UsageErrors
             return Surplus(parsed, unmatched) ?? Unknown(command, unmatched);
         }
 
+        // The parser's own message names a .NET type.
+        if (
+            parsed.Errors[0] is { SymbolResult: OptionResult { Tokens: [var value] } number } error
+            && error.Message.Contains("System.Int", StringComparison.Ordinal)
+        )
+        {
+            return $"{number.Option.Name} needs a whole number, and got '{value.Value}'.";
+        }
+
         return command.Action is null
             ? $"{command.FullName()} needs a command: {string.Join(", ", command.VisibleSubcommands().Select(one => one.Name))}."
             : $"{parsed.Errors[0].Message.TrimEnd('.')}.";

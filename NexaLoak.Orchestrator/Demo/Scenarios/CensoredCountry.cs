@@ -59,6 +59,7 @@ internal sealed class CensoredCountry : IAsyncDisposable
         ["network"] = network,
         ["country"] = "XX",
         ["url"] = $"{_censor.Address}{network}?host={{address}}&port={{port}}",
+        ["own"] = true,
     };
 
     private async Task NameAsync(IEnumerable<JsonObject> observers, CancellationToken cancellationToken)

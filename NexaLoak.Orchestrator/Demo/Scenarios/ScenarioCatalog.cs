@@ -16,8 +16,11 @@ internal static class ScenarioCatalog
     ];
 
     // They take minutes, or tell much the same as another one.
-    private static readonly IScenario[] Others = [new MassBan(), new LyingObserver(), new Shutdown(), new LoseVoters(), new Users(), new UseUp(), new Replace(), new NewAddress(), new Scale(), new LoseLeaders(), new Bot(), new CountryNames(), new Assign(), new Announce(), new FrontDoor(),
-        new Leaker()];
+    private static readonly IScenario[] Others =
+    [
+        new MassBan(), new LyingObserver(), new Shutdown(), new LoseVoters(), new Users(), new UseUp(), new Replace(), new NewAddress(),
+        new Scale(), new LoseLeaders(), new Bot(), new CountryNames(), new Assign(), new Announce(), new FrontDoor(), new Leaker(),
+    ];
 
     // They need root, for networks of their own.
     private static readonly INetworkScenario[] WithNetworks = [new Relay(), new Mesh(), new Guests(), new Everything()];

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Provisioning;
@@ -199,6 +200,8 @@ internal static class BanCommands
             }
         }
 
+        // A result from before a server became private would never change, and would outvote the observers that still test it.
+        next.RemoveRange(fleet.Nodes.Values.Where(node => Disclosure.IsHiddenFrom(fleet, node, report.Source)).Select(node => node.Name));
         return next.ToImmutable();
     }
 

@@ -16,6 +16,9 @@ internal sealed record Observer
     /// <summary>The kind of Globalping's probes.</summary>
     public const string Globalping = "globalping";
 
+    /// <summary>The kind of URLs that the operator has marked as their own.</summary>
+    public const string OwnUrl = "own-url";
+
     // Shared services are asked every quarter of an hour, and may miss some rounds.
     private const long FreshMs = TimeSpan.MillisecondsPerHour;
 

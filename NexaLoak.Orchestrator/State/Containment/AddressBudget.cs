@@ -59,5 +59,8 @@ internal static class AddressBudget
 
     private static bool IsNewAddress(Machine machine, MachineStage stage) =>
         !machine.IsTest
-        && (stage == MachineStage.Moving || (stage == MachineStage.Ordered && machine is { IsMade: true, Replaces.Length: > 0 }));
+        && (
+            stage == MachineStage.Moving
+            || (stage == MachineStage.Ordered && machine.Replaces.Length > 0 && (machine.IsMade || machine.Stage == MachineStage.Ordered))
+        );
 }

@@ -13,6 +13,9 @@ internal static class Cohorts
     private const double MaxPriorIfNew = 0.03;
     private const double SuspectedAbovePrior = 1.5;
 
+    // An operator's suspicion is evidence too: it explains bans, and keeps others off the addresses that the user knows.
+    private const double OddsByOperator = 1;
+
     /// <summary>All users, in ascending order.</summary>
     public static Cohort[] Of(FleetData fleet, long nowUnixMs)
     {
@@ -20,6 +23,7 @@ internal static class Cohorts
         double prior = Math.Min(MaxPrior, 1.0 / Math.Max(1, fleet.Users.ByNumber.Count));
         double priorIfNew = Math.Min(MaxPriorIfNew, 1.0 / Math.Max(1, cohorts.Where(one => one.IsNew).Sum(one => one.Users.Count)));
         double[] priors = Array.ConvertAll(cohorts, cohort => cohort.Ruling.Kind == RulingKind.Trusted ? 0
+            : cohort.Ruling.Kind == RulingKind.QuarantinedByOperator ? OddsByOperator
             // Without this, an account would leave quarantine only because it is no longer new.
             : cohort.Ruling.IsQuarantine ? MaxPriorIfNew
             : cohort.IsNew ? priorIfNew

@@ -11,7 +11,10 @@ internal static class ContainmentCommands
     /// <summary>How many rulings the state holds at most.</summary>
     public const int MaxRulings = 10_000;
 
-    private const string IsOff = "Leak containment is off. Run 'nexaloak containment enable' first.";
+    private static readonly Message IsOff = Message.Of(
+        "containment_off",
+        $"Leak containment is off. Run 'nexaloak containment enable' first."
+    );
 
     /// <summary>An operator switches the mode, or changes its settings.</summary>
     public static Transition Set(FleetData fleet, SetContainment set)
@@ -19,7 +22,10 @@ internal static class ContainmentCommands
         FleetContainment known = fleet.Containment;
         if (set is { HasAddressesPerDay: true, AddressesPerDay: 0 or > MaxAddressesPerDay })
         {
-            return Transition.Invalid(fleet, $"The number of new addresses per day must be 1 to {MaxAddressesPerDay}.");
+            return Transition.Invalid(
+                fleet,
+                Message.Of("invalid_addresses_per_day", $"The number of new addresses per day must be 1 to {MaxAddressesPerDay:max}.")
+            );
         }
 
         if (!(set.HasIsOn ? set.IsOn : known.IsOn))
@@ -51,7 +57,8 @@ internal static class ContainmentCommands
         }
 
         bool isValid =
-            plan.Addresses.All(one => FleetRules.IsAddress(one.Address) && FleetRules.IsTime(one.EndedUnixMs) && one.Grants.All(IsValid))
+            plan.Addresses.All(one => FleetRules.IsText(one.Address) && FleetRules.IsAddress(GivenAddress.AddressOf(one.Address)))
+            && plan.Addresses.All(one => FleetRules.IsTime(one.EndedUnixMs) && one.Grants.All(IsValid))
             && plan.Rulings.All(one => one.Kind is RulingKind.None or RulingKind.QuarantinedByFleet && FleetRules.IsTime(one.SinceUnixMs))
             && plan.PublicServers.Count <= FleetLimits.Nodes
             && plan.PublicServers.All(FleetRules.IsName)
@@ -90,9 +97,13 @@ internal static class ContainmentCommands
         return !known.IsOn ? Transition.Refused(fleet, IsOff)
             : ruling.Kind is not (RulingKind.Trusted or RulingKind.Released or RulingKind.QuarantinedByOperator)
                 ? Transition.Invalid(fleet, "A user can be trusted, released or quarantined.")
-            : !fleet.Users.ByNumber.ContainsKey(ruling.User) ? Transition.NotFound(fleet, "The user has been removed.")
+            : !fleet.Users.ByNumber.ContainsKey(ruling.User)
+                ? Transition.NotFound(fleet, Message.Of("suspect_removed", $"The user has been removed."))
             : known.Rulings.Count >= MaxRulings && !known.Rulings.ContainsKey(ruling.User)
-                ? Transition.Refused(fleet, $"At most {MaxRulings} users can be trusted, quarantined or recently released.")
+                ? Transition.Refused(
+                    fleet,
+                    Message.Of("too_many_rulings", $"At most {MaxRulings:max} users can be trusted, quarantined or recently released.")
+                )
             : Transition.Accepted(fleet with { Containment = known.With([timed]) with { Version = known.Version + 1 } });
     }
 

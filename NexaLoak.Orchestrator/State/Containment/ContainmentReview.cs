@@ -1,5 +1,5 @@
-using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Fleet.Countries;
+using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Provisioning;
@@ -14,6 +14,9 @@ internal static class ContainmentReview
     private const int ServersForSuspects = 2;
 
     private static readonly string[] SignsOfDomain = ["${domain}", "${tls}", "${site}", "\"certificates\""];
+
+    /// <summary>What the fleet does about the loss of private servers.</summary>
+    public static Message UsersMove { get; } = Message.Of("private_users_move", $"The affected users get other private servers.");
 
     /// <summary>The servers that are private while the mode is on, without those that are leaving or replaced.</summary>
     public static IEnumerable<FleetNode> PrivateServers(FleetData fleet) =>
@@ -33,12 +36,12 @@ internal static class ContainmentReview
         (int servers, int needed) = (PrivateServers(fleet).Count(), NeededServers(fleet));
         if (servers < needed)
         {
-            yield return new Verdict(
-                VerdictLevel.NeedsYou,
-                $"Leak containment needs {needed} exit nodes as private servers, and the fleet has {servers}",
-                0,
-                "",
-                $"Add {needed - servers} with 'nexaloak provision' or 'nexaloak join-token'."
+            yield return NeedsYou(
+                Message.Of(
+                    "few_private_servers",
+                    $"Leak containment needs {needed:needed} exit nodes as private servers, and the fleet has {servers:count}"
+                ),
+                Message.Of("add_private_servers", $"Add {needed - servers:count} with 'nexaloak provision' or 'nexaloak join-token'.")
             );
         }
 
@@ -46,43 +49,52 @@ internal static class ContainmentReview
         {
             if (FleetPools.ServersOf(fleet, pool).All(node => Disclosure.CanBePrivate(fleet, node)))
             {
-                yield return new Verdict(
-                    VerdictLevel.NeedsYou,
-                    $"{pool.Name} has no public server to publish",
-                    0,
-                    "",
-                    $"Run 'nexaloak countries remove {pool.Country}'."
+                yield return NeedsYou(
+                    Message.Of("no_public_server", $"{pool.Name:name} has no public server to publish"),
+                    Message.Of("remove_country_name", $"Run 'nexaloak countries remove {pool.Country:country}'.")
                 );
             }
         }
 
-        string config = fleet.LatestDocument.Text;
-        if (
-            !fleet.Containment.AllowsDomain
-            && SignsOfDomain.Concat(fleet.Names.Served).Any(sign => config.Contains(sign, StringComparison.OrdinalIgnoreCase))
-        )
+        if (ShownDomain(fleet, fleet.LatestDocument.Text) is { } problem)
         {
-            yield return new Verdict(
-                VerdictLevel.NeedsYou,
-                "The VPN config uses the fleet's domain or certificate, so one scan or one name block finds all private servers",
-                0,
-                "",
-                "Run 'nexaloak vpn preset reality --target HOST', or accept that with 'nexaloak containment enable --allow-domain'."
-            );
+            yield return problem;
         }
     }
+
+    /// <summary>Why private servers must not run a VPN config; <c>null</c> if they may.</summary>
+    public static Verdict? ShownDomain(FleetData fleet, string config) =>
+        !fleet.Containment.AllowsDomain
+        && SignsOfDomain.Concat(fleet.Names.Served).Any(sign => config.Contains(sign, StringComparison.OrdinalIgnoreCase))
+            ? NeedsYou(
+                Message.Of(
+                    "config_shows_domain",
+                    $"The VPN config uses the fleet's domain or certificate, so one scan or one name block finds all private servers"
+                ),
+                Message.Of(
+                    "hide_or_allow_domain",
+                    $"Run 'nexaloak vpn preset reality --target HOST', or accept that with 'nexaloak containment enable --allow-domain'."
+                )
+            )
+            : null;
+
+    /// <summary>Whether a user outside quarantine has no private server that works.</summary>
+    public static bool IsWaiting(FleetData fleet, ulong user) =>
+        fleet.Containment.IsOn
+        && !fleet.Containment.Rulings.GetValueOrDefault(user).IsQuarantine
+        && !Disclosure.ToUser(fleet, user).Nodes.Values.Any(node => !node.IsEntry && NodeConditions.Serves(fleet, node));
 
     /// <summary>Whether bans of private servers would go unnoticed. It does not keep the mode off: an observer may follow.</summary>
     public static IEnumerable<Verdict> Unobserved(FleetData fleet)
     {
-        if (fleet.Bans.Observers.Values.All(observer => observer.Source == Observer.Connections || Disclosure.IsShared(observer.Source)))
+        if (!fleet.Bans.Observers.Values.Any(observer => Disclosure.TestsPrivateServers(observer.Source)))
         {
-            yield return new Verdict(
-                VerdictLevel.NeedsYou,
-                "No observer tests the private servers, so most of their bans go unnoticed",
-                0,
-                "",
-                "Add a probe with 'nexaloak ban probe NAME', or a URL observer of your own."
+            yield return NeedsYou(
+                Message.Of("private_unobserved", $"No observer tests the private servers, so most of their bans go unnoticed"),
+                Message.Of(
+                    "add_own_observer",
+                    $"Add a probe with 'nexaloak ban probe NAME', or set \"own\": true for a URL observer that you run yourself."
+                )
             );
         }
     }
@@ -93,24 +105,32 @@ internal static class ContainmentReview
             ? [.. Problems(fleet), .. Unobserved(fleet), .. Waiting(fleet, nowUnixMs), .. Quarantine(fleet.Containment)]
             : [];
 
+    private static Verdict NeedsYou(Message problem, Message remedy) => new(VerdictLevel.NeedsYou, problem, 0, "", remedy);
+
     private static IEnumerable<Verdict> Waiting(FleetData fleet, long nowUnixMs)
     {
-        FleetContainment containment = fleet.Containment;
-        if (containment.WaitingUsers == 0)
+        (uint users, uint perDay) = (fleet.Containment.WaitingUsers, fleet.Containment.AddressesPerDay);
+        if (users == 0)
         {
             yield break;
         }
 
-        string doing = $"Cleared users are served first. Waiting for an address: {Plural.Of(containment.WaitingUsers, "user")}.";
+        var doing = Message.Of("cleared_first", $"Cleared users are served first. Users who wait for an address: {users:count}.");
         yield return AddressBudget.Left(fleet, nowUnixMs) == 0
             ? new Verdict(
                 VerdictLevel.NeedsYou,
-                $"The {containment.AddressesPerDay} new addresses of the last 24 hours are used up",
+                Message.Of("addresses_used_up", $"The {perDay:count} new addresses of the last 24 hours are used up"),
                 0,
                 doing,
-                "Wait, or allow more with 'nexaloak containment enable --addresses-per-day N'."
+                Message.Of("allow_more_addresses", $"Wait, or allow more with 'nexaloak containment enable --addresses-per-day N'.")
             )
-            : new Verdict(VerdictLevel.Handled, "Some users wait for a private server", 0, doing, "More servers shorten the wait.");
+            : new Verdict(
+                fleet.Machines.Limits is null ? VerdictLevel.NeedsYou : VerdictLevel.Handled,
+                Message.Of("users_wait", $"Some users wait for a private server"),
+                0,
+                doing,
+                Message.Of("servers_shorten_wait", $"More servers shorten the wait. 'nexaloak containment suspects' lists the users.")
+            );
     }
 
     private static IEnumerable<Verdict> Quarantine(FleetContainment containment)
@@ -119,10 +139,13 @@ internal static class ContainmentReview
         {
             yield return new Verdict(
                 VerdictLevel.Handled,
-                $"{Plural.Of(users, "user")} in quarantine",
+                Message.Of("users_quarantined", $"{users:count} {(users == 1 ? "user" : "users")} in quarantine"),
                 containment.Rulings.Values.Where(ruling => ruling.IsQuarantine).Max(ruling => ruling.SinceUnixMs),
-                "They get only the quarantine server. If that is banned, it gets a new address once a week.",
-                "'nexaloak containment suspects' shows the evidence."
+                Message.Of(
+                    "quarantine_server",
+                    $"They get only the quarantine server. If that is banned, it gets a new address at most once a week."
+                ),
+                Message.Of("see_suspects", $"'nexaloak containment suspects' shows the evidence.")
             );
         }
     }

@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Relays;
 
@@ -42,11 +43,12 @@ internal static class Disclosure
             && isQuarantined == (node.Name == containment.QuarantineServer);
     }
 
-    /// <summary>The view for an observer. Anyone can read the tests of the shared services.</summary>
-    public static FleetData ToObserver(FleetData fleet, string source) => IsShared(source) ? ToAnyone(fleet) : fleet;
+    /// <summary>Whether a kind of observer must not learn a server's address, because a third party may run it.</summary>
+    public static bool IsHiddenFrom(FleetData fleet, FleetNode node, string source) =>
+        IsPrivate(fleet, node) && source != Observer.Connections && !TestsPrivateServers(source);
 
-    /// <summary>Whether a kind of observer is a third party's service.</summary>
-    public static bool IsShared(string source) => source is "globalping" or "check-host";
+    /// <summary>Whether a kind of observer connects to private servers.</summary>
+    public static bool TestsPrivateServers(string source) => source is Observer.Probe or Observer.OwnUrl;
 
     /// <summary>Whether a server must neither show the domain's certificate nor be asked for the domain.</summary>
     /// <param name="fleet">The state.</param>

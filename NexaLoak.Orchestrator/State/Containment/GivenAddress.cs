@@ -6,6 +6,9 @@ namespace NexaLoak.Orchestrator.Fleet.Containment;
 /// <summary>Who was given one private address, and what became of it. A grant is never withdrawn, because users do not forget.</summary>
 internal sealed record GivenAddress
 {
+    /// <summary>In the key of a lifted ban's history, stands between the address and the time of the ban.</summary>
+    public const char LiftedMark = '@';
+
     /// <summary>An address that no user knows.</summary>
     public static GivenAddress Unused { get; } = new();
 
@@ -17,6 +20,9 @@ internal sealed record GivenAddress
 
     /// <summary>Whether it ended in a ban of this single address.</summary>
     public bool IsEvidence { get; init; }
+
+    /// <summary>The address that a key of <see cref="FleetContainment.Addresses"/> stands for.</summary>
+    public static string AddressOf(string key) => key.Split(LiftedMark)[0];
 
     /// <summary>Since when a user has the address; <c>null</c> for a user who was not given it.</summary>
     public long? GivenTo(ulong user)

@@ -18,7 +18,7 @@ internal static class LeakModel
     private const int Iterations = 8;
 
     /// <summary>The probability that a leaker will still block an address that has worked for so long.</summary>
-    public static double StillBlocks(long ageMs) => 1 - (Spared / Survival(Hours(ageMs)));
+    public static double StillBlocks(long ageMs) => 1 - (Spared / After(ageMs).Survival);
 
     /// <summary>For each cohort, the probability that any one of its users leaks.</summary>
     public static double[] Estimate(Cohort[] cohorts, double[] priorOdds, IEnumerable<GivenAddress> addresses, long nowUnixMs)
@@ -32,9 +32,9 @@ internal static class LeakModel
             {
                 if (cohorts[index].KnownSince(address) is { } since)
                 {
-                    double hours = Hours((address.EndedUnixMs == 0 ? nowUnixMs : address.EndedUnixMs) - since);
-                    odds[index] *= Survival(hours);
-                    witnesses.Add(new Witness(index, cohorts[index].Users.Count, Density(hours) / Survival(hours)));
+                    (double survival, double density) = After((address.EndedUnixMs == 0 ? nowUnixMs : address.EndedUnixMs) - since);
+                    odds[index] *= survival;
+                    witnesses.Add(new Witness(index, cohorts[index].Users.Count, density / survival));
                 }
             }
 
@@ -55,33 +55,40 @@ internal static class LeakModel
     // Replaces one ban's factor in the odds of its witnesses.
     private static void Apportion(List<Witness> witnesses, double[] odds)
     {
-        double total = UnrelatedBansPerHour + witnesses.Sum(witness => witness.Users * Expected(witness));
+        double total = UnrelatedBansPerHour;
         foreach (Witness witness in witnesses)
         {
-            double others = Math.Max(UnrelatedBansPerHour, total - Expected(witness));
+            witness.Expected = Probability(odds[witness.Cohort] / witness.Factor) * witness.Hazard;
+            total += witness.Users * witness.Expected;
+        }
+
+        foreach (Witness witness in witnesses)
+        {
+            double others = Math.Max(UnrelatedBansPerHour, total - witness.Expected);
 
             // The geometric mean with the last factor keeps the iteration from oscillating.
             double factor = Math.Sqrt(witness.Factor * (1 + (witness.Hazard / others)));
             odds[witness.Cohort] = Math.Min(double.MaxValue, odds[witness.Cohort] * factor / witness.Factor);
             witness.Factor = factor;
         }
-
-        // The rate of bans that one user causes, judging by all other evidence.
-        double Expected(Witness witness) => Probability(odds[witness.Cohort] / witness.Factor) * witness.Hazard;
     }
 
     private static double Probability(double odds) => odds / (1 + odds);
 
-    private static double Hours(long ms) => (double)Math.Max(0, ms) / TimeSpan.MillisecondsPerHour;
-
-    private static double Survival(double hours) => Spared + (Half * (Math.Exp(-hours / FastHours) + Math.Exp(-hours / SlowHours)));
-
-    private static double Density(double hours) =>
-        Half * ((Math.Exp(-hours / FastHours) / FastHours) + (Math.Exp(-hours / SlowHours) / SlowHours));
+    // The chance that a leaker has not blocked an address after so long, and the chance per hour that it does so just then.
+    private static (double Survival, double Density) After(long ms)
+    {
+        double hours = (double)Math.Max(0, ms) / TimeSpan.MillisecondsPerHour;
+        (double fast, double slow) = (Half * Math.Exp(-hours / FastHours), Half * Math.Exp(-hours / SlowHours));
+        return (Spared + fast + slow, (fast / FastHours) + (slow / SlowHours));
+    }
 
     /// <summary>A cohort that knew a banned address, and the rate at which a leaker would block it after that time.</summary>
     private sealed record Witness(int Cohort, int Users, double Hazard)
     {
         public double Factor { get; set; } = 1;
+
+        /// <summary>The rate of bans that one of its users causes, judging by all other evidence.</summary>
+        public double Expected { get; set; }
     }
 }

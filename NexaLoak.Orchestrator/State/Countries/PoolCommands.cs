@@ -44,7 +44,8 @@ internal static class PoolCommands
     public static Transition Assign(FleetData fleet, AssignServer assign, CommandOrigin origin)
     {
         FleetData shown = Disclosure.ToUser(fleet, assign.User);
-        FleetNode[] candidates = [.. shown.Nodes.Values.Where(node => FleetPools.IsIn(node, assign.Country) && IsOpen(fleet, node, assign))];
+        FleetNode[] candidates =
+            [.. shown.Nodes.Values.Where(node => FleetPools.IsIn(node, assign.Country) && IsOpen(fleet, node, assign))];
         if (candidates.Length == 0)
         {
             return Transition.Refused(fleet, assign.Country.Length == 0
@@ -52,7 +53,7 @@ internal static class PoolCommands
                 : $"No server in {FleetRules.ToText(assign.Country)} is available at the moment.");
         }
 
-        // Whoever asks again is not in his own way.
+        // A user's earlier assignment does not count against a new one.
         FleetData others = fleet with { Pools = fleet.Pools with { Reserved = fleet.Pools.Reserved.Sweep(origin.TimeUnixMs).Without(assign.User) } };
         string chosen = Chooser.Rank(others, candidates, Chooser.ForUsers(fleet, assign.Country), assign.Draw, origin.TimeUnixMs)[0].Name;
         return new Transition(fleet with { Pools = others.Pools.Reserve(assign.User, chosen, origin.TimeUnixMs) }, new CommandReply { Accepted = true, Server = chosen });

@@ -11,8 +11,8 @@ using NexaLoak.Orchestrator.Protos;
 namespace NexaLoak.Orchestrator.Fleet.Membership;
 
 /// <summary>
-/// What a server gets to know that does not vote: its own part of the state. Such servers stand in hostile places, and whoever takes one shall find nothing about
-/// the others but the addresses that it has to watch, and those that it has links to.
+/// An exit node's own part of the state. Exit nodes stand in hostile places, and an attacker who takes one must find nothing about the
+/// others but the addresses that it has to watch, and those that it has links to.
 /// </summary>
 internal static class Extract
 {

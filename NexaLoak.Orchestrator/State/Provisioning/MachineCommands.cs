@@ -167,7 +167,7 @@ internal static class MachineCommands
         return Transition.Accepted(NodeCommands.Move(fleet with { Machines = fleet.Machines.With(moved) }, node with { Address = address }, origin));
     }
 
-    /// <summary>Remembers an address that a censor has blocked, whoever owns it. Without effect until all nodes know rented servers.</summary>
+    /// <summary>Remembers any server's blocked address. Without effect until all nodes know rented servers.</summary>
     public static FleetData Burn(FleetData fleet, string node, string address, long timeUnixMs)
     {
         if (!CommandKinds.IsAgreed(fleet, Command.KindOneofCase.OrderMachine) || address.Length == 0)

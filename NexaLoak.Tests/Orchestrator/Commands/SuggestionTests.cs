@@ -49,6 +49,11 @@ public sealed class SuggestionTests
     public void An_extra_argument_is_explained(string line, string error) =>
         Assert.That(ErrorOf(line), Does.StartWith(error).And.Not.Contain("Did you mean"));
 
+    [TestCase("containment enable --addresses-per-day 1O")]
+    [TestCase("countries set de --min 1O")]
+    public void A_mistyped_number_is_explained(string line) =>
+        Assert.That(ErrorOf(line), Does.Contain("needs a whole number, and got '1O'."));
+
     [TestCase("users add list")]
     [TestCase("users add alice --note --quot")]
     [TestCase("announce -- --hour")]

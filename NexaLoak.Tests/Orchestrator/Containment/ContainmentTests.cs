@@ -1,6 +1,8 @@
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Containment;
+using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Containment;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Simulation.Leaks;
@@ -42,6 +44,10 @@ internal sealed class ContainmentTests
 
         Assert.That(loads, Has.All.AtMost(20));
         Assert.That(held.Count(addresses => addresses.Length == 0), Is.Positive.And.EqualTo(fleet.Fleet.Containment.WaitingUsers));
+        Assert.That(
+            new SuspectReport(fleet.Fleet, fleet.World.UnixMs).Listed,
+            Is.EquivalentTo(fleet.Fleet.Users.Users.Values.Where(user => fleet.AddressesOf(user).Length == 0).Select(user => user.Number))
+        );
         Assert.That(ContainmentReview.Findings(fleet.Fleet, fleet.World.UnixMs).First().Headline, Does.Contain("needs 9 exit nodes"));
     }
 
@@ -107,6 +113,87 @@ internal sealed class ContainmentTests
             fleet.Call(ContainmentOperations.UpdateSuspect, new() { ["name"] = "U3", ["action"] = action });
             fleet.Run(TimeSpan.FromMinutes(1));
         }
+    }
+
+    [Test]
+    public void The_quarantine_server_stays_the_same_and_its_user_learns_no_other()
+    {
+        using var fleet = new LeakFleet(seed: 1, users: 1);
+        fleet.Enable();
+        FleetUser mole = fleet.AddUsers(6);
+        fleet.Run(TimeSpan.FromMinutes(1));
+        fleet.Call(ContainmentOperations.UpdateSuspect, new() { ["name"] = mole.Name, ["action"] = "quarantine" });
+        HashSet<string> servers = [];
+        fleet.Run(TimeSpan.FromMinutes(10), afterStep: () => servers.Add(fleet.Fleet.Containment.QuarantineServer));
+
+        Assert.That(servers, Has.Count.EqualTo(1));
+        Assert.That(fleet.Fleet.Containment.Addresses.Values.Count(address => address.GivenTo(mole.Number) is not null), Is.AtMost(2));
+    }
+
+    [Test]
+    public void A_user_who_is_unlikely_to_leak_does_not_wait_because_all_servers_are_at_risk()
+    {
+        using var fleet = new LeakFleet(seed: 1, users: 12);
+        fleet.Enable();
+        FleetUser user = fleet.AddUsers(1);
+        FleetContainment known = fleet.Fleet.Containment;
+        ulong[] moles = [.. fleet.Fleet.Users.ByNumber.Keys.Take(3)];
+        GivenAddress leaked = GivenAddress.Unused with { Grants = [new Grant(moles[0], moles[^1] + 1, fleet.World.UnixMs)] };
+        known = known
+            .With(known.Addresses.Keys.Select(leaked.ToRecord))
+            .With(moles.Select(mole => new RulingRecord { User = mole, Kind = RulingKind.QuarantinedByOperator }));
+        FleetData before = fleet.Fleet with { Containment = known };
+
+        FleetData after = ContainmentCommands.Revise(before, ContainmentPlanner.Plan(before, fleet.World.UnixMs)!).Fleet;
+
+        Assert.That(ContainmentReview.IsWaiting(before, user.Number));
+        Assert.That(ContainmentReview.IsWaiting(after, user.Number), Is.False);
+    }
+
+    [Test]
+    public void A_ban_stays_evidence_while_a_new_server_is_tested_at_the_same_address()
+    {
+        using var fleet = new LeakFleet(seed: 1, users: 12);
+        fleet.Enable();
+        string banned = fleet.AddressesOf(fleet.Fleet.Users.Users["u0"])[0];
+        fleet.Block(banned);
+        fleet.Run(TimeSpan.FromMinutes(30));
+        Assert.That(fleet.Fleet.Containment.At(banned).IsEvidence);
+        FleetNode heir = ContainmentReview.PrivateServers(fleet.Fleet).First() with { Address = banned, Health = NodeHealth.Unknown };
+        FleetData reused = fleet.Fleet with { Nodes = fleet.Fleet.Nodes.SetItem(heir.Name, heir) };
+
+        ReviseContainment? plan = ContainmentPlanner.Plan(reused, fleet.World.UnixMs);
+
+        Assert.That(plan?.Addresses.Select(change => change.Address) ?? [], Does.Not.Contain(banned));
+    }
+
+    [Test]
+    public void A_ban_stays_evidence_when_the_censor_lifts_it_but_not_when_an_operator_clears_it([Values] bool isLifted)
+    {
+        using var fleet = new LeakFleet(seed: 1, users: 12);
+        fleet.Call(ContainmentOperations.Update, new() { ["enabled"] = true, ["addressesPerDay"] = 1 });
+        FleetUser user = fleet.Fleet.Users.Users["u3"];
+        string[] blocked = fleet.AddressesOf(user);
+        Array.ForEach(blocked, fleet.Block);
+        fleet.Run(TimeSpan.FromMinutes(20));
+        FleetNode banned = fleet.Fleet.Nodes.Values.Single(node => fleet.Fleet.Bans.IsStanding(node) && node.DrainedUnixMs == 0);
+
+        if (isLifted)
+        {
+            fleet.World.Censor.Banned.Remove(banned.Address);
+            fleet.World.Change();
+        }
+        else
+        {
+            fleet.Leader.Request(new Command { SettleBan = new SettleBan { Name = banned.Name } });
+        }
+
+        fleet.Run(TimeSpan.FromHours(3));
+        Assert.That(fleet.AddressesOf(user), Does.Contain(banned.Address));
+        Assert.That(
+            new SuspectReport(fleet.Fleet, fleet.World.UnixMs).Describe(user.Number).Bans.Select(ban => ban.Address),
+            Is.EquivalentTo(isLifted ? blocked : blocked.Except([banned.Address]))
+        );
     }
 
     [Test]

@@ -5,15 +5,18 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Google.Protobuf;
+using NexaLoak.Orchestrator.Compatibility.ApiV1;
 using NexaLoak.Orchestrator.Compatibility.Marzban;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Containment;
+using NexaLoak.Orchestrator.Features.Countries;
 using NexaLoak.Orchestrator.Features.Edge;
 using NexaLoak.Orchestrator.Features.Subscriptions.Site;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Features.Vpn.Presets;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Membership;
@@ -74,6 +77,11 @@ internal sealed partial class DisclosureTests
         fleet.Run(TimeSpan.FromMinutes(5));
         Assert.That(fleet.World.Records.Select(record => record.Address), Is.EquivalentTo(voters));
 
+        Assert.That(
+            CountryText.Describe(CountryMapping.ToResponse(fleet.Fleet, "", 0) with { Country = "de", Name = "de.test" }, fleet.Fleet),
+            Does.StartWith("de.test publishes own1, own2 and own3. Leak containment keeps ")
+        );
+
         // The TXT record lists the voters.
         Assert.That(fleet.Fleet.ReachableVoters.Where(node => Disclosure.IsPrivate(fleet.Fleet, node)), Is.Empty);
         Assert.That(AddressesIn(string.Join(' ', EdgeTable.Empty.Follow(fleet.Fleet).Places.Values)), Is.EquivalentTo(voters));
@@ -126,6 +134,23 @@ internal sealed partial class DisclosureTests
     }
 
     [Test]
+    public void A_config_that_shows_the_domain_is_refused_until_the_operator_allows_that()
+    {
+        using var fleet = new LeakFleet(seed: 1, users: 2);
+        fleet.Enable();
+        string hidden = fleet.Fleet.LatestDocument.Text;
+        SetTls();
+        Assert.That(fleet.World.Timeline[^1].Text, Does.Contain("is refused").And.Contain("--allow-domain"));
+        Assert.That(fleet.Fleet.LatestDocument.Text, Is.EqualTo(hidden));
+
+        fleet.Call(ContainmentOperations.Update, new() { ["allowDomain"] = true });
+        SetTls();
+        Assert.That(fleet.Fleet.LatestDocument.Text, Is.Not.EqualTo(hidden));
+
+        void SetTls() => fleet.Call(VpnOperations.SetTemplate, new() { ["content"] = PresetTemplates.Tls([]), ["force"] = true });
+    }
+
+    [Test]
     [Nightly]
     public void Subscriptions_of_100000_users_are_at_most_a_fifth_slower()
     {
@@ -152,10 +177,12 @@ internal sealed partial class DisclosureTests
         FleetContainment divided = (on.Fleet.Containment with { Addresses = FleetContainment.None.Addresses }).With(grants);
         on = new FleetView(on.AppliedIndex, on.Fleet with { Containment = divided });
         FleetUser[] users = [.. on.Fleet.Users.Users.Values.Where(user => user.Number % 50 == 15)];
-        (double Off, double On)[] rounds = [.. Enumerable.Range(0, 9).Select(_ => (Microseconds(off), Microseconds(on)))];
-        (double without, double with) = (rounds.Min(round => round.Off), rounds.Min(round => round.On));
-        TestContext.Out.WriteLine($"One subscription takes {without:F0} µs with the mode off, and {with:F0} µs with it on.");
-        Assert.That(with, Is.LessThan(1.2 * without));
+
+        // The first rounds include compilation.
+        double[] ratios = [.. Enumerable.Range(0, 14).Select(_ => Microseconds(on) / Microseconds(off)).ToArray()[5..].Order()];
+        double median = ratios[ratios.Length / 2];
+        TestContext.Out.WriteLine($"With the mode, a subscription takes {median:F2} ({ratios[0]:F2} to {ratios[^1]:F2}) times as long.");
+        Assert.That(median, Is.AtMost(1.2));
 
         double Microseconds(FleetView view)
         {

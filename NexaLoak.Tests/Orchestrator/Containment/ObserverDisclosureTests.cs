@@ -11,6 +11,7 @@ using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Probe;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Providers.Reach;
+using NexaLoak.Orchestrator.Providers.Reach.Url;
 using NexaLoak.Tests.Simulation.Leaks;
 using NUnit.Framework;
 
@@ -19,7 +20,7 @@ namespace NexaLoak.Tests.Orchestrator.Containment;
 internal sealed class ObserverDisclosureTests
 {
     [Test]
-    public async Task Shared_observers_learn_no_private_address_and_probes_are_told_which_are_private()
+    public async Task Third_parties_learn_no_private_address_and_probes_are_told_which_are_private()
     {
         using var fleet = new LeakFleet(seed: 1, users: 2);
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
@@ -34,12 +35,15 @@ internal sealed class ObserverDisclosureTests
         string[] voters = [.. fleet.World.Log.Voters.Select(voter => voter.Addresses[0])];
         Assert.That(TestedBy("globalping"), Is.EquivalentTo(voters));
         Assert.That(TestedBy("check-host"), Is.EquivalentTo(voters));
-        Assert.That(TestedBy("url"), Has.Length.EqualTo(8));
+        Assert.That(TestedBy(KindOfUrl("")), Is.EquivalentTo(voters));
+        Assert.That(TestedBy(KindOfUrl(", \"own\": false")), Is.EquivalentTo(voters));
+        string[] all = TestedBy(KindOfUrl(", \"own\": true"));
+        Assert.That(all, Has.Length.EqualTo(8));
 
         string own = fleet.Fleet.Nodes[fleet.Leader.Description.Name].Address;
         ProbeWork work = await AskAsync(ProbeSignature.Create("home", key, own, fleet.World.UnixMs / 1_000));
         Assert.That(work.Servers.Select(server => server.Address), Is.EquivalentTo(voters));
-        Assert.That(work.PrivateServers.Select(server => server.Address), Is.EquivalentTo(TestedBy("url").Except(voters)));
+        Assert.That(work.PrivateServers.Select(server => server.Address), Is.EquivalentTo(all.Except(voters)));
         Assert.That((await AskAsync("")).PrivateServers, Is.Empty);
 
         FleetData onExit = Extract.For(fleet.Fleet, work.PrivateServers[0].Node);
@@ -66,6 +70,23 @@ internal sealed class ObserverDisclosureTests
     }
 
     [Test]
+    public void A_third_party_neither_counts_as_an_observer_of_private_servers_nor_keeps_its_results_for_them()
+    {
+        using var fleet = new LeakFleet(seed: 1, users: 2);
+        Assert.That(ContainmentReview.Unobserved(fleet.Fleet), Is.Empty);
+        fleet.World.Censor.Kind = KindOfUrl("");
+        fleet.Run(TimeSpan.FromMinutes(2));
+        Assert.That(ContainmentReview.Unobserved(fleet.Fleet).Single().You, Does.Contain("\"own\": true"));
+        Assert.That(Tested(), Has.Exactly(8).Items);
+
+        fleet.Enable();
+        fleet.Run(TimeSpan.FromMinutes(2));
+        Assert.That(Tested(), Is.EquivalentTo(fleet.World.Log.Voters.Select(voter => voter.Name)));
+
+        IEnumerable<string> Tested() => fleet.Fleet.Bans.Observers.Values.SelectMany(observer => observer.Servers.Keys).Distinct();
+    }
+
+    [Test]
     public async Task A_probe_sends_nothing_to_a_private_server()
     {
         using var listener = new TcpListener(IPAddress.Loopback, 0);
@@ -76,6 +97,13 @@ internal sealed class ObserverDisclosureTests
 
         using Socket accepted = await listener.AcceptSocketAsync();
         Assert.That((reach, await accepted.ReceiveAsync(new byte[1].AsMemory())), Is.EqualTo((ReachClass.Ok, 0)));
+    }
+
+    private static string KindOfUrl(string fields)
+    {
+        using var http = new HttpClient();
+        string config = $$"""{ "observers": [{ "name": "home", "url": "http://127.0.0.1/{address}"{{fields}} }] }""";
+        return new ObservationDocument([new UrlSourceReader(http)]).Read(config).Sources.Single().Kind;
     }
 
     private sealed record Source(string Kind) : IReachSource

@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Providers.Reach;
 
@@ -28,7 +29,7 @@ internal sealed class Censor(World world) : IReachSourceReader, IReachSource
 
     public string Name => "inside";
 
-    public string Kind => Key;
+    public string Kind { get; set; } = Observer.OwnUrl;
 
     public IReachSource Read(string name, SettingsSection section)
     {

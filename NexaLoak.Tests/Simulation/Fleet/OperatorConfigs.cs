@@ -12,6 +12,8 @@ internal sealed class OperatorConfigs(World world)
 
     public TimeSpan ObserverInterval { get; set; } = TimeSpan.FromMinutes(1);
 
+    public int OrdersPerDay { get; set; } = 200;
+
     /// <summary>Which mistake the cloud config has while <see cref="FaultKind.BadCloudConfig"/> is active.</summary>
     public int Mistake { get; set; }
 
@@ -76,7 +78,7 @@ internal sealed class OperatorConfigs(World world)
         // A campaign's limits are low enough for a lying observer to reach them.
         (int most, int perHour, int perDay) = world.Censor.IsCampaign
             ? (servers + 6, servers, servers + 4)
-            : ((2 * servers) + 20, servers + 10, 200);
+            : ((2 * servers) + 20, servers + 10, OrdersPerDay);
         string document = $$"""
             {
               "limits": { "servers": {{most}}, "perHour": {{perHour}}, "perDay": {{perDay}}, "monthly": 10000 }, {{scale}}

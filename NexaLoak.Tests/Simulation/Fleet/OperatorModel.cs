@@ -153,6 +153,8 @@ internal sealed class OperatorModel(World world, UserModel users, UserApps apps,
         _owesScaling = true;
     }
 
+    public void BackUpNow() => _backups.Add((world.Fleet, world.Log.Term, world.Now));
+
     /// <summary>All voters are lost, and a new one starts from a backup.</summary>
     public void Restore(int age)
     {
@@ -236,7 +238,7 @@ internal sealed class OperatorModel(World world, UserModel users, UserApps apps,
     {
         if (_backups.Count == 0 || world.Now - _backups[^1].At >= TimeSpan.FromDays(1))
         {
-            _backups.Add((world.Fleet, world.Log.Term, world.Now));
+            BackUpNow();
             _backups.RemoveRange(0, Math.Max(0, _backups.Count - KeptBackups));
         }
     }

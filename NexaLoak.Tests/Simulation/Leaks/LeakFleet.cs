@@ -18,11 +18,10 @@ internal sealed class LeakFleet : IDisposable
 {
     private const int UsersPerCommand = 500;
 
-    private static readonly TimeSpan MinStep = TimeSpan.FromSeconds(4);
-
     private readonly OperatorApi _api;
     private readonly ServerAgents _agents;
     private readonly VoterTurns _voters;
+    private (FleetData? View, string[] Addresses) _listed = (null, []);
     private int _added;
 
     public LeakFleet(int seed, int users, bool hidesDomain = true)
@@ -31,6 +30,7 @@ internal sealed class LeakFleet : IDisposable
         var model = new UserModel(World);
         (_api, _agents, _voters) = (new OperatorApi(World), new ServerAgents(World), new VoterTurns(World));
         Operator = new OperatorModel(World, model, new UserApps(World, model), _api);
+        Operator.Configs.OrdersPerDay = (int)FleetContainment.None.AddressesPerDay;
         Operator.Found();
         Leader.Request(new Command { RemoveUsers = new RemoveUsers { Names = { Fleet.Users.Users.Keys } } });
         if (hidesDomain)
@@ -40,8 +40,13 @@ internal sealed class LeakFleet : IDisposable
         }
 
         AddUsers(users);
-        Run(TimeSpan.FromDays(9));
+        Run(TimeSpan.FromHours(1));
+        World.Now += TimeSpan.FromDays(9);
+        Run(TimeSpan.FromMinutes(1));
     }
+
+    /// <summary>How long the fleet takes for each of its reactions.</summary>
+    public TimeSpan MinStep { get; set; } = TimeSpan.FromSeconds(4);
 
     public World World { get; }
 
@@ -81,9 +86,18 @@ internal sealed class LeakFleet : IDisposable
         return Fleet.Users.Users[$"u{_added - 1}"];
     }
 
-    /// <summary>The addresses in a user's subscription, without the cost of writing it.</summary>
-    public string[] AddressesOf(FleetUser user) =>
-        [.. ServerOrder.For(Disclosure.ToUser(Fleet, user.Number), user, "", "", World.UnixMs).Select(server => server.Node.Address)];
+    /// <summary>The addresses in a user's subscription, in any order, without the cost of writing it.</summary>
+    public string[] AddressesOf(FleetUser user)
+    {
+        // Without the mode, all users share one view.
+        FleetData view = Disclosure.ToUser(Fleet, user.Number);
+        if (!ReferenceEquals(view, _listed.View))
+        {
+            _listed = (view, [.. ServerOrder.For(view, user, "", "", World.UnixMs).Select(server => server.Node.Address)]);
+        }
+
+        return _listed.Addresses;
+    }
 
     public void Block(string address)
     {

@@ -21,7 +21,7 @@ internal sealed class LeakRun
     private readonly Random _random;
     private readonly List<App> _apps = [];
     private readonly Dictionary<FleetUser, HashSet<string>> _leakers = [];
-    private readonly HashSet<string> _seen;
+    private readonly HashSet<(Server, string)> _seen;
     private readonly List<TimeSpan> _spentAt = [];
     private HashSet<string> _working = [];
     private long _changes = -1;
@@ -30,7 +30,7 @@ internal sealed class LeakRun
     public LeakRun(LeakFleet fleet, LeakScenario scenario, int days)
     {
         (_fleet, _world, _scenario, _random) = (fleet, fleet.World, scenario, new Random(fleet.World.Random.Next()));
-        _seen = [.. _world.Servers.SelectMany(server => server.Addresses)];
+        _seen = [.. Existing];
         _world.Log.OnAccepted = (_, command) => _revisions += command.ReviseContainment is null ? 0 : 1;
         FleetUser[] users = [.. fleet.Fleet.Users.ByNumber.Values];
         _random.Shuffle(users);
@@ -57,6 +57,10 @@ internal sealed class LeakRun
     }
 
     public IEnumerable<FleetUser> Leakers => _leakers.Keys;
+
+    // An address that a provider hands out again is paid for again.
+    private IEnumerable<(Server Server, string Address)> Existing =>
+        _world.Servers.SelectMany(server => server.Addresses, (server, address) => (server, address));
 
     /// <summary>Continues the run, and returns the figures since its start.</summary>
     public LeakResult Run(TimeSpan time)
@@ -109,7 +113,11 @@ internal sealed class LeakRun
             for (TimeSpan at = app.UpdatesAt; at < end; at = app.UpdatesAt)
             {
                 // A connected app updates through the tunnel.
-                app.Addresses = isUrlReachable || app.OfflineSince is null ? _fleet.AddressesOf(app.User) : app.Addresses;
+                if ((isUrlReachable || app.OfflineSince is null) && app.FetchedAfter != _world.Changes)
+                {
+                    (app.Addresses, app.FetchedAfter) = (_fleet.AddressesOf(app.User), _world.Changes);
+                }
+
                 app.UpdatesAt = at + UpdateInterval;
                 app.Count(at);
                 app.OfflineSince = null;
@@ -139,11 +147,11 @@ internal sealed class LeakRun
         }
 
         _changes = _world.Changes;
-        string[] existing = [.. _world.Servers.SelectMany(server => server.Addresses)];
-        _spentAt.AddRange(existing.Where(_seen.Add).Select(_ => _world.Now));
-        if (!_working.SetEquals(existing.Where(_world.GivesPages)))
+        _spentAt.AddRange(Existing.Where(_seen.Add).Select(_ => _world.Now));
+        HashSet<string> working = [.. Existing.Select(one => one.Address).Where(_world.GivesPages)];
+        if (!_working.SetEquals(working))
         {
-            _working = [.. existing.Where(_world.GivesPages)];
+            _working = working;
             _apps.ForEach(app => Check(app, _world.Now));
         }
 
@@ -166,6 +174,9 @@ internal sealed class LeakRun
         public TimeSpan CountsFrom => countsFrom;
 
         public string[] Addresses { get; set; } = [];
+
+        /// <summary>The world's count of changes at the last fetch. Until the next change, a fetch would return the same.</summary>
+        public long FetchedAfter { get; set; } = -1;
 
         public TimeSpan UpdatesAt { get; set; }
 

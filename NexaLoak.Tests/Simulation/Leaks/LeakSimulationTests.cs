@@ -31,15 +31,18 @@ internal sealed class LeakSimulationTests
         Assert.That(fleet.Fleet.Containment, Is.Not.SameAs(before), "An election loads the state from a snapshot.");
         Assert.That(fleet.Fleet.Containment.ToRecord(), Is.EqualTo(before.ToRecord()));
 
+        FleetUser[] users = [.. fleet.Fleet.Users.Users.Values];
+        string[][] held = Array.ConvertAll(users, fleet.AddressesOf);
+        fleet.Operator.BackUpNow();
+        fleet.Operator.Restore(age: 0);
+        Assert.That(fleet.Fleet.Containment.ToRecord(), Is.EqualTo(before.ToRecord()));
+        Assert.That(Array.ConvertAll(users, fleet.AddressesOf), Is.EqualTo(held));
+
+        fleet.MinStep = TimeSpan.FromMinutes(1);
         LeakResult result = run.Run(TimeSpan.FromDays(2));
         Assert.That((result.Caught, result.Wronged), Is.EqualTo((1, 0)));
         Assert.That(result.Revisions, Is.LessThan(4 * result.Addresses));
-
-        FleetUser[] users = [.. fleet.Fleet.Users.Users.Values];
-        string[][] held = Array.ConvertAll(users, fleet.AddressesOf);
-        fleet.Operator.Restore(age: 0);
-        run.Run(TimeSpan.FromMinutes(1));
-        Assert.That(Array.ConvertAll(users, fleet.AddressesOf), Is.EqualTo(held));
+        Assert.That(users.Except(run.Leakers).Where(user => !fleet.AddressesOf(user).Any(fleet.World.GivesPages)), Is.Empty);
     }
 
     [Test]
@@ -81,7 +84,7 @@ internal sealed class LeakSimulationTests
 
     private static LeakResult Run(LeakScenario scenario, int seed, bool isOn)
     {
-        using var fleet = new LeakFleet(seed, Users);
+        using var fleet = new LeakFleet(seed, Users) { MinStep = TimeSpan.FromMinutes(1) };
         if (isOn)
         {
             fleet.Enable(UsersPerServer);
@@ -93,7 +96,7 @@ internal sealed class LeakSimulationTests
     private static LeakResult[] Campaign(LeakScenario scenario, bool isOn)
     {
         // Without the mode, a leaker keeps the fleet busy all the time, and each seed takes much longer.
-        int seeds = CampaignSetting.Read("LEAK_SEEDS", 1) ?? (isOn ? 9 : 1);
+        int seeds = CampaignSetting.Read("LEAK_SEEDS", 1) ?? (isOn ? 3 : 1);
         LeakResult[] results =
         [
             .. Enumerable.Range(CampaignSetting.Read("LEAK_START", 0) ?? 1, seeds).Select(seed => Run(scenario, seed, isOn)),

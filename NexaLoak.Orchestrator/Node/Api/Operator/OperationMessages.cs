@@ -4,6 +4,7 @@ using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Api.Pipeline;
+using NexaLoak.Orchestrator.Contracts;
 
 namespace NexaLoak.Orchestrator.Api.Operator;
 
@@ -17,7 +18,9 @@ internal static class OperationMessages
         string path = ApiV2.Prefix + operation.Route.Path;
         foreach (string name in operation.Route.Parameters)
         {
-            path = path.Replace($"{{{name}}}", Uri.EscapeDataString($"{fields[name]}"), StringComparison.Ordinal);
+            // An empty segment would select another route.
+            string value = $"{fields[name]}".NullIfEmpty() ?? throw OperatorException.Invalid($"The {name} must not be empty.");
+            path = path.Replace($"{{{name}}}", Uri.EscapeDataString(value), StringComparison.Ordinal);
             fields.Remove(name);
         }
 

@@ -1,6 +1,7 @@
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Countries;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Countries;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 
@@ -39,8 +40,13 @@ internal static class CountryText
                 ? " No server can be provisioned until you configure a provider: 'nexaloak clouds FILE'."
                 : "";
         string whom = country.ForUsers ? $", which users in {country.Country} can reach" : "";
+        string[] shown = [.. country.Servers.Intersect(Disclosure.ToAnyone(fleet).Nodes.Keys)];
+        string hidden =
+            shown.Length < country.Servers.Count
+                ? $" Leak containment keeps {Words.List([.. country.Servers.Except(shown)])} out of DNS."
+                : "";
         return country.Servers.Count > 0
-            ? $"{country.Name} publishes {Words.List(country.Servers)}{whom}.{missing}"
+            ? $"{country.Name} publishes {(shown.Length > 0 ? Words.List(shown) + whom : "no server")}.{hidden}{missing}"
             : $"{country.Name} publishes the servers in {country.Country} as soon as there are "
                 + $"some.{missing}{ServersWithoutCountry(fleet)}";
     }

@@ -1,6 +1,8 @@
 using System.Globalization;
+using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Membership.Leaving;
+using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 
 namespace NexaLoak.Orchestrator.Compatibility.ApiV1;
@@ -21,11 +23,11 @@ internal static class LeavingV1
                     $"{server.Name} would be removed from DNS, which would then list {Others(server.OtherPublishedServers)}. "
                     + "Connected users stay connected. You can undrain it at any time.",
             },
-            new V1Route<NameRequest, DrainResponse>(LeavingOperations.Undrain, "POST /servers/{name}/undrain", (server, _) =>
-                $"{server.Name} returns to DNS once it is healthy."
+            new V1Route<NameRequest, DrainResponse>(LeavingOperations.Undrain, "POST /servers/{name}/undrain", (server, context) =>
+                $"{server.Name} returns to {Audience(server, context)} once it is healthy."
             )
             {
-                DryRunText = (server, _) => $"{server.Name} would return to DNS once it is healthy.",
+                DryRunText = (server, context) => $"{server.Name} would return to {Audience(server, context)} once it is healthy.",
             },
             new V1Route<ServerRemovalRequest, ServerRemovalResponse>(LeavingOperations.Remove, "POST /servers/{name}/remove", (server, _) =>
                 server.Seized
@@ -39,6 +41,9 @@ internal static class LeavingV1
                     + $"the fleet {After(server)}. After that, every server rejects it until it joins again.{LastServerWarning(server)}",
             },
         ];
+
+    private static string Audience(DrainResponse server, RequestContext context) =>
+        context.Fleet.Nodes.GetValueOrDefault(server.Name) is { } node && Disclosure.IsPrivate(context.Fleet, node) ? "its users" : "DNS";
 
     private static string LastServerWarning(ServerRemovalResponse server) =>
         server.OtherPublishedServers > 0

@@ -24,7 +24,7 @@ internal static class ReachTargets
 
     /// <summary>The servers whose addresses a source learns.</summary>
     public static IEnumerable<FleetNode> Servers(FleetData fleet, IReachSource source) =>
-        Disclosure.ToObserver(fleet, source.Kind).Nodes.Values.Where(node => Diagnosis.IsTested(fleet, node));
+        fleet.Nodes.Values.Where(node => Diagnosis.IsTested(fleet, node) && !Disclosure.IsHiddenFrom(fleet, node, source.Kind));
 
     /// <summary>What a source tests besides the servers: another port and name on a few failing ones, and the control targets.</summary>
     public static IEnumerable<ReachTarget> Comparisons(

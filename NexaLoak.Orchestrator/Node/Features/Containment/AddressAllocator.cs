@@ -50,7 +50,7 @@ internal sealed class AddressAllocator
         foreach (Cohort cohort in cohorts)
         {
             Server[] known = Array.FindAll(unbanned, server => cohort.KnownSince(server.History) is not null);
-            Count(new Group(cohort, cohort.Users, [.. known.Intersect(_servers)], known.Length));
+            Count(new Group(cohort, cohort.Users, [.. known.Where(_servers.Contains)], known.Length));
         }
     }
 
@@ -125,14 +125,18 @@ internal sealed class AddressAllocator
             _groups.Where(group => group is { Cohort.IsCleared: false, Servers.Count: 0 }).OrderBy(group => group.Cohort.Suspicion)
         );
         Server[] servers = [.. _servers.Where(server => server is { IsOpen: true, IsReserved: false }).OrderBy(server => server.Risk)];
-        double share = Math.Min(MaxRisk, waiting.Sum(group => group.Users.Count * group.RiskPerUser) / Math.Max(1, servers.Length));
-        foreach (Server server in servers.Where(server => server.Risk < MaxRisk - Math.Min(LowRisk, share)))
+        double risk = waiting.Sum(group => group.Users.Count * group.RiskPerUser);
+        double share = Math.Min(MaxRisk, risk / Math.Max(1, servers.Length));
+
+        // Users who probably include no leaker need no test, so they do not wait for a server where one would tell much.
+        bool areHarmless = risk < LowRisk;
+        foreach (Server server in servers.Where(server => areHarmless || server.Risk < MaxRisk - Math.Min(LowRisk, share)))
         {
             double limit = Math.Min(MaxRisk, server.Risk + share);
             for (bool isFirst = true; waiting.TryPeek(out Group? group); isFirst = false)
             {
                 // One user may exceed the limit alone.
-                int min = isFirst && (server.Risk < LowRisk || server.Risk + group.RiskPerUser < MaxRisk) ? 1 : 0;
+                int min = isFirst && (areHarmless || server.Risk < LowRisk || server.Risk + group.RiskPerUser < MaxRisk) ? 1 : 0;
                 double fitting = Math.Max(min, Math.Round((limit - server.Risk) / group.RiskPerUser));
                 int count = (int)Math.Min(group.Users.Count, Math.Min(fitting, _capacity - server.Load));
                 if (count < 1)

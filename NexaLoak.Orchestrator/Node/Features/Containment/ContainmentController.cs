@@ -17,7 +17,7 @@ internal sealed class ContainmentController(
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
 
     // A plan reads all users, so it is repeated only for new inputs, and for the passing of time.
-    private static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan MaxAge = TimeSpan.FromSeconds(15);
 
     private object[] _inputs = [];
     private ulong _numbersGiven;

@@ -19,7 +19,8 @@ internal static class ContainmentPlanner
     public static ReviseContainment? Plan(FleetData fleet, long nowUnixMs)
     {
         FleetContainment known = fleet.Containment;
-        var plan = new ReviseContainment { Version = known.Version, PublicServers = { PublicServers(fleet) } };
+        var plan = new ReviseContainment { Version = known.Version, QuarantineServer = known.QuarantineServer };
+        plan.PublicServers.AddRange(PublicServers(fleet));
         fleet = ContainmentCommands.Revise(fleet, plan).Fleet;
         plan.Addresses.AddRange(Ends(fleet, nowUnixMs));
         plan.ForgottenAddresses.AddRange(Forgotten(known, nowUnixMs).Except(plan.Addresses.Select(change => change.Address)));
@@ -54,16 +55,18 @@ internal static class ContainmentPlanner
             select machine.Name;
     }
 
-    // While a server keeps its address, the record follows the ban: it may be lifted, or turn out to have another cause.
+    // A ban may be lifted, or turn out to have another cause. A provider may also hand a banned address out again, which changes nothing
+    // unless it then works.
     private static IEnumerable<GivenAddressRecord> Ends(FleetData fleet, long nowUnixMs)
     {
         foreach ((string address, GivenAddress given) in fleet.Containment.Addresses)
         {
+            long? end = given.EndedUnixMs == 0 ? null : given.EndedUnixMs;
             (long ended, bool isEvidence) =
-                fleet.NodeByAddress(address) is not { } node || !Disclosure.IsPrivate(fleet, node)
-                    ? (given.EndedUnixMs == 0 ? nowUnixMs : given.EndedUnixMs, given.IsEvidence)
-                : fleet.Bans.Of(node) is { State: BanState.Standing } ban ? (ban.SinceUnixMs, ban.Cause == BlockCause.Address)
-                : (0, false);
+                fleet.NodeByAddress(address) is not { } node || !Disclosure.IsPrivate(fleet, node) ? (end ?? nowUnixMs, given.IsEvidence)
+                : fleet.Bans.Of(node) is { State: BanState.Standing } ban ? (end ?? ban.SinceUnixMs, ban.Cause == BlockCause.Address)
+                : NodeConditions.Serves(fleet, node) ? (0, false)
+                : (given.EndedUnixMs, given.IsEvidence);
             if ((ended, isEvidence) != (given.EndedUnixMs, given.IsEvidence))
             {
                 yield return new GivenAddressRecord
@@ -72,6 +75,16 @@ internal static class ContainmentPlanner
                     EndedUnixMs = ended,
                     IsEvidence = isEvidence,
                 };
+            }
+
+            // Otherwise the censor could clear its account by lifting its blocks. A ban that an operator has cleared was a false alarm.
+            if (
+                ended == 0
+                && given.IsEvidence
+                && fleet.Bans.Observers.Values.Any(observer => observer.Of(fleet.NodeByAddress(address)!) is { GoodRounds: > 0 })
+            )
+            {
+                yield return given.ToRecord($"{address}{GivenAddress.LiftedMark}{given.EndedUnixMs}");
             }
         }
     }

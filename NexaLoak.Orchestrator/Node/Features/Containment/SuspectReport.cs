@@ -14,33 +14,40 @@ internal sealed class SuspectReport
     private readonly FleetData _fleet;
     private readonly Cohort[] _cohorts;
     private readonly ulong[] _firstUsers;
+    private readonly HashSet<ulong> _waiting;
     private readonly (string Address, GivenAddress History, int Users)[] _bans;
 
     public SuspectReport(FleetData fleet, long nowUnixMs)
     {
         (_fleet, _cohorts) = (fleet, Cohorts.Of(fleet, nowUnixMs));
         _firstUsers = Array.ConvertAll(_cohorts, cohort => cohort.Users[0]);
+        _waiting = [.. _firstUsers.Where(user => ContainmentReview.IsWaiting(fleet, user))];
         _bans =
         [
             .. from address in fleet.Containment.Addresses
             where address.Value.IsEvidence
             orderby address.Value.EndedUnixMs
             select (
-                address.Key,
+                GivenAddress.AddressOf(address.Key),
                 address.Value,
                 _cohorts.Where(one => one.KnownSince(address.Value) is not null).Sum(one => one.Users.Count)
             ),
         ];
     }
 
-    /// <summary>The numbers of the users who are quarantined, suspected or trusted.</summary>
-    public IEnumerable<ulong> Listed => _cohorts.Where(cohort => StatusOf(cohort) != "cleared").SelectMany(cohort => cohort.Users);
+    /// <summary>The numbers of the users who are quarantined, suspected or trusted, or wait for an address.</summary>
+    public IEnumerable<ulong> Listed =>
+        _cohorts.Where(cohort => StatusOf(cohort) != "cleared" || _waiting.Contains(cohort.Users[0])).SelectMany(cohort => cohort.Users);
 
-    /// <summary>A key that puts quarantined users first, and then the most suspect.</summary>
+    /// <summary>A key that puts quarantined users first, then those who wait, and then the most suspect.</summary>
     public string KeyOf(ulong user)
     {
         Cohort cohort = CohortOf(user);
-        return Paging.KeyOf(cohort.Ruling.IsQuarantine ? 0 : 1 + (ulong)(Thousand * (1 - cohort.Suspicion))) + Paging.KeyOf(user);
+        ulong rank =
+            cohort.Ruling.IsQuarantine ? 0
+            : _waiting.Contains(cohort.Users[0]) ? 1
+            : 2 + (ulong)(Thousand * (1 - cohort.Suspicion));
+        return Paging.KeyOf(rank) + Paging.KeyOf(user);
     }
 
     /// <summary>One user, who must exist.</summary>

@@ -15,7 +15,7 @@ internal sealed record EdgeTable(ImmutableSortedDictionary<string, int> Names, I
     /// <summary>Of a HAProxy that was just started.</summary>
     public static EdgeTable Empty { get; } = new(ImmutableSortedDictionary.Create<string, int>(StringComparer.Ordinal), ImmutableSortedDictionary<(string, int), string>.Empty);
 
-    /// <summary>What it is to become. Whoever is there already stays in his place: others would lose their connections.</summary>
+    /// <summary>The next table. A listed server keeps its position, because a move would end connections.</summary>
     public EdgeTable Follow(FleetData fleet)
     {
         // A user could read a private server's address from any site that shows its visitor's.

@@ -37,8 +37,7 @@ internal sealed record InsideCheck(bool? IsFit, string Text)
 
         if (Disclosure.IsPrivate(fleet, node))
         {
-            networks.RemoveAll(network =>
-                network.Observers.All(one => one.Source == Observer.Connections || Disclosure.IsShared(one.Source)));
+            networks.RemoveAll(network => !network.Observers.Any(one => Disclosure.TestsPrivateServers(one.Source)));
         }
 
         // A blocked name or port is no fault of the address.

@@ -41,6 +41,8 @@ internal static class MachinePlanner
         IEnumerable<MachineNeed> again =
             from machine in fleet.Machines.Machines.Values
             where !IsForCapacity(machine) && MayRetry(fleet, machine, nowUnixMs) && !DelaysRetry(machine, nowUnixMs)
+            where machine.IsRequested || MachineMembers.ReplacedBy(fleet, machine) is not { } node || !fleet.Bans.IsStanding(node)
+                || AddressBudget.Allows(fleet, node, nowUnixMs)
             select new MachineNeed(MachineNeed.IdOf("again", machine.Id), machine.Cause)
             {
                 Replaces = machine.Replaces, Removes = machine.Removes, Country = CountryOf(fleet, machine.Region), After = machine,

@@ -17,7 +17,7 @@ internal sealed class ServerAssignment(FleetState state, FleetRequests requests,
     /// <summary>What the path has behind the user's part; a country may follow.</summary>
     public const string Form = "assign";
 
-    // Whoever asks without a pause gets the same answer, which costs the fleet nothing.
+    // An app that asks without a pause gets the same answer, which costs the fleet nothing.
     private const long SameMs = 5_000;
 
     /// <summary>Whether that is asked for.</summary>

@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Containment;
 
 namespace NexaLoak.Orchestrator.Features.Users;
 
@@ -27,6 +28,9 @@ internal static class UserDiagnosis
             : user.SubscriptionProblem is { } problem ? Message.Of("user_no_subscription", $"There is no subscription. {problem:reason}")
             : null,
             fleet.Published.IsEmpty && fleet.Names.Found.IsEmpty ? Message.Of("user_no_server", $"No server is in DNS.") : null,
+            fleet.Users.Users.GetValueOrDefault(user.Name) is { } known && ContainmentReview.IsWaiting(fleet, known.Number)
+                ? Message.Of("user_waits", $"The user waits for a private server.")
+                : null,
             user.RefusedDevices > 0
                 ? Message.Of("user_devices_refused", $"The device limit is reached. Refused devices: {user.RefusedDevices:count}.")
                 : null,

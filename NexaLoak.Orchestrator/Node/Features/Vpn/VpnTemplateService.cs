@@ -9,6 +9,7 @@ using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Impact;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
@@ -84,6 +85,11 @@ internal sealed class VpnTemplateService(
         FleetData fleet = FleetRequests.IsDryRun || self.IsExit ? requests.Fleet : await updates.ReadAsync(cancellationToken);
         if (fleet.LatestDocument.Text != text)
         {
+            if (fleet.Containment.IsOn && ContainmentReview.ShownDomain(fleet, text) is { } shown)
+            {
+                throw new OperatorException(Message.Join(". ", shown.Problem, shown.Remedy));
+            }
+
             result = result with
             {
                 Impact = impact.Require(impact.Stable(fleet), impact.Latest(fleet) with { Template = text }, request.Force),

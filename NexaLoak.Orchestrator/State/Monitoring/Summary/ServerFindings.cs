@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Protos;
 
@@ -123,6 +124,7 @@ internal static class ServerFindings
         bool hasOthers = fleet.Published.Keys.Concat(fleet.Names.Found.Select(found => found.Address))
             .Any(address => fleet.NodeByAddress(address) is not { } node || NodeConditions.Of(fleet, node) is not (NodeCondition.Crashed or NodeCondition.ServiceDown));
         Message left = outside.Count == 0 ? ""
+            : outside.TrueForAll(server => Disclosure.IsPrivate(fleet, fleet.Nodes[server.Name])) ? ContainmentReview.UsersMove
             : hasOthers ? Message.Of("removed_from_dns",
                 $"{Names(outside):servers} {Are(outside)} removed from DNS: users are sent to the other servers.")
             : Message.Of("dns_without_servers",

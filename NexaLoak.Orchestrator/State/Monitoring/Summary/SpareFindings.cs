@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Protos;
@@ -80,7 +81,13 @@ internal static class SpareFindings
         FleetNode? voter = fleet.ReachableVoters.FirstOrDefault(node => node is { Control: ControlState.Reachable, RemovalDueUnixMs: 0 });
         string ask = voter is null ? "" : $" --ask {voter.Profile.FleetAddress}";
         string command = $"nexaloak admit {string.Join(' ', servers.Select(node => node.Name))}{ask}";
-        return Message.Of("command_with_ca_key", $"'{command:command}' on the machine that holds ca.key");
+        return Message.Join(
+            " ",
+            Message.Of("command_with_ca_key", $"'{command:command}' on the machine that holds ca.key"),
+            servers.Any(node => Disclosure.IsPrivate(fleet, node))
+                ? Message.Of("voter_is_public", $"(a private server becomes public when it gets a vote)")
+                : ""
+        );
     }
 
     private static Message AdmitNew(FleetData fleet, FleetNode[] servers, NodeView view)

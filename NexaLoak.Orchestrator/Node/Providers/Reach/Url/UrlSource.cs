@@ -33,7 +33,7 @@ internal sealed class UrlSource(string name, string template, string network, st
     public string Name => name;
 
     /// <inheritdoc/>
-    public string Kind => "url";
+    public string Kind { get; init; } = "url";
 
     /// <inheritdoc/>
     public async Task<ReachResult?> LookAsync(IReadOnlyList<ReachTarget> servers, CancellationToken cancellationToken)

@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Fleet.Bans;
 
 namespace NexaLoak.Orchestrator.Providers.Reach.Url;
 
@@ -17,6 +18,9 @@ internal sealed class UrlSourceReader(HttpClient http) : IReachSourceReader
         bool isUrl = Uri.TryCreate(example, UriKind.Absolute, out Uri? parsed) && (parsed.Scheme == Uri.UriSchemeHttp || parsed.Scheme == Uri.UriSchemeHttps);
         return isUrl && example != url
             ? new UrlSource(name, url, ObserverPlace.Read(section, "network", name), ObserverPlace.Read(section, "country", ""), http)
+            {
+                Kind = section.Flag("own", fallback: false) ? Observer.OwnUrl : Key,
+            }
             : throw section.Error(Key, $"a URL with {UrlSource.Address} in it is expected, such as https://check.example.net/?host={UrlSource.Address}&port={UrlSource.Port}.");
     }
 }
