@@ -27,7 +27,7 @@ internal static class ContainmentText
             $"Private servers: {List(state.PrivateServers)} (it needs {state.NeededPrivateServers}{capacity})",
             $"Public servers: {List(state.PublicServers)}",
             .. state.Enabled ? progress : [],
-            .. state.Problems,
+            .. state.Problems.Select(problem => problem.Text),
         ];
         return string.Join('\n', lines);
     }

@@ -7,13 +7,16 @@ internal sealed record AlertResponse(string Key, string Text, DateTimeOffset Not
 
 internal sealed record AlertConfigResponse(
     [property: Description("The host of each webhook, then the kind of each chat.")] IReadOnlyList<string> Channels,
-    [property: Description("How long a problem must last before it is reported.")] double DelaySeconds
+    [property: Description("How long a problem must last before it is reported.")] double DelaySeconds,
+    [property: Description("The accounts whose commands the Telegram bot accepts.")] IReadOnlyList<ChatAccount> TelegramAccounts
 );
 
+internal sealed record ChatAccount(string Id, [property: OneOf("read", "operate", "users", "admin")] IReadOnlyList<string> Scopes);
+
 internal sealed record TelegramRequest(
-    [property: Sensitive, Description("The bot's token from @BotFather.")] string Token,
-    [property: Description("The number of the account that gets the alerts, and may send commands.")] string AccountId,
-    [property: OneOf("read", "operate", "users", "admin"), Description("What it may do. The default is read.")]
+    [property: Sensitive, Description("The bot's token from @BotFather. The default is the current one.")] string? Token = null,
+    [property: Description("The number of the account that gets the alerts, and may send commands.")] string? AccountId = null,
+    [property: OneOf("read", "operate", "users", "admin"), Description("What it may do. The default is read, and [] removes it.")]
         IReadOnlyList<string>? Scopes = null
 );
 

@@ -54,6 +54,13 @@ internal sealed record CreateProbeRequest(
     string? Country = null
 );
 
+internal sealed record ProbeResponse(
+    string Name,
+    string Network,
+    string? Country,
+    [property: Description("Null until it has reported.")] DateTimeOffset? LastSeenAt
+);
+
 internal sealed record ProbeTokenResponse(
     string Name,
     string Network,
@@ -70,5 +77,6 @@ internal sealed record ProbeTokenResponse(
 [JsonSerializable(typeof(Page<ObserverResponse>))]
 [JsonSerializable(typeof(ObserverConfigResponse))]
 [JsonSerializable(typeof(CreateProbeRequest))]
+[JsonSerializable(typeof(Page<ProbeResponse>))]
 [JsonSerializable(typeof(ProbeTokenResponse))]
 internal sealed partial class BansJson : JsonSerializerContext;

@@ -22,7 +22,7 @@ internal sealed record ContainmentResponse(
     int QuarantinedUsers,
     [property: Description("Users outside quarantine who have no working address.")] int WaitingUsers,
     [property: Description("What the last 24 hours have left of addressesPerDay.")] int AddressesLeft,
-    [property: Description("Why the mode cannot keep addresses private, with the remedies.")] IReadOnlyList<string> Problems
+    [property: Description("Why the mode cannot keep addresses private, with the remedies.")] IReadOnlyList<Message> Problems
 );
 
 internal sealed record UpdateSuspectRequest(string Name, [property: OneOf("trust", "release", "quarantine")] string Action);

@@ -35,7 +35,7 @@ internal sealed class OperatorException : Exception
     public static OperatorException NotFound(Message message) => new(message) { Error = ApiError.NotFound };
 
     /// <summary>A server or an external service did not answer. The same request may succeed later.</summary>
-    public static OperatorException Unavailable(string message, Exception? cause = null) =>
+    public static OperatorException Unavailable(Message message, Exception? cause = null) =>
         new(message, cause) { Error = ApiError.Unavailable };
 
     /// <summary>Runs a parser on the caller's input, and reports the parser's errors as an invalid request.</summary>

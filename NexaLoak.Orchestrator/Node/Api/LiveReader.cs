@@ -163,8 +163,9 @@ internal sealed class LiveReader(NodeDescription node, StatusReader reader, IRaf
         [
             .. planned.Where(server => server.IsPublished && NodeConditions.WhyOut(fleet, fleet.Nodes[server.Name]) != UnassignReason.Unspecified),
         ];
-        IEnumerable<ServerSummary> coming = planned.Where(
-            server => server is { IsPublished: false, IsByHand: false, State: ServerState.Healthy or ServerState.New } && fleet.Nodes.GetValueOrDefault(server.Name) is not { IsBehindNat: true })
+        IEnumerable<ServerSummary> coming = planned
+            .Where(server => server is { IsPublished: false, IsByHand: false, State: ServerState.Healthy or ServerState.New })
+            .Where(server => fleet.Nodes.GetValueOrDefault(server.Name) is not { IsBehindNat: true })
             .Where(server => fleet.Nodes.GetValueOrDefault(server.Name) is not { } node || !Disclosure.IsPrivate(fleet, node));
         return new LiveDomain(
             name,

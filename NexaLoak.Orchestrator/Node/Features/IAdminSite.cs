@@ -8,4 +8,7 @@ internal interface IAdminSite
     /// <summary>The port of the admin URL.</summary>
     /// <exception cref="OperatorException">The site cannot serve this name, or exit nodes could impersonate it.</exception>
     int RequirePort(FleetData fleet, string name);
+
+    /// <summary>The port that the admin URL has under a VPN config; <c>null</c> for none.</summary>
+    int? PortIn(string config);
 }

@@ -1,5 +1,7 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using Microsoft.Extensions.DependencyInjection;
+using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Sealing;
 using NexaLoak.Tests.Orchestrator.Api;
@@ -193,6 +195,29 @@ internal sealed class RemoteDashboardTests
 
         static async Task AssertNeedsSshAsync(Task<ApiReply> request) =>
             Assert.That((await request).ToString(), Does.StartWith("403 ").And.Contain("needs_ssh"));
+    }
+
+    [Test]
+    public async Task A_VPN_config_that_would_end_the_admin_URL_needs_force()
+    {
+        await using EmbeddedFleet fleet = await EmbeddedFleet.StartAsync();
+        ApiClient api = fleet.Connect();
+        Assert.That((await api.V2Async("PUT", "vpn/template", ConfigWith("""{ "site": { "port": 2053 } }"""))).Status, Is.EqualTo(200));
+        var name = new Command { SetAdminName = new SetAdminName { Name = "office.example.com" } };
+        await fleet.ServicesOf(0).GetRequiredService<FleetRequests>().SendAsync(name, default);
+
+        foreach (string config in (string[])[ConfigWith("{}"), ConfigWith("""{ "site": { "port": 2054 } }""")])
+        {
+            Assert.That((await api.V2Async("PUT", "vpn/template?dryRun=true", config)).ToString(), Does.Contain("admin_port_lost"));
+            Assert.That((await api.V2Async("PUT", "vpn/template", config)).ToString(), Does.Contain("admin_port_lost"));
+        }
+
+        string kept = ConfigWith("""{ "site": { "port": 2053 }, "direct": [".ir"] }""");
+        Assert.That((await api.V2Async("PUT", "vpn/template?dryRun=true", kept)).Status, Is.EqualTo(200));
+        Assert.That((await api.V2Async("PUT", "vpn/template", $$"""{ "force": true, {{ConfigWith("{}")[1..]}}""")).Status, Is.EqualTo(200));
+
+        static string ConfigWith(string options) =>
+            Content($$"""{ "inbounds": [{ "port": "${port}", "protocol": "socks" }], "nexaloak": {{options}} }""");
     }
 
     private static string Content(string text) => new JsonObject { ["content"] = text }.ToJsonString();

@@ -15,7 +15,9 @@ internal sealed class Browser : IAsyncDisposable
     private readonly string _profile;
     private readonly ClientWebSocket _socket = new();
     private readonly List<string> _requests = [];
+    private readonly HashSet<string?> _closedTabs = [];
     private string? _session;
+    private string? _tab;
     private int _calls;
 
     private Browser(ProgramRun process, string profile) => (_process, _profile) = (process, profile);
@@ -35,7 +37,8 @@ internal sealed class Browser : IAsyncDisposable
             program,
             "--headless", "--hide-scrollbars", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking",
             "--host-resolver-rules=MAP *.example.com 127.0.0.1", "--accept-lang=en",
-            "--disable-component-update", "--disable-sync", "--remote-debugging-port=0", $"--user-data-dir={profile}", .. root, "about:blank"]);
+            "--disable-component-update", "--disable-sync", "--remote-debugging-port=0", $"--user-data-dir={profile}",
+            .. root, "about:blank"]);
         var browser = new Browser(run, profile);
         try
         {
@@ -137,11 +140,24 @@ internal sealed class Browser : IAsyncDisposable
     {
         _session = null;
         JsonElement target = await CallAsync("Target.createTarget", new JsonObject { ["url"] = "about:blank" });
-        JsonElement session = await CallAsync(
-            "Target.attachToTarget", new JsonObject { ["targetId"] = target.GetProperty("targetId").GetString(), ["flatten"] = true });
+        _tab = target.GetProperty("targetId").GetString();
+        JsonElement session = await CallAsync("Target.attachToTarget", new JsonObject { ["targetId"] = _tab, ["flatten"] = true });
         _session = session.GetProperty("sessionId").GetString();
         await CallAsync("Network.enable");
         await CallAsync("Page.enable");
+    }
+
+    /// <summary>Closes the other tabs, whose pages would go on drawing and polling.</summary>
+    public async Task CloseOtherTabsAsync()
+    {
+        foreach (JsonElement target in (await CallAsync("Target.getTargets")).GetProperty("targetInfos").EnumerateArray())
+        {
+            string? id = target.GetProperty("targetId").GetString();
+            if (target.GetProperty("type").GetString() == "page" && id != _tab && _closedTabs.Add(id))
+            {
+                await CallAsync("Target.closeTarget", new JsonObject { ["targetId"] = id });
+            }
+        }
     }
 
     /// <summary>Waits until the page has loaded again. A script that runs during a reload would fail.</summary>

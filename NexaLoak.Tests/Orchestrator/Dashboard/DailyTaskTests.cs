@@ -37,7 +37,7 @@ public sealed class DailyTaskTests
         _proxy = new MeteredProxy(link);
         _page = new DashboardDriver(_browser, 1440);
         await _page.OpenAsync(new Uri(_proxy.Address, link.Fragment));
-        _api = new HttpClient { BaseAddress = new Uri(link, "/api/v2/") };
+        _api = new HttpClient { BaseAddress = new Uri(link, "/api/v2/"), Timeout = TimeSpan.FromMinutes(8) };
         _api.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue(
             "Bearer",
             await _page.ReadAsync("sessionStorage.nexaloak")
@@ -64,25 +64,11 @@ public sealed class DailyTaskTests
     }
 
     [Test]
-    public async Task An_operator_does_the_ten_daily_tasks_in_a_new_tab([Values(390, 1440)] int width)
-    {
-        // The tasks remove these users.
-        _prefix = $"old{width}";
-        await ImportAsync(_prefix, 1, 100, number => number <= 98 ? -5 : 2);
-        _page = new DashboardDriver(_browser, width);
-        await _page.OpenAsync(_proxy.Address);
+    public Task An_operator_does_the_ten_daily_tasks_on_a_phone() => DoTheDailyTasksAsync(390);
 
-        await SeeTheFleetAsync();
-        await ListUsersAsync();
-        await AddAndHandOverAsync();
-        await FindByUuidAsync();
-        await ExtendAndEditAsync();
-        await DisableResetAndReplaceLinksAsync();
-        await DiagnoseAsync();
-        await ChangeManyAsync();
-        await AnnounceAndWithdrawAsync();
-        await DrainAndReadTheLogAsync();
-    }
+    [Test]
+    [Nightly]
+    public Task An_operator_does_the_ten_daily_tasks_on_a_desktop() => DoTheDailyTasksAsync(1440);
 
     [Test]
     public async Task An_operator_adds_finds_extends_and_disables_a_user_in_Persian()
@@ -94,12 +80,15 @@ public sealed class DailyTaskTests
         try
         {
             await _page.ShowsAsync("3 از 3");
-            Assert.That(await _page.ReadAsync("document.getElementById('verdict').innerText"), Does.Not.Match("[A-Za-z]{4}"));
+            await _page.WaitAsync("document.getElementById('verdict').dataset.level === 'well' && !/[A-Za-z]{4}/.test(verdict.innerText)");
             await _page.WaitAsync("document.body.matches(':dir(rtl)')");
             await _page.InspectAsync("fa-overview");
             await _page.GoAsync("users");
             await _page.TapAsync("افزودن کاربر");
             await _page.TypeAsync("نام", "Anna");
+            await _page.TypeAsync("انقضا", "فردا");
+            await _page.TapAsync("افزودن");
+            await _page.ShowsAsync("مدت یا تاریخ معتبری نیست");
             await _page.TypeAsync("انقضا", "۲۰۹۰-۰۱-۰۱");
             await _page.TapAsync("افزودن");
             await _page.WaitAsync(@"/^[^A-Za-z]*Anna[^A-Za-z]*$/.test(document.querySelector('dialog [role=alert]').innerText)");
@@ -116,6 +105,7 @@ public sealed class DailyTaskTests
             await _page.AnswerAsync("تمدید");
             await ConfirmAsync("غیرفعال کردن", "غیرفعال کردن");
             await _page.WaitAsync("document.querySelector('h1').innerText.includes('غیرفعال')");
+            await _page.ShowsAsync("2090-01-31 (12 بهمن 1468)");
             await _page.InspectAsync("fa-user");
             Assert.That(await FieldAsync(Customer, "expiresAt"), Does.StartWith("2090-02-01T00:00:00"));
             Assert.That(await FieldAsync(Customer, "state"), Is.EqualTo("disabled"));
@@ -227,6 +217,27 @@ public sealed class DailyTaskTests
         async Task NextPollAsync() => await _page.WaitAsync($"{Polls} > {await _page.ReadAsync(Polls)}");
     }
 
+    private async Task DoTheDailyTasksAsync(int width)
+    {
+        // The tasks remove these users.
+        _prefix = $"old{width}";
+        await ImportAsync(_prefix, 1, 100, number => number <= 98 ? -5 : 2);
+        _page = new DashboardDriver(_browser, width);
+        await _page.OpenAsync(_proxy.Address);
+
+        await SeeTheFleetAsync();
+        await ListUsersAsync();
+        await AddAndHandOverAsync();
+        await FindByUuidAsync();
+        await ExtendAndEditAsync();
+        await DisableResetAndReplaceLinksAsync();
+        await DiagnoseAsync();
+        await ChangeManyAsync();
+        await AnnounceAndWithdrawAsync();
+        await DrainAndReadTheLogAsync();
+        await AddAndRevokeAProbeAsync();
+    }
+
     private async Task SeeTheFleetAsync()
     {
         await _page.ShowsAsync("All well: 3 of 3 servers serve");
@@ -290,7 +301,7 @@ public sealed class DailyTaskTests
     private async Task ExtendAndEditAsync()
     {
         await _page.TapAsync("Edit");
-        await _page.TypeAsync("Expires", "2090-01-01");
+        await _page.TypeAsync("Expires", "01.01.2090");
         await _page.TapAsync("On hold");
         await _page.TypeAsync("Quota", "50");
         using HttpResponseMessage concurrent = await _api.PatchAsJsonAsync(PathOf(Name), new { maxDevices = 5 });
@@ -309,6 +320,10 @@ public sealed class DailyTaskTests
         await _page.WaitAsync("window.held");
         await _browser.EvaluateAsync("held.lose()");
         await _page.ShowsAsync("The server did not answer");
+        await _page.TypeAsync("Data to add", "20");
+        await _page.TapAsync("Extend");
+        await _page.ShowsAsync("An earlier attempt in this dialog was applied.");
+        await _page.TypeAsync("Data to add", "10");
         await _page.AnswerAsync("Extend");
         await _page.ShowsAsync("2090-01-31");
         Assert.That(await FieldAsync(Name, "expiresAt"), Does.StartWith("2090-02-01T00:00:00"));
@@ -425,6 +440,20 @@ public sealed class DailyTaskTests
         await ConfirmAsync("Undrain", "Undrain");
         await _page.ShowsAsync("Drain");
         await _page.WaitAsync(HasLog);
+    }
+
+    private async Task AddAndRevokeAProbeAsync()
+    {
+        await _page.GoAsync("servers");
+        await _page.TapAsync("Add a probe");
+        await _page.TypeAsync("Name", "tehran");
+        await _page.TypeAsync("Country", "ir");
+        await _page.TapAsync("Create the command");
+        await _page.ShowsAsync("nexaloak probe ");
+        await _page.AnswerAsync("Close");
+        await _page.ShowsAsync("tehran · Iran");
+        await ConfirmAsync("Revoke… tehran", "Revoke");
+        Assert.That((await _api.GetFromJsonAsync<JsonElement>("probes")).GetProperty("total").GetInt32(), Is.Zero);
     }
 
     private async Task RemoveManyAsync(string button, string count)

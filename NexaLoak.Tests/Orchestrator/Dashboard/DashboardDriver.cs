@@ -29,6 +29,7 @@ internal sealed class DashboardDriver(Browser browser, int width)
 
         await browser.ShowsAsync("Log out");
         await WaitAsync("document.querySelector('nav')");
+        await browser.CloseOtherTabsAsync();
     }
 
     /// <summary>Taps the link to a page: overview, users, servers, vpn or settings. Waits until it has its data.</summary>

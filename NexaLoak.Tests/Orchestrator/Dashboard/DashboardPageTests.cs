@@ -19,10 +19,30 @@ public sealed class DashboardPageTests
 {
     private const string Markup = "<img src=x onerror=\"document.title='taken'\"><script>document.title='taken'</script>";
 
+    private Browser? _browser;
+
+    [TearDown]
+    public async Task LeaveThePageAsync()
+    {
+        if (_browser is not null)
+        {
+            await _browser.OpenAsync(new Uri("about:blank"));
+        }
+    }
+
+    [OneTimeTearDown]
+    public async Task StopAsync()
+    {
+        if (_browser is not null)
+        {
+            await _browser.DisposeAsync();
+        }
+    }
+
     [Test]
     public async Task Text_from_outside_stays_text()
     {
-        await using Browser browser = await Browser.StartAsync();
+        Browser browser = await BrowserAsync();
         FakeLog log = Healthy();
         log.Send(new Command { ReportDomain = new ReportDomain { Error = Markup, Frozen = Markup } });
         await using SmallNode node = await SmallNode.StartAsync(log);
@@ -43,7 +63,7 @@ public sealed class DashboardPageTests
             document.querySelector("table.servers").getBoundingClientRect().right
                 - document.querySelector(".servers thead th:last-child").getBoundingClientRect().right
             """;
-        await using Browser browser = await Browser.StartAsync();
+        Browser browser = await BrowserAsync();
         var log = new FakeLog();
         log.AddHealthyNodes(2);
         log.Send(FleetBuilder.Agree());
@@ -62,7 +82,7 @@ public sealed class DashboardPageTests
     public async Task A_hidden_page_lets_go_of_its_stream_and_takes_it_up_again()
     {
         const string Closed = "import('./dashboard/api/live.js').then(live => live.stream.signal.aborted)";
-        await using Browser browser = await Browser.StartAsync();
+        Browser browser = await BrowserAsync();
         FakeLog log = Healthy();
         await using SmallNode node = await SmallNode.StartAsync(log);
         await browser.OpenAsync(node.Address);
@@ -83,7 +103,7 @@ public sealed class DashboardPageTests
     [Test]
     public async Task What_serves_and_what_it_lacks_is_shown_and_who_set_the_document()
     {
-        await using Browser browser = await Browser.StartAsync();
+        Browser browser = await BrowserAsync();
         FakeLog log = Healthy();
         log.Send(FleetBuilder.Agree());
         await using SmallNode node = await SmallNode.StartAsync(log);
@@ -104,7 +124,7 @@ public sealed class DashboardPageTests
     [Test]
     public async Task A_server_that_is_being_rented_is_shown_with_its_stage_and_what_all_cost()
     {
-        await using Browser browser = await Browser.StartAsync();
+        Browser browser = await BrowserAsync();
         FakeLog log = Healthy();
         log.Send(FleetBuilder.Agree());
         log.Send(new Command { SetMachineLimits = new SetMachineLimits { Limits = new MachineLimits(2, 2, 2, 10_000).ToRecord() } });
@@ -127,7 +147,7 @@ public sealed class DashboardPageTests
     public async Task The_mesh_is_drawn_as_soon_as_there_is_one()
     {
         const string IsShown = "document.getElementById('mesh')?.checkVisibility() ?? false";
-        await using Browser browser = await Browser.StartAsync();
+        Browser browser = await BrowserAsync();
         var log = new FakeLog();
         log.AddHealthyNodes(3);
         log.Send(FleetBuilder.Agree());
@@ -181,7 +201,11 @@ public sealed class DashboardPageTests
         // After a stall, a heartbeat can precede the change.
         JsonElement change = await Eventually.ReadsAsync(() => NextAsync(events), next => NamesOf(next) is not ["at"], "a change is sent");
 
-        string[] parts = ["announcements", "at", "countries", "domain", "incidents", "mesh", "networks", "operations", "otherDashboards", "problems", "raft", "rented", "servedBy", "servers", "traffic", "verdict", "vpn"];
+        string[] parts =
+        [
+            "announcements", "at", "countries", "domain", "incidents", "mesh", "networks", "operations", "otherDashboards", "problems",
+            "raft", "rented", "servedBy", "servers", "traffic", "verdict", "vpn",
+        ];
         Assert.That(NamesOf(all), Is.EqualTo(parts));
         Assert.That(change.GetProperty("domain").GetProperty("error").GetString(), Is.EqualTo("no answer"));
         Assert.That(NamesOf(change), Does.Not.Contain("incidents").And.Not.Contain("raft"));
@@ -264,16 +288,20 @@ public sealed class DashboardPageTests
     public async Task The_page_words_a_length_of_time_as_the_command_does()
     {
         int[] seconds = [0, 89, 90, 119, 3_599, 5_399, 5_400, 6_000, 172_799, 172_800, 216_000];
-        await using Browser browser = await Browser.StartAsync();
+        Browser browser = await BrowserAsync();
         await using SmallNode node = await SmallNode.StartAsync(Healthy());
         await browser.OpenAsync(node.Address);
         await browser.ShowsAsync("Live, from n1");
 
         JsonElement shown = await browser.EvaluateAsync(
-            $"import('./dashboard/ui/format.js').then(({{ duration }}) => [{string.Join(',', seconds)}].map(time => duration(time + 0.9)))");
+            $"import('./dashboard/ui/format.js').then(({{ duration }}) => "
+                + $"[{string.Join(',', seconds)}].map(time => duration(time + 0.9)))");
 
         Assert.That(shown.EnumerateArray().Select(text => text.GetString()), Is.EqualTo(seconds.Select(time => Words.Duration(time * 1_000L + 900))));
     }
+
+    // Each node has its own port, so the tests share no storage.
+    private async Task<Browser> BrowserAsync() => _browser ??= await Browser.StartAsync();
 
     private static FakeLog Healthy()
     {

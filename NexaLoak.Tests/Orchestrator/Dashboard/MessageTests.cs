@@ -60,7 +60,7 @@ internal sealed partial class MessageTests
     [Test]
     [Slow]
     [Platform("Linux")]
-    public async Task The_verdict_and_a_refusal_of_the_state_machine_carry_codes()
+    public async Task The_verdict_a_refusal_of_the_state_machine_and_mistakes_in_forms_carry_codes()
     {
         await using EmbeddedFleet fleet = await EmbeddedFleet.StartAsync();
 
@@ -75,6 +75,33 @@ internal sealed partial class MessageTests
             Is.EqualTo((string?)status.Json["verdict"]!["headline"])
         );
         Assert.That(status.Json["verdict"]!["messages"]!["headline"]!.ToJsonString(), Does.Match("\"code\":\"\\w+\""));
+        await AssertMistakesHaveCodesAsync(fleet.Connect());
+    }
+
+    private static async Task AssertMistakesHaveCodesAsync(ApiClient api)
+    {
+        await api.V2Async("POST", "users", """{ "name": "anna" }""");
+        (string Route, string Body, string Code)[] mistakes =
+        [
+            ("POST users", """{ "name": "a\nb" }""", "invalid_user_name"),
+            ("PATCH users/anna", """{ "expiresText": "soon" }""", "not_expiry"),
+            ("PATCH users/anna", """{ "expiresText": "never", "onHold": true }""", "not_duration"),
+            ("PATCH users/anna", """{ "quotaText": "much" }""", "not_size"),
+            ("PATCH users/anna", """{ "resetText": "often" }""", "not_schedule"),
+            ("PATCH users/anna", """{ "groups": ["друзья"] }""", "invalid_group_name"),
+            ("PATCH users/anna", """{ "uuid": "1" }""", "not_uuid"),
+            ("POST users/anna/extend", """{ "by": "more" }""", "not_extension"),
+            ("PATCH branding", """{ "supportUrl": "a b" }""", "invalid_support_link"),
+            ("PUT vpn/template", """{ "content": "{" }""", "config_syntax"),
+            ("POST vpn/presets/tls", "{}", "preset_needs_certificate"),
+            ("PATCH containment", """{ "enabled": true }""", "containment_stays_off"),
+        ];
+
+        foreach ((string route, string body, string code) in mistakes)
+        {
+            ApiReply reply = await api.V2Async(route.Split(' ')[0], route.Split(' ')[1], body);
+            Assert.That(reply.Json["message"]?.ToJsonString(), Does.Contain($"\"code\":\"{code}\""), $"{reply}");
+        }
     }
 
     private static string Signature(string code, IEnumerable<Match> arguments) =>

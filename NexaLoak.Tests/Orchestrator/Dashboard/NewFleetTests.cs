@@ -40,10 +40,11 @@ public sealed class NewFleetTests
         await using EmbeddedFleet fleet = await EmbeddedFleet.StartAsync(hasAdminSocket: true);
         await using var site = new RemoteDashboard(fleet);
         await site.StartAsync();
-        await browser.CallAsync("Browser.setDownloadBehavior", new JsonObject { ["behavior"] = "allow", ["downloadPath"] = files.Path });
         (_fleet, _page, _files) = (fleet, new DashboardDriver(browser, width), files.Path);
 
-        await _page.OpenAsync(new Uri(site.Url, $"#log-in/{JsonNode.Parse(await site.CreateCodeAsync())!["code"]}"));
+        var link = new Uri(site.Url, $"#log-in/{JsonNode.Parse(await site.CreateCodeAsync())!["code"]}");
+        await _page.OpenAsync(link);
+        await browser.CallAsync("Browser.setDownloadBehavior", new JsonObject { ["behavior"] = "allow", ["downloadPath"] = files.Path });
         await _page.ShowsAsync("Left to set up");
         await _page.InspectAsync("new");
         await WriteTheConfigAsync();
@@ -54,9 +55,13 @@ public sealed class NewFleetTests
         await CreateAndRevokeATokenAsync();
         await _page.ShowsAsync("--allow-scripts");
         await site.SetAsync(DashboardMode.WithScripts);
-        await _page.OpenAsync(new Uri(site.Url, "#settings"));
+
+        // The used link still opens the dashboard on this device.
+        await _page.OpenAsync(link);
+        await _page.GoAsync("settings");
         await UpgradeAsync();
         await AddAnOwnServerAsync();
+        await new ContainmentSteps(fleet, _page).RunAsync(suspect: Markup);
 
         await _page.GoAsync("overview");
         await _page.WaitAsync("document.querySelectorAll('#setup li').length === 2");
@@ -85,6 +90,13 @@ public sealed class NewFleetTests
         await _page.AnswerAsync("Roll out");
         await _page.ShowsAsync("Version 1, set by login-");
         await _page.InspectAsync("vpn");
+
+        await _page.TapAsync("Edit as text");
+        var concurrent = new JsonObject { ["content"] = Config.Replace("\"protocol\"", "\"tag\": \"other\", \"protocol\"") };
+        Assert.That((await _fleet.Connect().V2Async("PUT", "vpn/template", concurrent.ToJsonString())).Status, Is.EqualTo(200));
+        await _page.TapAsync("Preview");
+        await _page.ShowsAsync("The config has changed since you opened it.");
+        await _page.AnswerAsync("Cancel");
     }
 
     private async Task ImportAsync()
@@ -137,7 +149,15 @@ public sealed class NewFleetTests
         await _page.GoAsync("servers");
         await _page.TapAsync("Add your own server");
         await _page.TypeAsync("Name", "n4");
+        await _page.HoldNextResponseAsync();
         await _page.TapAsync("Create the command");
+        await _page.WaitAsync("window.held");
+        await _page.AnswerAsync("Cancel");
+
+        // The result arrives while another dialog is open.
+        await _page.TapAsync("Add a probe");
+        await _page.ReadAsync("held.deliver()");
+        await _page.TapAsync("Cancel");
         await _page.ShowsAsync("Paste this line");
         await _page.ShowsAsync(" join ");
         await _page.InspectAsync("join");
@@ -149,24 +169,36 @@ public sealed class NewFleetTests
         await using ChatEmulator chats = await ChatEmulator.StartAsync(default);
         JsonObject config = JsonNode.Parse(chats.Document)!.AsObject();
         config.Remove("discord");
-        config["telegram"]!["token"] = "1:wrong";
         await _page.GoAsync("settings");
-        await EditAsTextAsync("alerts", config.ToJsonString());
+        await EditAsTextAsync("alerts", """{ "afterSeconds": 90 }""");
         await _page.TapAsync("Connect Telegram");
-        await _page.TypeAsync("Bot token", ChatEmulator.Token);
-        await _page.TypeAsync("Your user ID", $"{ChatEmulator.Operator}");
+        await _page.TypeAsync("Bot token", "1:wrong");
+        await _page.TypeAsync("Your user ID", "4243");
         await _page.InspectAsync("telegram");
+
+        // Only the text can point the bot at the emulator. The form keeps that.
+        var content = new JsonObject { ["content"] = config.ToJsonString() };
+        Assert.That((await _fleet.Connect().V2Async("PUT", "alert-config", content.ToJsonString())).Status, Is.EqualTo(200));
         await _page.TapAsync("Save");
-        await _page.TapAsync("Send a test");
-        await _page.AnswerAsync("Send");
+        await _page.ShowsAsync("the token is wrong");
+        await _page.AnswerAsync("Cancel");
+        await _page.TapAsync("Remove… 4243");
+        await _page.AnswerAsync("Remove");
+        await _page.TapAsync("Replace the bot token");
+        await _page.TypeAsync("Bot token", ChatEmulator.Token);
+        await _page.TapAsync("Save");
+        await _page.ShowsAsync("The test message is sent.");
+        await _page.AnswerAsync("Close");
         Assert.That(chats.Replies.Select(reply => reply.Text), Has.Some.Contains("This is a test"));
+        Assert.That((await _fleet.Connect().V2Async("GET", "alert-config")).ToString(), Does.Contain("telegram").And.Not.Contain("4243"));
     }
 
     private async Task BackUpAsync()
     {
         await _page.TapAsync("Turn on", card: "backups");
+        await _page.ShowsAsync("reveal all of the fleet's secrets");
         await _page.TapAsync("Create the key");
-        await _page.TapAsync("Download the key");
+        await _page.ShowsAsync("Check that backup.key is in your downloads.");
         await _page.AnswerAsync("Close");
         await _page.TapAsync("Download a backup");
         await _page.AnswerAsync("Download");
@@ -180,6 +212,10 @@ public sealed class NewFleetTests
             Downloads("*.key")[0]
         );
         inspected.Require();
+        Assert.That(
+            _fleet.State.Access.Audit.Where(entry => entry.IsSecurityEvent).Select(entry => entry.Action),
+            Has.One.StartsWith("createBackupKey").And.One.StartsWith("downloadBackup")
+        );
 
         string[] Downloads(string pattern) => Directory.GetFiles(_files, pattern);
     }

@@ -26,7 +26,11 @@ internal static class AccessCommandGenerator
                 Action = "tokens",
                 SaveToken = new SaveToken
                 {
-                    Token = new TokenRecord { Name = name, Hash = ByteString.CopyFrom(new byte[HashBytes - (number / 3)]), Scopes = (uint)number, RequestsPerSecond = 1, ExpiresUnixMs = number, IsRemote = isOver },
+                    Token = new TokenRecord
+                    {
+                        Name = name, Hash = ByteString.CopyFrom(new byte[HashBytes - (number / 3)]), Scopes = (uint)number,
+                        RequestsPerSecond = 1, ExpiresUnixMs = number, IsRemote = isOver,
+                    },
                 },
             },
             2 => new Command

@@ -56,7 +56,7 @@ internal static class AlertOperations
         "setTelegramBot",
         "PUT /alert-config/telegram",
         Scopes.Admin,
-        "Set the bot's token and add an account. Other settings stay.",
+        "Set the bot's token, or add, change or remove one account.",
         SetTelegramAsync
     );
 
@@ -119,7 +119,28 @@ internal static class AlertOperations
 
     private static async Task<AlertConfigResponse> SetTelegramAsync(TelegramRequest request, RequestContext context)
     {
-        if (!long.TryParse(request.AccountId, CultureInfo.InvariantCulture, out long account) || account <= 0)
+        FleetData basis = context.Fleet;
+        JsonObject config = ConfigurationSource.Edit("alerts", context.Get<AlertPlanReader>().RequireText());
+        JsonNode bot = config["telegram"] ??= new JsonObject();
+        if (request.Token is not null)
+        {
+            bot["token"] = request.Token;
+        }
+
+        if (request.AccountId is not null)
+        {
+            SetAccount(bot, request.AccountId, request.Scopes ?? ["read"]);
+        }
+
+        string text = config.ToJsonString();
+        AlertPlan plan = OperatorException.Validate(() => context.Get<AlertDocument>().Read(text));
+        await context.Get<IFleetSecrets>().ReplaceAsync(basis, SecretNames.Alerts, text, context.Caller.Name, context.Cancellation);
+        return ToResponse(plan);
+    }
+
+    private static void SetAccount(JsonNode bot, string typed, IReadOnlyList<string> scopes)
+    {
+        if (!long.TryParse(typed, CultureInfo.InvariantCulture, out long account) || account <= 0)
         {
             throw OperatorException.Invalid(
                 Message.Of(
@@ -129,22 +150,15 @@ internal static class AlertOperations
             );
         }
 
-        FleetData basis = context.Fleet;
-        JsonObject config = ConfigurationSource.Edit("alerts", context.Get<AlertPlanReader>().RequireText());
-        JsonNode bot = config["telegram"] ??= new JsonObject();
-        bot["token"] = request.Token;
         JsonArray people = (bot["people"] ??= new JsonArray()).AsArray();
+        var recipients = bot["tell"] as JsonArray;
         people.RemoveAll(person => IsAccount(person?["id"]));
-        people.Add((JsonNode)new JsonObject { ["id"] = account, ["may"] = string.Join(',', request.Scopes ?? ["read"]) });
-        if (bot["tell"] is JsonArray recipients && !recipients.Any(IsAccount))
+        recipients?.RemoveAll(IsAccount);
+        if (scopes.Count > 0)
         {
-            recipients.Add((JsonNode)account);
+            people.Add((JsonNode)new JsonObject { ["id"] = account, ["may"] = string.Join(',', scopes) });
+            recipients?.Add((JsonNode)account);
         }
-
-        string text = config.ToJsonString();
-        AlertPlan plan = OperatorException.Validate(() => context.Get<AlertDocument>().Read(text));
-        await context.Get<IFleetSecrets>().ReplaceAsync(basis, SecretNames.Alerts, text, context.Caller.Name, context.Cancellation);
-        return ToResponse(plan);
 
         bool IsAccount(JsonNode? id) => id?.ToString() == account.ToString(CultureInfo.InvariantCulture);
     }
@@ -165,7 +179,9 @@ internal static class AlertOperations
             : (await context.Get<Messenger>().TellAsync(plan, text, context.Cancellation)).Failures;
         return failures.Count == 0
             ? ToResponse(plan)
-            : throw OperatorException.Unavailable($"The test message was not delivered to every channel. {string.Join(' ', failures)}");
+            : throw OperatorException.Unavailable(
+                Message.Of("test_undelivered", $"The test message was not delivered to every channel. {string.Join(' ', failures):errors}")
+            );
     }
 
     private static async Task<AlertMuteResponse> MuteAsync(AlertMuteRequest request, RequestContext context)
@@ -188,7 +204,16 @@ internal static class AlertOperations
 
     // A webhook's URL may contain a secret, so only its host is shown.
     private static AlertConfigResponse ToResponse(AlertPlan plan) =>
-        new([.. plan.Webhooks.Select(webhook => webhook.Host), .. plan.Chats.Select(chat => chat.Kind)], plan.After.TotalSeconds);
+        new(
+            [.. plan.Webhooks.Select(webhook => webhook.Host), .. plan.Chats.Select(chat => chat.Kind)],
+            plan.After.TotalSeconds,
+            [
+                .. plan
+                    .Chats.Where(chat => chat.Kind == "telegram")
+                    .SelectMany(chat => chat.People.OrderBy(person => person.Key, StringComparer.Ordinal))
+                    .Select(person => new ChatAccount(person.Key, ScopeWords.Of(person.Value))),
+            ]
+        );
 
     private static AlertMuteResponse ToMute(string server, long untilUnixMs, long nowUnixMs) =>
         new(

@@ -117,7 +117,7 @@ internal static class BackupOperations
         string content = OperatorException.Validate(() => context.Get<BackupPlanReader>().WithKey(request.Content));
         BackupPlan plan = OperatorException.Validate(() => BackupPlanReader.Parse(content));
 
-        // Whoever chooses the key can read all secrets in the next backup.
+        // A caller who chooses the key can read all secrets in the next backup.
         if (basis.Secrets.Secrets.ContainsKey(SecretNames.Backup) && !plan.Key.SequenceEqual(context.Get<BackupPlanReader>().Current.Key))
         {
             context.RequireMayRunPrograms("nexaloak snapshot schedule --key");

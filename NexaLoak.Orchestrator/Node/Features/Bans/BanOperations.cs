@@ -71,8 +71,11 @@ internal static class BanOperations
     );
 
     /// <summary>Adds the routes.</summary>
-    public static void MapBans(this IEndpointRouteBuilder routes) =>
-        routes.MapOperations(List, Confirm, Clear, ListObservers, SetObserverConfig, ProbeOperations.Create, ProbeOperations.Delete);
+    public static void MapBans(this IEndpointRouteBuilder routes)
+    {
+        routes.MapOperations(List, Confirm, Clear, ListObservers, SetObserverConfig);
+        routes.MapOperations(ProbeOperations.List, ProbeOperations.Create, ProbeOperations.Delete);
+    }
 
     private static async Task<BanResponse> SettleAsync(NameRequest request, bool isBanned, RequestContext context)
     {

@@ -9,6 +9,7 @@ using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Bans.Page;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
+using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Providers.Reach;
 
@@ -20,6 +21,15 @@ internal static class ProbeOperations
     private const int MaxServers = 7;
     private const string Credential = "probe token";
     private static readonly TimeSpan EndpointTimeout = TimeSpan.FromSeconds(10);
+
+    public static readonly ApiOperation<PageRequest, Page<ProbeResponse>> List = new(
+        BanOperations.Json,
+        "listProbes",
+        "GET /probes",
+        Scopes.Operate,
+        "List the probes.",
+        (request, context) => context.Page(request, Describe(context.Fleet.Bans), probe => probe.Name, probe => probe)
+    );
 
     public static readonly ApiOperation<CreateProbeRequest, ProbeTokenResponse> Create = new(
         BanOperations.Json,
@@ -109,6 +119,11 @@ internal static class ProbeOperations
         );
         return new RemovedResponse(request.Name);
     }
+
+    private static IEnumerable<ProbeResponse> Describe(FleetBans bans) =>
+        from probe in bans.Probes
+        let seen = bans.Observers.GetValueOrDefault(ProbeCommands.ObserverOf(probe.Key))?.SeenUnixMs
+        select new ProbeResponse(probe.Key, probe.Value.Network, probe.Value.Country.NullIfEmpty(), Timestamp.OrNull(seen ?? 0));
 
     private static string[] PublishedEndpoints(FleetData fleet, int? port) =>
         [

@@ -61,7 +61,9 @@ internal static class ContainmentOperations
         {
             if (Describe(ContainmentReview.Problems(enabled)) is { Length: > 0 } problems)
             {
-                throw new OperatorException($"Leak containment stays off. {string.Join(' ', problems)}");
+                throw new OperatorException(
+                    Message.Of("containment_stays_off", $"Leak containment stays off. {Message.Join(" ", problems):problems}")
+                );
             }
 
             set.First = ContainmentPlanner.Plan(enabled, context.NowUnixMs);
@@ -99,8 +101,8 @@ internal static class ContainmentOperations
         return set;
     }
 
-    private static string[] Describe(IEnumerable<Verdict> problems) =>
-        [.. problems.Select(problem => $"{problem.Headline}. {problem.You}")];
+    private static Message[] Describe(IEnumerable<Verdict> problems) =>
+        [.. problems.Select(problem => Message.Join(". ", problem.Problem, problem.Remedy))];
 
     private static ContainmentResponse ToResponse(FleetData fleet, long nowUnixMs)
     {

@@ -8,9 +8,11 @@ namespace NexaLoak.Orchestrator.Features.Subscriptions;
 /// <summary>Reads a support contact as operators type it.</summary>
 internal static partial class SupportLink
 {
-    private static readonly string Remedy =
-        $"The support link is not valid. Give a URL such as https://example.com/help, of at most {FleetLimits.TextLength} characters, "
-        + "a Telegram @name or an email address.";
+    private static readonly Message Remedy = Message.Of(
+        "invalid_support_link",
+        $"The support link is not valid. Give a URL such as https://example.com/help, of at most {FleetLimits.TextLength:max} characters, "
+            + $"a Telegram @name or an email address."
+    );
 
     /// <summary>The contact as a URL, with Punycode and percent-encoding; empty for empty text.</summary>
     /// <exception cref="OperatorException">It is no URL, host name, Telegram name or email address.</exception>

@@ -66,7 +66,10 @@ internal static class UserMapping
             "'expiresAt' must be after 1970. For a user that never expires, send null."
         );
         Require(!request.Clears(nameof(request.Enabled)), "'enabled' must be true or false.");
-        Require(request.Note is not { Length: > FleetLimits.TextLength }, $"'note' must have at most {FleetLimits.TextLength} characters.");
+        Require(
+            request.Note is not { Length: > FleetLimits.TextLength },
+            Message.Of("note_too_long", $"'note' must have at most {FleetLimits.TextLength:max} characters.")
+        );
 
         var patch = new PatchUser();
         long? hold = request.HoldSeconds is > 0 and { } seconds
@@ -102,8 +105,11 @@ internal static class UserMapping
         );
         return names.FirstOrDefault(name => !FleetRules.IsName(name)) is { } wrong
             ? throw OperatorException.Invalid(
-                $"'{FleetRules.ToText(wrong)}' is not a valid group name. "
-                    + $"Use 1 to {FleetLimits.NameLength} letters, digits and hyphens, such as premium."
+                Message.Of(
+                    "invalid_group_name",
+                    $"'{FleetRules.ToText(wrong):name}' is not a valid group name. "
+                        + $"Use 1 to {FleetLimits.NameLength:max} letters, digits and hyphens, such as premium."
+                )
             )
             : string.Join(',', names);
     }

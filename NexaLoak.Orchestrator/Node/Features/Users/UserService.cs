@@ -219,8 +219,11 @@ internal sealed class UserService(
         if (!UserCommands.IsName(name) || UserNames.Fold(name).Length == 0)
         {
             throw OperatorException.Invalid(
-                $"'{FleetRules.ToText(name)}' is not a valid user name. "
-                    + $"Use 1 to {UserCommands.NameLength} characters on one line, without leading or trailing spaces."
+                Message.Of(
+                    "invalid_user_name",
+                    $"'{FleetRules.ToText(name):name}' is not a valid user name. "
+                        + $"Use 1 to {UserCommands.NameLength:max} characters on one line, without leading or trailing spaces."
+                )
             );
         }
 

@@ -1,3 +1,5 @@
+using NexaLoak.Orchestrator.Fleet.Access;
+
 namespace NexaLoak.Orchestrator.Providers.Chats;
 
 /// <summary>A service by which people talk to the fleet, and the fleet to them.</summary>
@@ -5,6 +7,9 @@ internal interface IChat
 {
     /// <summary>Its name, such as <c>telegram</c>.</summary>
     string Kind { get; }
+
+    /// <summary>The scopes of each account that may send commands.</summary>
+    IReadOnlyDictionary<string, Scopes> People { get; }
 
     /// <summary>Tells something to those who want to hear of the fleet.</summary>
     /// <param name="text">The text, of any length.</param>

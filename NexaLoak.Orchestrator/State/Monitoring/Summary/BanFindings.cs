@@ -67,7 +67,8 @@ internal static class BanFindings
                     $"{names:servers} {(isOne ? "is" : "are")} removed from DNS until {(isOne ? "it is" : "they are")} reachable again, "
                 + $"or you clear the ban."), meanwhile),
             isHandled ? Findings.NothingToDo
-                : servers.TrueForAll(server => server.Node.IsEntry) ? "Add another entry server with 'nexaloak join-token --entry'."
+                : servers.TrueForAll(server => server.Node.IsEntry)
+                    ? Message.Of("add_entry", $"Add another entry server with 'nexaloak join-token --entry'.")
                 : Advice(remedy)
         );
     }

@@ -88,6 +88,7 @@ internal sealed class NetworkTour : ITour
             new(BanOperations.ListObservers),
             new(ProbeOperations.Create, """{ "name": "laptop", "country": "IR" }""") { Contains = "\"token\":\"" },
             new(ProbeOperations.Create, """{ "name": "No name" }""", Invalid),
+            new(ProbeOperations.List) { Contains = """[{"name":"laptop","network":"laptop","country":"IR","lastSeenAt":null}]""" },
             new(ProbeOperations.Delete, Laptop),
             new(ProbeOperations.Delete, Laptop, NotFound),
         ];

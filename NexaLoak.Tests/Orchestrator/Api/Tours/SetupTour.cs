@@ -51,11 +51,16 @@ internal sealed class SetupTour : ITour
         string bot = $$"""{ "token": "1:a", "api": "{{_nowhere}}", "people": [{ "id": 5 }, { "id": 7 }], "tell": [5] }""";
         yield return new(AlertOperations.SetConfig, Content($$"""{ /* kept */ "afterSeconds": 90, "telegram": {{bot}} }"""));
         yield return new(AlertOperations.SetTelegram, """{ "token": "2:b", "accountId": " 7 ", "scopes": ["users"] }""");
-        yield return new(AlertOperations.GetConfig) { Contains = """{"channels":["telegram"],"delaySeconds":90}""" };
+        yield return new(AlertOperations.GetConfig) { Contains = """{"channels":["telegram"],"delaySeconds":90,""" };
         Assert.That(
             Stored(fleet, SecretNames.Alerts),
             Does.Contain("2:b").And.Contain("""[{"id":5},{"id":7,"may":"users"}],"tell":[5,7]""")
         );
+        yield return new(AlertOperations.SetTelegram, """{ "accountId": "5", "scopes": [] }""")
+        {
+            Contains = """:[{"id":"7","scopes":["read","users"]}]""",
+        };
+        Assert.That(Stored(fleet, SecretNames.Alerts), Does.Contain("2:b").And.Contain("""[{"id":7,"may":"users"}],"tell":[7]"""));
     }
 
     private IEnumerable<TourStep> Clouds(EmbeddedFleet fleet)

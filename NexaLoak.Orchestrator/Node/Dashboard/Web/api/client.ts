@@ -26,6 +26,9 @@ const timeoutMs = 45000;
 const headerBytes = 1500;
 const tokenKey = "nexaloak";
 
+// The server's texts for these are about idempotency keys, which the operator never sees.
+const repeatCodes: Problem["code"][] = ["idempotency_key_reused", "credential_already_issued", "result_unavailable"];
+
 // Over plain HTTP the origin is a tunnel's local port, which another program may get later.
 const tokenStorage = location.protocol === "https:" ? localStorage : sessionStorage;
 
@@ -89,7 +92,9 @@ function pathSegment(name: string): string {
 }
 
 function describe({ code, detail, message }: Problem): string {
-  if (message && templateOf(message.code)) return translated(message);
+  if (repeatCodes.includes(code)) return t("An earlier attempt in this dialog was applied. Close the dialog, and check the result.");
+  if (code === "unauthorized" && !message?.code) return t("You are logged out.");
+  if (message && (message.parts ?? [message]).some(part => templateOf(part.code))) return translated(message);
   const title = templateOf(`error_${code}`);
   return title ? `${title}\n${isolate(detail)}` : detail;
 }

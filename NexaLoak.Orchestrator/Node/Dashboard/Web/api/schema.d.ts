@@ -2,7 +2,7 @@
 export type Operations = {
   "GET /alert-config": { scope: "admin"; request: Record<string, never>; response: AlertConfig };
   "PUT /alert-config": { scope: "admin"; request: { content: string }; response: AlertConfig };
-  "PUT /alert-config/telegram": { scope: "admin"; request: { token: string; accountId: string;
+  "PUT /alert-config/telegram": { scope: "admin"; request: { token?: string | null; accountId?: string | null;
     scopes?: ReadonlyArray<"read" | "operate" | "users" | "admin"> | null }; response: AlertConfig };
   "POST /alert-config/test": { scope: "admin"; request: Record<string, never>; response: AlertConfig };
   "GET /alert-mutes": { scope: "read"; request: { limit?: number; cursor?: string }; response: AlertMutePage };
@@ -97,6 +97,7 @@ export type Operations = {
   "POST /orders": { scope: "operate"; request: { replaces?: string | null; cloud?: string | null; region?: string | null };
     response: Order };
   "GET /orders/{id}": { scope: "read"; request: { id: string }; response: Order };
+  "GET /probes": { scope: "operate"; request: { limit?: number; cursor?: string }; response: ProbePage };
   "POST /probes": { scope: "operate"; request: { name: string; network?: string | null; country?: string | null }; response: ProbeToken };
   "DELETE /probes/{name}": { scope: "operate"; request: { name: string }; response: Removed };
   "POST /relay-requests": { scope: "admin"; request: { preferredRelay?: string | null; addPorts?: ReadonlyArray<number> | null;
@@ -203,7 +204,7 @@ export type AccessImpact = { activeUsers: number; loseAccess: number; mustUpdate
     atRisk: number; locksOutEveryone: boolean; reasons: ReadonlyArray<string> };
 export type AdminName = { name: string; url: string | null; warnings: ReadonlyArray<string> };
 export type Alert = { key: string; text: string; notifiedAt: string };
-export type AlertConfig = { channels: ReadonlyArray<string>; delaySeconds: number };
+export type AlertConfig = { channels: ReadonlyArray<string>; delaySeconds: number; telegramAccounts: ReadonlyArray<ChatAccount> };
 export type AlertMute = { server: string | null; expiresAt: string | null; remainingMinutes: number };
 export type AlertMutePage = { items: ReadonlyArray<AlertMute>; total: number; nextCursor: string | null };
 export type AlertPage = { items: ReadonlyArray<Alert>; total: number; nextCursor: string | null };
@@ -226,6 +227,7 @@ export type Branding = { title: string | null; supportUrl: string | null };
 export type BulkUsers = { action: string; matched: number; changed: number; names: ReadonlyArray<string>; selection: string | null;
     impact: AccessImpact | null; notice: string | null };
 export type Caller = { name: string; scopes: ReadonlyArray<"read" | "operate" | "users" | "admin">; mayRunPrograms: boolean };
+export type ChatAccount = { id: string; scopes: ReadonlyArray<"read" | "operate" | "users" | "admin"> };
 export type CloudAddress = { address: string; cloud: string; server: string | null; monthlyCents: number; currency: string | null;
     state: "in_use" | "orphaned" | "kept" | "deleting" };
 export type CloudCheck = { target: string; state: "ok" | "note" | "failed" | "unreachable"; message: string };
@@ -247,7 +249,7 @@ export type Clouds = { limits: CloudLimits | null; managedServers: number; month
 export type Containment = { enabled: boolean; addressesPerDay: number; usersPerServer: number | null; allowDomain: boolean;
     privateServers: ReadonlyArray<string>; publicServers: ReadonlyArray<string>; neededPrivateServers: number;
     quarantineServer: string | null; quarantinedUsers: number; waitingUsers: number; addressesLeft: number;
-    problems: ReadonlyArray<string> };
+    problems: ReadonlyArray<Message> };
 export type Country = { country: string; name: string | null; servers: ReadonlyArray<string>; servingServers: number; minServers: number;
     maxServers: number | null; forUsers: boolean; onlineUsers: number;
     strategy: "spread" | "least_connections" | "round_robin" | "weighted_latency" | "random" | "health_score"; nextServer: string | null };
@@ -357,6 +359,8 @@ export type OrderEvent = { server: string;
     reachedAt: string; elapsedSeconds: number; description: string };
 export type Preset = { content: string };
 export type PresetUpdate = { template: VpnTemplateUpdate; notes: ReadonlyArray<string> };
+export type Probe = { name: string; network: string; country: string | null; lastSeenAt: string | null };
+export type ProbePage = { items: ReadonlyArray<Probe>; total: number; nextCursor: string | null };
 export type ProbeToken = { name: string; network: string; country: string | null; token: string | null };
 export type Problem = { title: string; status: number;
     code: "invalid_request" | "unknown_field" | "unauthorized" | "forbidden" | "not_found" | "method_not_allowed" | "conflict" |

@@ -5,7 +5,7 @@ import { english } from "../texts/messages.js";
 import { language, t } from "../texts/translate.js";
 import { configText } from "../ui/configText.js";
 import type { Child } from "../ui/dom.js";
-import { dropdown, field, numberField, pair, secretField } from "../ui/fields.js";
+import { dropdown, field, numberField, pair, secretField, type Values } from "../ui/fields.js";
 import { moment, money, sum } from "../ui/format.js";
 import { type Icon, type Tone, withIcon } from "../ui/icons.js";
 import { ask, type Preview } from "../ui/task.js";
@@ -23,8 +23,9 @@ const checkResults: Record<CloudCheck["state"], [Icon, Tone]> = {
 
 export function cloudsCard(fleet: Fleet): HTMLElement {
   const clouds = load("GET /clouds", {});
+  const { value } = clouds;
   return card("clouds", t("Cloud accounts"),
-    [button(t("Add a cloud account…"), () => addAccount(clouds.value)), button(t("Edit as text…"), editConfig)],
+    [value && button(t("Add a cloud account…"), () => addAccount(value)), button(t("Edit as text…"), editConfig)],
     loaded(clouds, accounts),
     managedServers(fleet));
 }
@@ -69,7 +70,9 @@ const preview = ({ providers, limits, checks }: Clouds): Preview => ({
   ],
 });
 
-const addAccount = (current?: Clouds) => ask({
+const accountName = (values: Values) => values.text("name") || values.text("provider");
+
+const addAccount = (current: Clouds) => ask({
   route: "PUT /clouds/accounts/{name}",
   scope: "operate",
   title: t("Add a cloud account"),
@@ -78,19 +81,25 @@ const addAccount = (current?: Clouds) => ask({
     secretField(t("API token"), "token", t("Create it, with write access, in a project that only this fleet uses")),
     field(t("Regions"), "regions", { required: true, placeholder: "fsn1, hel1", hint: t("Separated by commas") }),
     pair(
-      numberField(t("Most servers"), "servers", { required: true, value: current?.limits?.servers ?? 3 }),
-      numberField(t("Monthly budget"), "monthly", { required: true, value: (current?.limits?.monthlyCents ?? 3000) / 100 })),
+      numberField(t("Most servers"), "servers", { required: true, value: current.limits?.servers ?? 3 }),
+      numberField(t("Monthly budget"), "monthly", { required: true, value: (current.limits?.monthlyCents ?? 3000) / 100 })),
   ],
   confirm: t("Save"),
   request: values => ({
-    name: values.text("name") || values.text("provider"),
+    name: accountName(values),
     provider: values.text("provider") as keyof typeof providers,
     token: values.text("token"),
     regions: values.list("regions"),
     maxServers: values.integer("servers") ?? 0,
     maxMonthly: values.integer("monthly") ?? 0,
   }),
-  preview,
+  preview: (clouds, values) => ({
+    content: [
+      current.providers.some(({ name }) => name === accountName(values))
+        && paragraph(t("This replaces the token and the regions of the account {name}.", { name: accountName(values) }), "needs-you"),
+      preview(clouds).content,
+    ],
+  }),
 });
 
 const removeAccount = (name: string) => ask({

@@ -7,6 +7,7 @@ import { ask } from "../ui/task.js";
 import { button, card, columns, copyable, hint, pageHeader, paragraph } from "../ui/widgets.js";
 import { bansCard } from "./bans.js";
 import { cloudsCard } from "./clouds.js";
+import { containmentCard } from "./containment.js";
 import { dnsCard } from "./dns.js";
 import { meshCard } from "./mesh.js";
 import { observersCard } from "./observers.js";
@@ -16,7 +17,7 @@ export const serversPage = (fleet: Fleet): Child => [
   pageHeader(t("Servers"), button(t("Add your own server…"), addOwnServer, { class: "strong" })),
   columns(
     [card("servers", t("Fleet"), votes(fleet), serverTable(fleet)), cloudsCard(fleet), meshCard(fleet)],
-    [bansCard(fleet), observersCard(), dnsCard(fleet)]),
+    [bansCard(fleet), observersCard(), containmentCard(), dnsCard(fleet)]),
 ];
 
 function votes({ raft: { leader, voters, answering, needed } }: Fleet): HTMLElement {

@@ -1,7 +1,7 @@
 import type { Fleet } from "../api/live.js";
 import type { LiveServerStatus } from "../api/schema.js";
 import { english } from "../texts/messages.js";
-import { t } from "../texts/translate.js";
+import { language, t } from "../texts/translate.js";
 import { type Child, make } from "../ui/dom.js";
 import { badge, type Icon, type Tone } from "../ui/icons.js";
 import { serverLink } from "../ui/route.js";
@@ -20,6 +20,14 @@ const states: Record<string, [Icon, Tone, string]> = {
 
 export const stateBadge = ({ state }: LiveServerStatus) => badge(...states[state] ?? unknown);
 export const stateReason = ({ state, why }: LiveServerStatus) => why !== state && why && note(english(why));
+
+/** The reason for a list. In other languages, the verdict explains a fault, and the server's page has the English details. */
+export function briefReason({ networks }: Fleet, server: LiveServerStatus): Child {
+  if (language === "en") return stateReason(server);
+  const blocking = networks.filter(({ bans }) => bans.some(ban => ban.server === server.id)).map(network => network.name);
+  if (blocking.length) return note(t("unreachable from {networks}", { networks: blocking.join(", ") }));
+  return server.state === "healthy" && stateReason(server);
+}
 
 type Measurements = Partial<Pick<LiveServerStatus, "users" | "processor" | "memory" | "megabitsPerSecond" | "responseMs">>;
 

@@ -4,7 +4,7 @@ import { t } from "../texts/translate.js";
 import { type Child, make } from "../ui/dom.js";
 import { countryName, milliseconds, number, percent, rate } from "../ui/format.js";
 import { bar, cell, isolated, note, table } from "../ui/widgets.js";
-import { linkTo, measurementsOf, stateBadge, stateReason } from "./state.js";
+import { briefReason, linkTo, measurementsOf, stateBadge } from "./state.js";
 
 const headings = [
   [t("Server")],
@@ -23,7 +23,8 @@ export const roleText = ({ role, entry }: LiveServerStatus) => entry ? t("entry 
 export function serverTable(fleet: Fleet): Child {
   const countries = [...new Set(fleet.servers.map(server => server.country ?? ""))].sort();
   const isGrouped = countries.length > 1 || fleet.countries.length > 0;
-  return table("servers", headings, isGrouped ? countries.map(country => countryRows(fleet, country)) : fleet.servers.map(serverRow));
+  return table("servers", headings,
+    isGrouped ? countries.map(country => countryRows(fleet, country)) : fleet.servers.map(server => serverRow(fleet, server)));
 }
 
 function countryRows(fleet: Fleet, country: string): Child {
@@ -38,11 +39,11 @@ function countryRows(fleet: Fleet, country: string): Child {
   return [
     make("tr", {}, make("th", { scope: "rowgroup", colspan: headings.length },
       country ? countryName(country) : t("No country"), " ", make("span", { class: "quiet" }, summary))),
-    servers.map(serverRow),
+    servers.map(server => serverRow(fleet, server)),
   ];
 }
 
-function serverRow(server: LiveServerStatus): HTMLElement {
+function serverRow(fleet: Fleet, server: LiveServerStatus): HTMLElement {
   const { id, address, role, published, byHand, through } = server;
   const { users, processor, megabitsPerSecond, responseMs } = measurementsOf(server);
   const load = (share: number) => make("span", { class: "with-icon" }, bar(share), make("span", {}, percent(share)));
@@ -50,7 +51,7 @@ function serverRow(server: LiveServerStatus): HTMLElement {
   return make("tr", { id: `row/${id}` },
     make("th", { scope: "row" }, linkTo(id), " ", role !== "voter" && make("small", { class: "quiet" }, roleText(server)),
       note(isolated(address))),
-    cell([stateBadge(server), stateReason(server)]),
+    cell([stateBadge(server), briefReason(fleet, server)]),
     cell(measured(users, number), "number"),
     cell(measured(processor, load), "wide number"),
     cell(measured(megabitsPerSecond, rate), "wide number"),

@@ -1,26 +1,53 @@
+import { call } from "../api/client.js";
 import { load } from "../api/resources.js";
-import type { AlertConfig } from "../api/schema.js";
+import type { AlertConfig, ChatAccount } from "../api/schema.js";
 import { t } from "../texts/translate.js";
 import { configText } from "../ui/configText.js";
-import { make } from "../ui/dom.js";
-import { dropdown, numberField, secretField } from "../ui/fields.js";
+import { openDialog, type Step } from "../ui/dialog.js";
+import { type Child, make } from "../ui/dom.js";
+import { numberField, secretField } from "../ui/fields.js";
 import { ask } from "../ui/task.js";
-import { actions, button, card, facts, hint, loaded, paragraph } from "../ui/widgets.js";
-import { scopeNames } from "./tokens.js";
+import { actions, button, card, facts, hint, isolated, loaded, note, paragraph, rows } from "../ui/widgets.js";
+import { scopeFields, scopesOf, scopesText } from "./scopes.js";
 
 const example = { webhooks: ["https://hooks.slack.com/services/…"], telegram: { token: "TOKEN", people: [{ id: 11111111, may: "read" }] } };
 
 const channelList = ({ channels }: AlertConfig) => facts([[t("Alerts go to"), channels.join(", ") || t("none")]]);
 
-export const alertsCard = () => card("alerts", t("Alerts"),
-  [button(t("Connect Telegram…"), setUpTelegram), button(t("Edit as text…"), editConfig)],
-  loaded(load("GET /alert-config", {}), config => config.channels.length
-    ? [channelList(config), actions(button(t("Send a test…"), sendTest))]
-    : hint(t("The fleet can tell you when it needs your help."))));
+export const alertsCard = () => card("alerts", t("Alerts"), button(t("Edit as text…"), editConfig),
+  loaded(load("GET /alert-config", {}), config => [
+    config.channels.length ? channelList(config) : hint(t("The fleet can tell you when it needs your help.")),
+    rows(config.telegramAccounts.map(accountRow)),
+    actions(
+      config.channels.includes("telegram")
+        ? [button(t("Add a Telegram account…"), () => setAccount()), button(t("Replace the bot token…"), replaceToken)]
+        : button(t("Connect Telegram…"), setUpTelegram),
+      config.channels.length > 0 && button(t("Send a test"), () => openDialog(testStep(t("Alerts"))))),
+  ]));
+
+const accountRow = (account: ChatAccount): [Child, Child] => [
+  [isolated(`Telegram ${account.id}`), note(scopesText(account.scopes))],
+  [
+    button(t("Edit…"), () => setAccount(account), { "aria-label": `${t("Edit…")} ${account.id}` }),
+    button(t("Remove…"), () => removeAccount(account), { "aria-label": `${t("Remove…")} ${account.id}` }),
+  ],
+];
+
+// Only a message shows whether the token and the accounts work.
+const testStep = (title: string): Step => ({
+  title,
+  content: paragraph(t("Every channel gets a test message.")),
+  isAutomatic: true,
+  submit: async () => {
+    await call("POST /alert-config/test", {});
+    return { title, content: paragraph(t("The test message is sent."), "well") };
+  },
+});
+
+const telegram = { route: "PUT /alert-config/telegram", scope: "admin", confirm: t("Save"), done: () => testStep(t("Saved.")) } as const;
 
 export const setUpTelegram = () => ask({
-  route: "PUT /alert-config/telegram",
-  scope: "admin",
+  ...telegram,
   title: t("Connect Telegram"),
   content: [
     make("ol", { class: "steps" },
@@ -29,15 +56,37 @@ export const setUpTelegram = () => ask({
       make("li", {}, t("Get your user ID from @userinfobot."))),
     secretField(t("Bot token"), "token"),
     numberField(t("Your user ID"), "user", { required: true }),
-    dropdown(t("In the chat, you may"), "scope", scopeNames),
+    scopeFields([]),
   ],
-  confirm: t("Save"),
-  request: values => ({
-    token: values.text("token"),
-    accountId: String(values.integer("user")),
-    scopes: [values.text("scope") as keyof typeof scopeNames],
-  }),
-  done: () => ({ title: t("Saved."), content: actions(button(t("Send a test…"), sendTest, { class: "strong" })) }),
+  request: values => ({ token: values.text("token"), accountId: String(values.integer("user")), scopes: scopesOf(values) }),
+});
+
+const replaceToken = () => ask({
+  ...telegram,
+  title: t("Replace the bot token"),
+  content: secretField(t("Bot token"), "token"),
+  request: values => ({ token: values.text("token") }),
+});
+
+const setAccount = (account?: ChatAccount) => ask({
+  ...telegram,
+  title: account ? t("Edit {name}", { name: account.id }) : t("Add a Telegram account"),
+  content: [
+    !account && numberField(t("User ID"), "user", { required: true, hint: t("That person must first open the bot, and press Start") }),
+    scopeFields(account?.scopes ?? []),
+  ],
+  request: values => ({ accountId: account?.id ?? String(values.integer("user")), scopes: scopesOf(values) }),
+  done: account ? undefined : telegram.done,
+});
+
+const removeAccount = ({ id }: ChatAccount) => ask({
+  ...telegram,
+  title: t("{action}: {name}", { action: t("Remove"), name: id }),
+  content: paragraph(t("It gets no more alerts, and the bot ignores it. Revoke its logins to this dashboard separately.")),
+  confirm: t("Remove"),
+  danger: true,
+  request: () => ({ accountId: id, scopes: [] }),
+  done: undefined,
 });
 
 const editConfig = () => ask({
@@ -46,14 +95,4 @@ const editConfig = () => ask({
   scope: "admin",
   title: t("Alerts"),
   preview: config => ({ content: channelList(config) }),
-});
-
-const sendTest = () => ask({
-  route: "POST /alert-config/test",
-  scope: "admin",
-  title: t("Alerts"),
-  content: paragraph(t("Every channel gets a test message.")),
-  confirm: t("Send"),
-  request: () => ({}),
-  done: () => t("The test message is sent."),
 });

@@ -26,16 +26,24 @@ export const createBackupKey = () => ask({
   route: "POST /backup/key",
   scope: "admin",
   title: t("Turn on backups"),
-  content: paragraph(t("Backups are encrypted with a new key, which you get only once. Without it, no backup can be restored.")),
+  content: [
+    paragraph(t("Backups are encrypted with a new key, which you get only once. Without it, no backup can be restored.")),
+    paragraph(t("The key and a backup reveal all of the fleet's secrets."), "needs-you"),
+  ],
   confirm: t("Create the key"),
   request: () => ({}),
-  done: ({ key }) => ({
-    title: t("Keep the backup key in a safe place"),
-    content: [
-      hint(t("It is shown only once.")),
-      actions(button(t("Download the key"), () => save(new File([key ?? ""], "backup.key")), { class: "strong" })),
-    ],
-  }),
+  done: ({ key }) => {
+    // Closing the dialog must not lose the only copy.
+    const file = new File([key ?? ""], "backup.key");
+    save(file);
+    return {
+      title: t("Keep the backup key in a safe place"),
+      content: [
+        paragraph(t("Check that backup.key is in your downloads. You cannot get it again after closing this dialog.")),
+        actions(button(t("Download the key"), () => save(file))),
+      ],
+    };
+  },
 });
 
 const download = () => ask({

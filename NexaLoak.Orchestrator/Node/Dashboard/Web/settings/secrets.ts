@@ -6,7 +6,7 @@ import { ask } from "../ui/task.js";
 import { button, card, code, details, facts, hint, loaded, remarks } from "../ui/widgets.js";
 
 export const secretsCard = () => card("secrets", t("Secrets"), button(t("Cloudflare token…"), setCloudflareToken),
-  hint(t("Secrets can be replaced, but never read.")),
+  hint(t("Secrets can be replaced, but are never shown. A backup contains them, encrypted with the backup key.")),
   loaded(load("GET /secrets", {}), ({ items }) =>
     details(t("Details"), facts(items.map(({ name, updatedAt }) => [code(name), utcDay(updatedAt)])))));
 

@@ -1,5 +1,5 @@
 import { ApiError, call, messageOf, storeToken } from "../api/client.js";
-import { endSessionEverywhere, logInWith, resumeSession } from "../api/session.js";
+import { caller, endSessionEverywhere, logInWith, resumeSession } from "../api/session.js";
 import { t } from "../texts/translate.js";
 import { openDialog } from "../ui/dialog.js";
 import { make, redraw } from "../ui/dom.js";
@@ -33,6 +33,11 @@ async function useCode(code: string): Promise<void> {
   } catch (error) {
     const isSpent = error instanceof ApiError && error.status === 401;
     problem = isSpent ? t("This link has been used or has expired. Get a new one.") : messageOf(error);
+    // An old link in a chat serves as a bookmark on a device that is still logged in.
+    if (isSpent && caller) {
+      history.replaceState(null, "");
+      problem = "";
+    }
   }
   isLoggingIn = false;
   redraw();
@@ -68,7 +73,8 @@ export function askForToken(reason?: string): void {
 }
 
 export async function logOut(): Promise<void> {
-  const failure = await call("POST /logout", {}).then(() => undefined, messageOf);
+  const unlessRevoked = (error: unknown) => error instanceof ApiError && error.status === 401 ? undefined : messageOf(error);
+  const failure = await call("POST /logout", {}).then(() => undefined, unlessRevoked);
   endSessionEverywhere();
   if (failure) say(`${t("This device is logged out, but the login is still valid. Revoke it in the settings.")} ${failure}`);
 }

@@ -1,7 +1,6 @@
 import type { Catalog } from "./translate.js";
 
 export const users = {
-  "0 for unlimited": ["0 — без ограничений", "0 یعنی نامحدود", "0 表示不限"],
   "30d from now, a date such as 2030-01-31, or never": [
     "30d — через 30 дней, дата вида 2030-01-31 или never",
     "\u206630d\u2069 از اکنون، تاریخ میلادی مانند \u20662030-01-31\u2069، یا never",
@@ -36,7 +35,6 @@ export const users = {
     "حساب منقضی از اکنون حساب می‌شود. نامحدود، نامحدود می‌ماند.",
     "已到期的账户从现在算起。不限的项目保持不限。",
   ],
-  "and {count} more": ["и ещё {count}", "و {count} مورد دیگر", "以及另外 {count} 个"],
   "Can this user connect?": ["Может ли пользователь подключиться?", "آیا این کاربر می‌تواند وصل شود؟", "此用户能否连接？"],
   "Change all users": ["Изменить всех пользователей", "تغییر همهٔ کاربران", "修改所有用户"],
   "Change all users who match the filter": [
@@ -57,7 +55,6 @@ export const users = {
   "Disabled": ["Отключённые", "غیرفعال", "已禁用"],
   "disabled": ["отключён", "غیرفعال", "已禁用"],
   "Earliest expiry": ["Истекают раньше", "نزدیک‌ترین انقضا", "最早到期"],
-  "Edit {name}": ["Изменить {name}", "ویرایش {name}", "编辑 {name}"],
   "Enable": ["Включить", "فعال کردن", "启用"],
   "Enter the time or the data to add.": [
     "Укажите, сколько времени или трафика добавить.",
@@ -103,7 +100,6 @@ export const users = {
   "Keep for 3 days": ["Оставить на 3 дня", "نگه داشتن برای 3 روز", "保留 3 天"],
   "Largest quota": ["Больший лимит", "بیشترین حجم", "配额最大"],
   "Last": ["В конец", "آخر", "末页"],
-  "Last seen": ["Был в сети", "آخرین اتصال", "最近在线"],
   "Latest expiry": ["Истекают позже", "دورترین انقضا", "最晚到期"],
   "Least used": ["Меньше трафика", "کمترین مصرف", "用量最少"],
   "Leave them as they are": ["Не менять", "بدون تغییر بمانند", "保持不变"],
@@ -117,7 +113,6 @@ export const users = {
   "Most used": ["Больше трафика", "بیشترین مصرف", "用量最多"],
   "Name, note, UUID, link": ["Имя, заметка, UUID, ссылка", "نام، یادداشت، UUID، لینک", "名称、备注、UUID、链接"],
   "Name, reversed": ["Имя, обратный порядок", "نام، معکوس", "名称倒序"],
-  "never": ["никогда", "هرگز", "无"],
   "New links": ["Новые ссылки", "لینک‌های جدید", "新链接"],
   "New name": ["Новое имя", "نام جدید", "新名称"],
   "Newest": ["Сначала новые", "جدیدترین", "最新"],
@@ -260,7 +255,6 @@ export const users = {
     "{action}: {count} کاربر",
     "{action}：{count} 个用户",
   ],
-  "{count:# user|# users}": ["{count:# пользователь|# пользователя|# пользователей}", "{count} کاربر", "{count} 个用户"],
   "{count} more refused": ["отклонено ещё {count}", "{count} دستگاه دیگر رد شد", "另有 {count} 个被拒绝"],
   "{first}–{last} of {total}": ["{first}–{last}, всего {total}", "{first} تا {last} از {total}", "第 {first}–{last} 个，共 {total}"],
   "{size} in the last {count:# day|# days}": [
@@ -269,5 +263,4 @@ export const users = {
     "最近 {count} 天共 {size}",
   ],
   "{time} after first use": ["{time} с первого входа", "{time} پس از اولین اتصال", "首次使用后 {time}"],
-  "{time} ago": ["{time} назад", "{time} پیش", "{time}前"],
 } satisfies Catalog;

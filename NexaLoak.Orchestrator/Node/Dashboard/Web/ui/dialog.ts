@@ -42,8 +42,8 @@ export function openDialog(step: Step, previous?: HTMLFormElement): HTMLFormElem
     try {
       const next = await submit(new Values(form));
       // A preview that arrives late must not reopen the dialog, or replace another one. A result may be the only copy of a token.
-      if (next?.submit && isShown()) openDialog(next, isAutomatic ? undefined : form);
-      else if (next && !next.submit && (isShown() || !dialog.open)) openDialog(next);
+      if (next?.submit && isShown()) openDialog(next, isAutomatic || next.isAutomatic ? undefined : form);
+      else if (next && !next.submit) showResult(next, isShown());
       else if (isShown()) dialog.close();
     } catch (error) {
       problem.textContent = messageOf(error);
@@ -58,6 +58,12 @@ export function openDialog(step: Step, previous?: HTMLFormElement): HTMLFormElem
   show(form);
   if (isAutomatic) form.requestSubmit();
   return form;
+}
+
+/** A result waits for a dialog that was opened in the meantime. */
+function showResult(result: Step, isAwaited: boolean): void {
+  if (isAwaited || !dialog.open) openDialog(result);
+  else dialog.addEventListener("close", () => showResult(result, false), { once: true });
 }
 
 function show(form: HTMLFormElement): void {

@@ -30,6 +30,8 @@ export function duration(seconds: number): string {
   return seconds < 2 * secondsPerDay ? t("{count} h", whole(3600)) : t("{count:# day|# days}", whole(secondsPerDay));
 }
 
+export const ago = (time: string | null) => time ? t("{time} ago", { time: duration(secondsSince(time)) }) : t("never");
+
 /** As the CLI prints it, and as the server parses it. */
 export function plainBytes(count: number): string {
   const power = Math.min(4, Math.floor(Math.log2(Math.max(count, 1)) / 10));

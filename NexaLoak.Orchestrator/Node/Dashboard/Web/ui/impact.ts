@@ -1,8 +1,8 @@
 import type { AccessImpact } from "../api/schema.js";
-import { t } from "../texts/translate.js";
+import { language, t } from "../texts/translate.js";
 import type { Child } from "./dom.js";
 import type { Preview } from "./task.js";
-import { paragraph, remarks } from "./widgets.js";
+import { details, paragraph, remarks } from "./widgets.js";
 
 /** The paragraphs that say whom a change affects, and why. */
 export function impactText(impact: AccessImpact | null | undefined): Child {
@@ -15,7 +15,8 @@ export function impactText(impact: AccessImpact | null | undefined): Child {
     loseSomeLinks > 0 && t("{count:# user|# users} will lose some links.", { count: loseSomeLinks }),
     atRisk > 0 && t("{count:# user|# users} may lose access.", { count: atRisk }),
   ];
-  return [paragraph(effects.filter(Boolean).join(" "), "needs-you"), remarks(impact.reasons)];
+  const reasons = remarks(impact.reasons);
+  return [paragraph(effects.filter(Boolean).join(" "), "needs-you"), language === "en" ? reasons : details(t("Details"), reasons)];
 }
 
 /** The preview of a change that can lock users out. */

@@ -25,7 +25,7 @@ export interface Task<R extends Route> {
   request: (values: Values, previewed?: ResponseOf<R>) => RequestOf<R>;
   upload?: (values: Values) => Blob;
   /** Describes a dry run's response, or returns nothing if there is nothing to confirm. */
-  preview?: (response: ResponseOf<R>, values: Values) => Preview | undefined;
+  preview?: (response: ResponseOf<R>, values: Values) => Preview | undefined | Promise<Preview>;
   /** The form's button applies the change, unless the preview finds something to confirm. */
   previewsOnlyRisks?: boolean;
   /** Returns a notification, or a result to keep on the screen. */
@@ -56,7 +56,7 @@ export function ask<R extends Route>(task: Task<R>): HTMLFormElement | undefined
 
   async function check(values: Values): Promise<Step | undefined> {
     const previewed = await call(task.route, task.request(values), { dryRun: true, upload: task.upload?.(values) });
-    const shown = preview?.(previewed, values);
+    const shown = await preview?.(previewed, values);
     const submit = () => apply(values, previewed);
     return shown ? { title, confirm, danger, ...shown, submit } : submit();
   }
@@ -68,6 +68,8 @@ export function ask<R extends Route>(task: Task<R>): HTMLFormElement | undefined
 }
 
 function explainRetry(error: unknown): never {
+  // The change may have been applied, or have failed because the page is out of date.
+  void refresh();
   if (!(error instanceof ApiError) || (error.status > 0 && error.status < 500)) throw error;
   throw new Error(`${error.message}\n${t("If you confirm again in this dialog, the change is applied only once.")}`, { cause: error });
 }

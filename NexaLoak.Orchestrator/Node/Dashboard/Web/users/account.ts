@@ -3,13 +3,13 @@ import type { User, UserUsage } from "../api/schema.js";
 import { translated } from "../texts/messages.js";
 import { t } from "../texts/translate.js";
 import { type Child, make } from "../ui/dom.js";
-import { bytes, utcDay, utcTime } from "../ui/format.js";
+import { ago, bytes, utcDay, utcTime } from "../ui/format.js";
 import { withIcon } from "../ui/icons.js";
 import {
   actions, bar, card, cell, code, columns, facts, isolated, loaded, note, pageHeader, paragraph, table,
 } from "../ui/widgets.js";
 import { userActions } from "./actions.js";
-import { ago, expiryText, stateBadge, usageText } from "./describe.js";
+import { expiryText, stateBadge, usageText } from "./describe.js";
 import { linksCard } from "./links.js";
 
 /** One user's page. */

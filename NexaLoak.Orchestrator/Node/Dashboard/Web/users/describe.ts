@@ -1,6 +1,6 @@
 import type { User } from "../api/schema.js";
-import { isolate, t } from "../texts/translate.js";
-import { bytes, duration, plainUtcTime, secondsSince } from "../ui/format.js";
+import { isolate, language, locale, t } from "../texts/translate.js";
+import { bytes, duration, plainUtcTime } from "../ui/format.js";
 import { badge, type Icon, type Tone } from "../ui/icons.js";
 
 const states: Record<User["state"] | "online", [Icon, Tone, string]> = {
@@ -12,9 +12,11 @@ const states: Record<User["state"] | "online", [Icon, Tone, string]> = {
   quota_exceeded: ["down", "handled", t("over quota")],
 };
 
+// Persian readers type and think in dates of the solar calendar.
+const solarDay = new Intl.DateTimeFormat(locale, { calendar: "persian", dateStyle: "medium", timeZone: "UTC" });
+
 export const stateBadge = (user: User) => badge(...states[user.state === "active" && user.online ? "online" : user.state]);
 export const usedBytes = (user: User) => user.uploadBytes + user.downloadBytes;
-export const ago = (time: string | null) => time ? t("{time} ago", { time: duration(secondsSince(time)) }) : t("never");
 
 export const usageText = (user: User) =>
   user.quotaBytes ? t("{used} of {limit}", { used: bytes(usedBytes(user)), limit: bytes(user.quotaBytes) }) : bytes(usedBytes(user));
@@ -25,7 +27,8 @@ export const exactExpiry = (time: string) => Date.parse(time) % 86400000 === 0 ?
 
 export function expiryText(user: User, format = exactExpiry): string {
   if (user.holdSeconds) return t("{time} after first use", { time: duration(user.holdSeconds) });
-  return user.expiresAt ? isolate(format(user.expiresAt)) : t("never");
+  if (!user.expiresAt) return t("never");
+  return isolate(format(user.expiresAt)) + (language === "fa" ? ` (${solarDay.format(Date.parse(user.expiresAt) - 1)})` : "");
 }
 
 export const limitsText = (user: User) =>

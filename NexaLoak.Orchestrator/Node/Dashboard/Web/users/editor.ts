@@ -39,7 +39,8 @@ export function settingFields(user?: User): Child {
   ];
 }
 
-const withUnit = (text: string, unit: string) => /^\+?[\p{Nd}.,٫]+$/u.test(text) && Number(text) !== 0 ? text + unit : text;
+/** Gives a bare number its unit. A date such as 31.12.2030 is no number. */
+const withUnit = (text: string, unit: string) => /^[+-]?\p{Nd}*[.,٫]?\p{Nd}+$/u.test(text) && Number(text) !== 0 ? text + unit : text;
 
 /** Only what differs from the form's first values is sent, so that a concurrent change to another field survives. */
 export function changedSettings(values: Values, before = new Values()) {

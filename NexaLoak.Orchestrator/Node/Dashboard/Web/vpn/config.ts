@@ -1,6 +1,7 @@
+import { call } from "../api/client.js";
 import type { Fleet } from "../api/live.js";
 import { load } from "../api/resources.js";
-import type { VpnFeature, VpnInbound, VpnTemplateUpdate } from "../api/schema.js";
+import type { VpnFeature, VpnInbound, VpnTemplate, VpnTemplateUpdate } from "../api/schema.js";
 import { may } from "../api/session.js";
 import { withServerLinks } from "../servers/state.js";
 import { english } from "../texts/messages.js";
@@ -22,7 +23,7 @@ export function configCard(fleet: Fleet): HTMLElement {
     [
       button(t("Choose a preset…"), applyPreset, { class: "strong" }),
       // An editor that opened before the text has arrived would replace the config with an empty one.
-      button(t("Edit as text…"), () => editText(template?.value?.content ?? ""), { disabled: template && !template.value }),
+      button(t("Edit as text…"), () => editText(template?.value), { disabled: template && !template.value }),
     ],
     config
       ? paragraph(withServerLinks(fleet, t("Version {version}, set by {author} on {server} at {time}",
@@ -55,14 +56,19 @@ export const applyPreset = () => ask({
   done: ({ template }) => started(template),
 });
 
-const editText = (text: string) => ask({
+const editText = (opened?: VpnTemplate) => ask({
   route: "PUT /vpn/template",
   scope: "admin",
   title: t("Edit the VPN config"),
-  content: textArea(t("Xray or V2Ray config"), "content", text),
+  content: textArea(t("Xray or V2Ray config"), "content", opened?.content ?? ""),
   confirm: t("Roll out"),
   request: (values, previewed) => ({ content: values.text("content"), ...forceFor(previewed?.impact) }),
-  preview: update => previewTemplate(update),
+  preview: async update => {
+    const preview = previewTemplate(update);
+    const isOvertaken = opened && (await call("GET /vpn/template", {})).content !== opened.content;
+    const warning = paragraph(t("The config has changed since you opened it. Your text replaces that change."), "needs-you");
+    return isOvertaken ? { content: [warning, preview.content], danger: true } : preview;
+  },
   done: started,
 });
 

@@ -9,10 +9,12 @@ import { ask } from "../ui/task.js";
 import { button, card, facts, hint, isolated, loaded, paragraph, remarks } from "../ui/widgets.js";
 import { started } from "./config.js";
 
+const keyAdvice = t("Replace the key after a server was compromised. Every REALITY link changes.");
+
 export const engineCard = (): Child => [
   card("engine", t("Engine"), button(t("Install a version…"), install), loaded(load("GET /vpn/engine", {}), versions)),
   card("reality-key", t("REALITY key"), button(t("Replace…"), rotateKey, { class: "danger" }),
-    hint(t("Replace the key after a server was compromised. Every REALITY link changes."))),
+    hint(keyAdvice)),
 ];
 
 const versions = ({ name, installations, failure, missing }: Engine): Child => [
@@ -41,6 +43,6 @@ const rotateKey = () => ask({
   title: t("Replace the REALITY key?"),
   confirm: t("Replace"),
   request: (_, previewed) => forceFor(previewed?.impact),
-  preview: ({ impact }) => impactPreview(impact),
+  preview: ({ impact }) => impactPreview(impact, paragraph(keyAdvice)),
   done: started,
 });

@@ -14,7 +14,9 @@ export function rolloutCard({ servers, vpn }: Fleet): HTMLElement {
   const rollout = load("GET /vpn/rollout", {}, { isInProgress: ({ change }) => change !== null });
   const versions = servers.filter(server => server.documentVersion > 0)
     .map(({ id, documentVersion }) => [linkTo(id), t("version {version}", { version: documentVersion })] as const);
-  return card("rollout", t("Rollout"), vpn.document && button(t("Roll back…"), rollBack), loaded(rollout, progress), facts(versions));
+  // A change that has not become stable is discarded instead.
+  const mayRollBack = (vpn.document?.version ?? 0) > 1 && rollout.value?.change === null;
+  return card("rollout", t("Rollout"), mayRollBack && button(t("Roll back…"), rollBack), loaded(rollout, progress), facts(versions));
 }
 
 function progress({ change, progress, rolledBack, cause, unreachedServers }: VpnRollout): Child {
@@ -42,7 +44,10 @@ const discard = () => ask({
   route: "POST /vpn/rollout/cancel",
   scope: "admin",
   title: t("Discard the change?"),
-  content: paragraph(t("All servers keep the last config that worked.")),
+  content: [
+    paragraph(t("All servers keep the last config that worked.")),
+    paragraph(t("Apps that updated their subscription during the change may have to update it again.")),
+  ],
   confirm: t("Discard"),
   request: () => ({}),
 });

@@ -45,13 +45,18 @@ internal sealed class AdminSiteController(
             );
         }
 
-        string config = fleet.LatestDocument.Text;
+        return PortIn(fleet.LatestDocument.Text)
+            ?? throw new OperatorException($"The admin URL needs a port on which the node's site serves TLS. {SubscriptionPort.Remedy}");
+    }
+
+    /// <inheritdoc/>
+    public int? PortIn(string config)
+    {
         IReadOnlyList<WebPort> ports =
             config.Length == 0
                 ? []
                 : WebPort.In(OperatorDocument.Parse(config, "the VPN config").ToJson(), settings.Port, server.Address.ToString());
-        return ports.FirstOrDefault(one => one is { Port: > 0, IsPublic: true, HasSiteTls: true })?.Port
-            ?? throw new OperatorException($"The admin URL needs a port on which the node's site serves TLS. {SubscriptionPort.Remedy}");
+        return ports.FirstOrDefault(one => one is { Port: > 0, IsPublic: true, HasSiteTls: true })?.Port;
     }
 
     /// <inheritdoc/>

@@ -10,6 +10,12 @@ namespace NexaLoak.Orchestrator.Features.Users.Administration;
 /// <summary>Validates requests, and turns them into changes that do not name their users yet.</summary>
 internal static class ChangeMapping
 {
+    private static readonly Message NotDuration = Message.Of("not_duration", $"{TypedDuration.Problem}");
+    private static readonly Message NotExpiry = Message.Of("not_expiry", $"{TypedExpiry.Problem}");
+    private static readonly Message NotExtension = Message.Of("not_extension", $"{TypedExtension.Problem}");
+    private static readonly Message NotSchedule = Message.Of("not_schedule", $"{ResetSchedule.Problem}");
+    private static readonly Message NotSize = Message.Of("not_size", $"{ByteSize.Problem}");
+
     /// <summary>The change for the settings and the credentials of one user.</summary>
     public static ChangeUsers ForUser(UserRequest request, bool isOnHold, long nowUnixMs)
     {
@@ -44,7 +50,7 @@ internal static class ChangeMapping
         if (by is not null)
         {
             Require(days is null && bytes is null, "Give either 'by', or 'days' and 'bytes'.");
-            TypedExtension typed = TypedExtension.Read(by) ?? throw Unreadable(by, TypedExtension.Problem);
+            TypedExtension typed = TypedExtension.Read(by) ?? throw Unreadable(by, NotExtension);
             if (typed.Time is { Ticks: < 0 } taken)
             {
                 return new ChangeUsers { Patch = new PatchUser(), AddMs = (long)taken.TotalMilliseconds };
@@ -67,7 +73,10 @@ internal static class ChangeMapping
     {
         if (settings.ExpiresText is not { } typed)
         {
-            Require(settings.OnHold is not true, "An on-hold period needs a duration. Give one in 'expiresText', such as 30d.");
+            Require(
+                settings.OnHold is not true,
+                Message.Of("hold_needs_duration", $"An on-hold period needs a duration. Give one in 'expiresText', such as 30d.")
+            );
             return;
         }
 
@@ -82,10 +91,10 @@ internal static class ChangeMapping
         }
         else
         {
-            change.Patch.ExpiresUnixMs = TypedExpiry.Read(typed, Timestamp.Of(nowUnixMs)) ?? throw Unreadable(typed, TypedExpiry.Problem);
+            change.Patch.ExpiresUnixMs = TypedExpiry.Read(typed, Timestamp.Of(nowUnixMs)) ?? throw Unreadable(typed, NotExpiry);
         }
 
-        long ReadMs(string text) => (long)(TypedDuration.Read(text) ?? throw Unreadable(typed, TypedDuration.Problem)).TotalMilliseconds;
+        long ReadMs(string text) => (long)(TypedDuration.Read(text) ?? throw Unreadable(typed, NotDuration)).TotalMilliseconds;
     }
 
     private static void SetQuota(ChangeUsers change, UserSettings settings)
@@ -98,11 +107,11 @@ internal static class ChangeMapping
         Require(settings.QuotaBytes is null, "Give either 'quotaText' or 'quotaBytes'.");
         if (TypedText.AfterPlus(typed) is { } added)
         {
-            change.AddBytes = ByteSize.Read(added) is > 0 and { } bytes ? bytes : throw Unreadable(typed, ByteSize.Problem);
+            change.AddBytes = ByteSize.Read(added) is > 0 and { } bytes ? bytes : throw Unreadable(typed, NotSize);
         }
         else
         {
-            change.Patch.QuotaBytes = ByteSize.Read(typed) ?? throw Unreadable(typed, ByteSize.Problem);
+            change.Patch.QuotaBytes = ByteSize.Read(typed) ?? throw Unreadable(typed, NotSize);
         }
     }
 
@@ -114,7 +123,7 @@ internal static class ChangeMapping
         if (settings.ResetText is { } typed)
         {
             Require(settings is { ResetDays: null, ResetDayOfMonth: null }, "Give either 'resetText' or a number for the schedule.");
-            ResetSchedule schedule = ResetSchedule.Read(typed) ?? throw Unreadable(typed, ResetSchedule.Problem);
+            ResetSchedule schedule = ResetSchedule.Read(typed) ?? throw Unreadable(typed, NotSchedule);
             (change.Patch.ResetDays, day) = (schedule.Days, schedule.DayOfMonth);
         }
 
@@ -124,5 +133,7 @@ internal static class ChangeMapping
     private static string ReadUuid(string text, string field) =>
         Guid.TryParse(text, out Guid id)
             ? id.ToString()
-            : throw OperatorException.Invalid($"'{field}' must be a UUID: 32 hexadecimal digits, with or without hyphens.");
+            : throw OperatorException.Invalid(
+                Message.Of("not_uuid", $"'{field:field}' must be a UUID: 32 hexadecimal digits, with or without hyphens.")
+            );
 }

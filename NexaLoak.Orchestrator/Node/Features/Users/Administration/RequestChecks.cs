@@ -9,7 +9,7 @@ internal static class RequestChecks
     private const long MaxDays = UserCommands.LongestHoldMs / TimeSpan.MillisecondsPerDay;
 
     /// <summary>Refuses the request unless the condition holds.</summary>
-    public static void Require(bool holds, string otherwise)
+    public static void Require(bool holds, Message otherwise)
     {
         if (!holds)
         {
@@ -18,8 +18,8 @@ internal static class RequestChecks
     }
 
     /// <summary>The error for typed text that a parser has refused.</summary>
-    public static OperatorException Unreadable(string typed, string problem) =>
-        OperatorException.Invalid($"'{RequestBinder.Quote(typed)}' {problem}");
+    public static OperatorException Unreadable(string typed, Message problem) =>
+        OperatorException.Invalid(Message.Join(" ", $"'{RequestBinder.Quote(typed)}'", problem));
 
     /// <summary>The milliseconds of a field that counts days.</summary>
     public static long? DaysToMs(double? days, string field)

@@ -43,7 +43,8 @@ internal sealed class OperatorDocument
         }
         catch (JsonException error)
         {
-            throw new OperatorException($"{source} line {error.LineNumber + 1}: {Explain(text, error)}", error);
+            throw new OperatorException(
+                Message.Of("config_syntax", $"{source} line {error.LineNumber + 1:line}: {Explain(text, error):error}"), error);
         }
     }
 

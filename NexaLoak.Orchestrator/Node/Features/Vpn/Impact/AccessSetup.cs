@@ -17,6 +17,9 @@ internal sealed record AccessSetup(string Template, IReadOnlyList<string> Names,
     /// <summary>When the template or the key was last set.</summary>
     public long ChangedUnixMs { get; init; }
 
+    /// <summary>Whether the fleet has an admin URL.</summary>
+    public bool HasAdminUrl { get; init; }
+
     /// <summary>The address of the server that stands for all.</summary>
     public required string Address { get; init; }
 

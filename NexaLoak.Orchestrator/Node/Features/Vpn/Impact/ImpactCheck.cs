@@ -15,7 +15,8 @@ internal sealed class ImpactCheck(
     VpnSite site,
     VpnConfigurator configurator,
     TimeProvider time,
-    IFleetSecrets? secrets = null
+    IFleetSecrets? secrets = null,
+    IAdminSite? admin = null
 )
 {
     // Stands in for a key that the fleet has yet to create, or that this node cannot read.
@@ -38,9 +39,14 @@ internal sealed class ImpactCheck(
         );
 
     /// <summary>The impact of a change; <c>null</c> if nobody is affected.</summary>
-    /// <exception cref="OperatorException">It locks out every active user, and is neither forced nor a dry run.</exception>
+    /// <exception cref="OperatorException">It is not forced, and locks out all users (unless in a dry run) or the dashboard.</exception>
     public AccessImpact? Require(AccessSetup before, AccessSetup after, bool? force)
     {
+        if (force is not true && before.HasAdminUrl && before.Template != after.Template)
+        {
+            RequireAdminPort(before.Template, after.Template);
+        }
+
         AccessImpact? impact = Compare(before, after);
         return impact is { LocksOutEveryone: true } && force is not true && !FleetRequests.IsDryRun
             ? throw new OperatorException(ImpactText.Refusal(impact))
@@ -74,6 +80,21 @@ internal sealed class ImpactCheck(
             : null;
     }
 
+    // An operator who has only the dashboard could not undo such a change.
+    private void RequireAdminPort(string before, string after)
+    {
+        if (admin?.PortIn(before) is { } port && admin.PortIn(after) != port)
+        {
+            throw new OperatorException(
+                Message.Of(
+                    "admin_port_lost",
+                    $"Nothing was changed, because the dashboard and shop bots would lose their URL: this config has no site on "
+                        + $"port {port:port}. Keep the site there, or use SSH and add --force."
+                )
+            );
+        }
+    }
+
     private AccessImpact? Compare(AccessSetup before, AccessSetup after) =>
         ImpactCalculator.Compare(before, after, time.GetUtcNow().ToUnixTimeMilliseconds());
 
@@ -87,6 +108,7 @@ internal sealed class ImpactCheck(
         )
         {
             ChangedUnixMs = Math.Max(document.SetUnixMs, fleet.Secrets.Secrets.GetValueOrDefault(keyName)?.SetUnixMs ?? 0),
+            HasAdminUrl = fleet.Names.Admin.Length > 0,
             Address = configurator.AddressIn(fleet),
             Port = settings.Port,
             ServesSubscriptions = site.GateSocket.Length > 0,

@@ -74,7 +74,9 @@ internal sealed class PresetService(
         string text = Render(request, fleet);
         if (MissingPrerequisites(request.Name, fleet).ToArray() is { Length: > 0 } missing)
         {
-            throw new OperatorException($"The preset {request.Name} was not applied. {string.Join(' ', missing)}");
+            throw new OperatorException(
+                Message.Of("preset_refused", $"The preset {request.Name:name} was not applied. {Message.Join(" ", missing):reasons}")
+            );
         }
 
         string[] notes = [.. PresetNotes.Of(Parse(fleet.LatestDocument.Text), Parse(text))];
@@ -88,17 +90,23 @@ internal sealed class PresetService(
     private static JsonObject Parse(string template) =>
         template.Length == 0 ? [] : OperatorDocument.Parse(template, "the VPN config").ToJson();
 
-    private IEnumerable<string> MissingPrerequisites(string preset, FleetData fleet)
+    private IEnumerable<Message> MissingPrerequisites(string preset, FleetData fleet)
     {
         if (preset == Reality && engines.NextKind is not EngineKind.Xray)
         {
-            yield return "REALITY needs Xray, and this server runs V2Ray: run 'nexaloak vpn engine install'.";
+            yield return Message.Of(
+                "preset_needs_xray",
+                $"REALITY needs Xray, and this server runs V2Ray: run 'nexaloak vpn engine install', or use the dashboard's VPN page."
+            );
         }
 
         if (!fleet.Secrets.Secrets.ContainsKey(SecretNames.DomainTls))
         {
-            yield return "Subscriptions need a certificate for the domain: run 'nexaloak certificate get --agree', "
-                + "or set your own with 'nexaloak secrets set domain-tls --file FILE'.";
+            yield return Message.Of(
+                "preset_needs_certificate",
+                $"Subscriptions need a certificate for the domain: get one in the dashboard's settings, "
+                    + $"run 'nexaloak certificate get --agree', or set your own with 'nexaloak secrets set domain-tls --file FILE'."
+            );
         }
     }
 }

@@ -25,6 +25,9 @@ internal sealed class DiscordChat(Uri api, string token, string channel, Immutab
     public string Kind => "discord";
 
     /// <inheritdoc/>
+    public IReadOnlyDictionary<string, Scopes> People => people;
+
+    /// <inheritdoc/>
     public Task TellAsync(string text, string place, CancellationToken cancellationToken) => SendAsync(text, cancellationToken);
 
     /// <inheritdoc/>

@@ -29,6 +29,9 @@ internal sealed partial class TelegramChat(
     public string Kind => "telegram";
 
     /// <inheritdoc/>
+    public IReadOnlyDictionary<string, Scopes> People => people;
+
+    /// <inheritdoc/>
     public async Task TellAsync(string text, string place, CancellationToken cancellationToken)
     {
         _migrations.Load(place);
