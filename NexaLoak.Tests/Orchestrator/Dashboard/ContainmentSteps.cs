@@ -34,7 +34,7 @@ internal sealed class ContainmentSteps(EmbeddedFleet fleet, DashboardDriver page
         await ConfirmAsync("Trust");
         await page.ShowsAsync($"{suspect} · trusted");
         await ConfirmAsync("Release");
-        
+
         // The user stays in the list, because no exit node has an address that works.
         await page.ShowsAsync($"{suspect} · cleared");
         Assert.That(fleet.State.Containment.Rulings[user].Kind, Is.EqualTo(RulingKind.Released));
