@@ -7,7 +7,9 @@ namespace NexaLoak.Orchestrator.Commands;
 /// <summary>What <c>nexaloak containment</c> prints.</summary>
 internal static class ContainmentText
 {
-    public const string Disabled = "Leak containment is off. All servers return to DNS and to every subscription.";
+    public const string Disabled =
+        "Leak containment is off. All servers return to DNS and to every subscription, also those of quarantined users. "
+        + "The evidence and the decisions about users are deleted.";
 
     private const int ShownBans = 5;
 
@@ -35,6 +37,7 @@ internal static class ContainmentText
     public static string Enabled(ContainmentResponse state) =>
         $"{Summary(state)}\n"
         + "Users who hold only a link to the domain must import their subscription: such a link leads to the public servers.\n"
+        + "Only probes, and URL observers with \"own\": true, test the private servers.\n"
         + "Addresses that were published before stay in use until they are banned. Then the fleet replaces them, if it has a cloud config."
         + (state.AllowDomain ? "\nPrivate servers show the fleet's domain, so one scan or one name block finds them all." : "");
 
@@ -50,8 +53,8 @@ internal static class ContainmentText
             from ban in user.Bans.TakeLast(ShownBans)
             let at = Words.Moment(ban.BannedAt.ToUnixTimeMilliseconds())
             let delay = Words.Duration((long)(ban.BannedAt - ban.KnownSince).TotalMilliseconds)
-            select $"\n  {ban.Address}: banned {at}, {delay} after this user got it; known to {Plural.Of(ban.Users, "user")}";
-        string status = user.ByOperator ? $"{user.Status} by an operator" : user.Status;
+            select $"\n  {ban.Address}: banned {at}, {delay} after this user got it; given to {Plural.Of(ban.Users, "user")}";
+        string status = user.Status + (user.ByOperator ? " by an operator" : "") + (user.Waiting ? "; waits for an address" : "");
         return Invariant($"{user.Name}: {status}; suspicion {user.Suspicion * 100:0.#} %; {Plural.Of(user.Bans.Count, "ban")}")
             + string.Concat(bans);
     }

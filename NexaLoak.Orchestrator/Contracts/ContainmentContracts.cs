@@ -33,14 +33,15 @@ internal sealed record SuspectResponse(
     [property: Description("The estimated probability that the user leaks, from 0 to 1.")] double Suspicion,
     [property: Description("Whether an operator has trusted, released or quarantined the user.")] bool ByOperator,
     [property: Description("When the user was trusted, released or quarantined.")] DateTimeOffset? Since,
-    [property: Description("The banned addresses that the user knew, oldest first.")] IReadOnlyList<SuspectBan> Bans
+    [property: Description("The banned addresses that the user knew, oldest first.")] IReadOnlyList<SuspectBan> Bans,
+    [property: Description("Whether the user is outside quarantine, and has no working address.")] bool Waiting
 );
 
 internal sealed record SuspectBan(
     string Address,
     DateTimeOffset BannedAt,
     DateTimeOffset KnownSince,
-    [property: Description("How many users knew the address.")] int Users
+    [property: Description("How many users were given the address.")] int Users
 );
 
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]

@@ -44,8 +44,10 @@ internal sealed class ContainmentTests
 
         Assert.That(loads, Has.All.AtMost(20));
         Assert.That(held.Count(addresses => addresses.Length == 0), Is.Positive.And.EqualTo(fleet.Fleet.Containment.WaitingUsers));
+        var report = new SuspectReport(fleet.Fleet, fleet.World.UnixMs);
+        Assert.That(report.Listed.Select(report.Describe), Has.All.Property(nameof(SuspectResponse.Waiting)).True);
         Assert.That(
-            new SuspectReport(fleet.Fleet, fleet.World.UnixMs).Listed,
+            report.Listed,
             Is.EquivalentTo(fleet.Fleet.Users.Users.Values.Where(user => fleet.AddressesOf(user).Length == 0).Select(user => user.Number))
         );
         Assert.That(ContainmentReview.Findings(fleet.Fleet, fleet.World.UnixMs).First().Headline, Does.Contain("needs 9 exit nodes"));

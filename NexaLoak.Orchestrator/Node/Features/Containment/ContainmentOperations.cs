@@ -37,7 +37,7 @@ internal static class ContainmentOperations
         "listSuspects",
         "GET /containment/suspects",
         Scopes.Users,
-        "List quarantined, suspected and trusted users with the evidence.",
+        "List quarantined, waiting, suspected and trusted users with the evidence.",
         List
     );
 
@@ -90,7 +90,9 @@ internal static class ContainmentOperations
         {
             set.UsersPerServer = request.UsersPerServer is null or >= 0
                 ? (uint)(request.UsersPerServer ?? 0)
-                : throw OperatorException.Invalid("The number of users per server must be positive, or 0 for unlimited.");
+                : throw OperatorException.Invalid(
+                    Message.Of("invalid_users_per_server", $"The number of users per server must be positive, or 0 for unlimited.")
+                );
         }
 
         if (request.AllowDomain is not null || request.Clears(nameof(request.AllowDomain)))

@@ -65,7 +65,8 @@ internal sealed class SuspectReport
                 let since = cohort.KnownSince(ban.History)
                 where since is not null
                 select new SuspectBan(ban.Address, Timestamp.Of(ban.History.EndedUnixMs), Timestamp.Of(since.Value), ban.Users),
-            ]
+            ],
+            _waiting.Contains(cohort.Users[0])
         );
     }
 

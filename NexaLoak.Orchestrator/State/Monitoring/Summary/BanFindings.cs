@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet.Bans;
+using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Provisioning;
@@ -63,6 +64,7 @@ internal static class BanFindings
             servers.Min(server => server.Ban.SinceUnixMs),
             Message.Join(" ",
                 isManual ? Message.Of("removed_until_cleared", $"No observer reports this ban, so it lasts until you clear it.") :
+                servers.TrueForAll(server => Disclosure.IsPrivate(fleet, server.Node)) ? ContainmentReview.UsersMove :
                 Message.Of("removed_while_banned",
                     $"{names:servers} {(isOne ? "is" : "are")} removed from DNS until {(isOne ? "it is" : "they are")} reachable again, "
                 + $"or you clear the ban."), meanwhile),

@@ -401,7 +401,7 @@ export type SetupStep = { id: "certificate" | "vpn" | "user" | "voters" | "alert
 export type SpeedTest = { server: string; downloadMbps: number; uploadMbps: number | null; latencyMs: number; testedAt: string };
 export type SpeedTestPage = { items: ReadonlyArray<SpeedTest>; total: number; nextCursor: string | null };
 export type Suspect = { name: string; status: "quarantined" | "suspected" | "trusted" | "cleared"; suspicion: number; byOperator: boolean;
-    since: string | null; bans: ReadonlyArray<SuspectBan> };
+    since: string | null; bans: ReadonlyArray<SuspectBan>; waiting: boolean };
 export type SuspectBan = { address: string; bannedAt: string; knownSince: string; users: number };
 export type SuspectPage = { items: ReadonlyArray<Suspect>; total: number; nextCursor: string | null };
 export type Token = { name: string; scopes: ReadonlyArray<"read" | "operate" | "users" | "admin">; createdAt: string; createdBy: string;

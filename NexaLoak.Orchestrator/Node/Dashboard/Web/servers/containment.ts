@@ -58,8 +58,9 @@ const suspectList = ({ items, total }: SuspectPage): Child => [
   total > items.length && hint(t("and {count} more", { count: total - items.length })),
 ];
 
-const suspectItem = ({ name, status, suspicion, byOperator, bans }: Suspect) => make("li", { id: `suspect/${name}` },
+const suspectItem = ({ name, status, suspicion, byOperator, bans, waiting }: Suspect) => make("li", { id: `suspect/${name}` },
   make("div", {}, make("a", { href: userLink(name) }, isolated(name)), ` · ${statuses[status]}`,
+    waiting && ` · ${t("Waiting for an address")}`,
     note(t("Suspicion: {share}", { share: percent(suspicion) }), byOperator && ` · ${t("decided by an operator")}`)),
   bans.length > 0 && details(t("Knew {count:# banned address|# banned addresses}", { count: bans.length }), bans.map(evidence)),
   actions((Object.keys(decisions) as Decision[]).filter(decision => decisions[decision].leadsTo !== status).map(decision =>
