@@ -98,7 +98,7 @@ internal sealed class ObserversPage(FleetState state, FleetProposer proposer, No
         bool isDirect = fleet.Nodes.GetValueOrDefault(self.Name) is { } own && IsSignedFor(own);
         bool isAgent = isDirect || fleet.Nodes.Values.Any(node => node.IsEntry && IsSignedFor(node));
 
-        // Any exit behind an entry server could replay a request to it, so that gets only the addresses that the entry server has.
+        // Any exit behind an entry server could replay a request to it, so that gets no private address. An exit cannot tell those apart.
         fleet = isAgent && !isDirect ? Disclosure.ToAnyone(fleet) : fleet;
 
         // Older agents do not sign, and still test the servers that they find in DNS. An unpublished server does not even name itself:
@@ -108,6 +108,7 @@ internal sealed class ObserversPage(FleetState state, FleetProposer proposer, No
         ILookup<bool, FleetNode> byPrivacy = fleet.Nodes.Values
             .Where(node => node is { RemovalDueUnixMs: 0, IsBehindNat: false })
             .Where(node => isAgent || (node.Name == self.Name && fleet.Published.ContainsKey(node.Address)))
+            .Where(node => isDirect || !self.IsExit || node.Name == self.Name || node.IsEntry)
             .ToLookup(node => Disclosure.HidesDomain(fleet, node.Name, self.IsExit));
         work.Servers.AddRange(byPrivacy[false].Select(node => Server(node, port ?? node.ServicePort)));
         work.PrivateServers.AddRange(byPrivacy[true].Select(node => Server(node, node.ServicePort)));
