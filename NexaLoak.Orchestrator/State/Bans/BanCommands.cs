@@ -150,7 +150,8 @@ internal static class BanCommands
                     where reach is not null && reach.Address == node.Address
                     select KeyValuePair.Create(observer.Key, observer.Value with
                     {
-                        Servers = observer.Value.Servers.SetItem(node.Name, settle.IsBanned ? reach.Confirm() : reach.Dismiss()),
+                        Servers = observer.Value.Servers.SetItem(
+                            node.Name, settle.IsBanned ? Undismissed(fleet, reach).Confirm() : reach.Dismiss()),
                     })),
             },
         };
@@ -173,6 +174,10 @@ internal static class BanCommands
         };
         return Transition.Accepted(Set(told, node, known, ban, origin));
     }
+
+    // An observer that is still dismissed has not reached the server since, so a confirmed ban rests on it and ends with its block.
+    private static Reach Undismissed(FleetData fleet, Reach reach) =>
+        reach.IsDismissed && StoresCauses(fleet) ? reach with { Class = ReachClass.Dark, BadRounds = 1 } : reach;
 
     // A silent probe is reported until it is revoked, and silence lifts no ban.
     private static bool IsForgotten(FleetData fleet, Observer observer, CommandOrigin origin) =>

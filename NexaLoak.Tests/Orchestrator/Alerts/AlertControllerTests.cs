@@ -73,6 +73,10 @@ public sealed class AlertControllerTests
             Assert.That(heard, Has.None.Match("Resolved after .* banned"), "a problem that changes is not resolved");
             await ChangeBanAsync(BanState.None, "Resolved after [^:]*: n3 is banned");
             Assert.That(heard, Has.None.Match("Resolved after .* looks banned"));
+
+            await ChangeBanAsync(BanState.Held, "n3 looks banned: out of reach from AS3.", "AS3");
+            log.Send(new Command { JudgeBan = new() { Name = "n1", State = BanState.Standing, Reach = ReachClass.Dark } });
+            await ChangeBanAsync(BanState.None, "Resolved after [^:]*: n3 looks banned");
         }
 
         Task ChangeBanAsync(BanState state, string alert, params string[] networks)

@@ -1,5 +1,7 @@
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Bans;
 using NexaLoak.Orchestrator.Features.Provisioning;
+using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
@@ -72,8 +74,10 @@ public sealed class DiagnosisTests
         Rounds(round, Enum.Parse<ReachClass>(control));
         Assert.That(_fleet.Bans.Bans, Is.Empty);
         Assert.That(Alerts, Does.Contain(alert));
+        Assert.That(ProblemsOfUser(), Does.Contain("Observers report a block in AS1."));
         Rounds("....");
         Assert.That(Alerts, Is.Empty);
+        Assert.That(ProblemsOfUser(), Has.None.Contains("block"));
     }
 
     [TestCase("", "..D.", true)]
@@ -181,6 +185,20 @@ public sealed class DiagnosisTests
     }
 
     [Test]
+    public void A_ban_that_was_cleared_by_mistake_and_confirmed_again_ends_with_its_block()
+    {
+        Rounds("..D.");
+        foreach (bool isBanned in (bool[])[false, true])
+        {
+            _fleet = BanCommands.Settle(_fleet, new SettleBan { Name = "n3", IsBanned = isBanned }, new CommandOrigin(1, 1, _now)).Fleet;
+        }
+
+        Assert.That(Standing, Is.EqualTo(["n3"]));
+        Rounds("....");
+        Assert.That(Standing, Is.Empty);
+    }
+
+    [Test]
     public void A_ban_that_no_observer_reports_is_said_to_last_until_it_is_cleared()
     {
         _fleet = BanCommands.Settle(_fleet, new SettleBan { Name = "n3", IsBanned = true }, new CommandOrigin(1, 1, _now)).Fleet;
@@ -285,6 +303,12 @@ public sealed class DiagnosisTests
             : "alerts"
             select $"{remedy.Cause}: {remedy.Name}, {action}";
         Assert.That(rows, Is.EquivalentTo(remedies));
+    }
+
+    private string[] ProblemsOfUser()
+    {
+        var user = new UserResponse("anna", null, "active", true, default, null, null, [], null, null, 0, 0, null, null, null, null, "");
+        return [.. UserDiagnosis.Of(user, _fleet, _now).Select(problem => problem.Text)];
     }
 
     private void Change(FleetNode node) => _fleet = _fleet with { Nodes = _fleet.Nodes.SetItem(node.Name, node) };

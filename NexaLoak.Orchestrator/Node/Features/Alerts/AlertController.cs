@@ -22,7 +22,7 @@ internal sealed class AlertController(
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(30);
 
     private readonly Dictionary<string, long> _seen = new(StringComparer.Ordinal);
-    private readonly Dictionary<string, string?> _topics = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, Alarm> _last = new(StringComparer.Ordinal);
     private long? _pinged;
 
     /// <inheritdoc/>
@@ -59,7 +59,7 @@ internal sealed class AlertController(
         foreach (Alarm alarm in alarms)
         {
             _seen.TryAdd(alarm.Key, now);
-            _topics[alarm.Key] = alarm.Topic;
+            _last[alarm.Key] = alarm;
         }
 
         foreach (string gone in _seen.Keys.Except(alarms.Select(alarm => alarm.Key)).ToArray())
@@ -67,9 +67,9 @@ internal sealed class AlertController(
             _seen.Remove(gone);
         }
 
-        foreach (string closed in _topics.Keys.Except(_seen.Keys).Except(fleet.Alerts.Open.Keys).ToArray())
+        foreach (string closed in _last.Keys.Except(_seen.Keys).Except(fleet.Alerts.Open.Keys).ToArray())
         {
-            _topics.Remove(closed);
+            _last.Remove(closed);
         }
 
         Alarm[] begun =
@@ -109,5 +109,5 @@ internal sealed class AlertController(
         await proposer.ProposeAsync(new Command { NoteAlerts = note }, term, lost).ConfigureAwait(false);
     }
 
-    private bool Follows(Alarm alarm, string key) => alarm.Topic is not null && alarm.Topic == _topics.GetValueOrDefault(key);
+    private bool Follows(Alarm alarm, string key) => _last.TryGetValue(key, out Alarm? earlier) && alarm.Continues(earlier);
 }

@@ -10,9 +10,18 @@ internal static class UserDiagnosis
     /// <summary>The possible causes, the most certain first.</summary>
     /// <param name="user">The user, with links.</param>
     /// <param name="fleet">The state.</param>
-    public static IEnumerable<Message> Of(UserResponse user, FleetData fleet)
+    /// <param name="nowUnixMs">The time.</param>
+    public static IEnumerable<Message> Of(UserResponse user, FleetData fleet, long nowUnixMs)
     {
         string[] banned = [.. fleet.Nodes.Values.Where(fleet.Bans.IsStanding).Select(node => node.Name)];
+        string[] blocking =
+        [
+            .. fleet
+                .Bans.Observers.Values.Where(observer => observer.IsFresh(nowUnixMs))
+                .Where(observer => observer.BlindSinceUnixMs > 0 || fleet.Nodes.Values.Any(node => observer.Of(node) is { IsCut: true }))
+                .Select(observer => observer.Network)
+                .Distinct(),
+        ];
         bool isOutdated = !user.Online && user.LastFetchAt?.ToUnixTimeMilliseconds() < fleet.Vpn.SetUnixMs;
         Message?[] causes =
         [
@@ -35,6 +44,9 @@ internal static class UserDiagnosis
                 ? Message.Of("user_devices_refused", $"The device limit is reached. Refused devices: {user.RefusedDevices:count}.")
                 : null,
             banned.Length > 0 ? Message.Of("user_servers_banned", $"Some networks block {Message.List(banned):servers}.") : null,
+            blocking.Length > 0
+                ? Message.Of("user_networks_blocked", $"Observers report a block in {Message.List(blocking):networks}.")
+                : null,
             user is { LastFetchAt: null, LastSeenAt: null }
                 ? Message.Of("user_never_seen", $"No app has fetched the subscription or connected. Send the user the link.")
             : isOutdated

@@ -85,7 +85,7 @@ internal sealed class UserService(
             LinkProblem = servers.Length > 0 ? null : AccessOffer.Of(check.Stable(fleet))?.WhyNoLink(user),
             Links = [.. subscriptions, .. servers.Select(ClientLinks.Of).Where(link => link.Length > 0)],
         };
-        return response with { ConnectionProblems = [.. UserDiagnosis.Of(response, fleet)] };
+        return response with { ConnectionProblems = [.. UserDiagnosis.Of(response, fleet, time.GetUtcNow().ToUnixTimeMilliseconds())] };
     }
 
     /// <summary>Gives the subscription URL of any user, at the main name; empty if the fleet serves none.</summary>

@@ -29,15 +29,20 @@ internal static class Alarms
                         + "'nexaloak certificate' shows why.")]
                 : (Alarm[])[],
             .. Findings.Beside(fleet, view, servers).Where(finding => finding.Level == VerdictLevel.NeedsYou).DistinctBy(finding => finding.Headline)
-                .Select(OfFinding),
+                .Select(finding => OfFinding(fleet, finding)),
         ];
     }
 
-    private static Alarm OfFinding(Verdict finding) => new(
+    private static Alarm OfFinding(FleetData fleet, Verdict finding) => new(
         $"fleet/{FleetRules.ToText(finding.Headline, FleetLimits.TextLength / 2)}",
         "",
-        $"{Words.Sentence(finding.Headline)} {finding.You}",
-        finding.Problem.Code is "ban_suspected" or "network_blocked" or "blocked_for_some" ? "servers_banned" : finding.Problem.Code);
+        $"{Words.Sentence(finding.Headline)} {finding.You}")
+    {
+        Topic = finding.Problem.Code is "ban_suspected" or "network_blocked" or "blocked_for_some"
+            ? "servers_banned"
+            : finding.Problem.Code,
+        Subjects = [.. finding.Headline.Split(' ', ',', ':').Where(fleet.Nodes.ContainsKey)],
+    };
 
     private static Alarm Full(string server, ServerVitals vitals) =>
         new($"disk/{server}", server, $"The disk of {server} is nearly full: {vitals.DiskFreeMib} MiB are free. The node stops when it can't write.");

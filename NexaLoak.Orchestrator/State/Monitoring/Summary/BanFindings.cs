@@ -71,6 +71,7 @@ internal static class BanFindings
             isHandled ? Findings.NothingToDo
                 : servers.TrueForAll(server => server.Node.IsEntry)
                     ? Message.Of("add_entry", $"Add another entry server with 'nexaloak join-token --entry'.")
+                : isManual ? remedy.Advice
                 : Advice(remedy)
         );
     }
