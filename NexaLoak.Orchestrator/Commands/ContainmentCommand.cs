@@ -62,7 +62,7 @@ internal static class ContainmentCommand
                 suspects,
                 Rule("trust", "Never suspect a user."),
                 Rule("release", "End a user's quarantine or trust, and discard the evidence."),
-                Rule("quarantine", "Move a user to the quarantine server."),
+                Rule("quarantine", "Move a user to the quarantine server, which may be banned."),
             },
             "",
             ContainmentOperations.Get,

@@ -9,8 +9,10 @@ internal static class ContainmentText
 {
     public const string Disabled =
         "Leak containment is off. All servers return to DNS and to every subscription, also those of quarantined users. "
-        + "The evidence and the decisions about users are deleted.";
+        + "The settings, the evidence and the decisions about users are deleted.\n"
+        + Restart;
 
+    private const string Restart = "Switching the mode restarts the exit nodes' engines, unless they may show the domain.";
     private const int ShownBans = 5;
 
     public static string Summary(ContainmentResponse state)
@@ -35,7 +37,7 @@ internal static class ContainmentText
     }
 
     public static string Enabled(ContainmentResponse state) =>
-        $"{Summary(state)}\n"
+        $"{Summary(state)}\n{Restart}\n"
         + "Users who hold only a link to the domain must import their subscription: such a link leads to the public servers.\n"
         + "Only probes, and URL observers with \"own\": true, test the private servers.\n"
         + "Addresses that were published before stay in use until they are banned. Then the fleet replaces them, if it has a cloud config."

@@ -31,10 +31,10 @@ internal sealed record SuspectResponse(
     string Name,
     [property: OneOf("quarantined", "suspected", "trusted", "cleared")] string Status,
     [property: Description("The estimated probability that the user leaks, from 0 to 1.")] double Suspicion,
-    [property: Description("Whether an operator has trusted, released or quarantined the user.")] bool ByOperator,
+    [property: Description("Whether the status is an operator's decision.")] bool ByOperator,
     [property: Description("When the user was trusted, released or quarantined.")] DateTimeOffset? Since,
     [property: Description("The banned addresses that the user knew, oldest first.")] IReadOnlyList<SuspectBan> Bans,
-    [property: Description("Whether the user is outside quarantine, and has no working address.")] bool Waiting
+    [property: Description("Whether the user has no working address.")] bool Waiting
 );
 
 internal sealed record SuspectBan(

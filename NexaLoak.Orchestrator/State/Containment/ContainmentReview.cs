@@ -16,7 +16,8 @@ internal static class ContainmentReview
     private static readonly string[] SignsOfDomain = ["${domain}", "${tls}", "${site}", "\"certificates\""];
 
     /// <summary>What the fleet does about the loss of private servers.</summary>
-    public static Message UsersMove { get; } = Message.Of("private_users_move", $"The affected users get other private servers.");
+    public static Message UsersMove { get; } =
+        Message.Of("private_users_move", $"The affected users get other private servers, if any are free, within two minutes.");
 
     /// <summary>The servers that are private while the mode is on, without those that are leaving or replaced.</summary>
     public static IEnumerable<FleetNode> PrivateServers(FleetData fleet) =>
@@ -78,10 +79,9 @@ internal static class ContainmentReview
             )
             : null;
 
-    /// <summary>Whether a user outside quarantine has no private server that works.</summary>
+    /// <summary>Whether a user has no private server that works.</summary>
     public static bool IsWaiting(FleetData fleet, ulong user) =>
         fleet.Containment.IsOn
-        && !fleet.Containment.Rulings.GetValueOrDefault(user).IsQuarantine
         && !Disclosure.ToUser(fleet, user).Nodes.Values.Any(node => !node.IsEntry && NodeConditions.Serves(fleet, node));
 
     /// <summary>Whether bans of private servers would go unnoticed. It does not keep the mode off: an observer may follow.</summary>

@@ -93,9 +93,17 @@ internal sealed class ContainmentTests
         Assert.That(others, Has.None.Empty.And.None.Contains(quarantine));
         Assert.That(fleet.Fleet.Users.Users["u3"], Is.EqualTo(user));
 
+        Assert.That(Report().Waiting, Is.False);
+        BlockOwn();
+        Assert.That(Report().Waiting, "The quarantine server is banned.");
+
         Rule("release");
         Assert.That(Report(), Has.Property("Status").EqualTo("cleared").And.Property("Bans").Empty);
         Assert.That(fleet.Fleet.Containment.QuarantineServer, Is.Empty);
+
+        Assert.That(Report().ByOperator);
+        BlockOwn();
+        Assert.That(Report(), Has.Property("Status").EqualTo("suspected").And.Property("ByOperator").False);
 
         Rule("trust");
         BlockOwn();

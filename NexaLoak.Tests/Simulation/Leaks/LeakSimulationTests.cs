@@ -1,11 +1,13 @@
+using System.Collections.Immutable;
 using NexaLoak.Orchestrator.Fleet.Containment;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NUnit.Framework;
 using static System.FormattableString;
 
 namespace NexaLoak.Tests.Simulation.Leaks;
 
-/// <summary>Leak containment for 1,000 users on 8 servers. LEAK_SEEDS and LEAK_START select the seeds of the nightly tests.</summary>
+/// <summary>Leak containment for 1,000 users on 8 servers. LEAK_SEEDS, LEAK_START and LEAK_DAYS size the nightly tests.</summary>
 [Slow]
 internal sealed class LeakSimulationTests
 {
@@ -59,6 +61,13 @@ internal sealed class LeakSimulationTests
         }
 
         Assert.That(fleet.Fleet.Containment.Rulings.Keys, Is.EqualTo(new[] { leaker.Number }));
+        var view = new NodeView
+        {
+            Name = fleet.Leader.Description.Name,
+            Members = ImmutableSortedDictionary<ulong, string>.Empty,
+            NowUnixMs = fleet.World.UnixMs,
+        };
+        Assert.That(Alarms.Of(fleet.Fleet, view, 0).Select(alarm => alarm.Key), Does.Contain("quarantine"));
 
         // The search may have used the quarantine server's half of the day's addresses.
         fleet.Run(TimeSpan.FromHours(28));
@@ -71,7 +80,7 @@ internal sealed class LeakSimulationTests
 
     [Test]
     [Long]
-    public void Five_leakers_are_contained() => AssertGoal(LeakScenario.Five, [Run(LeakScenario.Five, seed: 1, isOn: true)]);
+    public void Five_leakers_are_contained() => AssertGoal(LeakScenario.Five, [Run(LeakScenario.Five, seed: 1, isOn: true, Days)]);
 
     [Nightly]
     [TestCaseSource(nameof(Scenarios))]
@@ -82,7 +91,7 @@ internal sealed class LeakSimulationTests
     public void Without_the_mode_no_user_is_quarantined(LeakScenario scenario) =>
         Assert.That(Campaign(scenario, isOn: false).Sum(result => result.Wronged + result.Caught + result.Revisions), Is.Zero);
 
-    private static LeakResult Run(LeakScenario scenario, int seed, bool isOn)
+    private static LeakResult Run(LeakScenario scenario, int seed, bool isOn, int days)
     {
         using var fleet = new LeakFleet(seed, Users) { MinStep = TimeSpan.FromMinutes(1) };
         if (isOn)
@@ -90,16 +99,17 @@ internal sealed class LeakSimulationTests
             fleet.Enable(UsersPerServer);
         }
 
-        return new LeakRun(fleet, scenario, Days).Run(TimeSpan.FromDays(Days));
+        return new LeakRun(fleet, scenario, days).Run(TimeSpan.FromDays(days));
     }
 
     private static LeakResult[] Campaign(LeakScenario scenario, bool isOn)
     {
         // Without the mode, a leaker keeps the fleet busy all the time, and each seed takes much longer.
-        int seeds = CampaignSetting.Read("LEAK_SEEDS", 1) ?? (isOn ? 3 : 1);
+        int seeds = CampaignSetting.Read("LEAK_SEEDS", 1) ?? (isOn ? 5 : 1);
+        int days = CampaignSetting.Read("LEAK_DAYS", 1) ?? (isOn ? Days : 3);
         LeakResult[] results =
         [
-            .. Enumerable.Range(CampaignSetting.Read("LEAK_START", 0) ?? 1, seeds).Select(seed => Run(scenario, seed, isOn)),
+            .. Enumerable.Range(CampaignSetting.Read("LEAK_START", 0) ?? 1, seeds).Select(seed => Run(scenario, seed, isOn, days)),
         ];
         TestContext.Out.WriteLine(
             Invariant($"{scenario}, mode {(isOn ? "on" : "off")}, median (worst) of {seeds} seeds: ")

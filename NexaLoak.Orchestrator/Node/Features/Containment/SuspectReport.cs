@@ -58,7 +58,8 @@ internal sealed class SuspectReport
             _fleet.Users.ByNumber[user].Name,
             StatusOf(cohort),
             Math.Round(cohort.Suspicion, 4),
-            cohort.Ruling.Kind is not (RulingKind.None or RulingKind.QuarantinedByFleet),
+            cohort.Ruling.Kind is RulingKind.Trusted or RulingKind.QuarantinedByOperator
+                || cohort is { Ruling.Kind: RulingKind.Released, IsSuspected: false },
             Timestamp.OrNull(cohort.Ruling.SinceUnixMs),
             [
                 .. from ban in _bans

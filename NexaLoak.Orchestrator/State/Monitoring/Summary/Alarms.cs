@@ -28,6 +28,9 @@ internal static class Alarms
                     $"The domain's certificate expires {Words.Moment(certificateEndsUnixMs)}, and was not renewed. "
                         + "'nexaloak certificate' shows why.")]
                 : (Alarm[])[],
+            .. fleet.Containment.Rulings.Values.Any(ruling => ruling.Kind == Protos.RulingKind.QuarantinedByFleet)
+                ? [new Alarm("quarantine", "", "The fleet has quarantined a user. 'nexaloak containment suspects' shows the evidence.")]
+                : (Alarm[])[],
             .. Findings.Beside(fleet, view, servers).Where(finding => finding.Level == VerdictLevel.NeedsYou).DistinctBy(finding => finding.Headline)
                 .Select(finding => OfFinding(fleet, finding)),
         ];
