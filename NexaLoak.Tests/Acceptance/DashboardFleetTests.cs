@@ -11,6 +11,8 @@ namespace NexaLoak.Tests.Acceptance;
 [Nightly]
 public sealed partial class DashboardFleetTests
 {
+    private const string IsUpgraded = "grep -x 'ok 9.2' /var/lib/nexaloak/upgrade/outcome";
+
     [Test]
     public async Task A_user_connects_a_server_joins_by_the_pasted_line_and_the_fleet_upgrades()
     {
@@ -65,8 +67,10 @@ public sealed partial class DashboardFleetTests
         await page.GoAsync("settings");
         await page.TapAsync("Upload a package");
         await page.AttachAsync("Debian package", package);
-        await page.AnswerAsync("Install");
-        await Task.WhenAll(machines[1..].Select(server => server.WaitAsync("grep -x 'ok 9.2' /var/lib/nexaloak/upgrade/outcome")));
+        await page.TapAsync("Install");
+        await n2.WaitAsync("grep 'nexaloak.* 9.2' /var/log/dpkg.log");
+        await n2.WaitAsync(IsUpgraded);
+        await n1.WaitAsync(IsUpgraded);
         await page.TapAsync("Finish");
         await page.AnswerAsync("Finish");
         await page.ShowsAsync("No upgrade is under way.");

@@ -37,7 +37,7 @@ public sealed class DailyTaskTests
         _proxy = new MeteredProxy(link);
         _page = new DashboardDriver(_browser, 1440);
         await _page.OpenAsync(new Uri(_proxy.Address, link.Fragment));
-        _api = new HttpClient { BaseAddress = new Uri(link, "/api/v2/"), Timeout = TimeSpan.FromMinutes(8) };
+        _api = new HttpClient { BaseAddress = new Uri(link, "/api/v2/") };
         _api.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue(
             "Bearer",
             await _page.ReadAsync("sessionStorage.nexaloak")
@@ -179,7 +179,11 @@ public sealed class DailyTaskTests
     [Nightly]
     public async Task The_list_works_with_100_000_users()
     {
-        await ImportAsync("zz", 100_000, 95_100, _ => 30);
+        for (int first = 100_000; first < 195_100; first += 9_510)
+        {
+            await ImportAsync("zz", first, 9_510, _ => 30);
+        }
+
         await _page.OpenAsync(new Uri(_proxy.Address, "#users"));
         await _page.ListsAsync("1–25 of 100,000 users", "Anna");
 

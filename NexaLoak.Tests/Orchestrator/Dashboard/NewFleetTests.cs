@@ -49,6 +49,7 @@ public sealed class NewFleetTests
         await _page.InspectAsync("new");
         await WriteTheConfigAsync();
         await ImportAsync();
+        await RemoveAReplacedUserAsync();
         await AddACloudAccountAsync();
         await ConnectTelegramAsync();
         await BackUpAsync();
@@ -118,6 +119,19 @@ public sealed class NewFleetTests
         await _page.WaitAsync("document.querySelector('.qr')");
         await _page.ShowsAsync("vmess://");
         await _page.WaitAsync($"document.getElementById('account').innerText.includes('{Markup}') && !document.images.length");
+    }
+
+    private async Task RemoveAReplacedUserAsync()
+    {
+        await _page.GoAsync("users");
+        await _page.TapAsync("boris");
+        await _page.TapAsync("Remove");
+        await _fleet.Connect().V2Async("DELETE", "users/boris");
+        await _fleet.Connect().V2Async("POST", "users", """{ "name": "boris" }""");
+        await _page.TapAsync("Remove");
+        await _page.ShowsAsync("boris is now another account");
+        await _page.AnswerAsync("Cancel");
+        Assert.That(_fleet.State.Users.Users.ContainsKey("boris"), Is.True);
     }
 
     private async Task AddACloudAccountAsync()
@@ -233,6 +247,12 @@ public sealed class NewFleetTests
         Assert.That((await shop.V2Async("GET", "caller")).Json["scopes"]!.ToJsonString(), Is.EqualTo("""["read","users"]"""));
         await _page.InspectAsync("settings");
         Assert.That(await _page.ReadAsync("document.getElementById('audit').innerText"), Does.Not.Match("[a-z][A-Z]"), "no operation IDs");
+
+        await _page.TapAsync("Log in another device");
+        await _page.TapAsync("Manage users");
+        await _page.TapAsync("Create");
+        await _page.ShowsAsync("See the status, Manage users");
+        await _page.AnswerAsync("Close");
 
         await _page.TapAsync("Revoke… shop");
         await _page.AnswerAsync("Revoke");

@@ -1,7 +1,7 @@
 import { call, messageOf } from "../api/client.js";
 import type { Fleet } from "../api/live.js";
 import type { LiveServerStatus } from "../api/schema.js";
-import { may } from "../api/session.js";
+import { caller, may } from "../api/session.js";
 import { askForToken } from "../shell/login.js";
 import { english } from "../texts/messages.js";
 import { t } from "../texts/translate.js";
@@ -26,7 +26,7 @@ export function serverPage(fleet: Fleet, name: string): Child {
   ]] as const));
   return [
     pageHeader([isolated(name), stateBadge(server)]),
-    actions(serverActions(fleet, server, bans.length > 0)),
+    (!caller || may("operate")) && actions(serverActions(fleet, server, bans.length > 0)),
     columns([
       card("server", t("Server"), null, stateReason(server), serverFacts(server)),
       card("server-log", t("Log"), button(t("Show the last lines"), () => showLog(name)),

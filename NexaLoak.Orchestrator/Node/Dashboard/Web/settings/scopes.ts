@@ -15,8 +15,14 @@ const allScopes = Object.keys(scopeNames) as Scope[];
 export const scopesText = (scopes: readonly Scope[]) =>
   scopes.includes("admin") ? scopeNames.admin : scopes.map(scope => scopeNames[scope]).join(", ");
 
+// Checking a narrower scope would have no effect beside "admin".
+function narrow({ target }: Event): void {
+  const box = target as HTMLInputElement;
+  if (box.checked && box.name !== "admin") (box.form?.elements.namedItem("admin") as HTMLInputElement).checked = false;
+}
+
 /** Every scope includes "read", so that one cannot be unchecked. */
-export const scopeFields = (chosen: readonly Scope[]) => make("fieldset", {}, make("legend", {}, t("Permissions")),
+export const scopeFields = (chosen: readonly Scope[]) => make("fieldset", { oninput: narrow }, make("legend", {}, t("Permissions")),
   allScopes.map(scope =>
     checkbox(scopeNames[scope], scope, { checked: scope === "read" || chosen.includes(scope), disabled: scope === "read" })));
 

@@ -7,7 +7,7 @@ import { field, numberField } from "../ui/fields.js";
 import { clock, utcDay } from "../ui/format.js";
 import { qrCode } from "../ui/qr.js";
 import { ask } from "../ui/task.js";
-import { button, card, copyable, hint, isolated, loaded, note, paragraph, rows } from "../ui/widgets.js";
+import { button, card, copyable, facts, hint, isolated, loaded, note, paragraph, rows } from "../ui/widgets.js";
 import { scopeFields, scopesOf, scopesText } from "./scopes.js";
 
 // A login is a token, and so is a login link that has not been used.
@@ -58,9 +58,10 @@ const createLink = () => ask({
   content: [field(t("Name"), "name", { hint: t("Optional"), placeholder: "anna-phone" }), scopeFields(["admin"])],
   confirm: t("Create"),
   request: values => ({ name: values.optional("name"), scopes: scopesOf(values) }),
-  done: ({ url, code, qrCode: picture, expiresAt }) => ({
+  done: ({ url, code, qrCode: picture, expiresAt }, values) => ({
     title: t("Open this link on the other device"),
     content: [
+      facts([[t("Permissions"), scopesText(scopesOf(values))]]),
       picture && qrCode(picture),
       copyable(url ?? new URL(`#log-in/${code}`, location.href).href),
       hint(t("It works once, until {time}.", { time: clock(expiresAt) })),

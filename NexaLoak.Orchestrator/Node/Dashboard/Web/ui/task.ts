@@ -7,7 +7,7 @@ import { t } from "../texts/translate.js";
 import { openDialog, type Step } from "./dialog.js";
 import { type Child, make, redraw } from "./dom.js";
 import type { Values } from "./fields.js";
-import { say } from "./notification.js";
+import { hideNotification, say } from "./notification.js";
 
 /** What to show before a change is confirmed. Its missing parts are the task's. */
 export type Preview = Partial<Pick<Step, "title" | "confirm" | "danger">> & { content: Child };
@@ -28,8 +28,10 @@ export interface Task<R extends Route> {
   preview?: (response: ResponseOf<R>, values: Values) => Preview | undefined | Promise<Preview>;
   /** The form's button applies the change, unless the preview finds something to confirm. */
   previewsOnlyRisks?: boolean;
+  /** Throws if what the dialog was opened for has changed. */
+  verify?: () => Promise<void>;
   /** Returns a notification, or a result to keep on the screen. */
-  done?: (response: ResponseOf<R>) => string | Step;
+  done?: (response: ResponseOf<R>, values: Values) => string | Step;
 }
 
 /** Opens the dialog of a task, or asks for a login that may perform it. */
@@ -40,12 +42,26 @@ export function ask<R extends Route>(task: Task<R>): HTMLFormElement | undefined
     return undefined;
   }
 
+  // It would seem to be this dialog's result.
+  hideNotification();
+
   // All attempts share the key, so a retry after a lost response changes nothing twice.
   const key = crypto.getRandomValues(new Uint32Array(4)).join("-");
+  let mayBeApplied = false;
+
+  function explainRetry(error: unknown): never {
+    // The change may have been applied, or have failed because the page is out of date.
+    void refresh();
+    if (!(error instanceof ApiError) || (error.status > 0 && error.status < 500)) throw error;
+    mayBeApplied = true;
+    throw new Error(`${error.message}\n${t("If you confirm again in this dialog, the change is applied only once.")}`, { cause: error });
+  }
 
   async function apply(values: Values, previewed?: ResponseOf<R>): Promise<Step | undefined> {
-    const response = await call(task.route, task.request(values, previewed), { key, upload: task.upload?.(values) }).catch(explainRetry);
-    const result = task.done?.(response) ?? t("Saved.");
+    const request = task.request(values, previewed);
+    if (!mayBeApplied) await task.verify?.();
+    const response = await call(task.route, request, { key, upload: task.upload?.(values) }).catch(explainRetry);
+    const result = task.done?.(response, values) ?? t("Saved.");
     // Drawing first drops the resources of a page that the change has removed.
     redraw();
     queueMicrotask(refresh);
@@ -65,11 +81,4 @@ export function ask<R extends Route>(task: Task<R>): HTMLFormElement | undefined
   if (task.previewsOnlyRisks) return openDialog({ title, content, confirm, danger, submit: check });
   const fields = make("div", { class: "fields" }, content);
   return openDialog({ title, content: fields, confirm: t("Preview"), isAutomatic: !fields.querySelector("[name]"), submit: check });
-}
-
-function explainRetry(error: unknown): never {
-  // The change may have been applied, or have failed because the page is out of date.
-  void refresh();
-  if (!(error instanceof ApiError) || (error.status > 0 && error.status < 500)) throw error;
-  throw new Error(`${error.message}\n${t("If you confirm again in this dialog, the change is applied only once.")}`, { cause: error });
 }

@@ -7,7 +7,7 @@ import { go, userLink } from "../ui/route.js";
 import { ask } from "../ui/task.js";
 import { button, paragraph } from "../ui/widgets.js";
 import { limitsText, usageText } from "./describe.js";
-import { editUser, extension, extensionFields, extensionRules } from "./editor.js";
+import { editUser, extension, extensionFields, extensionRules, requireSameAccount } from "./editor.js";
 import { selectedNames } from "./filter.js";
 
 /** The buttons of a user's page. */
@@ -22,12 +22,13 @@ export const userActions = (user: User): Child => [
 ];
 
 /** The parts that all tasks about one user share. */
-const about = ({ name }: User, action: string, text: string, ...fields: Child[]) => ({
+const about = (user: User, action: string, text: string, ...fields: Child[]) => ({
   scope: "users" as const,
-  title: t("{action}: {name}", { action, name }),
+  title: t("{action}: {name}", { action, name: user.name }),
   content: [paragraph(text), fields],
   confirm: action,
-  request: () => ({ name }),
+  request: () => ({ name: user.name }),
+  verify: () => requireSameAccount(user),
 });
 
 const extend = (user: User) => ask({

@@ -1,3 +1,4 @@
+import { call } from "../api/client.js";
 import type { User } from "../api/schema.js";
 import { t } from "../texts/translate.js";
 import { type Child, make } from "../ui/dom.js";
@@ -70,6 +71,14 @@ export function extension(values: Values): { by: string } {
   return { by };
 }
 
+/** While a dialog is open, the name may pass to another account. */
+export async function requireSameAccount({ name, createdAt, uuid }: User): Promise<void> {
+  const current = await call("GET /users/{name}", { name });
+  if (current.createdAt !== createdAt || current.uuid !== uuid) {
+    throw new Error(t("Nothing was changed, because {name} is now another account or has new links. Open the dialog again.", { name }));
+  }
+}
+
 const savedText = (user: User) =>
   user.state === "expired" ? t("Saved. The expiry date has passed, so the user cannot connect.") : t("Saved.");
 
@@ -106,6 +115,7 @@ export function editUser(user: User): void {
       if (!Object.keys(changes).length) throw new Error(t("Nothing was changed."));
       return { name: user.name, ...changes, ...forceFor(previewed?.impact) };
     },
+    verify: () => requireSameAccount(user),
     previewsOnlyRisks: true,
     preview: ({ impact }) => impact ? impactPreview(impact) : undefined,
     done: savedText,
