@@ -1,5 +1,7 @@
 using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Fleet.Dns;
+using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet;
@@ -17,13 +19,22 @@ internal sealed partial record FleetData
             ? configured
             : Vpn.Names.FirstOrDefault(name => !Names.Retired.Contains(name)) ?? (Names.Primary.Length > 0 ? Names.Primary : configured);
 
-    /// <summary>The state for the admin name's records: the voters that the leader reaches. A censor's ban does not affect a bot.</summary>
-    public FleetData BehindAdminName() =>
-        this with
+    /// <summary>
+    /// The state for the admin name's records: the voters that the leader reaches. A censor's ban does not affect a bot, but it does affect
+    /// the dashboard, so banned voters are left out while that is served and another voter works.
+    /// </summary>
+    public FleetData BehindAdminName()
+    {
+        FleetNode[] voters = [.. Nodes.Values.Where(node => Membership.Votes(node) && node.Control != ControlState.Unreachable)];
+        bool avoidsBans =
+            Access.Dashboard != DashboardMode.Off && voters.Any(node => NodeConditions.Of(this, node) == NodeCondition.Healthy);
+        IEnumerable<FleetNode> listed = voters.Where(node => !avoidsBans || !Bans.IsStanding(node));
+        return this with
         {
-            Nodes = Empty.Nodes.AddRange(Nodes.Where(one => Membership.Votes(one.Value) && one.Value.Control != ControlState.Unreachable)),
+            Nodes = Empty.Nodes.AddRange(listed.Select(node => KeyValuePair.Create(node.Name, node))),
             Bans = Bans with { Bans = FleetBans.None.Bans },
         };
+    }
 
     /// <summary>The names under which every server serves users, the main one first.</summary>
     public string[] NamesInUse(string configured) =>

@@ -38,6 +38,30 @@ public sealed class AdminNameTests
         Assert.That(Extract.For(_fleet, "n5").Names.Admin, Is.Empty);
     }
 
+    [TestCase(false, new[] { 3 }, "n1 n2 n3")]
+    [TestCase(true, new[] { 3 }, "n1 n2")]
+    [TestCase(true, new[] { 1, 2, 3 }, "n1 n2 n3")]
+    public void With_the_dashboard_it_avoids_banned_voters_while_another_works(bool isServed, int[] banned, string expected)
+    {
+        Assert.That(Send(SetAdmin(Admin)), Is.Empty);
+        foreach (int node in banned)
+        {
+            var confirm = new SettleBan { Name = $"n{node}", IsBanned = true };
+            Assert.That(Send(new Command { SettleBan = confirm }), Is.Empty);
+        }
+
+        _fleet = _fleet with
+        {
+            Membership = _fleet.Membership with { Voters = [1, 2, 3] },
+            Access = _fleet.Access with { Dashboard = isServed ? DashboardMode.On : DashboardMode.Off },
+        };
+        var context = new PlanContext("c1", Admin, 1, 0.5, [], FleetBuilder.Time);
+
+        DomainPlan plan = DomainPlanner.Plan(_fleet, new DomainContent("c1", 60, []), context);
+
+        Assert.That(plan.Changes.Select(change => change.Subject.Node), Is.EquivalentTo(expected.Split(' ')));
+    }
+
     [Test]
     public void The_exit_nodes_certificate_never_covers_it()
     {
