@@ -32,7 +32,7 @@ internal sealed class DomainPlannerTests
         DomainPlan plan = Plan(Fleet(5, crashed: [1, 2, 3]), Owned("a", 1), Owned("b", 2), Owned("c", 3), Owned("d", 4), Owned("e", 5));
         Assert.That(Texts(plan), Is.EqualTo(["unassign 10.0.0.1 of n1, record a (Crashed)", "unassign 10.0.0.2 of n2, record b (Crashed)"]));
         Assert.That(plan.Frozen,
-            Does.Contain("at least 3 addresses must stay").And.Contain("1 of 10.0.0.1, 10.0.0.2, 10.0.0.3 is held back"));
+            Does.Contain("at 10.0.0.1, 10.0.0.2, 10.0.0.3, but at least 3 addresses must stay").And.Contain("held back: 1."));
         Assert.That(plan.Notes, Is.EqualTo(new Dictionary<string, string> { ["10.0.0.3"] = plan.Frozen }));
     }
 

@@ -3,7 +3,6 @@ using System.Text.RegularExpressions;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Providers.Reach;
-using NexaLoak.Orchestrator.Providers.Reach.Url;
 
 namespace NexaLoak.Orchestrator.Features.Bans;
 
@@ -64,7 +63,7 @@ internal sealed partial class ObservationDocument(IEnumerable<IReachSourceReader
         {
             if (Placeholder().Match(section.Text("url", "")) is { Success: true } unknown)
             {
-                throw section.Error("url", $"{unknown.Value} is not replaced. Write {UrlSource.Address} or {UrlSource.Port}.");
+                throw section.Error("url", $"{unknown.Value} is not replaced. Write {{address}} or {{port}}.");
             }
 
             if (ObserverPlace.CountryError(ObserverPlace.Read(section, "country", "")) is { } error)

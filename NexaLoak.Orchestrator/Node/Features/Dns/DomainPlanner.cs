@@ -151,8 +151,8 @@ internal static class DomainPlanner
             + "recovered on another server, stop this one. If this fleet's data was lost, delete its old records manually.";
 
     private static string TooMany(List<DomainRecord> failed, int removable, int minimum) =>
-        $"{failed.Count} published nodes no longer serve, but at least {minimum} addresses must stay in DNS: "
-            + $"removal of {failed.Count - removable} of {Addresses(failed)} is held back.";
+        $"No server works at {Addresses(failed)}, but at least {minimum} addresses must stay in DNS. "
+            + $"Removals held back: {failed.Count - removable}.";
 
     private static string Addresses(IEnumerable<DomainRecord> records) => string.Join(", ", records.Select(record => record.Address));
 }
