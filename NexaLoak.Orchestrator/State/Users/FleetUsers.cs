@@ -15,7 +15,8 @@ internal sealed record FleetUsers
     private const int DigestDigits = 8;
 
     private readonly UserIndex _names = new((user, add) => add(Hash(UserNames.Fold(user.Name))), (one, other) => one.Name == other.Name);
-    private readonly UserIndex _credentials = new((user, add) => Array.ForEach(CredentialsOf(user), text => add(Hash(text))), HaveSameCredentials);
+    private readonly UserIndex _credentials =
+        new((user, add) => Array.ForEach(CredentialsOf(user), text => add(Hash(text))), HaveSameCredentials);
     private readonly UserIndex _deadlines = new(AddDeadlines, (one, other) => DeadlinesOf(one) == DeadlinesOf(other));
     private readonly int _signed;
 

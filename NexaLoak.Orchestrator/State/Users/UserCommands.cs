@@ -141,7 +141,9 @@ internal static class UserCommands
         {
             Users = users,
             Traffic = fleet.Traffic with { Users = fleet.Traffic.Users.RemoveRange(numbers) },
-            Devices = UserAdministration.IsEnabled(fleet) ? fleet.Devices.Judge(users, fleet.Devices.Refused.IsEmpty ? [] : numbers) : fleet.Devices.Judge(users),
+            Devices = UserAdministration.IsEnabled(fleet)
+                ? fleet.Devices.Judge(users, fleet.Devices.Refused.IsEmpty ? [] : numbers)
+                : fleet.Devices.Judge(users),
         };
     }
 
