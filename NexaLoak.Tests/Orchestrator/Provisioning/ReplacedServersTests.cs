@@ -102,6 +102,20 @@ public sealed class ReplacedServersTests
     }
 
     [Test]
+    public async Task A_replaced_server_gets_no_new_address()
+    {
+        await using var renting = new RentingFleet();
+        renting.Start();
+        Replace("n1", isProvisioned: true);
+        _fleet = _fleet with { Machines = _fleet.Machines with { Limits = renting.Plans.Current.Limits } };
+        JudgeBan("n4");
+        Assert.That(MachinePlanner.Steps(_fleet, renting.Plans.Current, _now).Select(step => step.StepMachine.Id), Is.EqualTo(["n4"]));
+
+        Replace("n4", isProvisioned: true);
+        Assert.That(MachinePlanner.Steps(_fleet, renting.Plans.Current, _now), Is.Empty);
+    }
+
+    [Test]
     public void A_country_counts_a_lost_server_or_its_successor()
     {
         Crash("n1");

@@ -27,6 +27,7 @@ internal sealed class LeakFleet : IDisposable
     public LeakFleet(int seed, int users, bool hidesDomain = true)
     {
         World = new World(new FleetScenario(seed, Days: 30, Servers: 8));
+        World.Log.OnAccepted = new RemovalCheck(World).OnAccepted;
         var model = new UserModel(World);
         (_api, _agents, _voters) = (new OperatorApi(World), new ServerAgents(World), new VoterTurns(World));
         Operator = new OperatorModel(World, model, new UserApps(World, model), _api);

@@ -31,7 +31,7 @@ internal sealed class LeakRun
     {
         (_fleet, _world, _scenario, _random) = (fleet, fleet.World, scenario, new Random(fleet.World.Random.Next()));
         _seen = [.. Existing];
-        _world.Log.OnAccepted = (_, command) => _revisions += command.ReviseContainment is null ? 0 : 1;
+        _world.Log.OnAccepted += (_, command) => _revisions += command.ReviseContainment is null ? 0 : 1;
         FleetUser[] users = [.. fleet.Fleet.Users.ByNumber.Values];
         _random.Shuffle(users);
         foreach ((int index, FleetUser user) in users.Index())

@@ -82,6 +82,20 @@ internal sealed class LeakSimulationTests
     [Long]
     public void Five_leakers_are_contained() => AssertGoal(LeakScenario.Five, [Run(LeakScenario.Five, seed: 1, isOn: true, Days)]);
 
+    [Test]
+    [Long]
+    public void A_leaker_who_knew_every_address_before_the_mode_was_enabled_is_contained()
+    {
+        using var fleet = new LeakFleet(seed: 1, Users) { MinStep = TimeSpan.FromMinutes(1) };
+        var run = new LeakRun(fleet, LeakScenario.One, Days);
+        Assert.That(fleet.AddressesOf(run.Leakers.Single()), Has.Length.EqualTo(8));
+        fleet.Enable(UsersPerServer);
+
+        LeakResult result = run.Run(TimeSpan.FromDays(Days));
+        Assert.That(result.Caught, Is.EqualTo(1));
+        AssertGoal(LeakScenario.One, [result]);
+    }
+
     [Nightly]
     [TestCaseSource(nameof(Scenarios))]
     public void The_median_reaches_the_goal(LeakScenario scenario) => AssertGoal(scenario, Campaign(scenario, isOn: true));

@@ -194,6 +194,7 @@ internal static class MachinePlanner
         machine.Stage == MachineStage.Serving && fleet.Bans.Of(node) is { State: BanState.Standing } ban
         && (plan.Find(machine.Cloud)?.HasFurtherAddresses ?? plan.Clouds.Any(cloud => cloud.HasFurtherAddresses))
         && Remedy.For(ban.Cause).MovesAddress
+        && !ReplacedServers.HasSuccessor(fleet, node)
         && MonthlyBudget.WhyNotAddress(fleet.Machines, machine, nowUnixMs) is null
         && node is { Health: NodeHealth.Healthy, Control: ControlState.Reachable, DrainedUnixMs: 0 } && !fleet.Membership.Votes(node)
         && machine.Stages.Length < MachineCommands.MostStages

@@ -15,14 +15,17 @@ internal static class PlaceChooser
     /// <param name="country">The only country that will do; empty for any that has not all of its servers.</param>
     /// <param name="failed">The order that failed before; <c>null</c> for none.</param>
     public static IEnumerable<(ICloud Cloud, string Region)> Rank(
-        FleetData fleet, IReadOnlyList<ICloud> clouds, string? only, string country, Machine? failed) =>
-        from cloud in clouds
-        from region in cloud.Regions
-        let there = CountryCodes.Of(region)
-        where only is null ? country.Length > 0 ? there == country : !CountryCount.IsFull(fleet, there) : region == only
-        let place = $"{cloud.Name}/{region}"
-        orderby fleet.Machines.Burned.Values.Count(burned => burned.Place == place),
-            fleet.Machines.Burned.Values.Count(burned => burned.Place.StartsWith($"{cloud.Name}/", StringComparison.Ordinal)),
-            failed is { IsMade: true } && failed.Place == place
-        select (cloud, region);
+        FleetData fleet, IReadOnlyList<ICloud> clouds, string? only, string country, Machine? failed)
+    {
+        Dictionary<string, int> burned = fleet.Machines.Burned.Values.CountBy(address => address.Place).ToDictionary();
+        return from cloud in clouds
+            from region in cloud.Regions
+            let there = CountryCodes.Of(region)
+            where only is null ? country.Length > 0 ? there == country : !CountryCount.IsFull(fleet, there) : region == only
+            let place = $"{cloud.Name}/{region}"
+            orderby burned.GetValueOrDefault(place),
+                burned.Where(one => one.Key.StartsWith($"{cloud.Name}/", StringComparison.Ordinal)).Sum(one => one.Value),
+                failed is { IsMade: true } && failed.Place == place
+            select (cloud, region);
+    }
 }
