@@ -2,10 +2,13 @@ using Raft.Core.Replication;
 
 namespace Raft.Core.Consensus;
 
-// Messages that a busy leader postpones, because a later one may make them unnecessary: commit notices, and read rounds to members outside
-// the quorum that confirmed the previous round. To the protocol this is a network delay, so safety does not depend on it.
+// Messages that a busy leader postpones, so that a later one replaces several: commit notices, and entries and read rounds to members
+// outside the previous quorum. To the protocol this is a network delay, so safety does not depend on it.
 public sealed partial class RaftCore
 {
+    /// <summary>With fewer uncommitted entries there is little to save, and a second follower hides the delays of the first.</summary>
+    internal ulong MinEntriesToDefer { get; set; } = 16;
+
     /// <summary>The driver sets it for a short time. When it is cleared, the postponed messages go out.</summary>
     internal bool IsDeferring { get; set; }
 
@@ -24,6 +27,24 @@ public sealed partial class RaftCore
         bool isOwed = hasNewRound || (progress.IsReadDeferred && _reads.Count > 0);
         progress.IsReadDeferred = isOwed && IsDeferring && progress.MissedReadQuorum;
         return isOwed && !progress.IsReadDeferred;
+    }
+
+    /// <summary>Whether a member's next entries wait, so that it receives and syncs several batches at once.</summary>
+    private bool DefersEntries(Progress progress) =>
+        IsDeferring
+        && progress is { MissedCommitQuorum: true, IsInStep: true, IsThrottled: false }
+        && progress.SentCommit >= Math.Max(AwaitedIndex, ConfigurationIndex)
+        && TransferTarget.IsNone;
+
+    private void NoteCommitQuorum(ulong held)
+    {
+        // Learners and the members of groups must not fall behind, because their lag decides promotions and who leads.
+        bool mayDefer = Budget is null && _log.LastIndex - _log.CommitIndex >= MinEntriesToDefer;
+        for (int i = 0; i < _progress.Count; i++)
+        {
+            Progress progress = _progress.GetValueAtIndex(i);
+            progress.MissedCommitQuorum = mayDefer && progress.Match < held && Configuration.IsVoter(_progress.GetKeyAtIndex(i));
+        }
     }
 
     private void NoteReadQuorum(ulong confirmed)

@@ -167,11 +167,17 @@ public sealed partial class RaftCore
                 continue;
             }
 
+            if (DefersEntries(progress))
+            {
+                continue;
+            }
+
             while (progress.CanSendEntries && progress.Next <= LastFor(progress) && MaySendEntries(peer, progress))
             {
                 SendAppend(peer, progress, withEntries: true);
             }
 
+            progress.IsThrottled = progress.Next <= LastFor(progress);
             if (progress.NeedsAppend(CommitToAnnounce))
             {
                 SendAppend(peer, progress, withEntries: false);
@@ -403,6 +409,7 @@ public sealed partial class RaftCore
         }
 
         ulong firstCounted = Math.Max(_log.CommitIndex, _termStart) + 1;
+        NoteCommitQuorum(held);
         CommitTo(held);
         _uncommittedBytes -= _log.CommandBytes(firstCounted, held);
         bool isTail = _uncommittedBytes >= 0 && (_uncommittedBytes == 0 || held < _log.LastIndex);

@@ -36,6 +36,12 @@ internal sealed class Progress(ulong next, Inflights inflights)
     /// <summary>The other members confirmed the last read round without this one.</summary>
     public bool MissedReadQuorum { get; set; }
 
+    /// <summary>The other members committed the last entries of a busy leader without this one.</summary>
+    public bool MissedCommitQuorum { get; set; }
+
+    /// <summary>Flow control held back entries when the member was last sent some.</summary>
+    public bool IsThrottled { get; set; }
+
     /// <summary>A heartbeat for a read round was postponed.</summary>
     public bool IsReadDeferred { get; set; }
 

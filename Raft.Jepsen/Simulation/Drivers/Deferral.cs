@@ -3,7 +3,7 @@ using Raft.Core.Node;
 
 namespace Raft.Jepsen.Simulation.Drivers;
 
-/// <summary>Lets a busy leader defer commit notices and read rounds, as a node's <see cref="MessageCoalescer"/> does.</summary>
+/// <summary>Lets a busy leader defer entries, commit notices and read rounds, as a node's <see cref="MessageCoalescer"/> does.</summary>
 internal sealed class Deferral(World world)
 {
     public static void OnDelivered(RaftCore core, in Message message)
@@ -21,6 +21,9 @@ internal sealed class Deferral(World world)
         (ulong Commit, ulong Read) seen = node.SeenProgress;
         node.SeenProgress = (core.CommitIndex, core.NewestRead);
         core.IsDeferring = node.IsDeferring;
+
+        // Simulated clients seldom keep a leader as busy as the default requires.
+        core.MinEntriesToDefer = 1;
         if (world.Plan.DeferralInterval == 0 || core.Role != Role.Leader || node.SeenProgress == seen)
         {
             return;
