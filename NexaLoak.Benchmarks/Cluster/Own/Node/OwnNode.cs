@@ -2,7 +2,6 @@ using System.Globalization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 using NexaLoak.Benchmarks.Cluster.Workload;
 using Raft.Core.Consensus;
 using Raft.Core.Node;
@@ -88,9 +87,10 @@ internal sealed class OwnNode(IRaft raft, KeyValueState state, CountingStorage s
 
     private static WebApplication Build(int id, NodeArguments arguments, bool tls)
     {
-        WebApplicationBuilder builder = WebApplication.CreateSlimBuilder();
-        builder.Logging.ClearProviders();
-        builder.WebHost.UseUrls("http://127.0.0.1:0");
+        // Like the peers, the node neither reads nor watches configuration files.
+        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.WebHost.UseKestrelCore().UseUrls("http://127.0.0.1:0");
+        builder.Services.AddRoutingCore();
         builder.Services.AddRaft(options =>
         {
             options.ClusterId = LocalCluster.Id;
