@@ -58,7 +58,12 @@ internal sealed record FleetUsers
     public FleetUsers Set(params IEnumerable<FleetUser> users) => With(Users.SetItems(users.Select(user => KeyValuePair.Create(user.Name, user))));
 
     /// <summary>Removes users by name; the same instance if there are none of them.</summary>
-    public FleetUsers Remove(params IEnumerable<string> names) => With(Users.RemoveRange(names));
+    public FleetUsers Remove(params IEnumerable<string> names)
+    {
+        // If most users go, it is cheaper to index the rest again.
+        PagedMap<string, FleetUser> rest = Users.RemoveRange(names);
+        return rest.Count * 2 < Users.Count ? new FleetUsers { NumbersGiven = NumbersGiven, Users = rest } : With(rest);
+    }
 
     /// <summary>The users whose name is the same after <see cref="UserNames.Fold"/>, by number.</summary>
     public IEnumerable<FleetUser> Named(string name)

@@ -133,8 +133,7 @@ internal static class UserCommands
         if (UserAdministration.IsEnabled(fleet))
         {
             // A later request for the removed 'anna' must not reach the separate user 'Anna'.
-            FleetUser[] similar = [.. removed.Select(user => UserNames.Fold(user.Name)).Distinct().SelectMany(users.Named)];
-            users = users.Set(similar.Select(user => user with { NeedsExactName = true }));
+            users = users.Set(SimilarToRemoved(fleet.Users, users, removed).Select(user => user with { NeedsExactName = true }));
         }
 
         return fleet with
@@ -162,6 +161,12 @@ internal static class UserCommands
     /// <summary>Whether a text can be the groups of a user: names in ascending order, with commas between them.</summary>
     public static bool AreGroups(string text) => text.Length == 0 || (text.Length <= FleetLimits.TextLength
         && text.Split(',') is var names && names.All(FleetRules.IsName) && names.SequenceEqual(names.Distinct().Order(StringComparer.Ordinal)));
+
+    // Searches from the smaller side.
+    private static IEnumerable<FleetUser> SimilarToRemoved(FleetUsers before, FleetUsers rest, FleetUser[] removed) =>
+        removed.Length <= rest.Users.Count
+            ? removed.Select(user => UserNames.Fold(user.Name)).Distinct().SelectMany(rest.Named)
+            : rest.Users.Values.Where(user => before.Named(user.Name).Any(other => !rest.ByNumber.ContainsKey(other.Number)));
 
     // Earlier versions do not know these fields, and all replicas must store the same.
     private static FleetUser WithoutNewFields(FleetUser user) =>

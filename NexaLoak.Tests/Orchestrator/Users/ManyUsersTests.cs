@@ -99,6 +99,23 @@ public sealed class ManyUsersTests
     }
 
     [Test]
+    public void Removing_most_users_costs_little_and_keeps_the_indexes_of_the_rest()
+    {
+        FleetUser kept = Fleet.Users.Users["user9"];
+        FleetData fleet = Fleet with { Users = Fleet.Users.Set(kept with { Name = "USER8", Number = Count + 1, Id = "other" }) };
+        var change = new ChangeUsers { Selection = UserSelections.Of(Fleet.Users.Users.Values.Except([kept])), Removes = true };
+
+        long before = GC.GetAllocatedBytesForCurrentThread();
+        FleetUsers rest = Apply(fleet, new Command { ChangeUsers = change }).Users;
+
+        Assert.That((GC.GetAllocatedBytesForCurrentThread() - before) / Count, Is.LessThan(500));
+        Assert.That(rest.Users.Values.Select(user => (user.Name, user.NeedsExactName)), Is.EqualTo([("USER8", true), ("user9", false)]));
+        Assert.That(rest.OwnersOf(kept.Id).Concat(rest.Named("User9")), Is.EqualTo([kept, kept]));
+        Assert.That(rest.NumbersGiven, Is.EqualTo(Fleet.Users.NumbersGiven));
+        Assert.That(rest.AccessDigest, Is.EqualTo(FleetUsers.From(rest.ToRecord()).AccessDigest));
+    }
+
+    [Test]
     public void A_snapshot_in_small_parts_is_the_whole_snapshot_to_any_parser()
     {
         var view = new FleetView(7, Fleet);
