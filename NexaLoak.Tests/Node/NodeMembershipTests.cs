@@ -65,7 +65,7 @@ internal sealed class NodeMembershipTests
         NodeId leaving = cluster.Ids.First(id => id != leader.Id);
         Task<ClusterConfiguration> change = leader.ChangeMembershipAsync(ConfigurationChange.Empty.AddVoter(s_fourth).Remove(leaving)).AsTask();
 
-        await Eventually.Holds(() => leader.Status.Configuration.Learners.Contains(s_fourth), "the new node is a learner");
+        await WaitForCommittedLearnerAsync(cluster, leader);
         await cluster.ProposeAsync("second");
         Assert.That(leader.Status.Configuration.Voters, Is.EqualTo(cluster.Ids), "nobody decides without a log");
         Assert.That(change.IsCompleted, Is.False);
@@ -85,7 +85,7 @@ internal sealed class NodeMembershipTests
         RaftNode leader = await cluster.LeaderAsync();
         using var patience = new CancellationTokenSource();
         Task<ClusterConfiguration> change = leader.ChangeMembershipAsync(ConfigurationChange.Empty.AddVoter(s_fourth), cancellationToken: patience.Token).AsTask();
-        await Eventually.Holds(() => leader.Status.Configuration.Learners.Contains(s_fourth), "the new node is a learner");
+        await WaitForCommittedLearnerAsync(cluster, leader);
 
         await patience.CancelAsync();
         await Assert.ThatAsync(() => change, Throws.InstanceOf<OperationCanceledException>());
@@ -103,7 +103,7 @@ internal sealed class NodeMembershipTests
         await cluster.ProposeAsync("first");
         RaftNode leader = await cluster.LeaderAsync();
         Task<ClusterConfiguration> change = leader.ChangeMembershipAsync(ConfigurationChange.Empty.AddVoter(s_fourth)).AsTask();
-        await Eventually.Holds(() => leader.Status.Configuration.Learners.Contains(s_fourth), "the new node is a learner");
+        await WaitForCommittedLearnerAsync(cluster, leader);
 
         await leader.ChangeMembershipAsync(ConfigurationChange.Empty.Remove(s_fourth));
 
@@ -119,7 +119,7 @@ internal sealed class NodeMembershipTests
         await cluster.ProposeAsync("first");
         RaftNode leader = await cluster.LeaderAsync();
         Task<ClusterConfiguration> change = leader.ChangeMembershipAsync(ConfigurationChange.Empty.AddVoter(s_fourth)).AsTask();
-        await Eventually.Holds(() => leader.Status.Configuration.Learners.Contains(s_fourth), "the new node is a learner");
+        await WaitForCommittedLearnerAsync(cluster, leader);
 
         await leader.TransferLeadershipAsync();
 
@@ -191,6 +191,13 @@ internal sealed class NodeMembershipTests
 
         await cluster.ProposeAsync("second");
         Assert.That(cluster[id].Status.Configuration.Voters, Is.EqualTo([id]));
+    }
+
+    /// <summary>A configuration shows in the status before it is committed, and until then the leader refuses another change.</summary>
+    private static async Task WaitForCommittedLearnerAsync(NodeCluster cluster, RaftNode leader)
+    {
+        await Eventually.Holds(() => leader.Status.Configuration.Learners.Contains(s_fourth), "the new node is a learner");
+        await cluster.ProposeAsync("after the learner's entry");
     }
 
     private sealed class MemberJournal : IRaftTransport
