@@ -53,6 +53,7 @@ public sealed class SpliceAdvancesTests
             SpliceAdvances.Settle(
                 new Dictionary<ulong, long> { [1] = 50 },
                 [(1, 3, 0), (1, 0, 20), (2, 0, 9)],
+                [],
                 new Dictionary<ulong, long>()
             ),
             Is.EqualTo([(1UL, 3UL, 0UL), (2UL, 0UL, 9UL)])
@@ -62,8 +63,8 @@ public sealed class SpliceAdvancesTests
     public void A_socket_that_the_kernel_skipped_once_is_not_measured_from_its_start()
     {
         TcpConnection[] table = [Socket(Megabyte)];
-        var sockets = new DownloadSockets(() => table, () => [Owner(1)]);
-        Assert.That(sockets.Measure()[1], Is.EqualTo(Megabyte - Overhead));
+        var sockets = new DownloadSockets(() => table, () => [Owner(1)], Megabyte);
+        Assert.That(sockets.Measure(), Is.EqualTo([new SocketWrite(7, 1, Megabyte - Overhead)]));
         sockets.Mark();
         table = [];
         sockets.Mark();
@@ -73,15 +74,35 @@ public sealed class SpliceAdvancesTests
 
         sockets.Mark();
         table = [Socket(3 * Megabyte)];
-        Assert.That(sockets.Measure()[1], Is.EqualTo(Megabyte - Overhead));
+        Assert.That(sockets.Measure(), Is.EqualTo([new SocketWrite(7, 1, Megabyte - Overhead)]));
     }
 
     [Test]
     public void A_socket_that_users_share_is_charged_to_nobody() =>
-        Assert.That(new DownloadSockets(() => [Socket(Megabyte)], () => [Owner(1), Owner(2)]).Measure(), Is.Empty);
+        Assert.That(new DownloadSockets(() => [Socket(Megabyte)], () => [Owner(1), Owner(2)], Megabyte).Measure(), Is.Empty);
+
+    [Test]
+    public void A_download_is_forgotten_with_its_socket()
+    {
+        TcpConnection[] table = [Socket(9 * Megabyte)];
+        var sockets = new DownloadSockets(() => table, () => [Owner(1)], Megabyte);
+        sockets.Downloads.Update([], sockets.Measure());
+        sockets.Mark();
+        Assert.That(sockets.Save().Open, Has.Count.EqualTo(1));
+
+        table = [];
+        for (int reading = 0; reading < 4; reading++)
+        {
+            sockets.Mark();
+        }
+
+        Assert.That(sockets.Save().CalculateSize(), Is.Zero);
+    }
 
     private static long Charge(Dictionary<ulong, long> advances, long counted, long written) =>
-        SpliceAdvances.Settle(advances, [(1, 0, (ulong)counted)], new Dictionary<ulong, long> { [1] = written }).Sum(one => (long)one.Down);
+        SpliceAdvances
+            .Settle(advances, [(1, 0, (ulong)counted)], [new(7, 1, written)], new Dictionary<ulong, long>())
+            .Sum(one => (long)one.Down);
 
     private static TcpConnection Socket(long written) =>
         new(Client)

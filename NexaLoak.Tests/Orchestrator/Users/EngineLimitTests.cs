@@ -256,6 +256,29 @@ public sealed class EngineLimitTests
         Assert.That(await engine.CountAsync(), Is.EqualTo(await engine.CountedByEngineAsync()));
     }
 
+    [TestCase(false)]
+    [TestCase(true)]
+    public async Task Downloads_between_readings_are_charged_while_a_spliced_one_stays_open(bool usesDataPlane)
+    {
+        const int Long = 32 << 20;
+        const int Short = 8 << 20;
+        await using var engine = LimitedEngine.Of(EngineKind.Xray, usesDataPlane);
+        await engine.StartAsync(Inbound(Public, Reality, Vision));
+        Stream open = await engine.ConnectAsync(1, 11, RealityClient, Vision);
+        await Eventually.Holds(() => engine.DevicesOf(1) == 1, "the connection is logged");
+        Assert.That(await SizedReplies.TryGetAsync(open, Long), Is.True);
+        await engine.CountAsync();
+        long countedBefore = await engine.CountedByEngineAsync();
+        await (usesDataPlane ? engine.AdoptAsync() : Task.CompletedTask);
+
+        Stream other = await engine.ConnectAsync(1, 11, RealityClient, Vision);
+        Assert.That(await SizedReplies.TryGetAsync(other, Short), Is.True);
+        await other.DisposeAsync();
+        await Eventually.HoldsAsync(async () => await engine.CountedByEngineAsync() >= countedBefore + Short, "the engine counts it");
+
+        Assert.That(await engine.CountAsync(), Is.EqualTo(Long + Short).Within(4).Percent);
+    }
+
     // User 1 connects from two addresses and user 2 from a third. Then the first device is refused, and then user 1 loses access.
     private static async Task ExpectAsync(LimitedEngine engine, string client, int devices, string flow = "")
     {

@@ -1,12 +1,18 @@
 using System.Net;
 using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.Traffic;
 
 /// <summary>Measures what an engine writes to its users' sockets, by the kernel's counters. Not thread-safe.</summary>
 /// <param name="read">Lists the sockets.</param>
 /// <param name="owners">Lists the connections of the fleet's users.</param>
-internal sealed class DownloadSockets(Func<IEnumerable<TcpConnection>> read, Func<IEnumerable<(string Label, IPEndPoint Client)>> owners)
+/// <param name="bufferBytes">How much the engine may count for a connection before it writes that to the socket.</param>
+internal sealed class DownloadSockets(
+    Func<IEnumerable<TcpConnection>> read,
+    Func<IEnumerable<(string Label, IPEndPoint Client)>> owners,
+    long bufferBytes
+)
 {
     // Handshakes, padding and keep-alives are no user's traffic. This much is left out for each socket and reading.
     private const int OverheadBytes = 16 << 10;
@@ -16,15 +22,24 @@ internal sealed class DownloadSockets(Func<IEnumerable<TcpConnection>> read, Fun
 
     private readonly Dictionary<ulong, (long Written, int Missed)> _marks = [];
 
-    /// <summary>The bytes written to each socket at the last mark, by inode.</summary>
-    public IEnumerable<KeyValuePair<ulong, long>> Marks => _marks.Select(mark => KeyValuePair.Create(mark.Key, mark.Value.Written));
+    /// <summary>The downloads on these sockets.</summary>
+    public OpenDownloads Downloads { get; } = new(bufferBytes);
 
-    /// <summary>Continues from the marks of another process.</summary>
-    public void Restore(IEnumerable<KeyValuePair<ulong, long>> marks)
+    /// <summary>What another process needs to continue.</summary>
+    public SavedDownloads Save() =>
+        new() { Written = { _marks.ToDictionary(mark => mark.Key, mark => mark.Value.Written) }, Open = { Downloads.Sockets } };
+
+    /// <summary>Continues from what another process has saved.</summary>
+    public void Restore(SavedDownloads saved)
     {
-        foreach ((ulong inode, long written) in marks)
+        foreach ((ulong inode, long written) in saved.Written)
         {
             _marks[inode] = (written, 0);
+        }
+
+        foreach ((ulong inode, OpenDownload download) in saved.Open)
+        {
+            Downloads.Sockets[inode] = download;
         }
     }
 
@@ -40,13 +55,21 @@ internal sealed class DownloadSockets(Func<IEnumerable<TcpConnection>> read, Fun
             }
         }
 
-        Restore(Open().Select(socket => KeyValuePair.Create(socket.Inode, WrittenTo(socket))));
+        foreach (TcpConnection socket in Open())
+        {
+            _marks[socket.Inode] = (WrittenTo(socket), 0);
+        }
+
+        foreach (ulong inode in Downloads.Sockets.Keys.Where(inode => !_marks.ContainsKey(inode)).ToArray())
+        {
+            Downloads.Sockets.Remove(inode);
+        }
     }
 
-    /// <summary>The bytes written since the last mark, by user. Sockets that several users share are left out.</summary>
-    public Dictionary<ulong, long> Measure()
+    /// <summary>The bytes written since the last mark. Sockets that several users share are left out.</summary>
+    public List<SocketWrite> Measure()
     {
-        Dictionary<ulong, long> written = [];
+        List<SocketWrite> written = [];
         ILookup<IPEndPoint, string>? connections = null;
         foreach (TcpConnection socket in Open())
         {
@@ -56,8 +79,7 @@ internal sealed class DownloadSockets(Func<IEnumerable<TcpConnection>> read, Fun
                 connections ??= owners().ToLookup(connection => connection.Client, connection => connection.Label);
                 if (connections[socket.Remote].ToArray() is [var label])
                 {
-                    ulong user = FleetUsers.NumberIn(label);
-                    written[user] = written.GetValueOrDefault(user) + bytes;
+                    written.Add(new(socket.Inode, FleetUsers.NumberIn(label), bytes));
                 }
             }
         }

@@ -12,15 +12,18 @@ internal static class SpliceAdvances
     /// <summary>Updates the advances, and returns the traffic to charge.</summary>
     /// <param name="advances">The bytes that each user has been charged beyond the engine's count.</param>
     /// <param name="counted">What the engine has counted since the last reading.</param>
-    /// <param name="written">What the engine has written to each user's sockets within that time.</param>
+    /// <param name="writes">What the engine has written to sockets within that time.</param>
+    /// <param name="uncounted">What the engine has certainly not counted yet, by user. An advance never falls below it.</param>
     public static List<(ulong User, ulong Up, ulong Down)> Settle(
         IDictionary<ulong, long> advances,
         IEnumerable<(ulong User, ulong Up, ulong Down)> counted,
-        IReadOnlyDictionary<ulong, long> written
+        IEnumerable<SocketWrite> writes,
+        IReadOnlyDictionary<ulong, long> uncounted
     )
     {
         List<(ulong User, ulong Up, ulong Down)> charges = [];
-        Dictionary<ulong, long> downloads = advances.Keys.Union(written.Keys).ToDictionary(user => user, _ => 0L);
+        ILookup<ulong, long> written = writes.ToLookup(write => write.User, write => write.Bytes);
+        Dictionary<ulong, long> downloads = advances.Keys.Union(written.Select(user => user.Key)).ToDictionary(user => user, _ => 0L);
         foreach ((ulong user, ulong up, ulong down) in counted)
         {
             bool isSettled = downloads.TryGetValue(user, out long sum);
@@ -34,8 +37,8 @@ internal static class SpliceAdvances
         foreach ((ulong user, long down) in downloads)
         {
             advances.Remove(user, out long advance);
-            long payload = Math.Max(written.GetValueOrDefault(user) - (down / BytesPerFramingByte), 0);
-            long charge = Math.Max(payload, down - advance);
+            long payload = Math.Max(written[user].Sum() - (down / BytesPerFramingByte), 0);
+            long charge = Math.Max(payload, down + uncounted.GetValueOrDefault(user) - advance);
             charges.Add((user, 0, (ulong)charge));
             if (advance + charge - down is > 0 and var rest)
             {

@@ -49,7 +49,7 @@ internal sealed class TrafficMeter(VpnSite site, TrafficBook book, TimeProvider 
         }
         else
         {
-            sockets?.Restore(downloads.Written);
+            sockets?.Restore(downloads);
         }
 
         await _turn.WaitAsync();
@@ -79,7 +79,7 @@ internal sealed class TrafficMeter(VpnSite site, TrafficBook book, TimeProvider 
         try
         {
             EngineCounters.Reading? answer;
-            Dictionary<ulong, long> written;
+            List<SocketWrite> written;
             await using (ending)
             {
                 // Measured before the engine's counters and marked after them, so that nothing it has counted passes for spliced.
@@ -94,7 +94,8 @@ internal sealed class TrafficMeter(VpnSite site, TrafficBook book, TimeProvider 
 
             _sockets?.Mark();
             Dictionary<ulong, long> advances = new(_advances);
-            List<(ulong User, ulong Up, ulong Down)> charges = SpliceAdvances.Settle(advances, answer.Passed, written);
+            Dictionary<ulong, long> uncounted = _sockets?.Downloads.Update(answer.Passed, written) ?? [];
+            List<(ulong User, ulong Up, ulong Down)> charges = SpliceAdvances.Settle(advances, answer.Passed, written, uncounted);
 
             // Before the book: a crash between the two then loses one reading, and never charges users twice for it.
             if (ending is null && _saveReading is { } save && (answer.Changed.Count > 0 || charges.Count > 0))
@@ -122,7 +123,8 @@ internal sealed class TrafficMeter(VpnSite site, TrafficBook book, TimeProvider 
             return counters;
         }
 
-        var downloads = new SavedDownloads { Written = { _sockets.Marks.ToDictionary() }, Advances = { advances } };
+        SavedDownloads downloads = _sockets.Save();
+        downloads.Advances.Add(advances);
         return ByteString.CopyFrom([.. counters.Span, .. new SavedCounters { Downloads = downloads }.ToByteArray()]);
     }
 

@@ -19,6 +19,9 @@ internal static class Splice
     private const string Variable = "XRAY_BUF_SPLICE";
     private const string Setting = "xray.buf.splice";
 
+    // Twice Xray's default buffer.
+    private const int MinBufferBytes = 1 << 20;
+
     /// <summary>The variables for an engine with this config.</summary>
     public static Dictionary<string, string> EnvironmentFor(string configuration) =>
         PortsIn(configuration).All(port => port > 0 && CanRead(port)) ? [] : new() { [Variable] = "off" };
@@ -26,8 +29,23 @@ internal static class Splice
     /// <summary>The sockets whose downloads an engine with this config may splice; <c>null</c> for none.</summary>
     public static DownloadSockets? SocketsOf(string configuration, Func<IEnumerable<UserConnection>> owners) =>
         PortsIn(configuration).Where(port => port > 0 && CanRead(port)).ToArray() is { Length: > 0 } ports
-            ? new DownloadSockets(() => ports.SelectMany(TcpTable.Read), () => owners().Select(one => (one.Label, one.Client)))
+            ? new DownloadSockets(
+                () => ports.SelectMany(TcpTable.Read),
+                () => owners().Select(one => (one.Label, one.Client)),
+                BufferBytesIn(configuration)
+            )
             : null;
+
+    /// <summary>How much an engine with this config may count for a connection before it writes that to the socket.</summary>
+    public static long BufferBytesIn(string configuration)
+    {
+        // A policy states KiB, and a negative size is unlimited.
+        IEnumerable<long> sizes =
+            from level in (UserLists.Read(configuration)["policy"] as JsonObject)?["levels"] as JsonObject ?? []
+            let size = (level.Value as JsonObject)?["bufferSize"] is JsonValue value && value.TryGetValue(out int kib) ? kib : 0
+            select (size < 0 ? int.MaxValue : size) * 1024L;
+        return MinBufferBytes + sizes.DefaultIfEmpty().Max();
+    }
 
     /// <summary>Whether a VPN config turns splice on, although the node cannot measure an inbound's downloads.</summary>
     public static bool IsForced(JsonObject document, JsonObject inbound) =>
