@@ -107,6 +107,7 @@ public sealed class UserAdministrationTests
         Assert.That(await RunAsync("bulk disable --search @tg", exitCode: 2), Does.Contain("1 user would be disabled"));
         Assert.That(await RunAsync("bulk extend nobody --by 1d --yes", exitCode: 1), Does.Contain("There is no user nobody"));
         await RunAsync("bulk edit @علی --groups vip --yes");
+        Assert.That(await RunAsync("bulk extend --group vpi --by 1d --yes"), Does.StartWith("No user matches the selection."));
 
         Assert.That(
             await RunAsync("list --group vip --sort last-seen --desc --page ۱"),

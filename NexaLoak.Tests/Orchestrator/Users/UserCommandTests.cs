@@ -141,7 +141,8 @@ internal sealed class UserCommandTests : VpnNodeTests
         }.ToJsonString());
 
         Assert.That((await RunAsync("users", "import", file)).Output, Is.EqualTo(["1200 of 1200 users were imported, with their UUIDs."]));
-        Assert.That((await RunAsync("users", "import", file)).Output, Is.EqualTo(["0 of 1200 users were imported, with their UUIDs."]));
+        Assert.That((await RunAsync("users", "import", file)).Output,
+            Is.EqualTo(["0 of 1200 users were imported, with their UUIDs. Already present: 1200 users."]));
         Assert.That((await RunAsync("users", "list")).Output, Has.Count.EqualTo(1_200));
 
         string id = new Guid(5_000, 0, 0, new byte[8]).ToString();

@@ -63,7 +63,7 @@ internal static class UserAdministrationText
             : "were";
         (int unnamed, int unchanged) = (result.Changed - result.Names.Count, result.Matched - result.Changed);
         string reason = result.Action == "extend" ? "unlimited already" : "nothing to change";
-        return $"{Plural.Of(result.Changed, "user")} {verb} {done}"
+        return (result.Matched == 0 ? "No user matches the selection" : $"{Plural.Of(result.Changed, "user")} {verb} {done}")
             + (result.Changed == 0 ? "" : $": {string.Join(", ", result.Names)}")
             + (unnamed == 0 ? "." : $" and {unnamed} more.")
             + (unchanged == 0 ? "" : $" Skipped {Plural.Of(unchanged, "user")}: {reason}.")
