@@ -18,6 +18,7 @@ internal static class AdmitCommand
     private const int FaultTolerantVoters = 3;
 
     private static readonly TimeSpan VoteTimeout = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan OutageTimeout = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     private static readonly Argument<string[]> Names = new("NAME")
@@ -72,7 +73,8 @@ internal static class AdmitCommand
                 await AdmitAsync(admitter, servers, names, output, cancellationToken);
                 if (arguments.GetValue(Wait))
                 {
-                    await output.WriteLineAsync(await WaitForVotesAsync(admitter, names, cancellationToken));
+                    TextWriter errors = arguments.InvocationConfiguration.Error;
+                    await output.WriteLineAsync(await WaitForVotesAsync(admitter, names, errors, cancellationToken));
                 }
 
                 return 0;
@@ -127,12 +129,12 @@ internal static class AdmitCommand
             : "To admit servers as voters, run the command again with their names.");
     }
 
-    private static async Task<string> WaitForVotesAsync(Admitter admitter, string[] names, CancellationToken cancellationToken)
+    private static async Task<string> WaitForVotesAsync(Admitter admitter, string[] names, TextWriter errors, CancellationToken cancellationToken)
     {
         long started = Stopwatch.GetTimestamp();
         while (true)
         {
-            IReadOnlyList<ServerEntry> servers = await admitter.ListAsync(cancellationToken);
+            IReadOnlyList<ServerEntry> servers = await ListThroughOutageAsync(admitter, errors, cancellationToken);
             string[] voters = [.. servers.Where(server => server.Votes).Select(server => server.Name)];
             if (voters.Length >= FaultTolerantVoters || names.All(voters.Contains))
             {
@@ -147,6 +149,25 @@ internal static class AdmitCommand
             }
 
             await Task.Delay(PollInterval, cancellationToken);
+        }
+    }
+
+    // During the wait, the voter may restart or have no majority for a moment.
+    private static async Task<IReadOnlyList<ServerEntry>> ListThroughOutageAsync(
+        Admitter admitter, TextWriter errors, CancellationToken cancellationToken)
+    {
+        long started = Stopwatch.GetTimestamp();
+        for (bool isFirst = true; ; isFirst = false)
+        {
+            try
+            {
+                return await admitter.ListAsync(cancellationToken);
+            }
+            catch (RpcException failure) when (!cancellationToken.IsCancellationRequested && Stopwatch.GetElapsedTime(started) < OutageTimeout)
+            {
+                await errors.WriteAsync(isFirst ? $"nexaloak: Waiting for the voter: {LinkChannel.Describe(failure)}\n" : "");
+                await Task.Delay(PollInterval, cancellationToken);
+            }
         }
     }
 
