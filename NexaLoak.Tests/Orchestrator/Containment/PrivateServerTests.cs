@@ -48,14 +48,21 @@ internal sealed class PrivateServerTests
 
         await fleet.CommandAsync(1, "containment", "enable");
 
-        // The target's certificate proves that the engine is running again.
+        // The target's certificate proves that the scan has reached the engine.
         await Eventually.ReadsAsync(
             () => ScanAsync(fleet, 2),
             seen => Shows(seen, Target) && !Shows(seen, Domain),
             "n2 shows only the REALITY target"
         );
         await Eventually.ReadsAsync(() => ScanAsync(fleet, 1), seen => Shows(seen, Domain), "the voter still serves the domain");
-        Assert.That(await ScanAsync(fleet, 2), Does.Contain(Target).And.Not.Contain(Domain));
+
+        // The engine may be restarting with its private config. The first scan that sees either name decides.
+        string last = await Eventually.ReadsAsync(
+            () => ScanAsync(fleet, 2),
+            seen => Shows(seen, Target) || Shows(seen, Domain),
+            "n2 answers"
+        );
+        Assert.That(last, Does.Contain(Target).And.Not.Contain(Domain));
     }
 
     private static bool Shows(string seen, string name) => seen.Contains(name, StringComparison.Ordinal);
