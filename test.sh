@@ -7,7 +7,7 @@
 #   ./test.sh --long        the long scenarios and searches
 #   ./test.sh --acceptance  the native package and the manual on Debian servers; as root. NEXALOAK_PACKAGE names a prebuilt package
 #   ./test.sh --all         all of the above, as .ci/run does
-#   ./test.sh --nightly     the longest scenarios and searches
+#   ./test.sh --nightly     the longest scenarios and searches, with the native package; as root
 #   ./test.sh --faults      the fault campaign: failed checks, bad changes, lost servers, full disks, upgrades from old releases; as root
 #   ./test.sh --scenarios   every demo scenario, with the native binary; as root
 #   ./test.sh --lint        .ci/lint
@@ -29,9 +29,9 @@ for mode; do
     case "$mode" in
         --quick) ;;
         --lint) needs_lint=yes ;;
-        default | --long | --nightly) needs_programs=yes ;;
+        default | --long) needs_programs=yes ;;
         --acceptance) needs_package=yes ;;
-        --all | --faults | --scenarios) needs_programs=yes needs_package=yes ;;
+        --all | --nightly | --faults | --scenarios) needs_programs=yes needs_package=yes ;;
         *) sed -n 's/^#   //p' test.sh >&2; exit 2 ;;
     esac
 done
@@ -195,7 +195,7 @@ for mode; do
         --long) run_regular_tests long "$in_ci&TestCategory=Long" ;;
         --acceptance) run_acceptance_tests acceptance ;;
         --all) run_all_tests ;;
-        --nightly) run_regular_tests nightly "TestCategory=Nightly" ;;
+        --nightly) run_package_tests nightly 3600 TestCategory=Nightly $(($(nproc) + 2)) ;;
         --faults) run_package_tests faults 14400 TestCategory=Faults $(($(nproc) + 2)) ;;
         --scenarios) run_scenarios ;;
     esac
