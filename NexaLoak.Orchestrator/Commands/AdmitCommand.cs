@@ -129,7 +129,8 @@ internal static class AdmitCommand
             : "To admit servers as voters, run the command again with their names.");
     }
 
-    private static async Task<string> WaitForVotesAsync(Admitter admitter, string[] names, TextWriter errors, CancellationToken cancellationToken)
+    private static async Task<string> WaitForVotesAsync(
+        Admitter admitter, string[] names, TextWriter errors, CancellationToken cancellationToken)
     {
         long started = Stopwatch.GetTimestamp();
         while (true)
@@ -163,9 +164,14 @@ internal static class AdmitCommand
             {
                 return await admitter.ListAsync(cancellationToken);
             }
-            catch (RpcException failure) when (!cancellationToken.IsCancellationRequested && Stopwatch.GetElapsedTime(started) < OutageTimeout)
+            catch (RpcException failure)
+                when (!cancellationToken.IsCancellationRequested && Stopwatch.GetElapsedTime(started) < OutageTimeout)
             {
-                await errors.WriteAsync(isFirst ? $"nexaloak: Waiting for the voter: {LinkChannel.Describe(failure)}\n" : "");
+                if (isFirst)
+                {
+                    await errors.WriteLineAsync($"nexaloak: Waiting for the voter: {LinkChannel.Describe(failure)}");
+                }
+
                 await Task.Delay(PollInterval, cancellationToken);
             }
         }
