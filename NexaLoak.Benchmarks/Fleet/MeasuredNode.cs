@@ -82,6 +82,15 @@ internal sealed class MeasuredNode(string folder, IPEndPoint api, string? progra
         return 100 * (Running.TotalProcessorTime - before) / Stopwatch.GetElapsedTime(started);
     }
 
+    /// <exception cref="InvalidOperationException">The process has exited.</exception>
+    public void RequireRunning()
+    {
+        if (Running.HasExited)
+        {
+            throw new InvalidOperationException($"The node in {folder} exited with code {Running.ExitCode}.");
+        }
+    }
+
     public void Kill()
     {
         Running.Kill();

@@ -156,6 +156,7 @@ internal sealed class UserFigures : IAsyncDisposable
             string file = Path.Combine(server.ServiceFolder, "vpn.json");
             while (!File.Exists(file) || (await File.ReadAllTextAsync(file)).Split(FleetUsers.LabelPrefix).Length <= users || !await IsOpenAsync(server.Service))
             {
+                server.Process.RequireRunning();
                 await Task.Delay(Stopwatch.GetElapsedTime(begun) < Patience ? Poll : throw new InvalidOperationException($"{file} does not name all users."));
             }
         }
