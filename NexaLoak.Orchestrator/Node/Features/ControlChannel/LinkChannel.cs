@@ -19,11 +19,14 @@ internal static class LinkChannel
     /// <summary>Opens a channel; nothing is sent yet.</summary>
     /// <param name="voter">Where the voter listens.</param>
     /// <param name="name">The authority's name, by <see cref="LinkAuthority.NameOf"/>.</param>
-    /// <param name="own">What the caller shows.</param>
+    /// <param name="own">The client certificate. The caller may dispose it at any time.</param>
     /// <param name="trusts">Judges what the voter shows, for each connection.</param>
     /// <param name="from">The address to call from; <c>null</c> for whichever the system takes.</param>
     public static GrpcChannel Open(IPEndPoint voter, string name, X509Certificate2 own, Func<X509Certificate2?, bool> trusts, IPAddress? from = null)
     {
+        // A handshake can outlive its call and the channel, and disposing its certificate meanwhile corrupts OpenSSL's memory.
+        // The garbage collector frees this copy.
+        var certificate = new X509Certificate2(own);
         var handler = new SocketsHttpHandler
         {
             UseProxy = false,
@@ -35,12 +38,12 @@ internal static class LinkChannel
             {
                 try
                 {
-                    return await SecureAsync(await ConnectAsync(voter, from, cancellation), SecretServerName.Of(name), own, trusts, cancellation);
+                    return await SecureAsync(await ConnectAsync(voter, from, cancellation), SecretServerName.Of(name), certificate, trusts, cancellation);
                 }
                 catch (IOException)
                 {
                     // A voter of version e240c47 closes the connection unless it is asked for the CA's name itself.
-                    return await SecureAsync(await ConnectAsync(voter, from, cancellation), name, own, trusts, cancellation);
+                    return await SecureAsync(await ConnectAsync(voter, from, cancellation), name, certificate, trusts, cancellation);
                 }
             },
         };
