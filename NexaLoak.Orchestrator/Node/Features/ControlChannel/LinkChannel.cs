@@ -38,7 +38,8 @@ internal static class LinkChannel
             {
                 try
                 {
-                    return await SecureAsync(await ConnectAsync(voter, from, cancellation), SecretServerName.Of(name), certificate, trusts, cancellation);
+                    return await SecureAsync(
+                        await ConnectAsync(voter, from, cancellation), SecretServerName.Of(name), certificate, trusts, cancellation);
                 }
                 catch (IOException)
                 {
