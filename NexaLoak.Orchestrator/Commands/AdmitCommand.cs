@@ -4,7 +4,6 @@ using System.Net;
 using System.Security.Cryptography;
 using Grpc.Core;
 using NexaLoak.Orchestrator.Commands.Help;
-using NexaLoak.Orchestrator.Features.ControlChannel;
 using NexaLoak.Orchestrator.Features.ControlChannel.Admitting;
 using NexaLoak.Orchestrator.Protos;
 using Raft.Transport.Grpc.Security;
@@ -86,7 +85,7 @@ internal static class AdmitCommand
             }
             catch (RpcException failure) when (!cancellationToken.IsCancellationRequested)
             {
-                trouble = $"Cannot query {voter}: {LinkChannel.Describe(failure)}";
+                trouble = $"Cannot query {voter}: {RpcErrors.Describe(failure)}";
             }
         }
 
@@ -169,7 +168,7 @@ internal static class AdmitCommand
             {
                 if (isFirst)
                 {
-                    await errors.WriteLineAsync($"nexaloak: Waiting for the voter: {LinkChannel.Describe(failure)}");
+                    await errors.WriteLineAsync($"nexaloak: Waiting for the voter: {RpcErrors.Describe(failure)}");
                 }
 
                 await Task.Delay(PollInterval, cancellationToken);

@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography.X509Certificates;
 using Grpc.Core;
 using Grpc.Net.Client;
+using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Features.ControlChannel;
 using NexaLoak.Orchestrator.Features.Traffic;
 using NexaLoak.Orchestrator.Fleet.Traffic;
@@ -29,7 +30,7 @@ internal static class OnlineUsers
             catch (RpcException error) when (!end.IsCancellationRequested)
             {
                 // A voter ends its sessions during an election.
-                await Console.Error.WriteLineAsync($"Reconnecting to {voter}: {LinkChannel.Describe(error)}");
+                await Console.Error.WriteLineAsync($"Reconnecting to {voter}: {RpcErrors.Describe(error)}");
             }
         }
     }

@@ -1,7 +1,6 @@
 using System.Net;
 using Grpc.Core;
 using NexaLoak.Orchestrator.Api;
-using NexaLoak.Orchestrator.Features.ControlChannel;
 using NexaLoak.Orchestrator.Features.ControlChannel.Admitting;
 using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Protos;
@@ -72,7 +71,7 @@ internal sealed class VoterStage(FleetDirectory directory, UpProgress progress)
             throw new OperatorException(
                 failure.StatusCode == StatusCode.FailedPrecondition
                     ? $"{voter.Id} refuses to admit voters: {failure.Status.Detail}"
-                    : $"This machine can't reach {voter.Id} at {fleetPort} to admit voters: {LinkChannel.Describe(failure)} "
+                    : $"This machine can't reach {voter.Id} at {fleetPort} to admit voters: {RpcErrors.Describe(failure)} "
                         + "Allow that TCP port for this machine in the provider's firewall.",
                 failure
             );

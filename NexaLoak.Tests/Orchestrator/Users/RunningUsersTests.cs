@@ -1,4 +1,5 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator.Features.Users;
@@ -7,42 +8,28 @@ using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Tests.Orchestrator.Clock;
 using NexaLoak.Tests.Orchestrator.Vpn;
+using NexaLoak.Tests.Transport;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Users;
 
-/// <summary>Whom a running engine lets in as the time changes.</summary>
+/// <summary>Live updates of the users of a running engine.</summary>
 [Parallelizable]
 public sealed class RunningUsersTests
 {
+    private static readonly VpnSettings Settings = new(443) { Run = VpnRun.Child };
+
     [Test]
     public async Task A_user_whom_a_wrong_clock_expired_returns_when_it_is_corrected()
     {
         using var files = new FleetFiles();
         var clock = new SkewedClock(TimeProvider.System) { Skew = TimeSpan.FromDays(40) };
-        var anna = new FleetUser
-        {
-            Name = "anna",
-            Number = 1,
-            Id = "a",
-            ExpiresUnixMs = DateTimeOffset.UtcNow.AddDays(30).ToUnixTimeMilliseconds(),
-        };
-        FleetUsers users = FleetUsers.None with { Users = FleetUsers.None.Users.Add(anna.Name, anna) };
-        JsonObject root = UserLists.Read(
-            """{ "inbounds": [{ "tag": "in", "protocol": "vless", "settings": { "clients": [{ "id": "${user}" }] } }] }"""
-        );
-        UserSeat.SetApart(root);
+        FleetUsers users = OneUserForThirtyDays();
         await using var host = new FakeHost(files.Root);
-        await host.ConfigureAsync(UserLists.Write(root, users.Served(0)), CancellationToken.None);
-
-        var settings = new VpnSettings(443) { Run = VpnRun.Child };
-        var site = new VpnSite("n1", IPAddress.Loopback, files.Root, files.Root, [])
-        {
-            UsersSocket = Path.Combine(files.Root, "users.sock"),
-        };
-        using var engine = new EngineSupervisor(settings, host, new VpnReporter(settings), clock, NullLogger<EngineSupervisor>.Instance);
+        await ConfigureAsync(host, users);
+        using EngineSupervisor engine = Supervise(host, clock);
         var sessions = new OpenSessions(clock, NullLogger<OpenSessions>.Instance);
-        var running = new RunningUsers(settings, site, host, engine, sessions, clock, NullLogger<RunningUsers>.Instance);
+        var running = new RunningUsers(Settings, SiteIn(files), host, engine, sessions, clock, NullLogger<RunningUsers>.Instance);
 
         await running.FollowAsync(users, CancellationToken.None);
         Assert.That(UserLists.LabelsIn(await File.ReadAllLinesAsync(host.File)).ToList(), Is.Empty);
@@ -51,4 +38,52 @@ public sealed class RunningUsersTests
         await running.FollowAsync(users, CancellationToken.None);
         Assert.That(UserLists.LabelsIn(await File.ReadAllLinesAsync(host.File)).ToList(), Has.Count.EqualTo(1));
     }
+
+    [Test]
+    public async Task The_log_says_that_a_silent_engine_timed_out()
+    {
+        using var files = new FleetFiles();
+        using var log = new LogSink();
+        TimeProvider clock = TimeProvider.System;
+        VpnSite site = SiteIn(files);
+        using var silent = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        silent.Bind(new UnixDomainSocketEndPoint(site.UsersSocket));
+        silent.Listen();
+        await using var host = new FakeHost(files.Root);
+        await ConfigureAsync(host, FleetUsers.None);
+        using EngineSupervisor engine = Supervise(host, clock);
+        var sessions = new OpenSessions(clock, NullLogger<OpenSessions>.Instance);
+        var running = new RunningUsers(Settings, site, host, engine, sessions, clock, log.CreateLogger<RunningUsers>());
+
+        await running.FollowAsync(OneUserForThirtyDays(), CancellationToken.None);
+
+        Assert.That(log.Warnings, Has.One.EndsWith("the live update failed: The request timed out."));
+    }
+
+    private static FleetUsers OneUserForThirtyDays()
+    {
+        var anna = new FleetUser
+        {
+            Name = "anna",
+            Number = 1,
+            Id = "a",
+            ExpiresUnixMs = DateTimeOffset.UtcNow.AddDays(30).ToUnixTimeMilliseconds(),
+        };
+        return FleetUsers.None with { Users = FleetUsers.None.Users.Add(anna.Name, anna) };
+    }
+
+    private static async Task ConfigureAsync(FakeHost host, FleetUsers users)
+    {
+        JsonObject root = UserLists.Read(
+            """{ "inbounds": [{ "tag": "in", "protocol": "vless", "settings": { "clients": [{ "id": "${user}" }] } }] }"""
+        );
+        UserSeat.SetApart(root);
+        await host.ConfigureAsync(UserLists.Write(root, users.Served(0)), CancellationToken.None);
+    }
+
+    private static VpnSite SiteIn(FleetFiles files) =>
+        new("n1", IPAddress.Loopback, files.Root, files.Root, []) { UsersSocket = Path.Combine(files.Root, "users.sock") };
+
+    private static EngineSupervisor Supervise(FakeHost host, TimeProvider clock) =>
+        new(Settings, host, new VpnReporter(Settings), clock, NullLogger<EngineSupervisor>.Instance);
 }

@@ -3,7 +3,6 @@ using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
-using Grpc.Core;
 using Grpc.Net.Client;
 
 namespace NexaLoak.Orchestrator.Features.ControlChannel;
@@ -52,11 +51,6 @@ internal static class LinkChannel
         // The handler does no handshake of its own on a connection that is already secured.
         return GrpcChannel.ForAddress($"https://{name}", new GrpcChannelOptions { HttpHandler = handler, DisposeHttpClient = true, MaxReceiveMessageSize = MaxMessageBytes });
     }
-
-    /// <summary>Why a call failed. gRPC's own text names the TLS server name and port 443, which is not the voter's address.</summary>
-    public static string Describe(RpcException error) => error.Status.DebugException?.GetBaseException().Message is { } cause
-        ? cause.EndsWith('.') ? cause : $"{cause}."
-        : error.Status.Detail is { Length: > 0 } detail ? detail : $"{error.StatusCode}.";
 
     private static async Task<Stream> SecureAsync(
         Stream connection, string serverName, X509Certificate2 own, Func<X509Certificate2?, bool> trusts, CancellationToken cancellationToken)

@@ -41,7 +41,7 @@ internal sealed class VoterCalls(string authorityFile, string keyFile, string re
             }
             catch (RpcException error) when (!cancellationToken.IsCancellationRequested)
             {
-                errors.Add($"{voter}: {LinkChannel.Describe(error)}");
+                errors.Add($"{voter}: {RpcErrors.Describe(error)}");
             }
         }
 

@@ -146,7 +146,7 @@ internal sealed partial class RunningUsers(VpnSettings settings, VpnSite site, I
         catch (RpcException error)
         {
             stopping.ThrowIfCancellationRequested();
-            LogNotTold(error.Status.Detail);
+            LogNotTold(RpcErrors.Describe(error));
             return false;
         }
     }

@@ -171,7 +171,7 @@ internal sealed partial class SessionController(
             }
             catch (Exception error) when (error is RpcException or OperatorException)
             {
-                trouble = error is RpcException failure ? LinkChannel.Describe(failure) : error.Message;
+                trouble = error is RpcException failure ? RpcErrors.Describe(failure) : error.Message;
                 if (error is RpcException { StatusCode: StatusCode.PermissionDenied })
                 {
                     _refusals[voter] = true;

@@ -92,7 +92,7 @@ internal sealed class VoterRace(TimeProvider time)
         }
         catch (RpcException error)
         {
-            return new Attempt(voter, null, LinkChannel.Describe(error));
+            return new Attempt(voter, null, RpcErrors.Describe(error));
         }
     }
 

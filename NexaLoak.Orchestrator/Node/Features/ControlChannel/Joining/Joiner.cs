@@ -40,7 +40,7 @@ internal sealed class Joiner(JoinToken token, JoinWish wish, string key, string 
             }
             catch (RpcException failure) when (!cancellationToken.IsCancellationRequested)
             {
-                troubles.Add($"{voter}: {failure.Status.DebugException?.InnerException?.Message ?? failure.Status.Detail}");
+                troubles.Add($"{voter}: {RpcErrors.Describe(failure).TrimEnd('.')}");
             }
         }
 
