@@ -16,6 +16,7 @@ internal sealed class GroupCatchUpTests
     /// <summary>The backlog is several times the queues, as at full size. The timeouts are long, so that load changes no leader.</summary>
     [TestCase(false)]
     [TestCase(true)]
+    [Long]
     public Task Groups_send_their_backlog_once(bool fromSnapshots) =>
         CatchUpAsync(
             fromSnapshots,

@@ -105,6 +105,7 @@ internal sealed class FleetStateProperties
     });
 
     [Test]
+    [Long]
     public void The_generated_commands_reach_every_kind_of_incident()
     {
         int kinds = Enum.GetValues<IncidentKind>().Count(kind => kind != IncidentKind.Unspecified);

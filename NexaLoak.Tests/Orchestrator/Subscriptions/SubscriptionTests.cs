@@ -87,6 +87,7 @@ internal sealed class SubscriptionTests : VpnNodeTests
     }
 
     [Test]
+    [Long]
     public async Task The_documented_remedy_for_a_leaked_link_never_reveals_the_new_one()
     {
         string row = File.ReadLines(Path.Combine(Repository.Root, "docs", "concepts/security-model.md"))

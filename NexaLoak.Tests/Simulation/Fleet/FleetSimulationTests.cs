@@ -121,6 +121,7 @@ internal sealed class FleetSimulationTests
     }
 
     [Test]
+    [Long]
     public void A_seed_determines_the_run()
     {
         static FleetScenario Draw() => FleetScenario.Draw(seed: 1, days: 15, servers: 5);

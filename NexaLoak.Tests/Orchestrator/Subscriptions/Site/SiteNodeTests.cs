@@ -19,6 +19,7 @@ internal sealed class SiteNodeTests : VpnNodeTests
         """;
 
     [Test]
+    [Long]
     public async Task With_WebSocket_alone_the_site_serves_them_on_its_own_port()
     {
         int port = Alone.FreePort();
