@@ -1,7 +1,6 @@
 using System.Text.RegularExpressions;
 using NexaLoak.Tests.Orchestrator;
 using NexaLoak.Tests.Orchestrator.Dashboard;
-using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Acceptance;

@@ -1,5 +1,3 @@
-using NexaLoak.Tests.Storage;
-
 namespace NexaLoak.Tests.Acceptance;
 
 /// <summary>The scripts and units of a released package, around the program under test, which saves a second native build.</summary>

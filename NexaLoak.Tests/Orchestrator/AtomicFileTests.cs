@@ -1,7 +1,5 @@
 using System.Runtime.Versioning;
 using NexaLoak.Orchestrator.Configuration;
-using NexaLoak.Tests.Samples;
-using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator;

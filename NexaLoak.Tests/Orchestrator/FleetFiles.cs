@@ -65,5 +65,5 @@ internal sealed class FleetFiles : IDisposable
 
     public Task WaitForLeaderAsync() => Eventually.HoldsAsync(() => Alone.IsServingAsync(Api), "n1 serves and knows a leader");
 
-    public void Dispose() => Storage.TempDirectory.Delete(Root);
+    public void Dispose() => TempDirectory.Delete(Root);
 }

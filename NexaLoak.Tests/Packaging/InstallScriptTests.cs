@@ -2,7 +2,6 @@ using System.Runtime.Versioning;
 using System.Text;
 using NexaLoak.Tests.Orchestrator.Vpn.Engines;
 using NexaLoak.Tests.Packaging.Debian;
-using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Packaging;

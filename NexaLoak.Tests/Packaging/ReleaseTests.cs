@@ -1,7 +1,6 @@
 using System.Runtime.Versioning;
 using NexaLoak.Orchestrator.Demo.Scenarios;
 using NexaLoak.Tests.Packaging.Debian;
-using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Packaging;

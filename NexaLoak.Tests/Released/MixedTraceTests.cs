@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Net;
 using NexaLoak.Tests.Acceptance;
-using NexaLoak.Tests.Tracing;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Released;

@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using NexaLoak.Orchestrator.Doctor;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Support;
@@ -32,7 +31,12 @@ internal static class Prerequisites
     }
 
     /// <summary>Searches <c>PATH</c>, then <c>/usr/sbin</c> and <c>/sbin</c>, without skipping.</summary>
-    public static string? Find(string name) => CommandOutput.Locate(name);
+    public static string? Find(string name) =>
+        $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin:/sbin"
+            .Split(':')
+            .Where(Path.IsPathRooted)
+            .Select(directory => Path.Combine(directory, name))
+            .FirstOrDefault(File.Exists);
 
     /// <summary>Returns an environment variable, or skips the test if it is empty.</summary>
     public static string Variable(string variable, string name, string detail)

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Watchdog;

@@ -8,7 +8,6 @@ using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Providers.Chats;
 using NexaLoak.Tests.Orchestrator.Providers;
 using NexaLoak.Tests.Orchestrator.State;
-using NexaLoak.Tests.Transport;
 using NUnit.Framework;
 using Raft.Core.Membership;
 

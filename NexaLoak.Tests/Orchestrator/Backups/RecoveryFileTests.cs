@@ -3,7 +3,6 @@ using System.Text;
 using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Recovery;
 using NexaLoak.Tests.Orchestrator.Fuzzing;
-using NexaLoak.Tests.Transport;
 using NUnit.Framework;
 using Raft.Transport.Grpc.Security;
 

@@ -12,7 +12,6 @@ using NexaLoak.Orchestrator.Providers.Reach.CheckHost;
 using NexaLoak.Orchestrator.Providers.Reach.Url;
 using NexaLoak.Tests.Orchestrator.Providers;
 using NexaLoak.Tests.Orchestrator.State;
-using NexaLoak.Tests.Transport;
 using NUnit.Framework;
 using Raft.Core.Membership;
 

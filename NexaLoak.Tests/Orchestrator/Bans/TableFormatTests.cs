@@ -4,7 +4,6 @@ using System.Text;
 using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Doctor;
 using NexaLoak.Orchestrator.Features.Bans.Connections;
-using NexaLoak.Tests.Transport;
 using NUnit.Framework;
 using static NexaLoak.Tests.Orchestrator.Bans.TableSamples;
 

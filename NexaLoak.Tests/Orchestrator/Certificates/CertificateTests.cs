@@ -17,7 +17,6 @@ using NexaLoak.Orchestrator.Providers.Dns;
 using NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
 using NexaLoak.Tests.Orchestrator.Providers;
 using NexaLoak.Tests.Orchestrator.State;
-using NexaLoak.Tests.Storage;
 using Raft.Core.Membership;
 
 namespace NexaLoak.Tests.Orchestrator.Certificates;

@@ -2,7 +2,6 @@ using System.Text;
 using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare.NameServer;
 using NexaLoak.Orchestrator.Providers.Dns;
 using NexaLoak.Tests.Orchestrator.Providers;
-using NexaLoak.Tests.Transport;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Certificates;

@@ -13,7 +13,6 @@ using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Providers.Certificates;
 using NexaLoak.Orchestrator.Providers.Dns;
 using NexaLoak.Tests.Orchestrator.State;
-using NexaLoak.Tests.Transport;
 using NUnit.Framework;
 using Raft.Core.Membership;
 

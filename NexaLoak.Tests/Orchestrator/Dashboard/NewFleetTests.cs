@@ -5,7 +5,6 @@ using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Orchestrator.Access;
 using NexaLoak.Tests.Orchestrator.Api;
 using NexaLoak.Tests.Orchestrator.Provisioning;
-using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Dashboard;

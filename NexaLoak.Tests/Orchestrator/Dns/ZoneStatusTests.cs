@@ -11,7 +11,6 @@ using NexaLoak.Orchestrator.Hosting;
 using NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
 using NexaLoak.Tests.Orchestrator.Demo.Emulators;
 using NexaLoak.Tests.Orchestrator.State;
-using NexaLoak.Tests.Transport;
 using NUnit.Framework;
 using Raft.Core.Membership;
 

@@ -10,7 +10,6 @@ using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Tests.Orchestrator.State;
 using NexaLoak.Tests.Orchestrator.Vpn;
-using NexaLoak.Tests.Storage;
 
 namespace NexaLoak.Tests.Orchestrator.Fuzzing;
 

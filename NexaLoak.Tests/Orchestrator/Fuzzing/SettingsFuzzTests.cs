@@ -17,7 +17,6 @@ using NexaLoak.Orchestrator.Providers.Clouds.Vultr;
 using NexaLoak.Orchestrator.Providers.Reach.CheckHost;
 using NexaLoak.Orchestrator.Providers.Reach.Globalping;
 using NexaLoak.Orchestrator.Providers.Reach.Url;
-using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Fuzzing;

@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
 using NexaLoak.Orchestrator.Features.Health;
-using NexaLoak.Tests.Transport;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Health;

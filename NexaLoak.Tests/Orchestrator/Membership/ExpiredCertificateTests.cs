@@ -1,7 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
 using NexaLoak.Orchestrator.Features.ControlChannel;
 using NexaLoak.Tests.Orchestrator.Api;
-using NexaLoak.Tests.Transport;
 using NUnit.Framework;
 using Raft.Core.Membership;
 using Raft.Transport.Grpc.Security;

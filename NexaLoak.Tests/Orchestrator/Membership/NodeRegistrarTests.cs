@@ -4,7 +4,6 @@ using NexaLoak.Orchestrator.Features.Membership.Registration;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Orchestrator.State;
-using NexaLoak.Tests.Transport;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Membership;

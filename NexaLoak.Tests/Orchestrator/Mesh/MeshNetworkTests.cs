@@ -6,7 +6,6 @@ using NexaLoak.Orchestrator.Fleet.Mesh;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Orchestrator.State;
 using NexaLoak.Tests.Packaging.Debian;
-using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Mesh;

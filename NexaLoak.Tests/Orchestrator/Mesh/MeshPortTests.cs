@@ -3,7 +3,6 @@ using System.Net.Sockets;
 using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Features.Mesh;
 using NexaLoak.Orchestrator.Fleet.Mesh;
-using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Mesh;

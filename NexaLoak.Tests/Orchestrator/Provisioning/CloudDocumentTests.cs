@@ -5,7 +5,6 @@ using NexaLoak.Orchestrator.Features.Provisioning;
 using NexaLoak.Orchestrator.Fleet.Provisioning;
 using NexaLoak.Orchestrator.Providers.Clouds.Exec;
 using NexaLoak.Orchestrator.Providers.Clouds.Hetzner;
-using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 using Raft.Core.Membership;
 

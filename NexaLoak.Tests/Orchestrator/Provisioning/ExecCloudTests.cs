@@ -1,6 +1,5 @@
 using NexaLoak.Orchestrator.Providers.Clouds;
 using NexaLoak.Orchestrator.Providers.Clouds.Exec;
-using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Provisioning;

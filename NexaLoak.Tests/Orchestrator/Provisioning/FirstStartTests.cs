@@ -31,7 +31,7 @@ public sealed class FirstStartTests
         string[] keys = [.. user["ssh_authorized_keys"]!.AsArray().Select(key => $"{key}")];
         Assert.That(keys, Has.Length.EqualTo(2));
 
-        using var home = new Storage.TempDirectory();
+        using var home = new TempDirectory();
         string file = Path.Combine(Directory.CreateDirectory(Path.Combine(home.Path, ".ssh")).FullName, "authorized_keys");
         await File.WriteAllLinesAsync(file, keys);
         string removal = fleet.Servers.Commands.First(one => one.Command.Contains("authorized_keys", StringComparison.Ordinal)).Command;

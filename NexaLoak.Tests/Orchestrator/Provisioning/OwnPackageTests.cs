@@ -1,6 +1,5 @@
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Processes;
-using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Provisioning;

@@ -21,8 +21,6 @@ using NexaLoak.Orchestrator.Fleet.Provisioning;
 using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Orchestrator.State;
-using NexaLoak.Tests.Storage;
-using NexaLoak.Tests.Transport;
 using Raft.Core.Consensus;
 using Raft.Core.Membership;
 using Raft.Core.Node.Recovery;

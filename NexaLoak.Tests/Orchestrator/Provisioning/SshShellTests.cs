@@ -5,7 +5,6 @@ using NexaLoak.Orchestrator.Demo.Processes;
 using NexaLoak.Orchestrator.Features.Provisioning;
 using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Orchestrator.Providers.Shell;
-using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Provisioning;

@@ -4,8 +4,6 @@ using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Relays;
 using NexaLoak.Orchestrator.Processes;
-using NexaLoak.Tests.Node;
-using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Relays;

@@ -8,7 +8,6 @@ using NexaLoak.Orchestrator.Features.Relays;
 using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Orchestrator.Vpn;
-using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 using Raft.Core.Membership;
 

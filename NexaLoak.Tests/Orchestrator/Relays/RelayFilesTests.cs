@@ -4,7 +4,6 @@ using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Compatibility.P2prc;
 using NexaLoak.Orchestrator.Features.Relays;
 using NexaLoak.Orchestrator.Protos;
-using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Relays;

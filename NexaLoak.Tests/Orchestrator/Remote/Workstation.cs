@@ -7,7 +7,6 @@ using NexaLoak.Orchestrator.Demo.Processes;
 using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Orchestrator.Providers.Shell;
 using NexaLoak.Orchestrator.Remote;
-using NexaLoak.Tests.Storage;
 
 namespace NexaLoak.Tests.Orchestrator.Remote;
 

@@ -1,7 +1,6 @@
 using Google.Protobuf;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Protos;
-using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 using Raft.Core.Consensus;
 using Raft.Core.Membership;

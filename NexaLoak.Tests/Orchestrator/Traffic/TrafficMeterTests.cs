@@ -7,7 +7,6 @@ using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Orchestrator.Vpn;
-using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Traffic;

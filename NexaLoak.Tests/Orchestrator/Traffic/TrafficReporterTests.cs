@@ -13,7 +13,6 @@ using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Orchestrator.State;
 using NexaLoak.Tests.Orchestrator.Vpn;
-using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Traffic;

@@ -2,7 +2,6 @@ using System.Net;
 using NexaLoak.Orchestrator.Remote;
 using NexaLoak.Orchestrator.Up;
 using NexaLoak.Orchestrator.Up.Preflight;
-using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Up;

@@ -2,7 +2,6 @@ using System.Net;
 using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Hosting;
 using NexaLoak.Orchestrator.Up;
-using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Up;

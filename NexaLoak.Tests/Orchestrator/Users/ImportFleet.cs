@@ -7,7 +7,6 @@ using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Orchestrator.Fuzzing;
 using NexaLoak.Tests.Orchestrator.State;
-using NexaLoak.Tests.Storage;
 
 namespace NexaLoak.Tests.Orchestrator.Users;
 

@@ -8,7 +8,6 @@ using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Tests.Orchestrator.Clock;
 using NexaLoak.Tests.Orchestrator.Vpn;
-using NexaLoak.Tests.Transport;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Users;

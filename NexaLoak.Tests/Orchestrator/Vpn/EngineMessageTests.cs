@@ -4,7 +4,6 @@ using Microsoft.AspNetCore.Builder;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Protos;
-using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Vpn;

@@ -2,7 +2,6 @@ using System.Net.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Processes;
-using NexaLoak.Tests.Storage;
 
 namespace NexaLoak.Tests.Orchestrator.Vpn;
 

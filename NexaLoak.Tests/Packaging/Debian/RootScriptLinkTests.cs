@@ -1,5 +1,4 @@
 using System.Runtime.Versioning;
-using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Packaging.Debian;

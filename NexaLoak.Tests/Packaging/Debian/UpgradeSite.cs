@@ -1,6 +1,5 @@
 using System.Runtime.Versioning;
 using System.Security.Cryptography;
-using NexaLoak.Tests.Storage;
 
 namespace NexaLoak.Tests.Packaging.Debian;
 

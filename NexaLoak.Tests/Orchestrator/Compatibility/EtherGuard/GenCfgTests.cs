@@ -1,7 +1,6 @@
 using NexaLoak.Orchestrator.Features.Mesh.Guests;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Orchestrator.State;
-using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Compatibility.EtherGuard;

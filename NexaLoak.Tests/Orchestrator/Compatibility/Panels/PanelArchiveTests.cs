@@ -1,7 +1,6 @@
 using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text;
-using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 using static NexaLoak.Tests.Orchestrator.Compatibility.Panels.PanelSamples;
 

@@ -3,7 +3,6 @@ using System.IO.Compression;
 using System.Text;
 using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Compatibility.Panels;
-using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Compatibility.Panels;

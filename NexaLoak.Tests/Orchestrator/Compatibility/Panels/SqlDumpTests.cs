@@ -1,6 +1,5 @@
 using System.Text;
 using NexaLoak.Orchestrator.Protos;
-using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 using static NexaLoak.Tests.Orchestrator.Compatibility.Panels.PanelSamples;
 

@@ -4,7 +4,6 @@ using NexaLoak.Orchestrator.Demo.Chaos;
 using NexaLoak.Orchestrator.Demo.Processes;
 using NexaLoak.Orchestrator.Demo.Scenarios;
 using NexaLoak.Tests.Orchestrator.Commands;
-using NexaLoak.Tests.Transport;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Demo.Chaos;

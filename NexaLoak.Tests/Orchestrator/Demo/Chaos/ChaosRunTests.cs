@@ -2,7 +2,6 @@ using System.Text.Json;
 using System.Xml.Linq;
 using NexaLoak.Orchestrator.Demo.Chaos.World;
 using NexaLoak.Tests.Acceptance;
-using NexaLoak.Tests.Transport;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Demo.Chaos;

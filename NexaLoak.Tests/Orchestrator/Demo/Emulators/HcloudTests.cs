@@ -1,6 +1,5 @@
 using NexaLoak.Orchestrator.Demo.Emulators.Clouds;
 using NexaLoak.Tests.Orchestrator.Provisioning;
-using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Demo.Emulators;

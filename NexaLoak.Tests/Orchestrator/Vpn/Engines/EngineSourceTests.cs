@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
-using NexaLoak.Tests.Storage;
 using NUnit.Framework;
 using NUnit.Framework.Constraints;
 

@@ -1,0 +1,204 @@
+using System.IO.Compression;
+using System.Xml.Linq;
+using NexaLoak.Tests.Samples;
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Packaging;
+
+/// <summary>The packages as their users get them.</summary>
+[Long]
+public sealed class PackageTests
+{
+    private const string Testing = "Raft.Testing";
+
+    private static readonly string[] Assemblies = ["Raft.Core", "Raft.Storage.Faster", "Raft.Transport.Grpc"];
+    private static readonly string[] Packed = [.. Assemblies, Testing];
+
+    private DirectoryInfo _folder = null!;
+    private string _feed = null!;
+
+    [OneTimeSetUp]
+    public async Task Pack()
+    {
+        _folder = Directory.CreateTempSubdirectory("packages-");
+        _feed = Path.Combine(_folder.FullName, "feed");
+        foreach (string assembly in Packed)
+        {
+            string project = Path.Combine(Repository.Root, assembly == Testing ? "Raft.Jepsen/Testing" : assembly);
+            await DotnetCommand.RunAsync(project, "pack", "--no-build", "-c", Repository.Configuration, "-o", _feed);
+        }
+    }
+
+    [OneTimeTearDown]
+    public void Remove() => _folder.Delete(recursive: true);
+
+    [TestCaseSource(nameof(Packed))]
+    public void A_package_has_all_that_its_users_look_for(string assembly)
+    {
+        using ZipArchive package = Open(assembly, "nupkg");
+        using ZipArchive symbols = Open(assembly, "snupkg");
+        XElement nuspec = NuspecOf(package);
+        Assert.Multiple(() =>
+        {
+            Assert.That(
+                package.Entries.Select(entry => entry.FullName),
+                Is.SupersetOf(new[] { "README.md", $"lib/net10.0/{assembly}.dll", $"lib/net10.0/{assembly}.xml" }));
+            Assert.That(symbols.GetEntry($"lib/net10.0/{assembly}.pdb"), Is.Not.Null);
+            Assert.That(TextOf(nuspec, "id"), Is.EqualTo($"NexaLoak.{assembly}"));
+            Assert.That(TextOf(nuspec, "license"), Is.EqualTo("MIT"));
+            Assert.That(TextOf(nuspec, "readme"), Is.EqualTo("README.md"));
+            Assert.That(TextOf(nuspec, "description"), Is.Not.Empty);
+            Assert.That(TextOf(nuspec, "tags"), Does.Contain("raft"));
+        });
+    }
+
+    /// <summary>What tests and builds need stays at home, and so does what only comes with another package.</summary>
+    [TestCase("Raft.Core", "Microsoft.Extensions.Logging.Abstractions")]
+    [TestCase("Raft.Storage.Faster", "Microsoft.Extensions.Logging.Abstractions", "Microsoft.FASTER.Core", "NexaLoak.Raft.Core")]
+    [TestCase("Raft.Transport.Grpc", "Google.Protobuf", "Grpc.AspNetCore", "Grpc.Net.Client", "NexaLoak.Raft.Core")]
+    [TestCase(Testing, "Microsoft.Extensions.Logging.Abstractions", "NexaLoak.Raft.Core")]
+    public void A_package_depends_on_what_it_uses_and_nothing_else(string assembly, params string[] dependencies)
+    {
+        using ZipArchive package = Open(assembly, "nupkg");
+        IEnumerable<XElement> named = NuspecOf(package).Descendants().Where(each => each.Name.LocalName == "dependency");
+        Assert.That(named.Select(each => each.Attribute("id")!.Value), Is.EquivalentTo(dependencies));
+    }
+
+    [Test]
+    public async Task Packages_in_their_usual_folder_are_none_of_gits_business()
+        => await GitAsync(Repository.Root, "check-ignore", "--quiet", Path.Combine("packages", $"NexaLoak.Raft.Core.{Version}.nupkg"));
+
+    [Test]
+    public void The_transport_brings_the_protocol_for_other_languages()
+    {
+        using ZipArchive package = Open("Raft.Transport.Grpc", "nupkg");
+        Assert.That(package.GetEntry("protos/raft.proto"), Is.Not.Null);
+    }
+
+    /// <summary>The sample needs no source of ours: the packages from a folder are enough.</summary>
+    [Test]
+    public async Task An_empty_project_with_the_packages_runs_the_job_queue()
+        => await JobQueueScenario.RunAsync(await BuildAsync("queue", Path.Combine(Repository.Root, "docs", "samples", "JobQueue"), Measuring));
+
+    [Test]
+    public async Task An_empty_project_with_the_testing_package_runs_the_manual_and_finds_planted_bugs()
+    {
+        DirectoryInfo sources = _folder.CreateSubdirectory("simulation-sources");
+        SimulationScenario.WriteSources(sources.FullName);
+        string reference = $"""<PackageReference Include="NexaLoak.{Testing}" Version="[{Version}]" />""";
+        string project = _folder.CreateSubdirectory("simulation").FullName;
+        await SimulationScenario.RunAsync(await BuildInAsync(project, sources.FullName, reference));
+    }
+
+    /// <summary>Nor does it need packages: the repository may lie in another one.</summary>
+    [Test]
+    [Nightly]
+    public async Task A_project_with_the_repository_as_a_submodule_runs_the_job_queue()
+    {
+        string project = _folder.CreateSubdirectory("submodule").FullName;
+        await GitAsync(project, "init", "--quiet");
+        await GitAsync(project, "-c", "protocol.file.allow=always", "submodule", "--quiet", "add", new Uri(Repository.Root).AbsoluteUri, "raft");
+        string references = string.Concat(Assemblies.Select(assembly => $"""<ProjectReference Include="raft/{assembly}/{assembly}.csproj" />"""));
+        string sources = Path.Combine(project, "raft", "docs", "samples", "JobQueue");
+        await JobQueueScenario.RunAsync(await BuildInAsync(project, sources, $"{references}{Measuring}", "-p:RunAnalyzers=false"));
+    }
+
+    [TestCaseSource(typeof(ReleasedVersions), nameof(ReleasedVersions.All))]
+    public async Task The_sample_of_a_released_version_runs_with_the_packages(string version)
+        => await KeyValueScenario.RunAsync(await BuildAsync($"sample-{version}", ReleasedVersions.PathOf(version, "KeyValue")));
+
+    // A stored program expects its first leader to stay, but its election timeout of 200 ms is shorter than JIT compilation on a loaded
+    // machine. In the copy that is built, only the first node stands for election, and it never steps down.
+    [NonParallelizable]
+    [TestCaseSource(typeof(ReleasedVersions), nameof(ReleasedVersions.With), new object[] { "Programs" })]
+    public async Task Programs_for_a_released_version_run_with_the_packages(string version)
+    {
+        DirectoryInfo sources = _folder.CreateSubdirectory($"sources-{version}");
+        foreach (FileInfo source in new DirectoryInfo(ReleasedVersions.PathOf(version, "Programs")).GetFiles("*.cs"))
+        {
+            string text = (await File.ReadAllTextAsync(source.FullName))
+                .Replace("ElectionTicks = 10,", "ElectionTicks = i == 0 ? 10 : 10_000, CheckQuorum = false,", StringComparison.Ordinal);
+            await File.WriteAllTextAsync(Path.Combine(sources.FullName, source.Name), text);
+        }
+
+        string program = await BuildAsync($"programs-{version}", sources.FullName);
+        await DotnetCommand.RunAsync(_folder.FullName, "exec", program, _folder.CreateSubdirectory($"data-{version}").FullName);
+    }
+
+    /// <summary>What the job queue needs to tell its figures.</summary>
+    private static string Measuring => string.Concat(XElement.Load(Path.Combine(Repository.Root, "Directory.Packages.props")).Descendants("PackageVersion")
+        .Select(each => (Id: each.Attribute("Include")!.Value, Version: each.Attribute("Version")!.Value))
+        .Where(each => each.Id.StartsWith("OpenTelemetry.", StringComparison.Ordinal))
+        .Select(each => $"""<PackageReference Include="{each.Id}" Version="{each.Version}" />"""));
+
+    private static Task<string> GitAsync(string folder, params string[] arguments) => ProgramRun.CheckAsync(["git", "-C", folder, .. arguments]);
+
+    /// <summary>Builds sources as their author would, who has nothing but the packages.</summary>
+    /// <returns>Path of the program.</returns>
+    private Task<string> BuildAsync(string name, string sources, string more = "")
+    {
+        string references = string.Concat(Assemblies.Select(assembly => $"""<PackageReference Include="NexaLoak.{assembly}" Version="[{Version}]" />"""));
+        return BuildInAsync(_folder.CreateSubdirectory(name).FullName, sources, references + more);
+    }
+
+    private async Task<string> BuildInAsync(string project, string sources, string references, params string[] options)
+    {
+        foreach (string source in Directory.EnumerateFiles(sources, "*.cs"))
+        {
+            File.Copy(source, Path.Combine(project, Path.GetFileName(source)));
+        }
+
+        File.WriteAllText(Path.Combine(project, "Program.csproj"), $"""
+            <Project Sdk="Microsoft.NET.Sdk.Web">
+              <PropertyGroup>
+                <TargetFramework>net10.0</TargetFramework><Nullable>enable</Nullable><ImplicitUsings>enable</ImplicitUsings>
+                <DefaultItemExcludes>$(DefaultItemExcludes);raft/**</DefaultItemExcludes>
+              </PropertyGroup>
+              <ItemGroup>
+                {references}
+                <!-- A dependency that Microsoft.FASTER.Core names and never uses; not every feed has it. -->
+                <PrunePackageReference Include="System.Interactive.Async" Version="999.0.0" />
+              </ItemGroup>
+            </Project>
+            """);
+        // A user's own queries of events must mean .NET's, whatever else the packages bring.
+        File.WriteAllText(Path.Combine(project, "Elections.cs"), """
+            using Raft.Core.Node;
+            using Raft.Core.Node.Events;
+
+            internal static class Elections
+            {
+                public static IAsyncEnumerable<ulong> Of(IRaft raft) => raft.WatchAsync().Where(told => told is LeaderChanged).Select(_ => raft.Status.Term);
+            }
+            """);
+        File.WriteAllText(Path.Combine(project, "nuget.config"), Feeds());
+        await DotnetCommand.RunAsync(project, ["build", "-c", "Release", "-o", "out", .. options]);
+        return Path.Combine(project, "out", "Program.dll");
+    }
+
+    /// <summary>Our packages come from the folder, those of others from what this machine has got already.</summary>
+    private string Feeds()
+    {
+        string others = Environment.GetEnvironmentVariable("NUGET_PACKAGES")
+            ?? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget", "packages");
+        return $"""
+            <configuration>
+              <config><add key="globalPackagesFolder" value="{Path.Combine(_folder.FullName, "installed")}" /></config>
+              <packageSources><clear /><add key="folder" value="{_feed}" /></packageSources>
+              <fallbackPackageFolders><clear /><add key="machine" value="{others}" /></fallbackPackageFolders>
+            </configuration>
+            """;
+    }
+
+    private static string Version => typeof(Raft.Core.Consensus.RaftCore).Assembly.GetName().Version!.ToString(fieldCount: 3);
+
+    private ZipArchive Open(string assembly, string kind) => ZipFile.OpenRead(Path.Combine(_feed, $"NexaLoak.{assembly}.{Version}.{kind}"));
+
+    private static XElement NuspecOf(ZipArchive package)
+    {
+        using Stream nuspec = package.Entries.Single(entry => entry.FullName.EndsWith(".nuspec", StringComparison.Ordinal)).Open();
+        return XElement.Load(nuspec);
+    }
+
+    private static string? TextOf(XElement nuspec, string name) => nuspec.Descendants().FirstOrDefault(each => each.Name.LocalName == name)?.Value;
+}
