@@ -1,5 +1,5 @@
 using System.Reflection;
-using NexaLoak.Orchestrator.Features;
+using NexaLoak.Orchestrator.Features.Provisioning;
 using NexaLoak.Orchestrator.Remote;
 
 namespace NexaLoak.Orchestrator.Up;
@@ -25,7 +25,7 @@ internal static class ServerScripts
 
     private static string ReadFunctions()
     {
-        string provisioning = Read(typeof(OwnPackage).Assembly, "set-up");
+        string provisioning = Read(typeof(CloudDocument).Assembly, "set-up");
         return provisioning[..provisioning.IndexOf(EndOfSharedFunctions, StringComparison.Ordinal)]
             + Read(typeof(ServerScripts).Assembly, "steps.sh");
     }

@@ -14,7 +14,11 @@ public sealed partial class ArchitectureTests
     {
         ["NexaLoak.Contracts"] = [],
         ["NexaLoak.State"] = ["NexaLoak.Contracts", "Raft.Core"],
-        ["NexaLoak.Node"] = ["NexaLoak.Contracts", "NexaLoak.State", "Raft.Core", "Raft.Storage.Faster", "Raft.Transport.Grpc"],
+        ["NexaLoak.Runtime"] = ["NexaLoak.Contracts", "NexaLoak.State", "Raft.Core", "Raft.Transport.Grpc"],
+        ["NexaLoak.Providers"] = ["NexaLoak.Runtime"],
+        ["NexaLoak.Vpn"] = ["NexaLoak.Runtime"],
+        ["NexaLoak.Features"] = ["NexaLoak.Providers", "NexaLoak.Runtime", "NexaLoak.Vpn"],
+        ["NexaLoak.Node"] = ["NexaLoak.Features", "NexaLoak.Providers", "NexaLoak.Runtime", "NexaLoak.Vpn", "Raft.Storage.Faster"],
         ["NexaLoak.Demo"] = ["NexaLoak.Node"],
         ["NexaLoak.Orchestrator"] = ["NexaLoak.Contracts", "NexaLoak.State", "NexaLoak.Node", "NexaLoak.Demo"],
     };
@@ -29,7 +33,7 @@ public sealed partial class ArchitectureTests
         ],
         ["Recovery"] = ["Configuration", "Features", "Fleet", "Hosting", "Sealing"],
         ["Remote"] = ["Api", "Configuration", "Processes"],
-        ["Hosting"] = ["Api", "Compatibility", "Configuration", "Dashboard", "Features", "Fleet", "Providers", "Sealing"],
+        ["Hosting"] = ["Api", "Compatibility", "Configuration", "Dashboard", "Features", "Fleet", "Processes", "Providers", "Sealing"],
         ["Up"] = ["Api", "Configuration", "Features", "Fleet", "Processes", "Providers", "Recovery", "Remote", "Sealing"],
         ["Demo.Emulators"] = ["Providers"],
         ["Demo"] = ["Api", "Configuration", "Features", "Processes", "Providers"],
@@ -43,9 +47,6 @@ public sealed partial class ArchitectureTests
         ["Sealing"] = ["Configuration"],
         ["Configuration"] = ["Fleet"],
     };
-
-    // A module connects its feature to the node, so it also reads the node's configuration and chooses providers.
-    private static readonly string[] ModuleMayKnow = ["Hosting", "Providers"];
 
     // These share one VPN engine, or a file format of another product. All other features interact through the state or an interface.
     private static readonly Dictionary<string, string[]> FeatureMayKnow = new()
@@ -104,7 +105,7 @@ public sealed partial class ArchitectureTests
     {
         Assert.That(Arrows, Is.Not.Empty);
         Assert.That(
-            Arrows.Where(arrow => !MayUse(arrow.File, arrow.Namespace, arrow.Known)).Select(arrow => $"{arrow.File} knows {arrow.Known}"),
+            Arrows.Where(arrow => !MayUse(arrow.Namespace, arrow.Known)).Select(arrow => $"{arrow.File} knows {arrow.Known}"),
             Is.Empty);
     }
 
@@ -117,11 +118,10 @@ public sealed partial class ArchitectureTests
         select $"{arrow.File} knows {arrow.Known}",
         Is.Empty);
 
-    private static bool MayUse(string file, string user, string known)
+    private static bool MayUse(string user, string known)
     {
         string folder = IsWithin(user, "Demo.Emulators") ? "Demo.Emulators" : user.Split('.')[0];
         return IsWithin(known, folder)
-            || (file.EndsWith("Module.cs", StringComparison.Ordinal) && ModuleMayKnow.Any(permitted => IsWithin(known, permitted)))
             || MayKnow.GetValueOrDefault(folder, []).Any(
                 permitted => permitted.StartsWith("Providers.", StringComparison.Ordinal) ? known == permitted : IsWithin(known, permitted));
     }

@@ -29,16 +29,13 @@ public sealed partial class FeatureLayoutTests
         "Up",
     ];
 
-    private static IEnumerable<string> Features => Folders($"{Root}/Node/Features");
+    private static IEnumerable<string> Features =>
+        Folders($"{Root}/Node/Features").Concat(Folders($"{Root}/Node/Vpn/Features")).Except(["Compatibility"]);
 
     [Test]
     public void Every_feature_has_a_module_in_the_list()
     {
-        string[] expected =
-        [
-            .. Features.Select(name => $"{Root}.Features.{name}.{name}Module"),
-            $"{Root}.Compatibility.CompatibilityModule",
-        ];
+        string[] expected = [.. Features.Append("Compatibility").Select(name => $"{Root}.Hosting.Modules.{name}Module")];
         Assert.That(FeatureModules.All.Select(module => module.GetType().FullName), Is.EquivalentTo(expected));
         Assert.That(ImplementationsOf<IFeatureModule>(), Is.EquivalentTo(expected));
     }

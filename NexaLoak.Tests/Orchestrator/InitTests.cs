@@ -92,7 +92,7 @@ public sealed class InitTests
         await using WebApplication node = NodeServices.Build(configuration, standing, LogFormat.Json);
 
         IEnumerable<IHostedService> earlier = node.Services.GetServices<IHostedService>().TakeWhile(static service => service is not RaftHostedService);
-        Assert.That(earlier.Where(static service => service.GetType().Assembly == typeof(NodeServices).Assembly), Is.Empty);
+        Assert.That(earlier.Where(static service => NodeTypes.All.Contains(service.GetType())), Is.Empty);
     }
 
     [Test]

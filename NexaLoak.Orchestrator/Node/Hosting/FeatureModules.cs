@@ -1,29 +1,4 @@
-using NexaLoak.Orchestrator.Compatibility;
-using NexaLoak.Orchestrator.Features.Access;
-using NexaLoak.Orchestrator.Features.Alerts;
-using NexaLoak.Orchestrator.Features.Announcements;
-using NexaLoak.Orchestrator.Features.Backups;
-using NexaLoak.Orchestrator.Features.Bans;
-using NexaLoak.Orchestrator.Features.Certificates;
-using NexaLoak.Orchestrator.Features.Clock;
-using NexaLoak.Orchestrator.Features.Containment;
-using NexaLoak.Orchestrator.Features.ControlChannel;
-using NexaLoak.Orchestrator.Features.Countries;
-using NexaLoak.Orchestrator.Features.Dns;
-using NexaLoak.Orchestrator.Features.Edge;
-using NexaLoak.Orchestrator.Features.Health;
-using NexaLoak.Orchestrator.Features.Membership;
-using NexaLoak.Orchestrator.Features.Mesh;
-using NexaLoak.Orchestrator.Features.Monitoring;
-using NexaLoak.Orchestrator.Features.Provisioning;
-using NexaLoak.Orchestrator.Features.Relays;
-using NexaLoak.Orchestrator.Features.Secrets;
-using NexaLoak.Orchestrator.Features.Subscriptions;
-using NexaLoak.Orchestrator.Features.Traffic;
-using NexaLoak.Orchestrator.Features.Upgrades;
-using NexaLoak.Orchestrator.Features.Users;
-using NexaLoak.Orchestrator.Features.Vpn;
-using NexaLoak.Orchestrator.Features.Webhooks;
+using NexaLoak.Orchestrator.Hosting.Modules;
 
 namespace NexaLoak.Orchestrator.Hosting;
 

@@ -15,7 +15,7 @@ namespace NexaLoak.Tests.Orchestrator.Controllers;
 [Parallelizable]
 internal sealed class ControllerArchitectureTests
 {
-    private static readonly Type[] Types = typeof(Controller).Assembly.GetTypes();
+    private static readonly IReadOnlyList<Type> Types = NodeTypes.All;
 
     private static readonly Dictionary<string, string> Unsupervised = new()
     {

@@ -15,9 +15,8 @@ public sealed class ApiFuzzTests
     {
         ApiOperation[] operations =
         [
-            .. typeof(ApiOperation)
-                .Assembly.GetTypes()
-                .Where(type => type.Name.EndsWith("Operations", StringComparison.Ordinal))
+            .. NodeTypes
+                .All.Where(type => type.Name.EndsWith("Operations", StringComparison.Ordinal))
                 .SelectMany(type => type.GetFields(BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic))
                 .Select(field => field.GetValue(null))
                 .OfType<ApiOperation>()

@@ -35,7 +35,7 @@ public sealed class MalformedResponseTests
     public void Every_call_of_every_provider_client_is_covered()
     {
         IEnumerable<string> calls =
-            from client in typeof(ICloud).Assembly.GetTypes()
+            from client in NodeTypes.All
             where client.IsClass && IsProvider(client)
             from contract in client.GetInterfaces().Except(NotApis)
             where IsProvider(contract)

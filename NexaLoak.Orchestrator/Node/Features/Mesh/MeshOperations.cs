@@ -1,5 +1,4 @@
 using NexaLoak.Orchestrator.Api.Pipeline;
-using NexaLoak.Orchestrator.Compatibility.EtherGuard;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Mesh.Guests;
 using NexaLoak.Orchestrator.Fleet.Access;
@@ -120,7 +119,6 @@ internal static class MeshOperations
         routes.MapOperations(Get, GetPath, Enable, Disable, UpdateSettings, SetCost, SetLatency);
         routes.MapMeshMessages();
         routes.MapGuests();
-        routes.MapManage();
     }
 
     /// <summary>Adds the routes that exit nodes serve too.</summary>

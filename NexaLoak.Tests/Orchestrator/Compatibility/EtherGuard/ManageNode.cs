@@ -51,6 +51,7 @@ internal sealed class ManageNode : IAsyncDisposable
             .AddSingleton<MeshService>().AddSingleton<GuestService>().AddSingleton<ManageSettingsReader>().AddSingleton<MeshMessenger>();
         _app = builder.Build();
         _app.MapMesh();
+        _app.MapManage();
         _app.MapApiV1();
     }
 

@@ -1,0 +1,75 @@
+using System.Net;
+using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Features;
+using NexaLoak.Orchestrator.Features.ControlChannel;
+using NexaLoak.Orchestrator.Features.ControlChannel.Exit;
+using NexaLoak.Orchestrator.Features.ControlChannel.Voter;
+using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
+using Raft.Core.Node;
+
+namespace NexaLoak.Orchestrator.Hosting.Modules;
+
+/// <summary>The gRPC channel from exit nodes and joining servers to the voters.</summary>
+internal sealed class ControlChannelModule : IFeatureModule
+{
+    /// <inheritdoc/>
+    public void AddServices(NodeBuilder node)
+    {
+        NodeConfiguration configuration = node.Configuration;
+        node.OnEveryNode(services => AddCommon(services, configuration));
+        node.OnVoters(services => AddVoter(services, configuration), StartOrder.VoterDiscovery);
+        node.OnExitNodes(services => AddExitNode(services, configuration), StartOrder.ExitSession);
+    }
+
+    /// <inheritdoc/>
+    public void MapVoterRoutes(IEndpointRouteBuilder routes)
+    {
+        routes.MapLink();
+        routes.MapJoining();
+        routes.MapLogs();
+    }
+
+    private static void AddCommon(IServiceCollection services, NodeConfiguration configuration) =>
+        services
+            .AddSingleton(new MeetingPlace(configuration.Tls.Authority, configuration.Dns.Zone, configuration.Dns.Resolver))
+            .AddSingleton<IVoterClocks, VoterClocks>()
+            .AddSingleton<IPackageSource, PackageFetcher>();
+
+    private static void AddVoter(IServiceCollection services, NodeConfiguration configuration) =>
+        services
+            .AddLink(
+                new LinkSite(configuration.Tls.Authority, configuration.Vpn.Port)
+                {
+                    BootstrapsExitsWithoutQuorum = configuration.BootstrapsExitsWithoutQuorum,
+                }
+            )
+            .AddSingleton<IVoterObservers, VoterObservers>()
+            .AddSingleton(all => new CommonConfiguration(configuration.Shared, all.GetRequiredService<IRaft>()))
+            .AddSingleton(all => CallsTo(() => OtherVoters(all.GetRequiredService<FleetState>(), configuration), configuration));
+
+    private static void AddExitNode(IServiceCollection services, NodeConfiguration configuration)
+    {
+        var site = new ExitSite(configuration.Self.Name, configuration.Tls.Authority, configuration.Tls.Key, configuration.RevocationFile);
+        IEnumerable<KnownVoter> configured = configuration
+            .Members.Where(member => member != configuration.Self && member.Fleet is not null)
+            .Select(member => new KnownVoter(member.Name, member.Id.Value, member.Fleet!));
+        services
+            .AddSingleton(all => new VoterList(configuration.DataDirectory, configured, all.GetRequiredService<AuxiliaryFiles>()))
+            .AddSingleton(all => new SavedUsers(configuration.RuntimeDirectory, all.GetRequiredService<AuxiliaryFiles>()))
+            .AddSessions(site, configuration.Self.Id.Value)
+            .AddSingleton(all => CallsTo(() => all.GetRequiredService<VoterList>().Current.Select(voter => voter.Place), configuration))
+            .AddSingleton<VoterConnections>()
+            .AddSingleton<IVoterQuotas, RemoteQuotas>()
+            .AddSingleton<IVoterSubscriptions, RemoteSubscriptions>();
+    }
+
+    private static VoterCalls CallsTo(Func<IEnumerable<IPEndPoint>> voters, NodeConfiguration configuration) =>
+        new(configuration.Tls.Authority, configuration.Tls.Key, configuration.RevocationFile, voters);
+
+    private static IEnumerable<IPEndPoint> OtherVoters(FleetState state, NodeConfiguration configuration) =>
+        state
+            .View.Fleet.ReachableVoters.Where(node => node.Name != configuration.Self.Name)
+            .Select(node => IPEndPoint.Parse(node.Profile.FleetAddress));
+}

@@ -1,0 +1,38 @@
+using System.Net;
+using NexaLoak.Orchestrator.Features.Membership.Leaving;
+using NexaLoak.Orchestrator.Features.Membership.Registration;
+using NexaLoak.Orchestrator.Features.Membership.Versions;
+using NexaLoak.Orchestrator.Features.Membership.Voting;
+using NexaLoak.Orchestrator.Features.Vpn;
+
+namespace NexaLoak.Orchestrator.Hosting.Modules;
+
+/// <summary>Registration, versions, voting rights and removal of servers.</summary>
+internal sealed class MembershipModule : IFeatureModule
+{
+    /// <inheritdoc/>
+    public void AddServices(NodeBuilder node)
+    {
+        NodeConfiguration configuration = node.Configuration;
+        IPEndPoint? ipv6 = configuration.Ipv6 is { } address ? new(address, configuration.Vpn.Port) : null;
+        var self = new LocalNode(
+            configuration.Self.Name,
+            configuration.Address.ToString(),
+            configuration.Vpn.Port,
+            configuration.Api.ToString()
+        );
+        var files = new VoterFiles(configuration.Tls.Certificate, configuration.RevocationFile);
+        node.OnEveryNode(services => services.AddSecondAddress(ipv6).AddAddressTaking(configuration.DataDirectory), StartOrder.Addresses);
+        node.OnVoters(services => services.AddVersions().AddRegistration(self), StartOrder.Registration);
+        node.OnEveryNode(
+            services =>
+                services.AddDescribing(all => ActivatorUtilities.CreateInstance<ProfileReader>(all, configuration, node.IsVoter).Read),
+            StartOrder.ServerProfile
+        );
+        node.OnVoters(services => services.AddVoting(configuration.Voting, files), StartOrder.Voting);
+        node.OnVoters(services => services.AddLeaving(), StartOrder.Decommissioning);
+    }
+
+    /// <inheritdoc/>
+    public void MapVoterRoutes(IEndpointRouteBuilder routes) => routes.MapLeaving();
+}

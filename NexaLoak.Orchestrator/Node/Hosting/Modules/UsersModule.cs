@@ -1,0 +1,30 @@
+using NexaLoak.Orchestrator.Features;
+using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Users.Transfer;
+using NexaLoak.Orchestrator.Features.Vpn;
+
+namespace NexaLoak.Orchestrator.Hosting.Modules;
+
+/// <summary>VPN users and their device limits.</summary>
+internal sealed class UsersModule : IFeatureModule
+{
+    /// <inheritdoc/>
+    public void AddServices(NodeBuilder node)
+    {
+        node.OnEveryNode(services => services.AddSingleton<UserService>().AddSingleton<UserImport>().AddSingleton<ImportUploads>());
+        if (node.Configuration.Vpn.Run is not VpnRun.Elsewhere)
+        {
+            node.OnEveryNode(
+                services => services.AddSingleton<OpenSessions>().AddSingleton<RunningUsers>().AddController<DeviceWatch>(),
+                StartOrder.DeviceLimits
+            );
+        }
+    }
+
+    /// <inheritdoc/>
+    public void MapVoterRoutes(IEndpointRouteBuilder routes)
+    {
+        routes.MapUsers();
+        routes.MapUserTransfer();
+    }
+}
