@@ -35,6 +35,9 @@ internal sealed class ManualTimeProvider : TimeProvider
         Interlocked.Exchange(ref _ticks, end);
     }
 
+    /// <summary>Moves the clock and fires no timer, as in a process that gets no CPU.</summary>
+    public void Stall(TimeSpan time) => Interlocked.Add(ref _ticks, time.Ticks);
+
     /// <summary>Moves the clock in small steps until a condition holds; fails after a generous limit of real time.</summary>
     public async Task AdvanceUntilAsync(Func<bool> condition, string expectation)
     {

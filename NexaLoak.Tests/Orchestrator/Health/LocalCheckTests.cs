@@ -164,7 +164,7 @@ public sealed class LocalCheckTests
         var time = new ManualTimeProvider();
         var work = new TaskCompletionSource();
         Task<bool> measured = StallMeter.IsStarvedDuringAsync(work.Task, time);
-        time.Advance(TimeSpan.FromSeconds(seconds));
+        time.Stall(TimeSpan.FromSeconds(seconds));
         work.SetResult();
         Assert.That(await measured, Is.EqualTo(isStarved));
     }
