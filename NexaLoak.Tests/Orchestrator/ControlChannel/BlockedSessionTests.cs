@@ -30,6 +30,7 @@ public sealed class BlockedSessionTests
 
         await Assert.ThatAsync(
             () => running.WaitAsync(Eventually.Limit),
-            Throws.TypeOf<RpcException>().With.Property(nameof(RpcException.StatusCode)).EqualTo(StatusCode.PermissionDenied));
+            Throws.TypeOf<RpcException>().With.Property(nameof(RpcException.StatusCode)).EqualTo(StatusCode.PermissionDenied)
+        );
     }
 }

@@ -13,11 +13,34 @@ public sealed class CommandSizeTests
     public void The_largest_commands_of_a_fleet_fit_with_the_defaults()
     {
         string name = new('n', FleetLimits.NameLength);
-        var domain = new Command { Term = ulong.MaxValue, ReportDomain = new ReportDomain { Listing = new DomainListing(), Error = Text(), Frozen = Text() } };
+        var domain = new Command
+        {
+            Term = ulong.MaxValue,
+            ReportDomain = new ReportDomain
+            {
+                Listing = new DomainListing(),
+                Error = Text(),
+                Frozen = Text(),
+            },
+        };
         domain.ReportDomain.Listing.Published.AddRange(
-            Enumerable.Repeat(new PublishedRecord { Address = "255.255.255.255", Node = name, Term = ulong.MaxValue }, FleetLimits.PublishedAddresses));
+            Enumerable.Repeat(
+                new PublishedRecord
+                {
+                    Address = "255.255.255.255",
+                    Node = name,
+                    Term = ulong.MaxValue,
+                },
+                FleetLimits.PublishedAddresses
+            )
+        );
         var health = new Command { Term = ulong.MaxValue, ReportHealth = new ReportHealth() };
-        var sighting = new ServiceSighting { Target = name, State = (ServiceState)int.MaxValue, SinceUnixMs = long.MaxValue };
+        var sighting = new ServiceSighting
+        {
+            Target = name,
+            State = (ServiceState)int.MaxValue,
+            SinceUnixMs = long.MaxValue,
+        };
         health.ReportHealth.Sightings.AddRange(Enumerable.Repeat(sighting, FleetLimits.SightingsPerReport));
 
         int most = Math.Min(new RaftOptions().MaxEntryBytes, new FasterStorageOptions { Directory = "data" }.MaxPayloadBytes);

@@ -7,7 +7,6 @@ using Raft.Core.Node;
 using Raft.Core.Sessions;
 using Raft.Core.Storage;
 using Raft.Core.Transport;
-using Raft.Storage.Faster;
 using Raft.Transport.Grpc;
 using Raft.Transport.Grpc.Codec;
 using Raft.Transport.Grpc.Security;

@@ -3,7 +3,6 @@ using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Bans;
 using NexaLoak.Orchestrator.Features.Bans.Connections;
 using NexaLoak.Orchestrator.Features.Bans.Page;
-using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Providers.Reach;
 
 namespace NexaLoak.Orchestrator.Hosting.Modules;

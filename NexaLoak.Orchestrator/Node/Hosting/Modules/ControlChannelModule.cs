@@ -4,9 +4,7 @@ using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.ControlChannel;
 using NexaLoak.Orchestrator.Features.ControlChannel.Exit;
 using NexaLoak.Orchestrator.Features.ControlChannel.Voter;
-using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Fleet;
-using NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
 using Raft.Core.Node;
 
 namespace NexaLoak.Orchestrator.Hosting.Modules;

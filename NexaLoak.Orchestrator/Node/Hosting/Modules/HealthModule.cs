@@ -2,7 +2,6 @@ using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Health;
 using NexaLoak.Orchestrator.Features.Health.Checks;
 using NexaLoak.Orchestrator.Features.Vpn;
-using NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
 
 namespace NexaLoak.Orchestrator.Hosting.Modules;
 

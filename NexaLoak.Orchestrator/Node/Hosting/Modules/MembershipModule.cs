@@ -3,7 +3,6 @@ using NexaLoak.Orchestrator.Features.Membership.Leaving;
 using NexaLoak.Orchestrator.Features.Membership.Registration;
 using NexaLoak.Orchestrator.Features.Membership.Versions;
 using NexaLoak.Orchestrator.Features.Membership.Voting;
-using NexaLoak.Orchestrator.Features.Vpn;
 
 namespace NexaLoak.Orchestrator.Hosting.Modules;
 

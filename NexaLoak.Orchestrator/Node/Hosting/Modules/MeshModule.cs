@@ -1,6 +1,5 @@
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Features.Mesh;
-using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 

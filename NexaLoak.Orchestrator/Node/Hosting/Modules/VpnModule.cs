@@ -12,7 +12,6 @@ using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
-using NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
 
 namespace NexaLoak.Orchestrator.Hosting.Modules;
 
