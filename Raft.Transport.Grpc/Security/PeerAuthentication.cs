@@ -156,7 +156,11 @@ public sealed class PeerAuthentication : IDisposable
         Credentials credentials = Refresh();
         lock (_gate)
         {
-            RemindOfExpiry(credentials);
+            // Disposing the timer does not stop a callback that is already queued or running.
+            if (!_disposed)
+            {
+                RemindOfExpiry(credentials);
+            }
         }
     }
 

@@ -68,6 +68,19 @@ public sealed class CredentialRotationTests
     }
 
     [Test]
+    public void A_timer_that_fires_after_disposal_does_not_crash_the_process()
+    {
+        using var authority = ClusterCertificateAuthority.Create("test");
+        using var folder = new TemporaryFolder();
+        var time = new QueuedTimers();
+        Write(folder, authority.IssueNode(_one), authority);
+
+        Load(folder, time: time).Dispose();
+
+        Assert.That(time.Callbacks.Single(), Throws.Nothing);
+    }
+
+    [Test]
     public void Files_that_can_not_be_used_leave_the_credentials_as_they_were(
         [Values("node.key is missing", "node.crt is cut", "of another node", "of another key", "ca.crt is empty", "expired", "of another cluster")]
         string mistake)
