@@ -29,7 +29,7 @@ internal static class DashboardCommand
     private static readonly Option<bool> Tunnel = new("--tunnel") { Description = "Use SSH, although HTTPS is enabled." };
     private static readonly Option<bool> AllowScripts = new("--allow-scripts")
     {
-        Description = "Also allow upgrades, scripts and programs there.",
+        Description = "Also allow upgrades, scripts and programs there. A stolen admin login then gives root on every server.",
     };
 
     private static readonly Argument<string?> AdminName = new("NAME")

@@ -26,7 +26,7 @@ internal static class UpgradeCommand
         };
         finish.WithExamples("nexaloak upgrade finish");
         finish.SetPost(_ => "upgrade/finish");
-        var command = new Command("upgrade", "Upgrade or roll back all servers, one at a time. It stops at the first failure.")
+        var command = new Command("upgrade", "Upgrade or roll back all servers, one at a time. It stops if a server fails to start.")
         {
             Package,
             LocalNode.Config,
