@@ -20,7 +20,8 @@ internal static class PeerTools
         if (!Path.Exists(file) && Environment.IsPrivilegedProcess && File.Exists("/usr/bin/apt-get"))
         {
             Console.WriteLine($"installing {package}");
-            string[] options = ["-o", "DPkg::Lock::Timeout=300", "-qq"];
+            string noServices = Path.GetFullPath("../../.ci/no-services", Sources);
+            string[] options = ["-o", "DPkg::Lock::Timeout=300", "-o", $"DPkg::Path={noServices}:/usr/sbin:/usr/bin:/sbin:/bin", "-qq"];
             await RunAsync(new ProcessStartInfo("apt-get", [.. options, "update"]));
             await RunAsync(new ProcessStartInfo("apt-get", [.. options, "install", "-y", "--no-install-recommends", package]));
         }
