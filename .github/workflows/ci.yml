@@ -25,7 +25,7 @@ jobs:
       - run: git config --global --add safe.directory '*'
       - uses: actions/setup-dotnet@v4
         with:
-          global-json-file: global.json
+          dotnet-version: 10.0.401
       - run: .ci/install-engines
       - run: .ci/size
       - run: .ci/run
