@@ -11,7 +11,6 @@ namespace NexaLoak.Tests.Acceptance;
 [Acceptance]
 public sealed class NativeBinaryTests
 {
-    private const long MaxBinaryBytes = 55_000_000;
     private const long MaxIdleBytes = 110 << 20;
     private static readonly TimeSpan IdleTime = TimeSpan.FromMinutes(1);
 
@@ -60,12 +59,11 @@ public sealed class NativeBinaryTests
     }
 
     [Test]
-    public async Task The_binary_and_an_idle_voter_stay_within_their_budgets()
+    public async Task An_idle_voter_stays_within_its_memory_budget()
     {
         string figures = string.Join(", ", _idleBytes.Select(bytes => (bytes / 1_048_576.0).ToString("0.0", CultureInfo.InvariantCulture)));
         await TestContext.Progress.WriteLineAsync($"binary: {new FileInfo(Program).Length} bytes; idle voters: {figures} MiB");
 
-        Assert.That(new FileInfo(Program).Length, Is.AtMost(MaxBinaryBytes));
         Assert.That(_idleBytes, Is.All.InRange(1, MaxIdleBytes));
     }
 

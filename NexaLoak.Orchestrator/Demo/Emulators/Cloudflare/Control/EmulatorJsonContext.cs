@@ -6,7 +6,6 @@ namespace NexaLoak.Orchestrator.Demo.Emulators.Cloudflare.Control;
 
 /// <summary>The JSON of the emulator's own paths.</summary>
 [JsonSourceGenerationOptions(
-    GenerationMode = JsonSourceGenerationMode.Metadata,
     PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
     UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow,
     RespectNullableAnnotations = true)]

@@ -4,7 +4,7 @@ using System.Text.Json.Serialization;
 namespace NexaLoak.Orchestrator.Providers.Chats.Discord;
 
 /// <summary>The parts of Discord's responses that the bot reads. IDs are numbers in strings.</summary>
-[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, GenerationMode = JsonSourceGenerationMode.Metadata)]
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]
 [JsonSerializable(typeof(IReadOnlyList<DiscordMessage>))]
 internal sealed partial class DiscordJson : JsonSerializerContext;
 

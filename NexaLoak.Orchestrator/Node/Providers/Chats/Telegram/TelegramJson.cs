@@ -4,10 +4,7 @@ using System.Text.Json.Serialization;
 namespace NexaLoak.Orchestrator.Providers.Chats.Telegram;
 
 /// <summary>The parts of the Bot API's responses that the bot reads.</summary>
-[JsonSourceGenerationOptions(
-    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
-    GenerationMode = JsonSourceGenerationMode.Metadata
-)]
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
 [JsonSerializable(typeof(TelegramResponse))]
 [JsonSerializable(typeof(IReadOnlyList<TelegramUpdate>))]
 internal sealed partial class TelegramJson : JsonSerializerContext;

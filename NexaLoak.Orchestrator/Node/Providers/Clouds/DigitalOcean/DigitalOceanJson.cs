@@ -4,10 +4,7 @@ using System.Text.Json.Serialization;
 namespace NexaLoak.Orchestrator.Providers.Clouds.DigitalOcean;
 
 /// <summary>The parts of DigitalOcean's answers that matter.</summary>
-[JsonSourceGenerationOptions(
-    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
-    GenerationMode = JsonSourceGenerationMode.Metadata
-)]
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
 [JsonSerializable(typeof(Droplets))]
 [JsonSerializable(typeof(DropletReply))]
 [JsonSerializable(typeof(ReservedIps))]

@@ -4,7 +4,7 @@ using System.Text.Json.Serialization;
 namespace NexaLoak.Orchestrator.Providers.Clouds.Exec;
 
 /// <summary>What an operator's script answers.</summary>
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, GenerationMode = JsonSourceGenerationMode.Metadata)]
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
 [JsonSerializable(typeof(ExecAnswer))]
 internal sealed partial class ExecJson : JsonSerializerContext;
 

@@ -3,10 +3,7 @@ using System.Text.Json.Serialization;
 namespace NexaLoak.Orchestrator.Providers.Clouds.Hetzner;
 
 /// <summary>The parts of Hetzner's answers that matter.</summary>
-[JsonSourceGenerationOptions(
-    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
-    GenerationMode = JsonSourceGenerationMode.Metadata
-)]
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
 [JsonSerializable(typeof(HetznerServers))]
 [JsonSerializable(typeof(HetznerServerReply))]
 [JsonSerializable(typeof(HetznerAddresses))]

@@ -3,10 +3,7 @@ using System.Text.Json.Serialization;
 namespace NexaLoak.Orchestrator.Providers.Clouds.Vultr;
 
 /// <summary>The parts of Vultr's answers that matter.</summary>
-[JsonSourceGenerationOptions(
-    PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
-    GenerationMode = JsonSourceGenerationMode.Metadata
-)]
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower)]
 [JsonSerializable(typeof(VultrInstances))]
 [JsonSerializable(typeof(VultrInstanceReply))]
 [JsonSerializable(typeof(VultrAddresses))]

@@ -4,7 +4,6 @@ namespace NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
 
 /// <summary>The JSON of the API: strict about types and missing members, indifferent to members that the client does not use.</summary>
 [JsonSourceGenerationOptions(
-    GenerationMode = JsonSourceGenerationMode.Metadata,
     PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
     RespectNullableAnnotations = true,
