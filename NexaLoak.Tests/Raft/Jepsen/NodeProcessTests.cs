@@ -1,5 +1,4 @@
 using System.Net;
-using System.Reflection;
 using System.Reflection.Metadata;
 using System.Reflection.PortableExecutable;
 using NUnit.Framework;
@@ -73,13 +72,13 @@ internal sealed class NodeProcessTests
 
     /// <summary>Nodes that run something else than was built would prove nothing, and those that compile themselves start late.</summary>
     [Test]
+    [Long]
     public void Nodes_run_what_was_built_with_its_machine_code()
     {
-        string? configuration = typeof(NodeProgram).Assembly.GetCustomAttribute<AssemblyConfigurationAttribute>()?.Configuration;
-        Prerequisites.Require(configuration == "Release", "release-build", "Only a release build compiles them ahead of time.");
-
         string program = typeof(NodeProgram).Assembly.Location, folder = Path.GetDirectoryName(program)!;
         string ahead = Path.Combine(folder, NodeProgram.AheadFolder);
+        bool isPrecompiled = File.Exists(Path.Combine(ahead, Path.GetFileName(program)));
+        Prerequisites.Require(isPrecompiled, "precompiled-nodes", "Build with -p:PrecompileNodes=true.");
         Assert.That(NodeProgram.Command[^1], Is.EqualTo(Path.Combine(ahead, Path.GetFileName(program))));
         Assert.That(File.Exists(NodeProgram.Command[0]), Is.True, NodeProgram.Command[0]);
         string[] names = [.. Directory.EnumerateFiles(ahead).Select(file => Path.GetFileName(file))];

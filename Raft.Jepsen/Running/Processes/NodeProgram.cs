@@ -6,7 +6,7 @@ namespace Raft.Jepsen.Running.Processes;
 /// <summary>How to start this very program as a node.</summary>
 internal static class NodeProgram
 {
-    /// <summary>Folder beside the program in which a release build puts it once more, with its machine code.</summary>
+    /// <summary>The directory beside the program in which a build with <c>PrecompileNodes</c> puts its ReadyToRun images.</summary>
     public const string AheadFolder = "ahead";
 
     /// <summary>The program and its first arguments: compiled ahead of time where the build has done that, since a node that need not compile itself serves sooner.</summary>
