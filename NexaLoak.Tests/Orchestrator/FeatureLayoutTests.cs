@@ -1,3 +1,4 @@
+using System.Reflection;
 using System.Text.RegularExpressions;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Hosting;
@@ -52,6 +53,18 @@ public sealed partial class FeatureLayoutTests
     [Test]
     public void Every_feature_has_a_test_folder() =>
         Assert.That(Folders("NexaLoak.Tests/Orchestrator").Except(OtherTestFolders), Is.EquivalentTo(Features));
+
+    [Test]
+    public void Every_feature_has_a_test_in_the_default_run()
+    {
+        IEnumerable<string?> tested =
+            from fixture in typeof(FeatureLayoutTests).Assembly.GetTypes()
+            where IsDefault(fixture) && fixture.GetMethods().Any(method => method.IsDefined(typeof(TestAttribute)) && IsDefault(method))
+            select fixture.Namespace!.Split('.').ElementAtOrDefault(3);
+        Assert.That(Features, Is.SubsetOf(tested));
+
+        static bool IsDefault(MemberInfo test) => test.GetCustomAttributes<CategoryAttribute>().All(level => level is SlowAttribute);
+    }
 
     [Test]
     public void The_developer_page_lists_every_feature_with_its_guide()

@@ -25,6 +25,7 @@ internal sealed class LoggingTests
     }
 
     [Test]
+    [Long]
     public async Task The_configured_level_applies_and_redirected_output_gets_no_priorities()
     {
         IReadOnlyCollection<string> lines = await ServeAsync(AsJournal(2));

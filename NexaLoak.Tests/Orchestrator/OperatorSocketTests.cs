@@ -26,6 +26,7 @@ public sealed class OperatorSocketTests
         """;
 
     [Test]
+    [Long]
     public async Task Only_root_and_the_nodes_own_user_get_in()
     {
         await using CloudflareEmulator cloud = await Alone.StartCloudAsync();

@@ -64,6 +64,7 @@ public sealed class ServeRefusalTests
     }
 
     [Test]
+    [Long]
     public async Task A_missing_token_file_at_the_first_start()
     {
         await using CloudflareEmulator cloud = await Alone.StartCloudAsync();
@@ -87,6 +88,7 @@ public sealed class ServeRefusalTests
     }
 
     [Test]
+    [Long]
     public async Task A_zone_that_Cloudflare_does_not_know()
     {
         await using CloudflareEmulator cloud = await Alone.StartCloudAsync();
@@ -170,6 +172,7 @@ public sealed class ServeRefusalTests
     }
 
     [Test]
+    [Long]
     public async Task A_certificate_file_that_holds_none()
     {
         using var files = new FleetFiles();

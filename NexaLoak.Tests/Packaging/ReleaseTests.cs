@@ -20,6 +20,7 @@ public sealed class ReleaseTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Test]
+    [Long]
     public async Task Every_scenario_runs_and_one_failure_fails_the_release()
     {
         using ProgramRun help = ProgramRun.Start("demo", "--help");

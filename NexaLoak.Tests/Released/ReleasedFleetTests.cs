@@ -38,6 +38,7 @@ public sealed class ReleasedFleetTests
     }
 
     [TestCase("0893640", 4ul, 27ul)]
+    [Long]
     public async Task A_fleet_elects_a_leader_and_goes_on(string version, ulong term, ulong index)
     {
         // The members' addresses stand in their logs, so only one such fleet at a time runs on a machine.

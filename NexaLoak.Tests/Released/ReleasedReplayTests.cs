@@ -48,6 +48,7 @@ public sealed class ReleasedReplayTests
     }
 
     [Test]
+    [Long]
     public void Random_commands_have_the_same_outcomes()
     {
         using FileStream file = File.OpenRead(ReleasedVersions.PathOf(Version, "random-log.txt.gz"));

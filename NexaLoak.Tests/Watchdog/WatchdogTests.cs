@@ -3,7 +3,7 @@ using NUnit.Framework;
 
 namespace NexaLoak.Tests.Watchdog;
 
-[Slow]
+[Long]
 public sealed class WatchdogTests
 {
     private const string PidFileVariable = "HUNG_TEST_PID_FILE";

@@ -14,6 +14,7 @@ namespace NexaLoak.Tests.Orchestrator.Access;
 public sealed class ApiAccessTests
 {
     [Test]
+    [Long]
     public async Task Each_token_opens_what_it_is_for_and_nothing_tells_strangers_more()
     {
         await using CloudflareEmulator cloud = await Alone.StartCloudAsync();

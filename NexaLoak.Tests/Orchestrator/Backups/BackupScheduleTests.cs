@@ -15,6 +15,7 @@ namespace NexaLoak.Tests.Orchestrator.Backups;
 internal sealed class BackupScheduleTests
 {
     [Test]
+    [Long]
     public async Task A_new_key_gets_a_backup_before_the_next_one_is_due()
     {
         await using EmbeddedFleet fleet = await EmbeddedFleet.StartAsync();

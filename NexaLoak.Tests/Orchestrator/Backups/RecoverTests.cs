@@ -12,6 +12,7 @@ public sealed class RecoverTests
     private const string Consent = "--yes-i-lost-the-quorum";
 
     [Test]
+    [Long]
     public async Task A_survivor_of_three_is_recovered_only_when_asked_for_loudly_and_then_leads_alone()
     {
         await using CloudflareEmulator cloud = await Alone.StartCloudAsync();

@@ -23,7 +23,7 @@ namespace NexaLoak.Tests.Orchestrator.Certificates;
 
 /// <summary>Certificates from pebble, the test server of Let's Encrypt's makers, which asks the emulated Cloudflare's name server for the proof.</summary>
 [Parallelizable]
-[Slow]
+[Long]
 public sealed class CertificateTests
 {
     // Debian 12's pebble has no ARI. Name a newer one to test that too.

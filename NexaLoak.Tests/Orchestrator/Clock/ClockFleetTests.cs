@@ -73,6 +73,7 @@ internal sealed class ClockFleetTests
     }
 
     [Test]
+    [Long]
     public async Task The_leader_corrects_a_future_time_and_a_future_backup_stops_no_backups()
     {
         await using EmbeddedFleet fleet = await EmbeddedFleet.StartAsync();

@@ -50,6 +50,7 @@ public sealed class DoctorTests
     }
 
     [Test]
+    [Long]
     public async Task A_running_node_holds_its_own_ports()
     {
         using ProgramRun node = _files.Serve();

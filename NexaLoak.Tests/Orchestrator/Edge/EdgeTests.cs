@@ -23,6 +23,7 @@ public sealed class EdgeTests
     private const string Program = "/usr/sbin/haproxy";
 
     [Test]
+    [Long]
     public async Task Names_lead_to_their_servers_and_follow_the_fleet_without_a_restart()
     {
         Prerequisites.Program(Program);
@@ -85,6 +86,7 @@ public sealed class EdgeTests
     }
 
     [Test]
+    [Long]
     public async Task The_next_node_adopts_the_proxy_and_its_table_unless_the_settings_have_changed()
     {
         Prerequisites.Program(Program);
@@ -148,6 +150,7 @@ public sealed class EdgeTests
     }
 
     [Test]
+    [Long]
     public async Task Connections_over_the_limit_are_rejected_only_on_request_and_never_counted([Values] bool rejects)
     {
         Prerequisites.Program(Program);
@@ -178,6 +181,7 @@ public sealed class EdgeTests
     }
 
     [Test]
+    [Long]
     public async Task An_entry_server_keeps_a_user_on_one_exit_fails_over_and_checks_itself()
     {
         Prerequisites.Program(Program);

@@ -28,7 +28,7 @@ internal sealed class Fuzzer
     private Fuzzer(Func<Random, byte[]> generate, Func<byte[], bool> accepts) => (_generate, _accepts) = (generate, accepts);
 
     /// <summary>Runs the seeds, and reports the first input of each distinct failure.</summary>
-    /// <param name="seeds">How many seeds to run without FUZZ_SEEDS.</param>
+    /// <param name="seeds">The full number of seeds without FUZZ_SEEDS. See <see cref="SeedCount"/>.</param>
     /// <param name="generate">Creates an input.</param>
     /// <param name="accepts">Parses an input and uses the result, all on the calling thread.</param>
     /// <param name="allocationPerByte">Bytes that may be allocated for each byte of input, beyond 64 MiB.</param>
@@ -39,11 +39,12 @@ internal sealed class Fuzzer
         int allocationPerByte = UsualAllocationPerByte
     )
     {
-        (int start, int count) = (CampaignSetting.Read("FUZZ_START", 0) ?? 0, CampaignSetting.Read("FUZZ_SEEDS", 1) ?? seeds);
+        int start = CampaignSetting.Read("FUZZ_START", 0) ?? 0;
+        int count = CampaignSetting.Read("FUZZ_SEEDS", 1) ?? SeedCount.Of(seeds);
         var fuzzer = new Fuzzer(generate, accepts) { _allocationPerByte = allocationPerByte };
         fuzzer.Watch(Enumerable.Range(start, count));
         TestContext.Out.WriteLine($"{count} inputs, {fuzzer._accepted} accepted");
-        if (count >= seeds)
+        if (count >= SeedCount.Of(seeds))
         {
             Assert.That(fuzzer._accepted, Is.InRange(count / 100, count - 1), "the inputs must include accepted and refused ones");
         }

@@ -78,7 +78,7 @@ public sealed class MeshNetworkTests
         """;
 
     [Test]
-    [Slow]
+    [Long]
     public async Task An_exit_finds_no_more_doors_than_its_part_needs() => Assert.That(await AskAsync(Doors), Is.EqualTo(
     [
         "3 10.77.0.1/22 stopped", "3 10.77.0.1/443 through", "3 10.77.0.1/7400 stopped", "3 10.77.0.1/7401 through", "3 10.77.0.1/7480 stopped",
@@ -86,17 +86,17 @@ public sealed class MeshNetworkTests
     ]));
 
     [Test]
-    [Slow]
+    [Long]
     public async Task Doors_that_somebody_opened_with_all_rules_are_shut_again() =>
         Assert.That(await AskAsync(Flush), Is.EqualTo(["3 10.77.0.1/22 through", "3 10.77.0.1/22 stopped", "3 10.77.0.1/443 through"]));
 
     [Test]
-    [Slow]
+    [Long]
     public async Task The_firewall_of_a_rented_server_lets_the_mesh_in() =>
         Assert.That(await AskAsync(SetUp), Is.EqualTo(["1", "policy drop", "3 10.77.0.1/443 through", "3 10.77.0.1/22 stopped"]));
 
     [Test]
-    [Slow]
+    [Long]
     public async Task Links_go_by_IPv6_as_well() =>
         Assert.That(await AskAsync(Links, usesIpv6: true), Is.EqualTo(["3 10.77.0.1/443 through", "3 10.77.0.2/443 through", "[fd00::1]:7402", "[fd00::2]:7402"]));
 

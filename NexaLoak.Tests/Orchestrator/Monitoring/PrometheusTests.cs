@@ -9,7 +9,7 @@ namespace NexaLoak.Tests.Orchestrator.Monitoring;
 /// <summary>What a real Prometheus makes of the fleet's figures, and its tools of the files that come with them.</summary>
 [Platform("Linux")]
 [Parallelizable]
-[Slow]
+[Long]
 public sealed class PrometheusTests
 {
     private static readonly string Files = Path.Combine(Repository.Root, "docs", "monitoring");

@@ -11,7 +11,7 @@ namespace NexaLoak.Tests.Orchestrator.Monitoring;
 /// <summary>How fast a user is at a server, with real nodes and a real V2Ray at both ends.</summary>
 [Platform("Linux")]
 [Parallelizable]
-[Slow]
+[Long]
 public sealed class SpeedTests
 {
     private const int FileBytes = 40 << 20;

@@ -60,6 +60,7 @@ public sealed class RestoredMachinesTests(bool isUpgradeFinished)
     }
 
     [Test]
+    [Long]
     public async Task A_provisioned_voter_and_an_order_that_was_unfinished_in_the_backup_stay([Values] bool isRestore)
     {
         await using var fleet = RentingFleet.StartEager(isUpgradeFinished);

@@ -11,7 +11,7 @@ namespace NexaLoak.Tests.Orchestrator.Provisioning;
 
 /// <summary>Shells on a real OpenSSH server.</summary>
 [Parallelizable(ParallelScope.Self)]
-[Slow]
+[Long]
 public sealed class SshShellTests
 {
     private static readonly SshKey HostKey = Key(1);

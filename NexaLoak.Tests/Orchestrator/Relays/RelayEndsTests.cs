@@ -22,6 +22,7 @@ public sealed class RelayEndsTests
         """;
 
     [Test]
+    [Long]
     public async Task A_relay_to_a_service_without_a_page_is_open_only_while_the_service_is_there()
     {
         V2Ray.Require();

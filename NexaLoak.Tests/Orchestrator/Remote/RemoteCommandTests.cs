@@ -9,7 +9,7 @@ namespace NexaLoak.Tests.Orchestrator.Remote;
 /// <summary>Commands on the operator's machine reach a real node through a real OpenSSH client and server.</summary>
 [Platform("Linux")]
 [UnsupportedOSPlatform("windows")]
-[Slow]
+[Long]
 public sealed class RemoteCommandTests
 {
     private const string Password = "correct horse";

@@ -11,6 +11,7 @@ namespace NexaLoak.Tests.Orchestrator.Secrets;
 internal sealed class SeizureCommandTests
 {
     [Test]
+    [Long]
     public async Task The_token_from_the_files_and_the_users_are_named_until_they_are_replaced()
     {
         await using EmbeddedFleet fleet = await EmbeddedFleet.StartAsync(voters: 3);

@@ -36,7 +36,7 @@ public sealed class ExtractTests
 
             FleetData fleet = state.View.Fleet;
             return fleet.Nodes.Keys.All(name => Bytes(fleet, name).AsSpan().SequenceEqual(Bytes(Elsewhere(fleet, name), name)));
-        }).Check(Config.QuickThrowOnFailure.WithMaxTest(200).WithEndSize(120));
+        }).Check(Config.QuickThrowOnFailure.WithMaxTest(SeedCount.Of(200)).WithEndSize(120));
 
     [Test]
     public void Of_250_servers_one_knows_a_handful()

@@ -126,7 +126,7 @@ internal sealed class FleetStateProperties
     }
 
     private static void Check(Func<(ulong Term, byte[] Payload)[], bool> property) =>
-        Prop.ForAll(CommandGenerator.Entries, property).Check(Config.QuickThrowOnFailure.WithMaxTest(200).WithEndSize(120));
+        Prop.ForAll(CommandGenerator.Entries, property).Check(Config.QuickThrowOnFailure.WithMaxTest(SeedCount.Of(200)).WithEndSize(120));
 
     private static FleetState Run((ulong Term, byte[] Payload)[] entries)
     {

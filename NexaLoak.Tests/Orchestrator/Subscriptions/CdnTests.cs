@@ -48,6 +48,7 @@ public sealed class CdnTests
     }
 
     [Test]
+    [Long]
     public async Task Its_records_are_proxied_and_go_when_it_is_retired()
     {
         await using CloudflareEmulator cloud = await Alone.StartCloudAsync();

@@ -114,6 +114,7 @@ internal sealed class SubscriptionTests : VpnNodeTests
     }
 
     [Test]
+    [Long]
     public async Task The_old_address_of_another_panel_leads_there_and_the_website_hears_who_comes()
     {
         using var website = new TcpListener(IPAddress.Loopback, 0);

@@ -91,6 +91,7 @@ public sealed class EngineLimitTests
     [TestCase("Xray", WebSocket, Upgrade, 1)]
     [TestCase("Xray", Xhttp + Trusting, ForwardedFor, 2)]
     [TestCase("Xray", Xhttp, "", 1)]
+    [Long]
     public async Task Users_behind_nginx_are_disconnected(string kind, string stream, string headers, int devices)
     {
         await using var engine = LimitedEngine.Of(Enum.Parse<EngineKind>(kind));
@@ -104,6 +105,7 @@ public sealed class EngineLimitTests
     [TestCase("V2Ray", true)]
     [TestCase("Xray", true)]
     [TestCase("Xray", false)]
+    [Long]
     public async Task Behind_a_TCP_proxy_devices_need_the_PROXY_protocol(string kind, bool sendsHeader)
     {
         await using var engine = LimitedEngine.Of(Enum.Parse<EngineKind>(kind));

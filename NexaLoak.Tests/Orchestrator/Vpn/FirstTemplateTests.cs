@@ -16,6 +16,7 @@ public sealed class FirstTemplateTests
 {
     /// <summary>Otherwise the engines do not serve the page, and the next start of a node restarts its engine to add it.</summary>
     [Test]
+    [Long]
     public async Task The_probe_page_exists_before_a_new_fleet_has_its_first_config()
     {
         // The leader chooses the page within a second, so the test holds that command back.

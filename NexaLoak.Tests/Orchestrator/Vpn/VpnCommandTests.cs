@@ -11,6 +11,7 @@ namespace NexaLoak.Tests.Orchestrator.Vpn;
 internal sealed class VpnCommandTests : VpnNodeTests
 {
     [Test]
+    [Long]
     public async Task A_document_that_was_set_is_what_the_service_runs_by()
     {
         using ProgramRun node = await ServeAsync();

@@ -6,6 +6,7 @@ namespace NexaLoak.Tests.Packaging.Debian;
 /// <summary>The rules that <c>change-network</c> keeps in real firewalls, in a network and with files of their own.</summary>
 [UnsupportedOSPlatform("windows")]
 [Parallelizable(ParallelScope.All)]
+[Long]
 public sealed class FirewallRuleTests
 {
     private const string World = """
@@ -52,7 +53,6 @@ public sealed class FirewallRuleTests
     }
 
     [Test]
-    [Slow]
     public async Task Ufw_gets_ports_and_routes_and_keeps_the_operators_rules()
     {
         string said = await RunAsync(

@@ -8,7 +8,7 @@ namespace NexaLoak.Tests.Checking;
 [Parallelizable(ParallelScope.All)]
 internal sealed class PlantedAnomalyTests
 {
-    private const int Histories = 500;
+    private static readonly int Histories = SeedCount.Of(500);
 
     [Test]
     public void Histories_of_a_right_store_are_valid()

@@ -16,6 +16,7 @@ internal sealed class RegisterOracleTests
     [TestCase(11, 8, 2_000)]
     public void The_search_agrees_with_trying_all_orders(int operations, int values, int histories)
     {
+        histories = SeedCount.Of(histories);
         (int good, int bad) = (0, 0);
         for (int seed = 0; seed < histories; seed++)
         {

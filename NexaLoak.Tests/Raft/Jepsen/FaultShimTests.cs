@@ -7,7 +7,7 @@ namespace NexaLoak.Tests.Jepsen;
 
 /// <summary>What the library of faults does to a process: to the calls of the storage, and to the clocks and timers of .NET.</summary>
 [NonParallelizable]
-[Slow]
+[Long]
 internal sealed class FaultShimTests
 {
     private static readonly TimeSpan Tolerance = TimeSpan.FromMinutes(10);

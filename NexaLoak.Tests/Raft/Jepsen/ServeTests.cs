@@ -148,6 +148,7 @@ internal sealed class ServeTests
     }
 
     [Test]
+    [Long]
     public async Task A_node_without_a_leader_says_that_nothing_was_carried_out()
     {
         using var joining = new ServedNode("--join");

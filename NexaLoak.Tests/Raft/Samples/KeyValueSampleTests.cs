@@ -17,6 +17,16 @@ public sealed class KeyValueSampleTests
     }
 
     [Test]
+    public void The_README_shows_lines_of_the_sample_in_their_order()
+    {
+        string readme = File.ReadAllText(Path.Combine(Repository.Root, "README.md"));
+        string[] shown = readme.Split("```csharp")[1].Split("```")[0].Split('\n', StringSplitOptions.RemoveEmptyEntries);
+        string[] sample = File.ReadAllLines(Path.Combine(Repository.Root, "docs", "samples", "KeyValue", "Program.cs"));
+        Assert.That(shown, Is.Not.Empty.And.EqualTo(sample.Where(shown.Contains)));
+    }
+
+    [Test]
+    [Long]
     public async Task A_request_has_no_log_scope_or_activity()
     {
         using var data = new TempDirectory();
@@ -35,5 +45,6 @@ public sealed class KeyValueSampleTests
     }
 
     [Test]
+    [Long]
     public Task Three_processes_keep_what_was_written_when_one_of_them_is_killed_and_then_all() => KeyValueScenario.RunAsync(Program);
 }

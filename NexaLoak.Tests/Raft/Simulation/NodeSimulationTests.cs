@@ -32,15 +32,16 @@ internal sealed class NodeSimulationTests
     public void Slow_snapshots_do_not_prolong_a_call_that_waits_for_the_disk() =>
         Assert.That(new NodeRun(8_002_387, NodeMutant.None).Run(Duration).Failure, Is.Null);
 
-    [Test]
-    public void A_seed_replays_identically([Range(0, 3)] int seed)
+    private static IEnumerable<int> ReplayedSeeds => Enumerable.Range(0, SeedCount.Of(4));
+
+    [TestCaseSource(nameof(ReplayedSeeds))]
+    public void A_seed_replays_identically(int seed)
     {
         SimulationResult Run() => new NodeRun((ulong)seed, NodeMutant.None).Run(Duration / 2);
         SimulationResult first = Run();
         Assert.That(Run(), Is.EqualTo(first));
     }
 
-    [Slow]
     [TestCase(NodeMutant.ClusterIdDropped, "N1 |N3 |N4 |N9 ")]
     [TestCase(NodeMutant.StorageIdReused, "N1 |N3 |N4 ")]
     [TestCase(NodeMutant.RestoreReusesIndexes, "N3 ")]
@@ -49,6 +50,7 @@ internal sealed class NodeSimulationTests
     [TestCase(NodeMutant.LeaderClockTrusted, "N5 ")]
     [TestCase(NodeMutant.LeaseAssumed, "N4 ")]
     [TestCase(NodeMutant.DuplicateForwardApplied, "N2 ")]
+    [Long]
     public void A_disabled_safeguard_is_found(NodeMutant mutant, string property)
     {
         // A search first tries the seed that has found its fault before.

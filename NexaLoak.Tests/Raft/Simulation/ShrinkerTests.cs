@@ -18,6 +18,7 @@ internal sealed class ShrinkerTests
     [TestCase("middle-cut-silently")]
     [TestCase("wiped-node-votes")]
     [TestCase("stale-read-past-bound")]
+    [Long]
     public void A_recorded_run_fails_as_the_run_did(string mutant)
     {
         (SimulationResult original, Scenario recorded) = Fail(mutant);

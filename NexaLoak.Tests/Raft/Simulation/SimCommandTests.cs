@@ -94,6 +94,7 @@ internal sealed class SimCommandTests
 
     /// <summary>A run of a few milliseconds meets next to nothing.</summary>
     [Test]
+    [Long]
     public void A_campaign_that_met_too_little_is_vacuous()
     {
         string[] campaign = ["sim", "--seeds", "1000", "--virtual", "5ms"];

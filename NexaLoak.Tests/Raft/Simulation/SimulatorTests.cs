@@ -72,9 +72,9 @@ internal sealed class SimulatorTests
     [Test]
     public void The_same_seed_gives_the_same_run_and_another_seed_another()
     {
-        SeedCampaign first = Run(start: 7000, seeds: 40);
-        SeedCampaign second = Run(start: 7000, seeds: 40, threads: 1);
-        SeedCampaign other = Run(start: 7001, seeds: 40);
+        SeedCampaign first = Run(start: 7000, seeds: SeedCount.Of(40));
+        SeedCampaign second = Run(start: 7000, seeds: SeedCount.Of(40), threads: 1);
+        SeedCampaign other = Run(start: 7001, seeds: SeedCount.Of(40));
         Assert.That((second.TraceHash, second.Steps), Is.EqualTo((first.TraceHash, first.Steps)));
         Assert.That(other.TraceHash, Is.Not.EqualTo(first.TraceHash));
     }

@@ -25,6 +25,7 @@ internal sealed class WorkloadTests
     }
 
     [Test]
+    [Long]
     public void The_same_seed_gives_the_same_run_on_any_number_of_threads([Values] Workload workload)
     {
         var options = new SimulationOptions(TwentySeconds / 2, Mutant.None) { Workload = workload };
@@ -46,6 +47,7 @@ internal sealed class WorkloadTests
     [TestCase("answered-when-appended", Workload.Bank, 9UL, "H bank balances")]
     [TestCase("retry-carried-out", Workload.Session, 0UL, "H linearizable lists")]
     [TestCase("sessions-not-in-snapshot", Workload.Session, 0UL, "H linearizable lists")]
+    [Long]
     public void The_checkers_find_a_planted_bug_by_what_clients_saw(string mutant, Workload workload, ulong start, string property)
     {
         const int Seeds = 5;

@@ -8,6 +8,7 @@ namespace NexaLoak.Tests.Storage;
 /// </summary>
 [TestFixture]
 [Platform("Linux")]
+[Long]
 public sealed class FailedSyncTests
 {
     [TestCase("Ext4")]

@@ -109,6 +109,7 @@ public sealed class FasterDamageTests
     }
 
     [Test]
+    [Long]
     public async Task A_last_commit_cut_at_any_byte_gives_the_state_before_it()
     {
         SimulatedDisk before = await Written(closed: false, lastCommit: false);

@@ -18,7 +18,7 @@ public sealed class FasterKillTests
     {
         using var directory = new TempDirectory();
         string data = Path.Combine(directory.Path, "data");
-        for (int round = 1; round <= 4; round++)
+        for (int round = 1; round <= SeedCount.Of(4); round++)
         {
             ulong durable = await WriteAndKill(data, writes: 100 * round);
             string copy = Path.Combine(directory.Path, $"copy{round}");

@@ -1,4 +1,3 @@
-using System.Globalization;
 using Microsoft.Extensions.Logging.Abstractions;
 using NUnit.Framework;
 using Raft.Core.Log;
@@ -25,7 +24,7 @@ public sealed class FasterModelTests
     private const int Parts = 4;
 
     /// <summary>How many runs the parts share.</summary>
-    private static int Runs => int.Parse(Environment.GetEnvironmentVariable(RunsVariable) ?? "240", NumberStyles.None, CultureInfo.InvariantCulture);
+    private static int Runs => CampaignSetting.Read(RunsVariable, 1) ?? SeedCount.Of(240);
 
     [TestCase(0)]
     [TestCase(1)]

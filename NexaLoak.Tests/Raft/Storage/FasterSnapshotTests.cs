@@ -149,7 +149,7 @@ public sealed class FasterSnapshotTests
         for (bool crashed = true; crashed; steps++)
         {
             crashed = false;
-            for (int draw = 0; draw < 6; draw++)
+            for (int draw = 0; draw < SeedCount.Of(6); draw++)
             {
                 SimulatedDisk disk = await Filled(40);
                 var session = new StorageSession(Open(disk));
@@ -197,6 +197,7 @@ public sealed class FasterSnapshotTests
 
     [TestCase(8 << 10, TestName = "Disk_use_after_a_compaction_is_what_is_live_and_two_files_of_two_pages")]
     [TestCase(32 << 10, TestName = "Disk_use_after_a_compaction_is_what_is_live_and_two_files_of_eight_pages")]
+    [Long]
     public async Task Disk_use_after_a_compaction_is_what_is_live_and_two_files(int segmentBytes)
     {
         FasterStorageOptions options = Options with { SegmentBytes = segmentBytes };

@@ -38,6 +38,7 @@ public sealed class PowerCutTests
 
     [TestCase("files")]
     [TestCase("names")]
+    [Long]
     public async Task A_storage_that_lies_about_its_syncs_is_found(string lie)
     {
         (int code, string[] lines) = await RunAsync("--cuts", "100", "--lie", lie);
@@ -47,6 +48,7 @@ public sealed class PowerCutTests
     }
 
     [Test]
+    [Long]
     public async Task Nothing_is_left_behind_when_the_command_is_killed()
     {
         using ProgramRun command = Start("--cuts", "1000000");

@@ -10,6 +10,7 @@ public sealed class HostedRemovalTests
 {
     /// <summary>The restart is long after the removal for a process that has seen nothing of it.</summary>
     [Test]
+    [Long]
     public async Task An_application_that_was_removed_while_it_was_away_is_told_and_ends()
     {
         await using var cluster = new HostedCluster(3)

@@ -148,6 +148,7 @@ public sealed class RevocationTests
     }
 
     [Test]
+    [Long]
     public async Task A_hosted_cluster_goes_on_without_a_member_that_is_revoked()
     {
         using var folder = new TemporaryFolder();

@@ -25,6 +25,7 @@ public sealed class SnapshotTransferOverTlsTests
     private static readonly NodeId s_late = new(3);
 
     [Test]
+    [Long]
     public async Task A_transfer_that_is_cut_half_way_goes_on_where_it_was_and_disturbs_nobody()
     {
         await using var cluster = new TransportCluster(3);

@@ -40,8 +40,10 @@ internal sealed class FleetSimulationTests
         AccessCheck.OldLinksWork,
     ];
 
-    [Test]
-    public void A_small_fleet_keeps_its_invariants([Range(FixedSeeds + 1, FixedSeeds + 4)] int seed)
+    private static IEnumerable<int> SmallFleetSeeds => Enumerable.Range(FixedSeeds + 1, SeedCount.Of(4));
+
+    [TestCaseSource(nameof(SmallFleetSeeds))]
+    public void A_small_fleet_keeps_its_invariants(int seed)
     {
         FleetResult result = FleetRun.Run(FleetScenario.Draw(seed, days: 30, servers: 5));
 

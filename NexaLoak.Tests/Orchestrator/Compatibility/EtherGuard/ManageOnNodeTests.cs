@@ -10,6 +10,7 @@ namespace NexaLoak.Tests.Orchestrator.Compatibility.EtherGuard;
 public sealed class ManageOnNodeTests
 {
     [Test]
+    [Long]
     public async Task An_operator_opens_it_by_a_super_nodes_file_and_the_log_never_has_a_password()
     {
         await using CloudflareEmulator cloud = await Alone.StartCloudAsync();

@@ -7,6 +7,7 @@ namespace NexaLoak.Tests.Orchestrator.Demo.Emulators;
 /// <summary>What BIND's own client sees, where it is installed.</summary>
 [TestFixture]
 [CancelAfter(60_000)]
+[Long]
 public sealed class DigTests
 {
     private EmulatorFixture _fixture = null!;

@@ -6,7 +6,7 @@ namespace NexaLoak.Tests.Orchestrator.Demo.Emulators;
 
 /// <summary>Hetzner's own CLI works with the Hetzner emulator.</summary>
 [Parallelizable]
-[Slow]
+[Long]
 public sealed class HcloudTests
 {
     [Test]

@@ -68,6 +68,7 @@ public sealed class LeadershipTransferTests
     }
 
     [Test]
+    [Long]
     public async Task A_failure_that_follows_the_leader_causes_ever_fewer_transfers()
     {
         await using var fleet = new ProbingVoters();

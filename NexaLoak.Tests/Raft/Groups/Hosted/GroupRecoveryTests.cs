@@ -18,7 +18,7 @@ internal sealed class GroupRecoveryTests
     private static readonly ClusterConfiguration _alone = new([NodeOf(1)]);
 
     [Test]
-    [Slow]
+    [Long]
     public async Task Groups_on_files_survive_a_restore_and_then_the_loss_of_two_disks()
     {
         await using var cluster = new GrpcGroupCluster();

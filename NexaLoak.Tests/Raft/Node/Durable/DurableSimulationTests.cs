@@ -7,6 +7,7 @@ public sealed class DurableSimulationTests
 {
     /// <summary><c>RAFT_DURABLE_SEEDS</c> sets the number of seeds.</summary>
     [Test]
+    [Long]
     public void Commands_are_applied_exactly_once_through_crashes_power_cuts_and_membership_changes()
     {
         ulong seeds = ulong.Parse(Environment.GetEnvironmentVariable("RAFT_DURABLE_SEEDS") ?? "10", CultureInfo.InvariantCulture);

@@ -24,6 +24,7 @@ internal sealed class GroupsSimulationTests
     }
 
     [TestCaseSource(nameof(AllMutants))]
+    [Long]
     public void A_bug_planted_among_groups_is_found(string name)
     {
         GroupsMutant mutant = GroupsMutantCatalog.Find(name)!;

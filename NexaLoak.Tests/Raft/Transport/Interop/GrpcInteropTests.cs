@@ -13,6 +13,7 @@ namespace NexaLoak.Tests.Transport.Interop;
 /// <summary>Talks with another implementation of gRPC, so that what is spoken is gRPC and not a dialect.</summary>
 [TestFixture]
 [Parallelizable(ParallelScope.All)]
+[Long]
 public sealed class GrpcInteropTests
 {
     private const string Exchange = $"{ExchangeHeaders.ServicePath}/{ExchangeHeaders.MethodName}";
