@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Mvc;
 using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Compatibility.ApiV1;
@@ -35,26 +36,26 @@ internal static class ExitControllerEndpoints
                 return Answer(new JsonObject { ["detail"] = refusal.Message }, StatusCodes.Status409Conflict);
             }
         });
-        group.MapGet("/nodes", (HttpRequest request, FleetState state, FleetProposer clock) => Answer(TokenText.IsMarzbanSession(request)
+        group.MapGet("/nodes", (HttpRequest request, [FromServices] FleetState state, [FromServices] FleetProposer clock) => Answer(TokenText.IsMarzbanSession(request)
             ? MarzbanSystem.Nodes(state.View.Fleet)
             : new JsonArray([.. state.View.Fleet.Nodes.Values.Select(node => (JsonNode)ExitNode.Of(state.View.Fleet, node, clock.NowUnixMs))])))
             .ServeAtAdminUrl();
-        group.MapGet("/nodes/{id}", (string id, FleetState state, FleetProposer clock) => Describe(state.View.Fleet, state.View.Fleet.Nodes.GetValueOrDefault(id), clock.NowUnixMs, $"Node {id} not found"));
+        group.MapGet("/nodes/{id}", (string id, [FromServices] FleetState state, [FromServices] FleetProposer clock) => Describe(state.View.Fleet, state.View.Fleet.Nodes.GetValueOrDefault(id), clock.NowUnixMs, $"Node {id} not found"));
         group.MapPost("/nodes/{id}/start", (string id, HttpContext http) => SteerAsync(VpnServiceOperations.Start, id, http));
         group.MapPost("/nodes/{id}/restart", (string id, HttpContext http) => SteerAsync(VpnServiceOperations.Restart, id, http));
         group.MapDelete("/nodes/{id}/stop", (string id, HttpContext http) => SteerAsync(VpnServiceOperations.Stop, id, http));
         group.MapGet("/nodes/{id}/logs", (string id) => Results.LocalRedirect($"{CommandRoutes.Prefix}/servers/{Uri.EscapeDataString(id)}/log", preserveMethod: true));
         group.MapPost("/speed-test/{id}", async (string id, HttpContext http) =>
             Answer(ExitNode.Describe(await RunAsync(SpeedOperations.Run, new SpeedTestRequest(id), http))));
-        group.MapGet("/speed-test/results", (FleetState state) => Answer(new JsonArray([.. state.View.Fleet.Speeds.Select(one => (JsonNode)ExitNode.Describe(SpeedOperations.ToResponse(one.Key, one.Value)))])));
-        group.MapGet("/speed-test/results/{id}", (string id, FleetState state) => state.View.Fleet.Speeds.GetValueOrDefault(id) is { } speed
+        group.MapGet("/speed-test/results", ([FromServices] FleetState state) => Answer(new JsonArray([.. state.View.Fleet.Speeds.Select(one => (JsonNode)ExitNode.Describe(SpeedOperations.ToResponse(one.Key, one.Value)))])));
+        group.MapGet("/speed-test/results/{id}", (string id, [FromServices] FleetState state) => state.View.Fleet.Speeds.GetValueOrDefault(id) is { } speed
             ? Answer(ExitNode.Describe(SpeedOperations.ToResponse(id, speed))) : Answer(new JsonObject { ["detail"] = $"No speed test results for {id}" }, StatusCodes.Status404NotFound));
-        group.MapGet("/stats", (FleetState state, FleetProposer clock) => Answer(Sum(state.View.Fleet, clock.NowUnixMs)));
-        group.MapGet("/countries", (FleetState state) => Answer(new JsonArray(
+        group.MapGet("/stats", ([FromServices] FleetState state, [FromServices] FleetProposer clock) => Answer(Sum(state.View.Fleet, clock.NowUnixMs)));
+        group.MapGet("/countries", ([FromServices] FleetState state) => Answer(new JsonArray(
             [.. state.View.Fleet.Nodes.Values.Select(node => CountryCodes.Of(node.Profile.Country)).Where(country => country.Length > 0).Distinct().Order(StringComparer.Ordinal).Select(country => (JsonNode)country)])));
-        group.MapGet("/load-balancer/best-node/{country}", (string country, FleetState state, FleetProposer clock) =>
+        group.MapGet("/load-balancer/best-node/{country}", (string country, [FromServices] FleetState state, [FromServices] FleetProposer clock) =>
             Describe(state.View.Fleet, Chooser.Next(state.View.Fleet, CountryCodes.Of(country) is { Length: > 0 } known ? known : country, clock.NowUnixMs), clock.NowUnixMs, $"No healthy nodes available for {country}"));
-        group.MapGet("/load-balancer/strategy", (FleetState state) => Answer(new JsonObject { ["strategy"] = StrategyWords.Of(state.View.Fleet.Pools.StrategyOf("")) }));
+        group.MapGet("/load-balancer/strategy", ([FromServices] FleetState state) => Answer(new JsonObject { ["strategy"] = StrategyWords.Of(state.View.Fleet.Pools.StrategyOf("")) }));
         group.MapPost("/load-balancer/strategy", async (HttpRequest request, string? strategy, CancellationToken cancellation) =>
         {
             string word = strategy ?? await ReadStrategyAsync(request, cancellation);

@@ -31,7 +31,8 @@ internal sealed class StatusClient : IDisposable
     {
         try
         {
-            return await _http.GetFromJsonAsync(new Uri(node, "api/v1/status"), ApiJson.Default.NodeStatus, cancellationToken)
+            byte[] json = await _http.GetByteArrayAsync(new Uri(node, "api/v1/status"), cancellationToken);
+            return JsonSerializer.Deserialize(json, ApiJson.Default.NodeStatus)
                 ?? throw new IOException($"{node} did not return a NexaLoak response. Check the address and port.");
         }
         catch (HttpRequestException error) when (error.StatusCode == HttpStatusCode.MisdirectedRequest)

@@ -1,3 +1,4 @@
+using Microsoft.AspNetCore.Mvc;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using Raft.Core.Node;
 
@@ -14,8 +15,8 @@ internal static class StatusEndpoints
             StatusOperations.StreamEvents);
 
         // These say next to nothing, and load balancers ask for them by names of their own.
-        routes.MapGet("/healthz", (IRaft raft, DataDisk disk) => Healthz(raft.Status, disk.Danger));
-        routes.MapGet("/readyz", (IRaft raft) => Readyz(raft.Status));
+        routes.MapGet("/healthz", ([FromServices] IRaft raft, [FromServices] DataDisk disk) => Healthz(raft.Status, disk.Danger));
+        routes.MapGet("/readyz", ([FromServices] IRaft raft) => Readyz(raft.Status));
     }
 
     /// <summary>Whether the process is of any use: what may pass, as a lost leader, is no reason to start it anew.</summary>

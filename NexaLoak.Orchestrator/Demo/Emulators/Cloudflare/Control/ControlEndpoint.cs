@@ -49,8 +49,8 @@ internal sealed class ControlEndpoint(FaultBoard<EmulatedRecord> faults, Request
     {
         try
         {
-            FaultRule rule = await JsonSerializer.DeserializeAsync(
-                context.Request.Body, EmulatorJsonContext.Default.FaultRule, context.RequestAborted)
+            using JsonDocument body = await JsonDocument.ParseAsync(context.Request.Body, cancellationToken: context.RequestAborted);
+            FaultRule rule = body.Deserialize(EmulatorJsonContext.Default.FaultRule)
                 ?? throw new JsonException("null is not a fault.");
             await WriteAsync(context, StatusCodes.Status201Created, FaultState.Of(faults.Add(rule)), EmulatorJsonContext.Default.FaultState);
         }

@@ -1,6 +1,5 @@
 using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Api.Pipeline;
-using Scalar.AspNetCore;
 
 namespace NexaLoak.Orchestrator.Api.OpenApi;
 
@@ -9,11 +8,6 @@ namespace NexaLoak.Orchestrator.Api.OpenApi;
 /// </summary>
 internal static class ApiReference
 {
-    // The page's script is embedded. The policy blocks the fonts and other resources that it would load from elsewhere.
-    private const string Policy =
-        "default-src 'none'; script-src 'self' 'unsafe-inline'; style-src 'unsafe-inline'; connect-src 'self'; "
-        + "img-src 'self' data:; font-src data:; base-uri 'none'; frame-ancestors 'none'";
-
     private const string Usage =
         "Manages a VPN fleet. Send requests to any voter. Create a token with 'nexaloak tokens add NAME --scope SCOPES'.";
 
@@ -30,23 +24,10 @@ internal static class ApiReference
 
     private static void Map(IEndpointRouteBuilder routes, string prefix, string description)
     {
-        string path = $"{prefix}/openapi.json";
         var document = new Lazy<string>(() => OpenApiDocument.Of(prefix, description, routes.Mapped<IRouteDescription>()).ToJsonString());
-        routes.MapGet(path, () => Results.Text(document.Value, "application/json")).RequireKnownHost();
-        routes
-            .MapScalarApiReference($"{prefix}/docs", options =>
-            {
-                options.Title = "NexaLoak";
-                options.DefaultFonts = false;
-                options.OpenApiRoutePattern = path;
-            })
-            .RequireKnownHost()
-            .AddEndpointFilter(
-                static (context, next) =>
-                {
-                    context.HttpContext.Response.Headers.ContentSecurityPolicy = Policy;
-                    return next(context);
-                }
-            );
+        RouteGroupBuilder group = routes.MapGroup(prefix).RequireKnownHost();
+        group.MapGet("/openapi.json", () => Results.Text(document.Value, "application/json"));
+        group.MapGet("/docs/{name?}", ReferencePage.Page);
+        group.MapGet("/docs/scalar.js", ReferencePage.Script);
     }
 }
