@@ -7,6 +7,7 @@ namespace NexaLoak.Tests.Released;
 [Platform("Linux")]
 [Long]
 [TestFixture("a0c6518")]
+[TestFixture("e240c47")]
 [TestFixture(ReleasedVersions.Last)]
 internal sealed class ReleasedAnswersTests(string version) : SandboxedFleetTests(version)
 {
