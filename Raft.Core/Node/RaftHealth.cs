@@ -77,6 +77,7 @@ public sealed record RaftHealth(RaftHealthState State, string Reason)
                 lag > 0
                     ? $"The state machine is slow, and {lag} entries behind what is committed."
                     : "Entries are not being committed. Check the members' disks, and the links and their MTU."),
+            { LeaderWorkFailure: { } failure } => new(RaftHealthState.Degraded, failure),
             _ => new(RaftHealthState.Healthy, string.Empty),
         };
     }

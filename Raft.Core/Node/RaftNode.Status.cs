@@ -42,6 +42,7 @@ public sealed partial class RaftNode
                     && view is { IsStateMachineStalled: false, IsStorageStalled: false, IsReplicationStalled: false }
                     && view is { IsRemoved: false, IsRejoining: false, IsStateDiverged: false },
                 AwaitedFounders = _identity?.Poll.Awaited ?? [],
+                LeaderWorkFailure = view.Role == Role.Leader ? _workMonitor.Summary : null,
                 Failure = _failure,
                 IsStopped = isStopped,
             };
@@ -118,6 +119,7 @@ public sealed partial class RaftNode
         => new()
         {
             Id = Id,
+            WorkMonitor = _workMonitor,
             Role = _core.Role,
             Term = _core.Term,
             Leader = _core.Leader,

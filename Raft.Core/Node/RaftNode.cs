@@ -4,6 +4,7 @@ using Raft.Core.Consensus;
 using Raft.Core.Membership;
 using Raft.Core.Node.Events;
 using Raft.Core.Node.Forwarding;
+using Raft.Core.Node.Leading;
 using Raft.Core.Node.Scheduling;
 using Raft.Core.StateMachine;
 using Raft.Core.Storage;
@@ -30,6 +31,7 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
     private readonly PendingProposals _proposals;
     private readonly PendingReads _reads;
     private readonly ApplyLoop _apply;
+    private readonly LeaderWorkMonitor _workMonitor;
     private readonly ClusterClock? _clock;
     private readonly CancellationTokenSource _stop = new();
     private readonly TaskCompletionSource _completion;
@@ -101,6 +103,7 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
         _transport = transport;
         _time = BootTimeProvider.InPlaceOf(time);
         _logger = logger ?? NullLogger<RaftNode>.Instance;
+        _workMonitor = new LeaderWorkMonitor(_logger, _stop.Token);
         _mailbox = CreateMailbox();
         _coalescer = new MessageCoalescer(scheduler.AwakeTime, _mailbox.Wake);
         _events = new EventHub(options.EventCapacity);
@@ -178,6 +181,7 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
     {
         if (Interlocked.Exchange(ref _started, 1) == 0)
         {
+            _stop.Cancel();
             _mailbox.Close();
             EndObservation();
             _released.TrySetResult();

@@ -86,6 +86,12 @@ public sealed record RaftStatus
     /// <summary>On a leader, the other members whose checksum differs from the majority's, in ascending order.</summary>
     public IReadOnlyList<NodeId> DivergedMembers { get; init; } = [];
 
+    /// <summary>Names each <see cref="Leading.LeaderWork"/> that is failing on this leader, and why; <c>null</c> if none is.</summary>
+    public string? LeaderWorkFailure { get; init; }
+
+    /// <summary>Where leader work reports its failures. The status carries it through any wrapper of <see cref="IRaft"/>.</summary>
+    internal Leading.LeaderWorkMonitor? WorkMonitor { get; init; }
+
     /// <summary>The <see cref="IdentityConflict"/> is with the leader that this node follows.</summary>
     internal bool HasDiverged { get; init; }
 
