@@ -1,6 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using Microsoft.AspNetCore.Hosting;
-using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
@@ -11,15 +9,15 @@ using Raft.Transport.Grpc.Security;
 
 namespace Raft.Transport.Grpc.Hosting;
 
-/// <summary>Names the parts of a node that <see cref="RaftServices"/> added.</summary>
+/// <summary>Registers the components of a node that <see cref="RaftServices"/> added.</summary>
 public static class RaftBuilderExtensions
 {
     /// <summary>
-    /// Connects the node with the others over gRPC. Kestrel listens for them where <see cref="RaftHostOptions.Listen"/> says, beside the application's own
-    /// URLs; the application must call <see cref="RaftEndpoints.MapRaft"/>.
+    /// Connects the node to its peers over gRPC. The transport runs its own server at <see cref="RaftHostOptions.Listen"/>, in any .NET
+    /// host, and shares no middleware, limits or addresses with the application.
     /// </summary>
     /// <param name="builder">The node.</param>
-    /// <param name="configure">Changes limits and times after the configuration was read.</param>
+    /// <param name="configure">Changes limits and timeouts after the configuration was read.</param>
     public static IRaftBuilder UseGrpcTransport(this IRaftBuilder builder, Action<GrpcTransportOptions>? configure = null)
     {
         ArgumentNullException.ThrowIfNull(builder);
@@ -42,12 +40,11 @@ public static class RaftBuilderExtensions
                 provider.GetService<TimeProvider>());
         });
         services.AddSingleton<IRaftTransport>(static provider => provider.GetRequiredService<GrpcRaftTransport>());
-        services.AddSingleton<IConfigureOptions<KestrelServerOptions>, RaftKestrelSetup>();
-        services.AddSingleton<IStartupFilter, ApplicationUrls>();
+        services.AddSingleton<RaftServer>();
         return builder;
     }
 
-    /// <summary>Names the state machine, a singleton that the application may also ask for by its own type.</summary>
+    /// <summary>Registers the state machine as a singleton, which the application may also resolve by its own type.</summary>
     public static IRaftBuilder UseStateMachine<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] T>(this IRaftBuilder builder)
         where T : class, IStateMachine
     {

@@ -10,20 +10,28 @@ namespace Raft.Transport.Grpc.Hosting;
 /// leadership over while other nodes still reach it.
 /// </summary>
 internal sealed partial class RaftHostedService(
+    IEnumerable<RaftServer> servers,
     RaftNode node,
     InboundCalls inbound,
     IHostApplicationLifetime lifetime,
     IOptions<RaftHostOptions> options,
     ILogger<RaftHostedService> logger) : IHostedLifecycleService
 {
+    // Resolved before the node, so that it is disposed after it. There is none with a custom transport.
+    private readonly RaftServer? _server = servers.LastOrDefault();
+
     public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public Task StartAsync(CancellationToken cancellationToken)
+    public async Task StartAsync(CancellationToken cancellationToken)
     {
+        if (_server is not null)
+        {
+            await _server.StartAsync(cancellationToken).ConfigureAwait(false);
+        }
+
         node.Start();
         _ = node.Completion.ContinueWith(OnFailed, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
         _ = node.Completion.ContinueWith(OnStopped, CancellationToken.None, TaskContinuationOptions.OnlyOnRanToCompletion, TaskScheduler.Default);
-        return Task.CompletedTask;
     }
 
     public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
@@ -36,6 +44,11 @@ internal sealed partial class RaftHostedService(
         }
         finally
         {
+            if (_server is not null)
+            {
+                await _server.DisposeAsync().ConfigureAwait(false);
+            }
+
             inbound.End();
         }
     }

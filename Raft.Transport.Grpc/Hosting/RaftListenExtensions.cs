@@ -17,13 +17,13 @@ public static class RaftListenExtensions
     private static readonly TimeSpan _pingDelay = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// Listens for the nodes of a cluster, with TLS both ways. The address may also serve the application's own endpoints for them; see
-    /// <see cref="RaftPeerExtensions.GetRaftPeer"/>. The whole server then pings HTTP/2 connections that are silent for ten seconds, unless it did so earlier.
+    /// Listens for peers with mutual TLS. The address also serves the application's own endpoints to them; see
+    /// <see cref="RaftPeerExtensions.GetRaftPeer"/>. The whole server then pings idle HTTP/2 connections after at most ten seconds.
     /// Its HTTP/2 flow-control windows grow to 4 MiB, unless the application has changed one of them.
     /// </summary>
     /// <param name="kestrel">The server.</param>
     /// <param name="endPoint">Where to listen.</param>
-    /// <param name="authentication">The node's certificate and whom to trust; <c>null</c> for plain text, which only a loopback address may have.</param>
+    /// <param name="authentication">The node's credentials; <c>null</c> for plaintext, which requires a loopback address.</param>
     /// <exception cref="ArgumentException">Plain text was asked for on an address that is not a loopback one.</exception>
     public static void ListenRaft(this KestrelServerOptions kestrel, IPEndPoint endPoint, PeerAuthentication? authentication)
     {
@@ -47,6 +47,7 @@ public static class RaftListenExtensions
             {
                 // Without TLS there is no negotiation: HTTP/1 would be assumed.
                 listen.Protocols = HttpProtocols.Http2;
+                MarkShared(listen);
             }
             else
             {
@@ -56,8 +57,8 @@ public static class RaftListenExtensions
     }
 
     /// <summary>
-    /// Secures an address with TLS 1.3 for the nodes of a cluster: whoever shows no valid certificate of it is refused, with a warning in the log that says who
-    /// and why. Connections that have not shown one yet are bounded in number and in time, so that those who open many and say nothing do no harm.
+    /// Requires mutual TLS 1.3 on an address. A caller without a valid certificate of the cluster is rejected, and a warning gives its
+    /// address and the reason. Unauthenticated connections are limited in number and duration.
     /// </summary>
     public static ListenOptions UseRaftTls(this ListenOptions listen, PeerAuthentication authentication)
     {
@@ -67,12 +68,16 @@ public static class RaftListenExtensions
         var arrivals = new Arrivals(authentication, new RefusalLog(logger, TimeProvider.System));
 
         listen.Protocols = HttpProtocols.Http1AndHttp2;
+        MarkShared(listen);
         listen.Use(next => connection => arrivals.AdmitAsync(connection, next));
         return listen.UseHttps(new TlsHandshakeCallbackOptions
         {
             OnConnection = handshake => ValueTask.FromResult(arrivals.Receive(handshake.Connection, handshake.ClientHelloInfo.ServerName)),
         });
     }
+
+    private static void MarkShared(ListenOptions listen)
+        => listen.ApplicationServices?.GetService<InboundCalls>()?.UseApplicationServer = true;
 
     /// <summary>A window limits the bytes per round trip. Kestrel has no setting for a single port.</summary>
     private static void RaiseDefaultWindows(Http2Limits limits)

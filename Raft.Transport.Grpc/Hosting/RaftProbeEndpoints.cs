@@ -17,6 +17,7 @@ public static class RaftProbeEndpoints
     /// Liveness fails only when the node has stopped. Readiness passes when the node has caught up with a leader
     /// (<see cref="RaftStatus.IsReady"/>), and so have its groups (<see cref="RaftGroups.GetReadiness"/>). Without a leader, it passes only
     /// while a peer with a higher ID has no DNS record: a StatefulSet with ordered startup creates that pod only after this one is ready.
+    /// The application's fallback authorization policy does not apply; call <c>RequireAuthorization</c> to protect the probes.
     /// </remarks>
     /// <exception cref="InvalidOperationException">The application has no node.</exception>
     public static IEndpointConventionBuilder MapRaftProbes(this IEndpointRouteBuilder endpoints)
@@ -37,7 +38,7 @@ public static class RaftProbeEndpoints
             (bool, string) readiness = await probes.ReadinessAsync(raft.Status, context.RequestAborted).ConfigureAwait(false);
             await AnswerAsync(context, readiness).ConfigureAwait(false);
         });
-        return group;
+        return group.SkipFallbackPolicy();
     }
 
     private static Task AnswerAsync(HttpContext context, (bool Passes, string Reason) result)

@@ -15,7 +15,6 @@ builder.Services.AddOpenTelemetry().WithMetrics(metrics => metrics.AddMeter(Raft
 
 var app = builder.Build();
 app.UseLeaderRedirect();
-app.MapRaft();
 app.MapHealthChecks("/health");
 app.MapPrometheusScrapingEndpoint();
 

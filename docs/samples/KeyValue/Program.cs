@@ -14,7 +14,6 @@ builder.Services.AddRaft(builder.Configuration.GetSection("Raft"))
 
 var app = builder.Build();
 app.UseLeaderRedirect();
-app.MapRaft();
 app.MapRaftProbes();
 app.MapPut("/kv/{key}", async (string key, string value, IRaft raft, CancellationToken ct)
     => (await raft.ForwardAsync(KeyValueStore.Put(key, value), ct)).Index);

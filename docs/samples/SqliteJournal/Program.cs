@@ -23,7 +23,6 @@ builder
 
 var app = builder.Build();
 app.UseLeaderRedirect();
-app.MapRaft();
 
 // Appends the request's body, and returns its line number. The session makes the node's retries safe.
 app.MapPost("/lines", async (HttpRequest request, RaftClient client, CancellationToken ct) =>

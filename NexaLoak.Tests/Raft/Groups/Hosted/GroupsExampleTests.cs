@@ -98,7 +98,6 @@ internal sealed partial class GroupsExampleTests
             .UseGroups<VisitCounter>(sessions: true);
         builder.Services.AddHealthChecks().AddRaft().AddRaftGroups();
         WebApplication app = builder.Build();
-        app.MapRaft();
         return app;
     }
 
