@@ -111,7 +111,8 @@ public interface IRaft
     /// state machine after that has the named consistency.
     /// </summary>
     /// <exception cref="NotLeaderException">
-    /// No leader is known, another one came while this one was asked, or the consistency is <see cref="ReadConsistency.Leader"/> and this node does not lead.
+    /// No leader is known, or the consistency is <see cref="ReadConsistency.Leader"/> and this node does not lead. During a leadership
+    /// transfer, other reads wait up to five election timeouts for the new leader.
     /// Also when the read was not confirmed within five election timeouts, or this node is stalled, has diverged or is a witness.
     /// </exception>
     /// <exception cref="RaftStoppedException">The node has stopped.</exception>

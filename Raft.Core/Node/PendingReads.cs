@@ -5,10 +5,11 @@ namespace Raft.Core.Node;
 /// <summary>Callers that wait for a read barrier: first for their round to be confirmed, then for its index to be applied. Used by the node's loop only.</summary>
 internal sealed class PendingReads(NodeMetrics metrics)
 {
-    private readonly List<(PooledCompletion<bool> Reader, ReadConsistency Consistency)> _arrived = [];
-    private readonly Dictionary<ulong, PooledCompletion<bool>[]> _asked = [];
+    private readonly List<Read> _arrived = [];
+    private readonly List<Read> _suspended = [];
+    private readonly Dictionary<ulong, Read[]> _asked = [];
     private readonly Queue<(ulong Context, long Tick)> _rounds = new();
-    private readonly PriorityQueue<PooledCompletion<bool>[], ulong> _confirmed = new();
+    private readonly PriorityQueue<Read[], ulong> _confirmed = new();
 
     /// <summary>True when readers arrived for whom nothing was begun yet.</summary>
     public bool HasArrived => _arrived.Count > 0;
@@ -19,7 +20,28 @@ internal sealed class PendingReads(NodeMetrics metrics)
     /// <summary>True when readers wait for the state machine.</summary>
     public bool HasConfirmed => _confirmed.Count > 0;
 
-    public void Add(PooledCompletion<bool> reader, ReadConsistency consistency) => _arrived.Add((reader, consistency));
+    public void Add(PooledCompletion<bool> reader, ReadConsistency consistency, long tick) => _arrived.Add(new(reader, consistency, tick));
+
+    /// <summary>Sets the new reads aside until <see cref="Resume"/>.</summary>
+    public void SuspendArrived() => _suspended.AddRange(TakeArrived());
+
+    /// <summary>Sets the reads of a failed round aside, except those that only this node's leadership could serve.</summary>
+    public void SuspendRound(ulong context)
+    {
+        if (_asked.TryGetValue(context, out Read[]? reads))
+        {
+            _suspended.AddRange(reads.Where(static read => read.Consistency != ReadConsistency.Leader));
+            _asked[context] = Array.FindAll(reads, static read => read.Consistency == ReadConsistency.Leader);
+        }
+    }
+
+    /// <summary>Treats the suspended reads as new, and fails those that were called before a tick.</summary>
+    public void Resume(long calledSince, Func<Exception> reason)
+    {
+        Fail(_suspended.Where(read => read.Tick < calledSince), reason);
+        _arrived.AddRange(_suspended.Where(read => read.Tick >= calledSince));
+        _suspended.Clear();
+    }
 
     /// <summary>One round serves all who arrived before it.</summary>
     public void OnRoundBegun(ulong context, long tick)
@@ -62,7 +84,7 @@ internal sealed class PendingReads(NodeMetrics metrics)
 
     public void OnConfirmed(ReadState read)
     {
-        if (_asked.Remove(read.Context, out PooledCompletion<bool>[]? readers))
+        if (_asked.Remove(read.Context, out Read[]? readers))
         {
             _confirmed.Enqueue(readers, read.Index);
         }
@@ -70,10 +92,10 @@ internal sealed class PendingReads(NodeMetrics metrics)
 
     public void OnApplied(ulong applied)
     {
-        while (_confirmed.TryPeek(out PooledCompletion<bool>[]? readers, out ulong index) && index <= applied)
+        while (_confirmed.TryPeek(out Read[]? readers, out ulong index) && index <= applied)
         {
             _confirmed.Dequeue();
-            foreach (PooledCompletion<bool> reader in readers)
+            foreach ((PooledCompletion<bool> reader, _, _) in readers)
             {
                 long startedAt = reader.StartedAt;
                 if (reader.TrySetResult(true))
@@ -97,7 +119,7 @@ internal sealed class PendingReads(NodeMetrics metrics)
     /// <summary>Ends the waits for a round that nobody will confirm any more.</summary>
     public void OnFailed(ulong context, Func<Exception> reason)
     {
-        if (_asked.Remove(context, out PooledCompletion<bool>[]? readers))
+        if (_asked.Remove(context, out Read[]? readers))
         {
             Fail(readers, reason);
         }
@@ -106,7 +128,9 @@ internal sealed class PendingReads(NodeMetrics metrics)
     public void FailAll(Func<Exception> reason)
     {
         FailArrived(reason);
-        foreach (PooledCompletion<bool>[] readers in _asked.Values)
+        Fail(_suspended, reason);
+        _suspended.Clear();
+        foreach (Read[] readers in _asked.Values)
         {
             Fail(readers, reason);
         }
@@ -117,7 +141,7 @@ internal sealed class PendingReads(NodeMetrics metrics)
 
     public void FailConfirmed(Func<Exception> reason)
     {
-        while (_confirmed.TryDequeue(out PooledCompletion<bool>[]? readers, out _))
+        while (_confirmed.TryDequeue(out Read[]? readers, out _))
         {
             Fail(readers, reason);
         }
@@ -131,26 +155,23 @@ internal sealed class PendingReads(NodeMetrics metrics)
         }
     }
 
-    private IEnumerable<PooledCompletion<bool>> ArrivedWith(ReadConsistency consistency)
-        => _arrived.Where(arrived => arrived.Consistency == consistency).Select(static arrived => arrived.Reader);
+    private IEnumerable<Read> ArrivedWith(ReadConsistency consistency)
+        => _arrived.Where(arrived => arrived.Consistency == consistency);
 
-    private PooledCompletion<bool>[] TakeArrived()
+    private Read[] TakeArrived()
     {
-        var readers = new PooledCompletion<bool>[_arrived.Count];
-        for (int i = 0; i < readers.Length; i++)
-        {
-            readers[i] = _arrived[i].Reader;
-        }
-
+        Read[] readers = [.. _arrived];
         _arrived.Clear();
         return readers;
     }
 
-    private static void Fail(IEnumerable<PooledCompletion<bool>> readers, Func<Exception> reason)
+    private static void Fail(IEnumerable<Read> readers, Func<Exception> reason)
     {
-        foreach (PooledCompletion<bool> reader in readers)
+        foreach ((PooledCompletion<bool> reader, _, _) in readers)
         {
             reader.TrySetException(reason());
         }
     }
+
+    private readonly record struct Read(PooledCompletion<bool> Reader, ReadConsistency Consistency, long Tick);
 }

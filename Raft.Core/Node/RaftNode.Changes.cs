@@ -32,6 +32,7 @@ public sealed partial class RaftNode
         }
 
         _seen = now;
+        BeginLeaderChange(before, now);
 
         if (!ReferenceEquals(now.Configuration, before.Configuration))
         {

@@ -105,6 +105,7 @@ public sealed partial class RaftNode
 
         EndChanges();
         NoticeChange();
+        EndLeaderChange();
         NoticeRemoval();
         Publish(refreshPeers: ticks > 0);
         NoteReadiness();
@@ -186,7 +187,7 @@ public sealed partial class RaftNode
                 Propose(input.Command, input.Proposer, input.MayBeForwarded);
                 break;
             case NodeInput.InputKind.Read:
-                _reads.Add(input.Reader!, input.Consistency);
+                _reads.Add(input.Reader!, input.Consistency, _ticksSeen);
                 break;
             case NodeInput.InputKind.Transfer:
                 Transfer(input.Peer, input.Transferrer!);
@@ -305,6 +306,10 @@ public sealed partial class RaftNode
         {
             _reads.OnRoundBegun(context, _ticksSeen);
         }
+        else if (_leaderChange is not null)
+        {
+            _reads.SuspendArrived();
+        }
         else
         {
             _reads.FailArrived(() => new NotLeaderException(_core.Leader));
@@ -342,6 +347,11 @@ public sealed partial class RaftNode
 
         for (int i = 0; i < _ready.FailedReads.Count; i++)
         {
+            if (_leaderChange is not null)
+            {
+                _reads.SuspendRound(_ready.FailedReads[i]);
+            }
+
             _reads.OnFailed(_ready.FailedReads[i], () => new NotLeaderException(_core.Leader));
         }
     }
