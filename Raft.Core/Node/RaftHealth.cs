@@ -29,6 +29,7 @@ public sealed record RaftHealth(RaftHealthState State, string Reason)
             { Failure: { } failure } => new(RaftHealthState.Unhealthy, $"The node has stopped: {failure.Message}"),
             { IsRemoved: true } => new(RaftHealthState.Unhealthy, $"The cluster has removed this node; its members are {status.Configuration}."),
             { IsStopped: true } => new(RaftHealthState.Unhealthy, "The node has stopped."),
+            { IsStopping: true } => new(RaftHealthState.Unhealthy, "The node is stopping."),
             { IsStateDiverged: true } => new(
                 RaftHealthState.Unhealthy,
                 $"This replica's state differs from the majority's, so it serves no reads and does not lead. {RebuildRemedy}"),

@@ -146,6 +146,7 @@ public sealed partial class RaftNode
         }
 
         TickChecksums();
+        TickResignation();
         WatchReplication();
     }
 

@@ -38,12 +38,13 @@ public sealed partial class RaftNode
                 CommitIndex = committed,
                 LeaderCommitIndex = leaderCommitted,
                 AppliedIndex = applied,
-                IsReady = applied >= tail && !isStopped && _failure is null
+                IsReady = applied >= tail && !isStopped && _failure is null && !_isStopAnnounced
                     && view is { IsStateMachineStalled: false, IsStorageStalled: false, IsReplicationStalled: false }
                     && view is { IsRemoved: false, IsRejoining: false, IsStateDiverged: false },
                 AwaitedFounders = _identity?.Poll.Awaited ?? [],
                 LeaderWorkFailure = view.Role == Role.Leader ? _workMonitor.Summary : null,
                 Failure = _failure,
+                IsStopping = _isStopAnnounced,
                 IsStopped = isStopped,
             };
         }

@@ -131,6 +131,9 @@ public sealed record RaftStatus
     /// <summary>The other members in ascending order of id; empty unless this node leads.</summary>
     public IReadOnlyList<PeerStatus> Peers { get; init; } = [];
 
+    /// <summary>A graceful stop has begun. The node is not ready, but serves calls until <see cref="IsStopped"/>.</summary>
+    public bool IsStopping { get; init; }
+
     /// <summary>The node has stopped, on request or for <see cref="Failure"/>.</summary>
     public bool IsStopped { get; init; }
 

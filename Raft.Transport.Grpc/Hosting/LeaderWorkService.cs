@@ -5,12 +5,17 @@ using Raft.Core.Node.Leading;
 namespace Raft.Transport.Grpc.Hosting;
 
 /// <summary>Runs one <see cref="LeaderWork"/>, and stops the application after a fatal failure.</summary>
-internal sealed partial class LeaderWorkService<TWork>(TWork work, IHostApplicationLifetime lifetime, ILogger<TWork> logger)
-    : BackgroundService
+internal sealed partial class LeaderWorkService<TWork>(
+    TWork work,
+    IHostApplicationLifetime lifetime,
+    ILogger<TWork> logger,
+    NodeDependents? dependents = null
+) : BackgroundService
     where TWork : LeaderWork
 {
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
+        dependents?.LeaderWork.Enqueue(StopAsync);
         try
         {
             await work.RunAsync(stoppingToken).ConfigureAwait(false);

@@ -29,7 +29,7 @@ internal sealed class RaftProbes(IReadOnlyDictionary<NodeId, Uri> peers, Func<st
         }
 
         string reason = RaftHealth.Evaluate(status).Reason is { Length: > 0 } problem ? problem : "The node is catching up.";
-        if (!status.Leader.IsNone || status.IsRemoved || HasStopped(status))
+        if (!status.Leader.IsNone || status.IsRemoved || status.IsStopping || HasStopped(status))
         {
             return (false, reason);
         }

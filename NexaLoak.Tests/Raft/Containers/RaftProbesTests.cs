@@ -40,6 +40,7 @@ internal sealed class RaftProbesTests
     {
         Assert.That((await Probes("+--").ReadinessAsync(Leaderless(1) with { IsRemoved = true }, default)).Passes, Is.False);
         Assert.That((await Probes("+--").ReadinessAsync(Leaderless(1) with { IsStopped = true }, default)).Passes, Is.False);
+        Assert.That((await Probes("+--").ReadinessAsync(Leaderless(1) with { IsStopping = true }, default)).Passes, Is.False);
     }
 
     [Test]
