@@ -42,7 +42,7 @@ internal sealed class StatusReader(
             UptimeSeconds = Math.Round(time.GetElapsedTime(_started).TotalSeconds, 1),
             Role = node.IsExit ? "exit" : Word(status.Role),
             Ready = status.IsReady,
-            Trouble = Joined(RaftHealth.Evaluate(status).Reason, disk.Trouble, DnsTrouble()).NullIfEmpty(),
+            Trouble = Joined(RaftHealth.Evaluate(status with { Peers = [] }).Reason, disk.Trouble, DnsTrouble()).NullIfEmpty(),
             Term = status.Term,
             Leader = NameOf(status.Leader),
             LastIndex = status.LastIndex,
@@ -235,10 +235,10 @@ internal sealed class StatusReader(
         return unixMs;
     }
 
-    // The lack of a leader is the fleet's trouble, and has words of its own.
+    // A missing leader or voter is the fleet's problem, and has a finding of its own.
     private string OwnTrouble(RaftStatus status)
     {
-        RaftHealth health = RaftHealth.Evaluate(status with { SinceLeaderContact = TimeSpan.Zero, Leader = status.Id });
+        RaftHealth health = RaftHealth.Evaluate(status with { SinceLeaderContact = TimeSpan.Zero, Leader = status.Id, Peers = [] });
         return Joined(health.Reason, disk.Trouble, DnsTrouble());
     }
 
