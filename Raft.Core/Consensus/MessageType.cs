@@ -54,6 +54,6 @@ public enum MessageType : byte
     /// <summary>A leader asks for the checksum of the state at an index, and tells the majority's. The core ignores it.</summary>
     ChecksumRequest = 16,
 
-    /// <summary>Answers <see cref="ChecksumRequest"/>.</summary>
+    /// <summary>Answers <see cref="ChecksumRequest"/>. With round number 0, a restarted member asks for a comparison.</summary>
     ChecksumResponse = 17,
 }

@@ -52,7 +52,8 @@ public sealed partial class RaftNode
             return ValueTask.FromException(new RaftStoppedException(StopReason));
         }
 
-        if (_view.IsStateDiverged)
+        RaftStatus view = _view;
+        if (view.IsStateDiverged)
         {
             return ValueTask.FromException(RefuseAsDiverged());
         }
@@ -69,7 +70,7 @@ public sealed partial class RaftNode
         }
 
         long startedAt = _metrics.ReadStart();
-        if (_options.Raft.LeaseReads && _lease.Covers(Microseconds, _apply))
+        if (_options.Raft.LeaseReads && !view.AwaitsComparison && _lease.Covers(Microseconds, _apply))
         {
             _metrics.OnReadServed(ReadConsistency.Linearizable, startedAt);
             return ValueTask.CompletedTask;

@@ -10,9 +10,12 @@ public sealed partial class RaftNode
 {
     /// <summary><c>null</c> unless the state machine supplies a checksum.</summary>
     private readonly (ChecksumReplica Replica, ChecksumLeader Leader)? _checksums;
+    private RestartCheck? _restartCheck;
     private NodeId[] _divergedMembers = [];
 
     private bool IsStateDisputed => _checksums?.Replica.IsDisputed == true;
+
+    private bool AwaitsComparison => _restartCheck?.IsPending == true;
 
     private static IStateChecksum? FindChecksum(object stateMachine) =>
         stateMachine as IStateChecksum ?? (stateMachine is IStateMachineWrapper wrapper ? FindChecksum(wrapper.Inner) : null);
@@ -28,6 +31,7 @@ public sealed partial class RaftNode
         _core.IsStateCopied = _identity?.Own.IsCopied ?? false;
         _core.HoldsSnapshots = true;
         var replica = new ChecksumReplica(_core, machine, _apply, _mailbox.PostNotice, Send, _logger);
+        _restartCheck = _storage.Recovered.IsEmpty ? null : new RestartCheck(_core, replica, Send, _options.Raft.ElectionTicks, _logger);
         long intervalTicks = Math.Max(_options.ChecksumInterval.Ticks / _tick.Ticks, _options.Raft.ElectionTicks);
         return (replica, new ChecksumLeader(_core, replica, Send, intervalTicks, _options.Raft.ElectionTicks));
     }
@@ -40,6 +44,11 @@ public sealed partial class RaftNode
         }
 
         leader.Tick();
+        if (_apply.Applied >= Tail && !_core.Leader.IsNone)
+        {
+            _restartCheck?.Tick();
+        }
+
         NodeId[] diverged = _core.FindDivergedPeers();
         _divergedMembers = diverged.AsSpan().SequenceEqual(_divergedMembers) ? _divergedMembers : diverged;
     }
@@ -60,7 +69,7 @@ public sealed partial class RaftNode
     private void FollowDivergence()
     {
         _identity?.Own.SetState(_core.IsStateDiverged, isCopied: _checksums is not null && _core.IsStateCopied);
-        if (_view.IsStateDiverged != _core.IsStateDiverged)
+        if (_view.IsStateDiverged != _core.IsStateDiverged || _view.AwaitsComparison != AwaitsComparison)
         {
             PublishView();
         }

@@ -111,7 +111,11 @@ public sealed partial class RaftNode
         NoteReadiness();
         _exports?.Update(_ticksSeen);
         HandToApply();
-        _reads.OnApplied(_apply.Applied);
+        if (!AwaitsComparison)
+        {
+            _reads.OnApplied(_apply.Applied);
+        }
+
         _forwarded.OnApplied(_apply.Applied);
         EndDrain();
         return more && !_stop.IsCancellationRequested;

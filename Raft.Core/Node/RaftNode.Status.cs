@@ -40,7 +40,7 @@ public sealed partial class RaftNode
                 AppliedIndex = applied,
                 IsReady = applied >= tail && !isStopped && _failure is null && !_isStopAnnounced
                     && view is { IsStateMachineStalled: false, IsStorageStalled: false, IsReplicationStalled: false }
-                    && view is { IsRemoved: false, IsRejoining: false, IsStateDiverged: false },
+                    && view is { IsRemoved: false, IsRejoining: false, IsStateDiverged: false, AwaitsComparison: false },
                 AwaitedFounders = _identity?.Poll.Awaited ?? [],
                 LeaderWorkFailure = view.Role == Role.Leader ? _workMonitor.Summary : null,
                 Failure = _failure,
@@ -111,7 +111,7 @@ public sealed partial class RaftNode
             && view.ClusterIdentity == (_identity?.Own.Cluster.Id ?? 0) && view.IsRejoining == _core.IsRejoining
             && view.IsReplicationStalled == IsReplicationStalled && view.IsApplyDelayed == IsApplyDelayed
             && view.IsStateDiverged == _core.IsStateDiverged && view.IsStateDisputed == IsStateDisputed
-            && ReferenceEquals(view.DivergedMembers, _divergedMembers)
+            && ReferenceEquals(view.DivergedMembers, _divergedMembers) && view.AwaitsComparison == AwaitsComparison
             && view.IsOverloaded == IsOverloaded && view.HasDiverged != _core.DivergentLeader.IsNone
             && ReferenceEquals(view.RejoiningMembers, _rejoiningMembers) && ReferenceEquals(view.IdentityConflict, IdentityConflict)
             && view.SnapshotFailures == _snapshotFailures && ReferenceEquals(view.SnapshotFailure, _snapshotFailure);
@@ -137,6 +137,7 @@ public sealed partial class RaftNode
             IdentityConflict = IdentityConflict,
             IsStateDiverged = _core.IsStateDiverged,
             IsStateDisputed = IsStateDisputed,
+            AwaitsComparison = AwaitsComparison,
             DivergedMembers = _divergedMembers,
             HasDiverged = !_core.DivergentLeader.IsNone,
             LastIndex = _core.LastLogId.Index,

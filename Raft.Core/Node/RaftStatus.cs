@@ -92,6 +92,9 @@ public sealed record RaftStatus
     /// <summary>Where leader work reports its failures. The status carries it through any wrapper of <see cref="IRaft"/>.</summary>
     internal Leading.LeaderWorkMonitor? WorkMonitor { get; init; }
 
+    /// <summary>The replica has restarted, and its checksum has not been compared with the others' yet.</summary>
+    internal bool AwaitsComparison { get; init; }
+
     /// <summary>The <see cref="IdentityConflict"/> is with the leader that this node follows.</summary>
     internal bool HasDiverged { get; init; }
 

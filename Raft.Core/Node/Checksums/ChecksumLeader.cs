@@ -5,7 +5,8 @@ namespace Raft.Core.Node.Checksums;
 
 /// <summary>
 /// The leader's part in a comparison: names an index that no replica has passed, collects the checksums, and tells the verdict. It
-/// compares after its election, at each interval, and before it sends a snapshot. Used by the node's loop only.
+/// compares after its election, at each interval, for a restarted member, and before it sends a snapshot.
+/// Used by the node's loop only.
 /// </summary>
 /// <param name="core">The node's core.</param>
 /// <param name="own">This node's replica.</param>
@@ -20,6 +21,7 @@ internal sealed class ChecksumLeader(RaftCore core, ChecksumReplica own, Action<
     private long _ticks;
     private long _waitedTicks;
     private long? _closedAt;
+    private bool _isRequested;
 
     private ChecksumRound? Round => core.Role == Role.Leader && own.Round?.Term == core.Term ? own.Round : null;
 
@@ -28,7 +30,7 @@ internal sealed class ChecksumLeader(RaftCore core, ChecksumReplica own, Action<
         _ticks++;
         if (core.Role == Role.Leader && !core.IsStateDiverged && !own.IsComputing && IsRoundDue())
         {
-            (_waitedTicks, _closedAt) = (0, null);
+            (_waitedTicks, _closedAt, _isRequested) = (0, null, false);
             own.Begin(new ChecksumRound(core.Term, (ulong)_ticks, core.LastLogId.Index));
             if (core.IsStateCopied)
             {
@@ -54,6 +56,8 @@ internal sealed class ChecksumLeader(RaftCore core, ChecksumReplica own, Action<
 
     public void OnResponse(in Message response)
     {
+        // No round has the number 0, so older leaders ignore a restarted member's request.
+        _isRequested |= response.ReadContext == 0 && response.Term == core.Term && HasState(response.From);
         if (Round is not { } round || response.Term != round.Term || response.ReadContext != round.Number || !HasState(response.From))
         {
             return;
@@ -79,7 +83,10 @@ internal sealed class ChecksumLeader(RaftCore core, ChecksumReplica own, Action<
     }
 
     private bool IsRoundDue() =>
-        Round is null || _ticks - _closedAt >= intervalTicks || (core.IsSnapshotHeld && _ticks - _closedAt > electionTicks);
+        Round is null
+        || (_isRequested && _closedAt is not null)
+        || _ticks - _closedAt >= intervalTicks
+        || (core.IsSnapshotHeld && _ticks - _closedAt > electionTicks);
 
     private bool HasState(NodeId member) => core.Configuration.Contains(member) && !core.Configuration.IsWitness(member);
 

@@ -36,6 +36,9 @@ internal sealed partial class ChecksumReplica(
     /// <summary>The last comparison that had a result found differences and no majority.</summary>
     public bool IsDisputed { get; private set; }
 
+    /// <summary>A checksum from this process has been part of a comparison that had a result.</summary>
+    public bool HasBeenCompared { get; private set; }
+
     /// <summary>A state machine that is still busy with an earlier checksum skips this one, or it might never apply a command.</summary>
     public void Begin(ChecksumRound round) => (Round, DueAt) = (round, IsComputing ? null : round.Index);
 
@@ -100,6 +103,7 @@ internal sealed partial class ChecksumReplica(
         }
 
         IsDisputed = isDisputed;
+        HasBeenCompared |= round.Checksums.ContainsKey(core.Id);
         if (isDisputed || !round.Checksums.TryGetValue(core.Id, out ulong own) || core.IsStateDiverged == (own != round.Majority))
         {
             return;

@@ -274,6 +274,52 @@ internal sealed class DivergenceTests
         }
     }
 
+    [Test]
+    public void A_replica_that_restarts_with_a_wrong_state_serves_no_read([Values] bool allRestart, [Range(0, 2)] int index)
+    {
+        using DurableCluster cluster = Running(3, Kind.Durable);
+        DurableHost faulty = cluster.Hosts[index];
+        cluster.Hosts.FindAll(host => allRestart || host == faulty).ForEach(host => host.Crash());
+        Corrupt(faulty);
+        cluster.Start();
+
+        List<Task> reads = [];
+        for (long end = cluster.World.Now + (4 * NodeWorld.Second); cluster.World.Now < end; )
+        {
+            reads.Add(faulty.Node.ReadBarrierAsync(ReadConsistency.Linearizable).AsTask());
+            Assert.That(cluster.World.Run(150 * NodeWorld.Millisecond, () => faulty.Node.Status.IsReady), Is.False);
+        }
+
+        Assert.That(faulty.Node.Status.IsStateDiverged);
+        Assert.That(reads.Select(read => read.Exception?.InnerException), Is.All.TypeOf<NotLeaderException>());
+    }
+
+    [Test]
+    public void An_intact_replica_serves_within_a_second_of_its_restart([Values] Kind kind, [Values(1, 3)] int size)
+    {
+        using DurableCluster cluster = Running(size, kind);
+        DurableHost restarted = size == 1 ? cluster.Leader : cluster.Follower;
+        restarted.Crash();
+        restarted.Start();
+        Task read = restarted.Node.WhenReadyAsync();
+        cluster.Pass(seconds: 1);
+        Assert.That((read.IsCompletedSuccessfully, restarted.Node.Status.IsReady), Is.EqualTo((true, true)));
+    }
+
+    [Test]
+    public void A_restarted_replica_serves_although_its_leader_compares_nothing()
+    {
+        using DurableCluster cluster = new DurableCluster(3).Start();
+        cluster.Propose(1);
+        DurableHost updated = cluster.Follower;
+        updated.Crash();
+        Equip(updated, Kind.Durable);
+        updated.Start();
+        Task read = updated.Node.WhenReadyAsync();
+        cluster.Pass(seconds: 6);
+        Assert.That((read.IsCompletedSuccessfully, updated.Node.Status.IsReady), Is.EqualTo((true, true)));
+    }
+
     private static DurableCluster Running(int size, Kind kind, bool sessions = false, bool lastIsWitness = false)
     {
         var cluster = new DurableCluster(size, lastIsWitness: lastIsWitness);
