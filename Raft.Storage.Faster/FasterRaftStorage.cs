@@ -230,7 +230,7 @@ public sealed partial class FasterRaftStorage : IRaftStorage
         }
         catch (Exception e) when (e is StorageCorruptedException or ObjectDisposedException && from <= _index.Base.Index)
         {
-            throw new ArgumentOutOfRangeException($"Entry {from} was given up while it was read.", e);
+            throw new ArgumentOutOfRangeException($"Entry {from} was compacted while it was read.", e);
         }
     }
 

@@ -20,13 +20,13 @@ internal static partial class Log
         "Storage in {Directory} keeps the page size {PageBytes} and segment size {SegmentBytes} with which it was created.")]
     public static partial void GeometryKept(this ILogger logger, string directory, int pageBytes, long segmentBytes);
 
-    [LoggerMessage(4, LogLevel.Critical, "Storage in {Directory} failed and stops for good.")]
+    [LoggerMessage(4, LogLevel.Critical, "Storage in {Directory} failed and has stopped.")]
     public static partial void Failed(this ILogger logger, Exception error, string directory);
 
     [LoggerMessage(5, LogLevel.Warning, "Could not delete {File}, which is not needed any more. The next opening deletes it.")]
     public static partial void NotDeleted(this ILogger logger, Exception error, string file);
 
-    [LoggerMessage(6, LogLevel.Warning, "Could not give back the first {Bytes} bytes of {File}, which are not needed any more. They go with the file.")]
+    [LoggerMessage(6, LogLevel.Warning, "Could not deallocate the first {Bytes} bytes of {File}; they are freed with it.")]
     public static partial void NotDiscarded(this ILogger logger, Exception error, long bytes, string file);
 
     [LoggerMessage(

@@ -36,7 +36,7 @@ public sealed partial class RaftCore
         ArgumentNullException.ThrowIfNull(configuration);
         if (configuration.IsJoint || !configuration.Contains(Id) || !configuration.HasFullVoters)
         {
-            throw new ArgumentException($"Node {Id} can't found a cluster with the configuration {configuration}.", nameof(configuration));
+            throw new ArgumentException($"Node {Id} cannot bootstrap a cluster with the configuration {configuration}.", nameof(configuration));
         }
 
         if (Term != 0 || _log.LastIndex != 0 || !Configuration.IsEmpty)

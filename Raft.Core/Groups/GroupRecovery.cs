@@ -32,7 +32,7 @@ public static class GroupRecovery
         ArgumentNullException.ThrowIfNull(members);
         if (!catalog.Recovered.IsEmpty)
         {
-            throw new RecoveryRefusedException("The catalog's storage holds a log already, which would be lost. Name an empty one.");
+            throw new RecoveryRefusedException("The catalog's storage holds a log already, which would be lost. Use an empty one.");
         }
 
         await DeleteUnfinishedRestoreAsync(groups).ConfigureAwait(false);
@@ -164,7 +164,7 @@ public static class GroupRecovery
             RecoveredState found = await ReadAsync(groups, group).ConfigureAwait(false);
             if (!found.IsEmpty && !IsRestoredAndUnused(found))
             {
-                throw new RecoveryRefusedException($"The storage holds data of group {group}, which would be lost. Name an empty one.");
+                throw new RecoveryRefusedException($"The storage holds data of group {group}, which would be lost. Use an empty one.");
             }
         }
 

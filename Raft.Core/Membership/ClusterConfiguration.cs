@@ -37,7 +37,7 @@ public sealed class ClusterConfiguration : IEquatable<ClusterConfiguration>
         Require(
             Array.TrueForAll(_learnersNext, id => IsOutgoingVoter(id) && !IsIncomingVoter(id)),
             nameof(learnersNext),
-            "Only a voter that is on its way out becomes a learner later.");
+            "Only an outgoing voter can be a pending learner.");
         Require(Array.TrueForAll(_witnesses, IsVoter), nameof(witnesses), "A witness is a voter.");
         Require(_addresses.Keys.All(Contains), nameof(addresses), "An address belongs to no member.");
         return;

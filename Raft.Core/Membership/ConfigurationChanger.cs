@@ -18,7 +18,7 @@ public static class ConfigurationChanger
         next = current;
         if (current.IsJoint)
         {
-            return Refuse(ConfigurationRefusalReason.Joint, $"The configuration {current} is still to be left.");
+            return Refuse(ConfigurationRefusalReason.Joint, $"The configuration {current} is joint: a change is in progress.");
         }
 
         var roster = new MemberRoster(current);
@@ -77,7 +77,7 @@ public static class ConfigurationChanger
                 if (Contradict(change.Operations[k], change.Operations[i]))
                 {
                     return Refuse(
-                        ConfigurationRefusalReason.Contradiction, $"'{change.Operations[k]}' and '{change.Operations[i]}' can't both be.");
+                        ConfigurationRefusalReason.Contradiction, $"'{change.Operations[k]}' and '{change.Operations[i]}' contradict each other.");
                 }
             }
         }
@@ -105,7 +105,7 @@ public static class ConfigurationChanger
     {
         if (roster.Voters.Count == 0 || current.IsEmpty)
         {
-            return Refuse(ConfigurationRefusalReason.NoVoter, $"The configuration {current} can't do without voters.");
+            return Refuse(ConfigurationRefusalReason.NoVoter, $"The configuration {current} needs at least one voter.");
         }
 
         return current.HasFullVoters && roster.HasFullVoter

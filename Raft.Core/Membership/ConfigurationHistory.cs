@@ -119,7 +119,7 @@ internal sealed class ConfigurationHistory
         }
         catch (FormatException error)
         {
-            throw new StorageCorruptedException($"Entry {entry.Id} of the log is no configuration. Replace this node by one with a new id.", error);
+            throw new StorageCorruptedException($"Entry {entry.Id} is not a valid configuration. Replace this node, with a new ID.", error);
         }
     }
 

@@ -115,7 +115,7 @@ internal sealed class MemberRoster
 
         if (!_parts.ContainsKey(operation.Id))
         {
-            return ConfigurationChanger.Refuse(ConfigurationRefusalReason.NotAMember, $"Node {operation.Id} is no member and needs no address.");
+            return ConfigurationChanger.Refuse(ConfigurationRefusalReason.NotAMember, $"Node {operation.Id} is not a member, so it cannot have an address.");
         }
 
         _addresses[operation.Id] = operation.Address;

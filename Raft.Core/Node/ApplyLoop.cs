@@ -142,7 +142,7 @@ internal abstract class ApplyLoop
             after: 0,
             upTo: snapshot.Id.Index,
             leadingTerm: 0,
-            "The leader's snapshot took the place of the command's entry; it may or may not have been carried out.");
+            "The leader's snapshot replaced the command's entry; it may or may not have been applied.");
         Volatile.Write(ref _applied, snapshot.Id.Index);
         EndStep();
     }

@@ -30,7 +30,7 @@ public sealed partial class BootTimeProvider : TimeProvider
 
     /// <inheritdoc/>
     public override long GetTimestamp()
-        => TryRead(out long nanoseconds) ? nanoseconds : throw new InvalidOperationException("The kernel does not tell CLOCK_BOOTTIME any more.");
+        => TryRead(out long nanoseconds) ? nanoseconds : throw new InvalidOperationException("The kernel no longer provides CLOCK_BOOTTIME.");
 
     private static bool TryRead(out long nanoseconds)
     {

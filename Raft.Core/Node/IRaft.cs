@@ -15,7 +15,7 @@ public interface IRaft
     /// <summary>The newest view of this node; cheap to read.</summary>
     RaftStatus Status { get; }
 
-    /// <summary>Completes when the node has stopped; faults when it stopped because it could not go on.</summary>
+    /// <summary>Completes when the node has stopped, and faults if an error stopped it.</summary>
     Task Completion { get; }
 
     /// <summary>
@@ -31,9 +31,9 @@ public interface IRaft
     CancellationToken LeadershipToken { get; }
 
     /// <summary>
-    /// Tells what happens to this node, from the first call of <see cref="IAsyncEnumerator{T}.MoveNextAsync"/> on; ends behind <see cref="NodeStopped"/>. A
-    /// subscriber that does not keep up with <see cref="RaftNodeOptions.EventCapacity"/> loses the oldest events and is told by <see cref="EventsLost"/>. For
-    /// the state, look at <see cref="Status"/>: it is at least as new as the event.
+    /// Streams this node's events, from the start of the enumeration until <see cref="NodeStopped"/>. A subscriber that lags by more than
+    /// <see cref="RaftNodeOptions.EventCapacity"/> loses the oldest events, and gets <see cref="EventsLost"/>. <see cref="Status"/> is at
+    /// least as new as an event.
     /// </summary>
     IAsyncEnumerable<RaftEvent> WatchAsync(CancellationToken cancellationToken = default);
 
@@ -41,30 +41,29 @@ public interface IRaft
     /// Replicates a command and completes once it is durable on a majority and applied by this node's state machine. The caller does not
     /// change the bytes after the call, and awaits the result once. Cancellation ends the wait, not the command, whose outcome is then unknown.
     /// </summary>
-    /// <exception cref="NotLeaderException">This node does not lead; the command was certainly not carried out.</exception>
-    /// <exception cref="ProposalDroppedException">A limit was reached; the command was certainly not carried out.</exception>
+    /// <exception cref="NotLeaderException">This node does not lead; the command was certainly not applied.</exception>
+    /// <exception cref="ProposalDroppedException">A limit was reached; the command was certainly not applied.</exception>
     /// <exception cref="OperationCanceledException">The wait was cancelled.</exception>
-    /// <exception cref="RaftStoppedException">The node has stopped; the command was certainly not carried out.</exception>
+    /// <exception cref="RaftStoppedException">The node has stopped; the command was certainly not applied.</exception>
     /// <exception cref="OutcomeUnknownException">
-    /// Leadership was lost, or the node stopped or stalled, after the command was appended; it may or may not be carried out.
+    /// Leadership was lost, or the node stopped or stalled, after the command was appended; it may or may not be applied.
     /// </exception>
     ValueTask<ProposalResult> ProposeAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Has a command carried out from any node: here when it leads, else by the leader, to which it goes over the connections that the nodes have anyway. Completes like
-    /// <see cref="ProposeAsync"/>, once this node's state machine has applied it as well, so that a read here finds it. Where there is no leader at the moment, it
-    /// is waited for, and so are its answer and the local apply: up to five election timeouts for the first, and five for the rest. If only
-    /// the local apply is missing by then, the call succeeds with <see cref="ProposalResult.IsPendingLocally"/>.
+    /// Proposes a command from any node; a follower forwards it to the leader. Completes once this node has applied it, so a local read
+    /// sees it. It waits up to five election timeouts for a leader, and five more for the response and the local apply. If only the local
+    /// apply is missing by then, the call succeeds with <see cref="ProposalResult.IsPendingLocally"/>.
     /// </summary>
-    /// <remarks>An <see cref="IRaft"/> that is no <see cref="RaftNode"/> may have only the leader's way. A leader of a version that does not know these calls
-    /// carries the command out and does not answer, which ends in <see cref="OutcomeUnknownException"/>.</remarks>
+    /// <remarks>The default implementation does not forward. An older leader that lacks forwarding applies the command without
+    /// responding, which causes <see cref="OutcomeUnknownException"/>.</remarks>
     /// <inheritdoc cref="ProposeAsync"/>
-    /// <exception cref="NotLeaderException">No leader took it in time; the command was certainly not carried out.</exception>
+    /// <exception cref="NotLeaderException">No leader took it in time; the command was certainly not applied.</exception>
     ValueTask<ProposalResult> ForwardAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken = default) => ProposeAsync(command, cancellationToken);
 
     /// <summary>
-    /// Proposes a command here when this node leads, else passes it on to the leader, without telling what becomes of it. For reports that
-    /// are repeated until the replicated state shows them. Returns false when it was certainly not sent: no leader is known, or a queue is full.
+    /// Proposes or forwards a command without reporting its outcome. Use it for commands that are repeated until the state shows them.
+    /// Returns false if the command was certainly not sent, for example because no leader is known or a queue is full.
     /// </summary>
     bool TryForward(ReadOnlyMemory<byte> command);
 
@@ -73,7 +72,7 @@ public interface IRaft
     /// Cancellation ends the wait, not the attempt.
     /// </summary>
     /// <param name="target">
-    /// Who shall lead: a voter, or <see cref="NodeId.None"/> for the one that can take over the soonest. Its log and its state machine catch up first.
+    /// The successor: a voter, or <see cref="NodeId.None"/> for the one that can take over the soonest. Its log and its state machine catch up first.
     /// </param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <exception cref="NotLeaderException">This node does not lead.</exception>
@@ -85,12 +84,11 @@ public interface IRaft
     ValueTask TransferLeadershipAsync(NodeId target = default, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Changes who belongs to the cluster, in one step however many nodes it concerns, and completes when the new configuration is committed and the old one is
-    /// left (joint consensus, Raft paper, section 6). New voters become learners first, and voters when they have caught up to
-    /// <see cref="RaftOptions.PromotionLag"/>: a voter without the log counts, and can't help. One that never catches up is waited for until the caller cancels, and stays
-    /// a learner. Cancellation ends the wait; a step that is in the log already goes on.
+    /// Changes any number of members atomically, and completes when the final configuration is committed (joint consensus, Raft paper,
+    /// section 6). New voters are learners until they lag by at most <see cref="RaftOptions.PromotionLag"/> entries. If one never catches
+    /// up, the call waits until it is cancelled. Cancellation does not undo a step that is already in the log.
     /// </summary>
-    /// <param name="change">What shall be different.</param>
+    /// <param name="change">The change.</param>
     /// <param name="expectedIndex">Refuse unless <see cref="RaftStatus.ConfigurationIndex"/> is this: nobody has changed what the caller saw.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
     /// <returns>The configuration that is in force then.</returns>

@@ -8,7 +8,7 @@ public sealed class NotLeaderException : Exception
     /// <summary>Creates the exception.</summary>
     /// <param name="leader">Who leads as far as this node knows.</param>
     public NotLeaderException(NodeId leader)
-        : base(leader.IsNone ? "This node does not lead, and knows of no leader now." : $"This node does not lead; node {leader} does.")
+        : base(leader.IsNone ? "This node is not the leader, and no leader is known." : $"This node does not lead; node {leader} does.")
         => Leader = leader;
 
     internal NotLeaderException(NodeId leader, string message, Exception? innerException = null)

@@ -1,8 +1,8 @@
 namespace Raft.Core.Node;
 
-/// <summary>A verdict on a node, for load balancers and whoever is on call.</summary>
-/// <param name="State">The verdict.</param>
-/// <param name="Reason">What is wrong, in words; empty when all is well.</param>
+/// <summary>A node's health, for monitoring and alerts.</summary>
+/// <param name="State">The health state.</param>
+/// <param name="Reason">The cause and the remedy; empty if the node is healthy.</param>
 public sealed record RaftHealth(RaftHealthState State, string Reason)
 {
     private const string RebuildRemedy
@@ -14,9 +14,9 @@ public sealed record RaftHealth(RaftHealthState State, string Reason)
     private const string WitnessAdvice
         = " A voter that is behind a witness cannot lead. Start the last leader; if its data is lost, run QuorumRecovery on another voter.";
 
-    /// <summary>Judges a node by its status. Depends on nothing else, so it can be asked anywhere and at any time.</summary>
-    /// <param name="status">What the node shows of itself.</param>
-    /// <param name="limits">From when on a state is worth a word; <c>null</c> for the defaults.</param>
+    /// <summary>Derives a node's health from its status alone. Thread-safe.</summary>
+    /// <param name="status">The node's status.</param>
+    /// <param name="limits">The thresholds; <c>null</c> for the defaults.</param>
     public static RaftHealth Evaluate(RaftStatus status, RaftHealthLimits? limits = null)
     {
         ArgumentNullException.ThrowIfNull(status);
@@ -48,18 +48,18 @@ public sealed record RaftHealth(RaftHealthState State, string Reason)
                 RaftHealthState.Unhealthy,
                 $"This node has no data, and waits for these founders to answer: {string.Join(", ", status.AwaitedFounders)}. "
                     + "Start them, or check their addresses and certificates."),
-            { SinceLeaderContact: null } => new(RaftHealthState.Unhealthy, $"The node has not heard of a leader since its start.{witness}"),
+            { SinceLeaderContact: null } => new(RaftHealthState.Unhealthy, $"The node has not heard from a leader since it started.{witness}"),
             { SinceLeaderContact: { } age } when age > limits.MaxLeaderSilence
-                => new(RaftHealthState.Unhealthy, $"The node has heard of no leader for {age.TotalSeconds:F1} s.{witness}"),
+                => new(RaftHealthState.Unhealthy, $"The node has not heard from a leader for {age.TotalSeconds:F1} s.{witness}"),
             { IsStateDisputed: true } => new(
                 RaftHealthState.Degraded,
                 "The replicas' states differ, and no checksum has a majority. Find the cause, transfer leadership to the replica that you "
                     + "trust, and rebuild the others one at a time."),
             { DivergedMembers: [var member, ..] } => new(
                 RaftHealthState.Degraded, $"The state of node {member} differs from the majority's. {RebuildRemedy}"),
-            { IsStorageStalled: true } => new(RaftHealthState.Degraded, "The storage does not answer."),
+            { IsStorageStalled: true } => new(RaftHealthState.Degraded, "The storage is not responding."),
             { IsStateMachineStalled: true } => new(
-                RaftHealthState.Degraded, $"The state machine does not return; it has applied everything up to index {status.AppliedIndex}."),
+                RaftHealthState.Degraded, $"The state machine is stalled; it has applied everything up to index {status.AppliedIndex}."),
             { Leader.IsNone: true } => new(RaftHealthState.Degraded, "There is no leader at the moment."),
             { IdentityConflict: { } conflict } => new(RaftHealthState.Degraded, conflict),
             { IsReplicationStalled: true } => new(
@@ -72,7 +72,7 @@ public sealed record RaftHealth(RaftHealthState State, string Reason)
             _ when lag > limits.MaxApplyLag => new(RaftHealthState.Degraded, $"The state machine is {lag} entries behind what is committed."),
             { SnapshotFailures: > 0 and int failures } => new(
                 RaftHealthState.Degraded,
-                $"No snapshot could be taken, {failures} in a row by now, and the log grows: {status.SnapshotFailure?.Message}"),
+                $"Snapshots are failing ({failures} in a row), so the log grows: {status.SnapshotFailure?.Message}"),
             { IsApplyDelayed: true } => new(
                 RaftHealthState.Degraded,
                 lag > 0

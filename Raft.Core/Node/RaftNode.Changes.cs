@@ -84,7 +84,7 @@ public sealed partial class RaftNode
             after: _core.CommitIndex,
             upTo: ulong.MaxValue,
             leadingTerm: now.Leads ? now.Term : 0,
-            "The node lost leadership before the command was committed; it may or may not be carried out.");
+            "The node lost leadership before the command was committed; it may or may not be applied.");
         if (now.Term != before.Term && _core.VotedFor == Id)
         {
             _metrics.OnElectionStarted();

@@ -58,7 +58,7 @@ public sealed partial class RaftNode
         _proposals.Abandon(
             after: 0, upTo: _core.CommitIndex, leadingTerm: 0, "The command is committed, but this stalled node has not applied it.");
         _proposals.Abandon(
-            after: 0, upTo: ulong.MaxValue, leadingTerm: 0, "No majority stored the command in time; it may or may not be carried out.");
+            after: 0, upTo: ulong.MaxValue, leadingTerm: 0, "No majority stored the command in time; it may or may not be applied.");
         _reads.FailConfirmed(() => ReadTimeout("This node is stalled and has not applied what the read needs."));
         _lastProgress.Tick = _ticksSeen;
     }

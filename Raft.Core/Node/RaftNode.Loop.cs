@@ -412,7 +412,7 @@ public sealed partial class RaftNode
             Refuse(input);
         }
 
-        _proposals.Abandon(after: 0, upTo: ulong.MaxValue, leadingTerm: 0, "The node stopped before it learned what became of the command.", StopReason);
+        _proposals.Abandon(after: 0, upTo: ulong.MaxValue, leadingTerm: 0, "The node stopped before it learned the command's outcome.", StopReason);
         _reads.FailAll(() => new RaftStoppedException(StopReason));
         _forwarded.EndAll(StopReason);
         while (_unsent.Count > 0)
@@ -448,6 +448,6 @@ public sealed partial class RaftNode
     [LoggerMessage(Level = LogLevel.Information, Message = "The thread pool is starved; raising its minimum for a while (GrowThreadPool)")]
     private partial void LogThreadPoolGrows();
 
-    [LoggerMessage(Level = LogLevel.Critical, Message = "The Raft node stops for good")]
+    [LoggerMessage(Level = LogLevel.Critical, Message = "The Raft node failed and is stopping")]
     private partial void LogFailure(Exception error);
 }

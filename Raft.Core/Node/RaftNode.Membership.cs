@@ -127,10 +127,10 @@ public sealed partial class RaftNode
 
     private string ReasonFor(ConfigurationStatus status, MembershipCall call) => status switch
     {
-        ConfigurationStatus.LeadershipTransfer => "The leader hands its leadership over; ask the next one.",
+        ConfigurationStatus.LeadershipTransfer => "Leadership is being transferred; retry on the next leader.",
         ConfigurationStatus.ChangeInFlight => "Another change of the membership is not finished yet.",
         ConfigurationStatus.IndexMismatch
-            => $"The configuration in force is that of entry {_core.ConfigurationIndex}, not that of {call.ExpectedIndex}: somebody else has changed it.",
+            => $"The configuration in force is that of entry {_core.ConfigurationIndex}, not that of {call.ExpectedIndex}: it was changed concurrently.",
         ConfigurationStatus.NoWorkingMajority => WhyNoWorkingMajority(call),
         _ => ConfigurationChanger.Apply(_core.Configuration, call.Change, out _)?.Message ?? "The change is not possible.",
     };
@@ -216,7 +216,7 @@ public sealed partial class RaftNode
         }
         else if (isOver)
         {
-            call.Fail(new OutcomeUnknownException("The node lost leadership before the change was committed; it may or may not come into force."));
+            call.Fail(new OutcomeUnknownException("The node lost leadership before the change was committed; it may or may not take effect."));
         }
 
         return isDone || isOver;

@@ -67,6 +67,6 @@ public sealed partial class RaftNode
         return true;
     }
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The machine was suspended: the node stood still for {Seconds:F1} s")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The machine was suspended: the node was paused for {Seconds:F1} s")]
     private partial void LogSuspension(double seconds);
 }

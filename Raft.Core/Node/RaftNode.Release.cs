@@ -36,7 +36,7 @@ public sealed partial class RaftNode
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "The state machine does not return, from a command or from writing a snapshot; the node stops without it"
+        Message = "The state machine is stuck in a command or a snapshot; stopping without waiting for it"
     )]
     private partial void LogApplyLeft();
 }

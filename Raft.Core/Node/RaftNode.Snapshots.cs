@@ -138,12 +138,12 @@ public sealed partial class RaftNode
 
     [LoggerMessage(
         Level = LogLevel.Error,
-        Message = "A snapshot could not be taken, {Failures} in a row by now; the one before stays, and the log, which begins behind index {Base}, grows until one succeeds")]
+        Message = "Failed to take a snapshot ({Failures} in a row). The log after index {Base} is retained until one succeeds")]
     private partial void LogSnapshotAbandoned(Exception error, int failures, ulong @base);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The state machine could not release what it had captured for a snapshot; the snapshot is not concerned")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "Failed to dispose a captured state; the snapshot is not affected")]
     private partial void LogSnapshotNotReleased(Exception error);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The leader's snapshot at {Id} could not be received; it is asked for again")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The leader's snapshot at {Id} could not be received; requesting it again")]
     private partial void LogStagingFailed(LogId id, Exception error);
 }

@@ -34,8 +34,8 @@ public sealed partial class RaftNode
 
     private string WhyNobodyTookOver
         => _core.LaggingTarget.IsNone
-            ? "Nobody took over within an election timeout; this node leads on."
-            : $"The state machine of node {_core.LaggingTarget} did not catch up with what is committed within an election timeout; this node leads on.";
+            ? "No voter took over within an election timeout; this node remains the leader."
+            : $"The state machine of node {_core.LaggingTarget} did not catch up within an election timeout; this node remains the leader.";
 
     private void NoteDurableWrites(ulong persisted)
     {
@@ -165,23 +165,23 @@ public sealed partial class RaftNode
 
         _endedCallsInStep = true;
         _proposals.Abandon(
-            after: 0, upTo: ulong.MaxValue, leadingTerm: 0, "The state machine does not return, and another node leads; the command may or may not be carried out.");
+            after: 0, upTo: ulong.MaxValue, leadingTerm: 0, "This follower's state machine is stalled; the command may or may not be applied.");
         _reads.FailAll(() => new NotLeaderException(_core.Leader));
     }
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "The storage does not answer; the node keeps out of leadership until it does")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "The storage is not responding; this node will not lead until it recovers")]
     private partial void LogStorageStalled();
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Commands that the others have committed keep waiting for this node's disk; it hands leadership over to node {Successor}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "This node's disk delays committed commands; transferring leadership to node {Successor}")]
     private partial void LogDiskSlow(NodeId successor);
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "Storage and state machine answer again; the node takes part in elections")]
+    [LoggerMessage(Level = LogLevel.Information, Message = "The storage and the state machine have recovered; this node can lead again")]
     private partial void LogReturn();
 
     [LoggerMessage(
         Level = LogLevel.Error,
-        Message = "The state machine has applied everything up to index {Applied}, and has not returned from its next step for {Ticks} ticks. The node leaves leadership to"
-            + " members that have got further, until it returns")]
+        Message = "The state machine has been stalled after index {Applied} for {Ticks} ticks. This node yields leadership to"
+            + " members that have applied more, until it recovers")]
     private partial void LogStateMachineStalled(ulong applied, int ticks);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "The state machine works again, at index {Applied}")]

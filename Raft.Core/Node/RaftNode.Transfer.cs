@@ -76,7 +76,7 @@ public sealed partial class RaftNode
     {
         (TransferStatus.NoTarget, true) => "There is no other voter to lead.",
         (TransferStatus.NoTarget, false) => $"Node {target} can't take over: it is this node, a witness, not a voter, or diverged.",
-        (_, true) => "No other voter answers; this node leads on.",
+        (_, true) => "No other voter answers; this node remains the leader.",
         (_, false) => $"Node {target} can't take over: it does not answer.",
     });
 

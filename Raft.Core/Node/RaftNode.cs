@@ -13,8 +13,8 @@ using Raft.Core.Transport;
 namespace Raft.Core.Node;
 
 /// <summary>
-/// Runs one member of a cluster: one loop feeds the <see cref="RaftCore"/> and carries out what it asks for, another applies committed entries. A failure
-/// of the storage, of the state machine or of an invariant stops the node for good, and every waiting call ends.
+/// Runs one member of a cluster. One loop drives the <see cref="RaftCore"/>, and another applies committed entries. A failure of the
+/// storage, the state machine or an invariant stops the node permanently, and fails all pending calls.
 /// </summary>
 public sealed partial class RaftNode : IRaft, IAsyncDisposable
 {
@@ -40,18 +40,18 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
     private int _started;
 
     /// <summary>Creates a node that does nothing until <see cref="Start"/>. It does not own storage and transport: dispose them after the node.</summary>
-    /// <param name="options">Who the node is and how it keeps time.</param>
+    /// <param name="options">The node's identity and timing.</param>
     /// <param name="storage">Opened, and not in use elsewhere.</param>
     /// <param name="transport">Not started.</param>
     /// <param name="stateMachine">
-    /// Holds the effect of no command: the newest snapshot is restored to it, and the log applied from there. One that is no
-    /// <see cref="ISnapshotStateMachine"/> has its whole log kept.
+    /// Empty. The node restores the newest snapshot to it, and then applies the log. The log is compacted only for an
+    /// <see cref="ISnapshotStateMachine"/>.
     /// </param>
     /// <param name="time">
     /// Source of ticks and of real time. By default, and in place of <see cref="TimeProvider.System"/>, <see cref="BootTimeProvider"/>, which also counts the time in
     /// which the machine is suspended.
     /// </param>
-    /// <param name="logger">Told of elections and of what stops the node.</param>
+    /// <param name="logger">Receives elections and failures.</param>
     /// <exception cref="System.ComponentModel.DataAnnotations.ValidationException">An option is out of its bounds.</exception>
     public RaftNode(
         RaftNodeOptions options,
@@ -173,9 +173,8 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
     }
 
     /// <summary>
-    /// Stops the node and ends every waiting call, within <see cref="RaftNodeOptions.StopTimeout"/>. A leader first tries to hand its leadership over, so that
-    /// the others need not wait for an election timeout. A state machine that does not return from a command by then is left to itself: see
-    /// <see cref="StateMachineReleased"/>. Safe to call more than once.
+    /// Stops the node and fails all pending calls, within <see cref="RaftNodeOptions.StopTimeout"/>. A leader first tries to transfer
+    /// leadership. A call of the state machine may still run afterwards: see <see cref="StateMachineReleased"/>. Idempotent.
     /// </summary>
     public async Task StopAsync()
     {

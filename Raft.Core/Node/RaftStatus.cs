@@ -21,28 +21,28 @@ public sealed record RaftStatus
     /// <summary>Time this node has led in <see cref="Term"/>; zero on others.</summary>
     public TimeSpan LeadingFor { get; init; }
 
-    /// <summary>
-    /// Time since it last led or heard from a leader; <c>null</c> when it never did. Small while all is well: a leader sends a heartbeat every few ticks.
-    /// </summary>
+    /// <summary>Time since this node last led or heard from a leader; <c>null</c> if it has done neither since it started.</summary>
     public TimeSpan? SinceLeaderContact { get; init; }
 
-    /// <summary>Its storage has not answered for <see cref="RaftNodeOptions.MaxWriteStallTicks"/>: it neither leads nor campaigns until it does.</summary>
+    /// <summary>
+    /// A write has been pending for <see cref="RaftNodeOptions.MaxWriteStallTicks"/>. The node does not lead until it completes.
+    /// </summary>
     public bool IsStorageStalled { get; init; }
 
     /// <summary>
-    /// Its state machine has not returned for <see cref="RaftNodeOptions.MaxApplyStallTicks"/>. Until it does, the node does not campaign, and a leader hands over to a
-    /// member whose state machine has got further, as soon as there is one.
+    /// A call of the state machine has run for <see cref="RaftNodeOptions.MaxApplyStallTicks"/>. Until it returns, the node does not
+    /// campaign, and a leader transfers leadership to any member that has applied more.
     /// </summary>
     public bool IsStateMachineStalled { get; init; }
 
     /// <summary>
-    /// This node can serve: it knows a leader, and has applied everything that was committed when it found that leader, or began to lead itself. A read of its state machine
-    /// then misses nothing that is older. False while it catches up after a start, while there is no leader, while it rejoins,
-    /// and while its state machine, storage or replication is stalled. <see cref="RaftReadiness.WhenReadyAsync"/> waits for it.
+    /// This node can serve: it has a leader, and has applied everything that was committed when it found that leader. False while it
+    /// catches up, rejoins, awaits a checksum comparison after a restart, or stops, and while its state machine, storage or replication is
+    /// stalled. <see cref="RaftReadiness.WhenReadyAsync"/> waits for it.
     /// </summary>
     public bool IsReady { get; init; }
 
-    /// <summary>The cluster has removed this node, as far as it knows. It hears of nothing new, and neither votes nor campaigns.</summary>
+    /// <summary>This node knows that the cluster has removed it. It receives no entries, and neither votes nor campaigns.</summary>
     public bool IsRemoved { get; init; }
 
     /// <summary>The ID of the bootstrap, restore or recovery that began this cluster; 0 while it has none.</summary>
@@ -104,10 +104,10 @@ public sealed record RaftStatus
     /// <summary>Index of the last entry in its log.</summary>
     public required ulong LastIndex { get; init; }
 
-    /// <summary>Highest index known to be committed, of what this node holds.</summary>
+    /// <summary>The highest index of this node's log that is known to be committed.</summary>
     public required ulong CommitIndex { get; init; }
 
-    /// <summary>Highest index that a leader has said is committed: more than <see cref="CommitIndex"/> while this node still lacks entries.</summary>
+    /// <summary>The highest commit index that a leader has reported. It exceeds <see cref="CommitIndex"/> while this node lags.</summary>
     public ulong LeaderCommitIndex { get; init; }
 
     /// <summary>Highest index that its state machine has applied.</summary>
@@ -116,16 +116,16 @@ public sealed record RaftStatus
     /// <summary>The configuration in force.</summary>
     public required ClusterConfiguration Configuration { get; init; }
 
-    /// <summary>Index of the entry that brought <see cref="Configuration"/>; 0 when no entry did.</summary>
+    /// <summary>The index of the entry that holds <see cref="Configuration"/>; 0 if there is none.</summary>
     public ulong ConfigurationIndex { get; init; }
 
-    /// <summary>Index up to which the log is given up: a snapshot stands for it.</summary>
+    /// <summary>The index up to which the log is compacted.</summary>
     public ulong BaseIndex { get; init; }
 
     /// <summary>The last entry in this node's newest snapshot; 0 when there is none.</summary>
     public ulong SnapshotIndex { get; init; }
 
-    /// <summary>How many snapshots in a row could not be taken, up to the last attempt. The log grows until one succeeds.</summary>
+    /// <summary>The number of consecutive snapshots that failed. The log grows until one succeeds.</summary>
     public int SnapshotFailures { get; init; }
 
     /// <summary>Why the last snapshot could not be taken; <c>null</c> when it could, or none was due yet.</summary>
@@ -140,6 +140,6 @@ public sealed record RaftStatus
     /// <summary>The node has stopped, on request or for <see cref="Failure"/>.</summary>
     public bool IsStopped { get; init; }
 
-    /// <summary>Why the node stopped for good, or <c>null</c> while it runs.</summary>
+    /// <summary>The error that stopped the node; <c>null</c> if there was none.</summary>
     public Exception? Failure { get; init; }
 }

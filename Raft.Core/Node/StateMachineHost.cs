@@ -61,7 +61,7 @@ internal sealed partial class StateMachineHost(IStateMachine machine, IRaftStora
     public void Restore(SnapshotMetadata snapshot)
     {
         ISnapshotStateMachine restored = machine as ISnapshotStateMachine ?? throw new InvalidOperationException(
-            $"The node needs the snapshot at {snapshot.Id}, and its state machine is no {nameof(ISnapshotStateMachine)}.");
+            $"The node needs the snapshot at {snapshot.Id}, and its state machine is not an {nameof(ISnapshotStateMachine)}.");
         try
         {
             using Stream content = storage.OpenSnapshot(snapshot);
@@ -80,12 +80,12 @@ internal sealed partial class StateMachineHost(IStateMachine machine, IRaftStora
     [LoggerMessage(
         Level = LogLevel.Critical,
         Message = "The state machine threw on the command at index {Index} of term {Term} ({Reason}). The node stops, and does so at each start until the state machine"
-            + " answers that command instead of throwing: mend it, in the same way on all nodes, and start them again")]
+            + " handles that command. Fix it in the same way on all nodes, and restart them")]
     private partial void LogCommandFailed(ulong index, ulong term, string reason);
 
     [LoggerMessage(
         Level = LogLevel.Critical,
         Message = "The state machine could not be restored from the snapshot at index {Index} of term {Term}, of {Size} bytes ({Reason}). The node stops. If the snapshot"
-            + " is damaged, put a new node in the place of this one, which gets the state from the leader; else start a version that reads what was written")]
+            + " is damaged, rebuild this node from the leader. Otherwise, start a version that can read it")]
     internal static partial void LogRestoreFailed(ILogger logger, ulong index, ulong term, long size, string reason);
 }

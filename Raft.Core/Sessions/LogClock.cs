@@ -24,7 +24,7 @@ public sealed class LogClock : TimeProvider
     /// <summary>Not to be had: nothing happens between two commands.</summary>
     /// <exception cref="NotSupportedException">Always.</exception>
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
-        => throw new NotSupportedException("The log's time passes with its commands only. Look in Apply for what has become due.");
+        => throw new NotSupportedException("Log time advances only with commands, so it has no timers. Check deadlines in Apply.");
 
     /// <param name="milliseconds">Since 1970, at most <see cref="SessionCommand.MaxTime"/>.</param>
     internal void Set(ulong milliseconds) => Volatile.Write(ref _milliseconds, (long)milliseconds);

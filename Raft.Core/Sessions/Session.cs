@@ -33,10 +33,10 @@ internal sealed class Session(ulong id)
 
     public void Keep(KeptReply reply)
     {
-        RaftInvariantException.Require(reply.Sequence >= LowestUnanswered, "an acknowledged sequence is not carried out");
+        RaftInvariantException.Require(reply.Sequence >= LowestUnanswered, "an acknowledged sequence is not applied");
         int place = PlaceOf(reply.Sequence);
         RaftInvariantException.Require(
-            place == _replies.Count || _replies[place].Sequence != reply.Sequence, "a command of a session is carried out once");
+            place == _replies.Count || _replies[place].Sequence != reply.Sequence, "a command of a session is applied once");
         _replies.Insert(place, reply);
         ReplyBytes += reply.Size;
     }

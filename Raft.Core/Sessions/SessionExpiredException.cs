@@ -8,8 +8,8 @@ public sealed class SessionExpiredException : Exception
     /// <param name="outcomeUnknown">Whether an earlier attempt of the command may have been carried out.</param>
     public SessionExpiredException(ulong session, bool outcomeUnknown)
         : base(outcomeUnknown
-            ? $"Session {session} has expired; the command may have been carried out before."
-            : $"Session {session} has expired; the command was not carried out.")
+            ? $"Session {session} has expired; the command may have been applied before."
+            : $"Session {session} has expired; the command was not applied.")
     {
         Session = session;
         OutcomeUnknown = outcomeUnknown;

@@ -71,7 +71,7 @@ internal sealed class SessionSender
 
             if (IsFinal(refusal) || IsOver(began))
             {
-                throw unknown ? new OutcomeUnknownException("The command may have been carried out by an attempt that ended without an answer.", refusal) : refusal;
+                throw unknown ? new OutcomeUnknownException("The command may have been applied by an attempt that ended without an answer.", refusal) : refusal;
             }
 
             await Task.Delay(Options.RetryDelay, Time, cancellationToken).ConfigureAwait(false);

@@ -37,7 +37,7 @@ internal sealed class MemorySnapshots
         {
             return _sealed.TryGetValue(snapshot, out byte[]? content)
                 ? new MemoryStream(content, writable: false)
-                : throw new FileNotFoundException($"Snapshot {snapshot.Id} is not there, or a newer one has taken its place.");
+                : throw new FileNotFoundException($"Snapshot {snapshot.Id} is not there, or a newer one has replaced it.");
         }
     }
 

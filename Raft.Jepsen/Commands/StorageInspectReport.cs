@@ -55,7 +55,7 @@ internal sealed class StorageInspectReport(FasterStorageInspection inspection, S
         SnapshotMetadata? known = snapshot.Metadata;
         string checksum = known?.Checksum.ToString("x8", CultureInfo.InvariantCulture) ?? "";
         string content = known is null
-            ? "is not what had been written"
+            ? "is not what was written"
             : Text($"of {known.Id}: {known.Size} bytes, checksum {checksum}, configuration {known.Configuration} of index {known.ConfigurationIndex}");
         writer.Write($"snapshot       {snapshot.File} {content}{(snapshot.IsNewest ? "" : "; left over")}", new
         {

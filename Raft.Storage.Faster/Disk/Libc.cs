@@ -54,7 +54,7 @@ internal static partial class Libc
     {
         if (FAllocate(file, KeepSizeAndPunchHole, 0, length) != 0 && Marshal.GetLastPInvokeError() != OperationNotSupported)
         {
-            throw new IOException($"Giving back a part of {path} failed: {Marshal.GetLastPInvokeErrorMessage()}.", Marshal.GetLastPInvokeError());
+            throw new IOException($"Deallocating a part of {path} failed: {Marshal.GetLastPInvokeErrorMessage()}.", Marshal.GetLastPInvokeError());
         }
     }
 

@@ -98,5 +98,5 @@ internal static class SnapshotTrailer
     }
 
     private static StorageCorruptedException Damaged(IDiskFile file) => new(
-        $"The snapshot {file.Path} is damaged: its end is not what had been written. {StorageFinding.Remedy}");
+        $"The snapshot {file.Path} is damaged: its end is not what was written. {StorageFinding.Remedy}");
 }

@@ -61,7 +61,7 @@ internal sealed class TailInspector
     private StorageFinding Damaged(string evidence) => StorageFinding.Damage(
         _files.PathOf(_last.Until),
         _files.OffsetOf(_last.Until),
-        $"The log is damaged after index {_last.LastIndex}: a record at or behind {_files.Describe(_last.Until)} is not what had been written, "
+        $"The log is damaged after index {_last.LastIndex}: a record at or behind {_files.Describe(_last.Until)} is not what was written, "
         + $"and {evidence}.");
 
     /// <summary>Address behind the last byte that is not zero, and whether a sector before it holds nothing but zeros.</summary>

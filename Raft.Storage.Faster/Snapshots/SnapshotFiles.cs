@@ -49,7 +49,7 @@ internal sealed class SnapshotFiles
         if (!disk.List().Contains(fileName))
         {
             throw new StorageCorruptedException(
-                $"{disk.PathOf(fileName)} is missing: the log goes on from this snapshot of {name.Id}. "
+                $"{disk.PathOf(fileName)} is missing: the log continues from this snapshot of {name.Id}. "
                 + StorageFinding.Remedy);
         }
 
@@ -116,7 +116,7 @@ internal sealed class SnapshotFiles
         {
             return _sealed.TryGetValue(snapshot, out SnapshotName name)
                 ? new BufferedStream(new SnapshotStream(_disk.Open(SnapshotName.FileOf(name.Number)), _salt, name), buffer)
-                : throw new FileNotFoundException($"Snapshot {snapshot.Id} is not in {_disk.PathOf("")}, or a newer one has taken its place.");
+                : throw new FileNotFoundException($"Snapshot {snapshot.Id} is not in {_disk.PathOf("")}, or a newer one has replaced it.");
         }
     }
 

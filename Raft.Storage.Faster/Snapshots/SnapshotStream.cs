@@ -112,7 +112,7 @@ internal sealed class SnapshotStream : Stream
         if (_verified == Length && _checksum != Snapshot.Checksum)
         {
             throw new StorageCorruptedException(
-                $"The snapshot {_file.Path} is damaged: its content is not what had been written. {StorageFinding.Remedy}");
+                $"The snapshot {_file.Path} is damaged: its content is not what was written. {StorageFinding.Remedy}");
         }
     }
 }

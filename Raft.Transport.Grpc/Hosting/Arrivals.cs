@@ -63,7 +63,7 @@ internal sealed class Arrivals(PeerAuthentication authentication, RefusalLog ref
         Arrival arrival = connection.Features.GetRequiredFeature<Arrival>();
         if (authentication.Gate?.Admits(serverName, connection.RemoteEndPoint) is false)
         {
-            Refuse(arrival, "it did not send this cluster's TLS server name: it is a stranger, has another CA, or runs an older version");
+            Refuse(arrival, "it did not send this cluster's TLS server name: it is not a node, has another CA, or runs an older version");
             throw new AuthenticationException("The gate refused the TLS server name.");
         }
 
@@ -93,7 +93,7 @@ internal sealed class Arrivals(PeerAuthentication authentication, RefusalLog ref
 
         if (longest is not null)
         {
-            Refuse(longest, $"more than {MaxWaiting} connections have not proven yet to come from nodes, and it waited longest");
+            Refuse(longest, $"more than {MaxWaiting} connections are not authenticated yet, and it was the oldest");
             longest.Connection.Abort();
         }
     }
@@ -130,7 +130,7 @@ internal sealed class Arrivals(PeerAuthentication authentication, RefusalLog ref
         }
         catch (OperationCanceledException) when (!connection.ConnectionClosed.IsCancellationRequested)
         {
-            Refuse(arrival, $"it said nothing for {_firstByteTimeout.TotalSeconds:0} seconds");
+            Refuse(arrival, $"it sent nothing for {_firstByteTimeout.TotalSeconds:0} seconds");
             return false;
         }
         catch (Exception e) when (e is OperationCanceledException or IOException)

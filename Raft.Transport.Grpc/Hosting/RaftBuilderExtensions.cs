@@ -63,7 +63,7 @@ public static class RaftBuilderExtensions
         RaftHostOptions options = provider.GetRequiredService<IOptions<RaftHostOptions>>().Value;
         if (RaftHostOptionsValidator.IsPlaintext(options))
         {
-            throw new InvalidOperationException("The node has no certificate, because it talks in plain text.");
+            throw new InvalidOperationException("The node has no certificate, because it uses plaintext.");
         }
 
         ITlsGate? gate = provider.GetService<ITlsGate>();

@@ -4,13 +4,13 @@ using Raft.Core.Node;
 
 namespace Raft.Transport.Grpc.Hosting;
 
-/// <summary>Brings the node's own verdict to the application's health checks.</summary>
+/// <summary>Adds the node to the application's health checks.</summary>
 public static class RaftHealthCheckExtensions
 {
-    /// <summary>Adds a check by <see cref="RaftHealth.Evaluate"/>. A node that is not ready to serve (<see cref="RaftStatus.IsReady"/>) counts as degraded at least.</summary>
+    /// <summary>Adds a check that uses <see cref="RaftHealth.Evaluate"/>. A node that is not ready is at least degraded.</summary>
     /// <param name="checks">The application's.</param>
     /// <param name="name">Name of the check.</param>
-    /// <param name="limits">From when on a state is worth a word; <c>null</c> for the defaults.</param>
+    /// <param name="limits">The thresholds; <c>null</c> for the defaults.</param>
     public static IHealthChecksBuilder AddRaft(this IHealthChecksBuilder checks, string name = "raft", RaftHealthLimits? limits = null)
     {
         ArgumentNullException.ThrowIfNull(checks);
@@ -27,7 +27,7 @@ public static class RaftHealthCheckExtensions
             {
                 RaftHealthState.Unhealthy => HealthCheckResult.Unhealthy(health.Reason),
                 RaftHealthState.Degraded => HealthCheckResult.Degraded(health.Reason),
-                _ => status.IsReady ? HealthCheckResult.Healthy() : HealthCheckResult.Degraded("The node catches up with what was committed before it started."),
+                _ => status.IsReady ? HealthCheckResult.Healthy() : HealthCheckResult.Degraded("The node is catching up."),
             });
         }
     }

@@ -30,7 +30,7 @@ internal sealed class RaftHostOptionsValidator(string section) : IValidateOption
         {
             string state = string.IsNullOrEmpty(options.ClusterId) ? "is missing" : $"'{options.ClusterId}' is not valid";
             yield return $"{section}:ClusterId {state}: name the cluster with 1 to {NodeIdentity.MaxClusterIdLength} lower-case letters, digits, dots, hyphens "
-                + "and underscores, alike on all nodes.";
+                + "and underscores, the same on all nodes.";
         }
 
         if (options.NodeId == 0)
@@ -51,7 +51,7 @@ internal sealed class RaftHostOptionsValidator(string section) : IValidateOption
 
         if (options.Restore is not null && (options.Join || !File.Exists(options.Restore)))
         {
-            yield return options.Join ? $"{section}:Restore is of no use to a node that joins: it gets the state from the leader. Remove one of both."
+            yield return options.Join ? $"{section}:Restore cannot be combined with Join: a joining node gets the leader's state. Remove one."
                 : $"{section}:Restore '{options.Restore}' is not there: name the file of a backup, or remove the key.";
         }
 
@@ -144,10 +144,10 @@ internal sealed class RaftHostOptionsValidator(string section) : IValidateOption
             ("StopTimeout", options.StopTimeout > TimeSpan.Zero, "greater than zero, such as 00:00:00.9"),
             ("MailboxCapacity", options.MailboxCapacity >= 1, "at least 1"),
             ("EventCapacity", options.EventCapacity >= 1, "at least 1"),
-            ("MaxWriteStallTicks", options.MaxWriteStallTicks >= 1, $"at least 1; a few times {section}:Consensus:ElectionTicks is sound"),
-            ("MaxSlowDiskTicks", options.MaxSlowDiskTicks >= 0, "at least 0, which lets a leader with a slow disk lead on"),
+            ("MaxWriteStallTicks", options.MaxWriteStallTicks >= 1, $"at least 1; a few times {section}:Consensus:ElectionTicks is typical"),
+            ("MaxSlowDiskTicks", options.MaxSlowDiskTicks >= 0, "at least 0, which disables the transfer from a slow disk"),
             ("MaxApplyBacklog", options.MaxApplyBacklog >= 1, "at least 1"),
-            ("MaxApplyStallTicks", options.MaxApplyStallTicks >= 1, "at least 1; more than the longest step of a sound state machine"),
+            ("MaxApplyStallTicks", options.MaxApplyStallTicks >= 1, "at least 1; more than the longest normal call of the state machine"),
             ("MailboxBytes", options.MailboxBytes >= options.Consensus.MaxEntryBytes,
                 $"at least {options.Consensus.MaxEntryBytes}, to hold one command of {section}:Consensus:MaxEntryBytes; raise it, or lower that"),
         ];

@@ -121,6 +121,6 @@ internal sealed partial class RaftHostedService(
     [LoggerMessage(Level = LogLevel.Warning, Message = "Leader work did not end in time, and may overlap with the next leader's")]
     private static partial void LogWorkNotEnded(ILogger logger);
 
-    [LoggerMessage(Level = LogLevel.Critical, Message = "Raft node {Node} can't go on, and the application stops: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Critical, Message = "Raft node {Node} failed; stopping the application: {Reason}")]
     private static partial void LogFailed(ILogger logger, ulong node, string reason, Exception error);
 }

@@ -31,7 +31,7 @@ public static class RaftListenExtensions
         ArgumentNullException.ThrowIfNull(endPoint);
         if (authentication is null && !IPAddress.IsLoopback(endPoint.Address))
         {
-            throw new ArgumentException($"{endPoint} is not a loopback address, and nodes talk in plain text on such only: give it a certificate.", nameof(endPoint));
+            throw new ArgumentException($"{endPoint} is not a loopback address, so it requires a certificate.", nameof(endPoint));
         }
 
         // Nothing else finds a caller whose machine vanished, because calls may be silent for ever.

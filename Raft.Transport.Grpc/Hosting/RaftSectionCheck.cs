@@ -44,7 +44,7 @@ internal sealed class RaftSectionCheck(IConfigurationSection section) : IConfigu
         }
 
         return Keys.TryGetValue(key, out Type? type) ? ProblemOf(leaf, type)
-            : $"{leaf.Path} is no setting of a Raft node. {(Nearest(key) is { } near ? $"Did you mean {section.Path}:{near}?" : $"{section.Path} has {string.Join(", ", TopLevel())}.")}";
+            : $"{leaf.Path} is not a Raft setting. {(Nearest(key) is { } near ? $"Did you mean {section.Path}:{near}?" : $"{section.Path} has {string.Join(", ", TopLevel())}.")}";
     }
 
     private static string? ProblemOf(IConfigurationSection leaf, Type type)
@@ -54,7 +54,7 @@ internal sealed class RaftSectionCheck(IConfigurationSection section) : IConfigu
         {
             // A number alone would be days.
             return value.Contains(':', StringComparison.Ordinal) && CanRead(type, value) ? null
-                : $"{leaf.Path} '{value}' is no time: write hours, minutes and seconds, such as 00:00:00.1 for 100 milliseconds.";
+                : $"{leaf.Path} '{value}' is not a duration: write hours, minutes and seconds, such as 00:00:00.1 for 100 milliseconds.";
         }
 
         if (type.IsEnum)

@@ -13,17 +13,17 @@ using Raft.Core.Transport;
 
 namespace Raft.Transport.Grpc.Hosting;
 
-/// <summary>Adds a Raft node to an application: <see cref="IRaft"/> is then to be had from its services.</summary>
+/// <summary>Adds a Raft node to an application, as the service <see cref="IRaft"/>.</summary>
 public static class RaftServices
 {
     private const string DefaultSection = "Raft";
     private const string NotAheadOfTime = "The section is read by reflection. In a program that is compiled ahead of time, describe the node by code.";
 
     /// <summary>
-    /// Adds a node that starts and stops with the application, described by a section of the configuration: the properties of <see cref="RaftHostOptions"/>
-    /// are the keys. When the node can't go on, the application stops and the log says why; <see cref="IRaft.Completion"/> tells it afterwards.
+    /// Adds a node that starts and stops with the application. The section's keys are the properties of <see cref="RaftHostOptions"/>. If
+    /// the node fails, it logs the cause and stops the application with exit code 1.
     /// </summary>
-    /// <returns>What names storage, transport and state machine.</returns>
+    /// <returns>A builder for the storage, the transport and the state machine.</returns>
     /// <exception cref="InvalidOperationException">The application has a node already.</exception>
     [RequiresUnreferencedCode(NotAheadOfTime)]
     [RequiresDynamicCode(NotAheadOfTime)]

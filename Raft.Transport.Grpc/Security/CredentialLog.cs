@@ -10,16 +10,16 @@ internal static partial class CredentialLog
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "The credentials have changed and can't be used, so those of before stay until the files are in order: {Reason}")]
+        Message = "The credentials have changed and can't be used, so the previous ones remain in use: {Reason}")]
     public static partial void CredentialsUnusable(this ILogger logger, string reason);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "{File} revokes {Count} certificates")]
     public static partial void RevocationsRead(this ILogger logger, string file, int count);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "{File} holds something of no effect: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{File} has content that is ignored: {Reason}")]
     public static partial void RevocationIgnored(this ILogger logger, string file, string reason);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "What was revoked before stays so, and nothing else, until the file is in order: {Reason}")]
+    [LoggerMessage(Level = LogLevel.Warning, Message = "The previous revocations remain in effect until the file is corrected: {Reason}")]
     public static partial void RevocationsUnusable(this ILogger logger, string reason);
 
     [LoggerMessage(

@@ -160,7 +160,7 @@ internal sealed class Credentials : IDisposable
         return (problems & X509ChainStatusFlags.NotTimeValid) != 0
             ? $"its certificate ({certificate.Subject}) is valid from {certificate.NotBefore.ToUniversalTime():u} to "
                 + $"{certificate.NotAfter.ToUniversalTime():u}, which is not now"
-            : $"its certificate ({certificate.Subject}) is not in order: {problems}";
+            : $"its certificate ({certificate.Subject}) is not valid: {problems}";
     }
 
     private X509ChainPolicy CreateChainPolicy(string usage)
@@ -181,7 +181,7 @@ internal sealed class Credentials : IDisposable
     {
         if (_authorities.Count == 0)
         {
-            throw new CertificateException("No authority is given to check other nodes by.");
+            throw new CertificateException("No CA certificate is given to verify other nodes.");
         }
 
         foreach (X509Certificate2 authority in _authorities)

@@ -76,7 +76,7 @@ internal sealed class RevocationFile(string path, ILogger logger, TimeProvider t
         }
         catch (CertificateException e)
         {
-            throw new CertificateException($"{path} does not say which certificates are revoked: {e.Message}", e);
+            throw new CertificateException($"{path} is not a valid revocation list: {e.Message}", e);
         }
     }
 }

@@ -62,7 +62,7 @@ internal sealed class MembershipFoundingTests
     public void Founding_is_refused(string members)
         => Assert.That(
             () => new TestNode(1, ClusterConfiguration.Empty, Defaults).Core.Bootstrap(Members(members)),
-            Throws.ArgumentException.With.Message.Contain("can't found a cluster"));
+            Throws.ArgumentException.With.Message.Contain("cannot bootstrap a cluster"));
 
     [Test]
     public void A_node_that_knows_of_no_cluster_does_not_campaign_and_votes()

@@ -21,7 +21,7 @@ internal sealed class SuspendedNodeTests
 
         settings.Suspend(TimeSpan.FromHours(1));
 
-        const string Report = "the node stood still for ";
+        const string Report = "the node was paused for ";
         string? told = null;
         await Eventually.Holds(
             () => (told = node.Output.FirstOrDefault(line => line.Contains(Report, StringComparison.Ordinal))) is not null,

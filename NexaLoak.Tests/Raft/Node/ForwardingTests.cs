@@ -97,7 +97,7 @@ internal sealed class ForwardingTests
         RaftNode leader = await cluster.LeaderAsync();
         RaftNode other = cluster.Nodes.First(node => node != leader);
         Assert.That((await leader.ForwardAsync(NodeCluster.Command("x"))).Reply.Length, Is.EqualTo(Talkative.ReplyBytes));
-        await Assert.ThatAsync(() => Forward(other, "x"), Throws.TypeOf<OutcomeUnknownException>().With.Message.Contains("was carried out at index"));
+        await Assert.ThatAsync(() => Forward(other, "x"), Throws.TypeOf<OutcomeUnknownException>().With.Message.Contains("was applied at index"));
     }
 
     [Test]

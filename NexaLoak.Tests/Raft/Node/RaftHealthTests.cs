@@ -26,7 +26,7 @@ internal sealed class RaftHealthTests
         yield return Case("all is well", Well, RaftHealthState.Healthy, "");
         yield return Case("no leader for a moment", Well with { Leader = NodeId.None }, RaftHealthState.Degraded, "no leader at the moment");
         yield return Case("silence", Well with { SinceLeaderContact = TimeSpan.FromSeconds(6) }, RaftHealthState.Unhealthy, "6.0 s");
-        yield return Case("never heard of one", Well with { SinceLeaderContact = null }, RaftHealthState.Unhealthy, "since its start");
+        yield return Case("never heard of one", Well with { SinceLeaderContact = null }, RaftHealthState.Unhealthy, "since it started");
         yield return Case(
             "no leader with a witness",
             Well with
@@ -40,12 +40,12 @@ internal sealed class RaftHealthTests
         yield return Case("slow state machine", Well with { AppliedIndex = 9_999 }, RaftHealthState.Degraded, "10001 entries");
         yield return Case("entries missing", Well with { LeaderCommitIndex = 1_000_000 }, RaftHealthState.Degraded, "980001 entries");
         yield return Case(
-            "state machine", Well with { IsStateMachineStalled = true }, RaftHealthState.Degraded, "does not return; it has applied everything up to index 19999");
+            "state machine", Well with { IsStateMachineStalled = true }, RaftHealthState.Degraded, "is stalled; it has applied everything up to index 19999");
         yield return Case(
             "snapshots",
             Well with { SnapshotFailures = 3, SnapshotFailure = new IOException("no room") },
             RaftHealthState.Degraded,
-            "3 in a row by now, and the log grows: no room");
+            "(3 in a row), so the log grows: no room");
         yield return Case("storage", Well with { IsStorageStalled = true }, RaftHealthState.Degraded, "storage");
         yield return Case("stopped", Well with { IsStopped = true }, RaftHealthState.Unhealthy, "stopped");
         yield return Case("failed", Well with { IsStopped = true, Failure = new IOException("disk gone") }, RaftHealthState.Unhealthy, "disk gone");

@@ -205,7 +205,7 @@ internal sealed class StateMachineFaultTests(bool inSessions)
             Assert.That(node.Status.Failure?.Message, Is.EqualTo("bad luck"));
         }
 
-        Assert.That(log.Failures, Has.One.Contains("at index 3 of term 2 (bad luck). The node stops").And.One.Contains("mend it"));
+        Assert.That(log.Failures, Has.One.Contains("at index 3 of term 2 (bad luck). The node stops").And.One.Contains("Fix it"));
     }
 
     [Test]

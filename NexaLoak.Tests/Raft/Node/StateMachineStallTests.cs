@@ -25,7 +25,7 @@ internal sealed class StateMachineStallTests
         await Eventually.Holds(() => leader.Status is { Role: not Role.Leader, IsStateMachineStalled: true }, "it leads no more");
         await cluster.ProposeAsync("between");
         Assert.That((await cluster.LeaderAsync()).Id, Is.Not.EqualTo(leader.Id));
-        Assert.That(RaftHealth.Evaluate(leader.Status).Reason, Does.Contain("state machine does not return"));
+        Assert.That(RaftHealth.Evaluate(leader.Status).Reason, Does.Contain("state machine is stalled"));
         Assert.That(leader.Status.IsReady, Is.False);
         await Assert.ThrowsAsync<OutcomeUnknownException>(() => proposal.WaitAsync(Eventually.Limit));
 

@@ -44,7 +44,7 @@ public sealed class KeyValueDiskTests
             using var strace = Strace.Attach(node.Id, _directory.Path, [.. only, "-e", $"trace={call}", "-e", $"inject={call}:error=EIO"]);
             await acknowledged.PutUntilRefused(node, "");
             node.WaitForFailure();
-            Assert.That(node.Output, Does.Contain("can't go on, and the application stops: " + string.Format(null, message, Data)));
+            Assert.That(node.Output, Does.Contain("failed; stopping the application: " + string.Format(null, message, Data)));
         }
 
         using var again = new SampleProcess(Program, 1, _raft, LoopbackPort.Reserve(), Data);
@@ -84,7 +84,7 @@ public sealed class KeyValueDiskTests
             await acknowledged.PutSome(node, 1);
             await acknowledged.PutUntilRefused(node, new string('x', padding));
             node.WaitForFailure();
-            Assert.That(node.Output, Does.Contain($"can't go on, and the application stops: Write to {Data}/log.1 failed at offset "));
+            Assert.That(node.Output, Does.Contain($"failed; stopping the application: Write to {Data}/log.1 failed at offset "));
             Assert.That(node.Output, Does.Contain("No space left on device").And.Contain("Make room on the disk, then restart the node."));
         }
 

@@ -177,8 +177,8 @@ public sealed class StorageCommandTests
         await Fill();
         string file = Directory.GetFiles(Folder, "snapshot.*").Single();
         Flip(file, 150);
-        Assert.That(Damage(file, null), Does.Contain("its content is not what had been written"));
-        Assert.That(Run("inspect", Folder).Lines, Has.Some.Contains("is not what had been written").And.StartsWith("snapshot "));
+        Assert.That(Damage(file, null), Does.Contain("its content is not what was written"));
+        Assert.That(Run("inspect", Folder).Lines, Has.Some.Contains("is not what was written").And.StartsWith("snapshot "));
         File.Delete(file);
         Assert.That(Damage(file, null), Does.Contain("is missing"));
     }

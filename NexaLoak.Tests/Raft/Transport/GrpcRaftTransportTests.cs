@@ -67,7 +67,7 @@ public sealed class GrpcRaftTransportTests
         TransportNode two = await cluster.StartAsync(2);
         await SendUntil(one, TransportCluster.Heartbeat(1, 2), () => !two.Listener.Messages.IsEmpty);
         await Eventually.Holds(
-            () => one.Log.Informations.Any(static line => line.StartsWith("Node 2 at", StringComparison.Ordinal)), "the call is accepted");
+            () => one.Log.Informations.Any(static line => line.StartsWith("Connected to node 2 at", StringComparison.Ordinal)), "the call is accepted");
         one.Listener.Unreachable.Clear();
 
         await two.DisposeAsync();
@@ -88,7 +88,7 @@ public sealed class GrpcRaftTransportTests
         TransportNode one = await cluster.StartAsync(1, new GrpcTransportOptions { ReconnectDelay = _noTime, MaxReconnectDelay = _noTime });
         TransportNode two = await cluster.StartAsync(2);
         await SendUntil(one, TransportCluster.Heartbeat(1, 2), () => !two.Listener.Messages.IsEmpty);
-        await Eventually.Holds(() => one.Log.Informations.Any(static line => line.StartsWith("Node 2 at", StringComparison.Ordinal)), "the call is accepted");
+        await Eventually.Holds(() => one.Log.Informations.Any(static line => line.StartsWith("Connected to node 2 at", StringComparison.Ordinal)), "the call is accepted");
         Assert.That(one.Listener.Gone, Is.Empty);
 
         await two.KillServerAsync();
@@ -234,7 +234,7 @@ public sealed class GrpcRaftTransportTests
         TransportNode two = await cluster.StartAsync(2);
         TransportNode one = await cluster.StartAsync(1, time: new ClockThatFailsOnce());
         await SendUntil(one, TransportCluster.Heartbeat(1, 2), () => one.Log.Failures.Any());
-        Assert.That(one.Log.Failures, Has.Some.StartsWith("A call of node 2 for messages failed because of a defect"));
+        Assert.That(one.Log.Failures, Has.Some.StartsWith("A call of node 2 for messages failed with an internal error"));
         int before = two.Listener.Messages.Count;
         await SendUntil(one, TransportCluster.Heartbeat(1, 2, term: 2), () => two.Listener.Messages.Skip(before).Any(static m => m.Term == 2));
     }

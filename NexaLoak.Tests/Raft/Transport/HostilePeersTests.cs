@@ -119,7 +119,7 @@ public sealed class HostilePeersTests
         using (Assert.EnterMultipleScope())
         {
             Assert.That(grown, Is.LessThan(64 * Mebibyte));
-            Assert.That(refusals, Has.Some.Contains("said nothing for 10 seconds").And.Some.Contains("waited longest"));
+            Assert.That(refusals, Has.Some.Contains("sent nothing for 10 seconds").And.Some.Contains("was the oldest"));
             Assert.That(refusals, Has.Length.LessThanOrEqualTo(4), "two reasons, each once a minute");
         }
     }

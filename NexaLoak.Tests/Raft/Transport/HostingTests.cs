@@ -68,7 +68,7 @@ public sealed class HostingTests
         Assert.That(async () => await ProposeWhenLeading(raft), Throws.Exception);
         await app.WaitForShutdownAsync().WaitAsync(Eventually.Limit);
 
-        Assert.That(log.Failures, Has.Some.Contains("can't go on").And.Contains("does not like this command"));
+        Assert.That(log.Failures, Has.Some.Contains("stopping the application").And.Contains("does not like this command"));
         Assert.That(raft.Completion.IsFaulted);
     }
 

@@ -125,7 +125,7 @@ public sealed class MembersAtRunTimeTests
         time.Advance(TimeSpan.FromMinutes(1));
 
         Assert.That(one.Transport.AddressOf(_two), Is.Null);
-        Assert.That(one.Log.Informations, Has.Some.Contains("Node 2").And.Some.Contains("no member"));
+        Assert.That(one.Log.Informations, Has.Some.Contains("Node 2").And.Some.Contains("not a member"));
         one.Transport.Send(TransportCluster.Heartbeat(1, 2));
         Assert.That(one.Listener.Unreachable, Does.Contain(_two));
     }

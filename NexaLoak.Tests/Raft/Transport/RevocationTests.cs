@@ -191,7 +191,7 @@ public sealed class RevocationTests
         bool HasHeard(TransportNode node, ulong from) => node.Listener.Messages.Any(m => m.From == new NodeId(from) && m.Term == term);
 
         static bool Takes(TransportNode node, ulong peer)
-            => node.Log.Informations.Any(line => line.StartsWith($"Node {peer} at", StringComparison.Ordinal) && line.Contains("takes messages", StringComparison.Ordinal));
+            => node.Log.Informations.Any(line => line.StartsWith($"Connected to node {peer} at", StringComparison.Ordinal) && line.Contains("for messages", StringComparison.Ordinal));
     }
 
     /// <summary>Node 1, which reads what is revoked from a file, by a clock that the test moves.</summary>

@@ -31,7 +31,7 @@ public sealed class SnapshotLaneTests
         }
 
         Assert.That(one.Log.Warnings.Concat(two.Log.Warnings), Is.Empty);
-        Assert.That(one.Log.Informations, Has.Some.Contains("takes messages").And.Some.Contains("takes snapshots"));
+        Assert.That(one.Log.Informations, Has.Some.Match("^Connected .* messages").And.Some.Match("^Connected .* snapshots"));
     }
 
     [Test]

@@ -151,9 +151,9 @@ internal sealed class ForwardedProposals(ulong seed, ForwardingLoad? groups)
     {
         ProposalStatus.NotLeader => new NotLeaderException(NodeId.None),
         ProposalStatus.Appended when answer.LogIndex > 0 => new OutcomeUnknownException(
-            $"The command was carried out at index {answer.LogIndex}, and its reply is too large to travel between nodes."),
+            $"The command was applied at index {answer.LogIndex}, and its reply is too large to send between nodes."),
         ProposalStatus.Appended => new OutcomeUnknownException(
-            "The leader lost its leadership or stalled before the command was applied; it may or may not be carried out."),
+            "The leader lost its leadership or stalled before the command was applied; it may or may not be applied."),
         var status => new ProposalDroppedException(status),
     };
 
@@ -204,7 +204,7 @@ internal sealed class ForwardedProposals(ulong seed, ForwardingLoad? groups)
             if (which(leader, call, state))
             {
                 Remove(number, call);
-                call.Proposer.TrySetException(new OutcomeUnknownException($"{why} The command may or may not be carried out.", reason));
+                call.Proposer.TrySetException(new OutcomeUnknownException($"{why} The command may or may not be applied.", reason));
             }
         }
     }

@@ -39,12 +39,12 @@ public static class ClusterBackup
         int read = await backup.ReadAtLeastAsync(header, HeaderBytes, throwOnEndOfStream: false).ConfigureAwait(false);
         if (read < HeaderBytes || !header.AsSpan().StartsWith(Magic))
         {
-            throw new InvalidDataException("The file is no backup of a Raft cluster: it does not begin like one.");
+            throw new InvalidDataException("The file is not a backup of a Raft cluster: its header is not recognized.");
         }
 
         if (Crc32C.Append(0, header.AsSpan(0, HeaderBytes - sizeof(uint))) != BinaryPrimitives.ReadUInt32LittleEndian(header.AsSpan(HeaderBytes - sizeof(uint))))
         {
-            throw new InvalidDataException("The backup is damaged in its first bytes.");
+            throw new InvalidDataException("The backup is damaged: its header has a wrong checksum.");
         }
 
         ulong term = BinaryPrimitives.ReadUInt64LittleEndian(header.AsSpan(8));

@@ -44,7 +44,7 @@ public static class QuorumRecovery
         LogId last = LastIdOf(found);
         if (last.Index == 0)
         {
-            throw new RecoveryRefusedException("The storage has no log: there is nothing to go on from. A node without a log joins a cluster instead.");
+            throw new RecoveryRefusedException("The storage has no log: there is nothing to recover from. A node without a log joins a cluster instead.");
         }
 
         ulong commit = Math.Max(found.HardState.Commit, Math.Max(found.Base.Index, found.Snapshot?.Id.Index ?? 0));
@@ -126,7 +126,7 @@ public static class QuorumRecovery
 
         if (before.IsWitness(survivor))
         {
-            throw new RecoveryRefusedException($"Node {survivor} is a witness and stores no commands: there is nothing to go on from.");
+            throw new RecoveryRefusedException($"Node {survivor} is a witness and stores no commands: there is nothing to recover from.");
         }
     }
 
@@ -142,7 +142,7 @@ public static class QuorumRecovery
         if (configuration.Members.Count > 1 && !allowOthers)
         {
             throw new RecoveryRefusedException(
-                $"The configuration {configuration} has members beside node {survivor}. Begin with that node alone: the others join anew, with empty "
+                $"The configuration {configuration} has members besides node {survivor}. Recover it alone, and add the others with empty "
                     + "disks and new ids.");
         }
     }

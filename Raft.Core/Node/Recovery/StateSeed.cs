@@ -50,12 +50,12 @@ public static class StateSeed
         ArgumentNullException.ThrowIfNull(configuration);
         if (!storage.Recovered.IsEmpty)
         {
-            throw new RecoveryRefusedException("The storage holds a log or a snapshot already, which would be lost. Name an empty one.");
+            throw new RecoveryRefusedException("The storage holds a log or a snapshot already, which would be lost. Use an empty one.");
         }
 
         if (configuration.IsJoint || configuration.Members.Count == 0 || last.Index == 0 || last.Term == 0)
         {
-            throw new RecoveryRefusedException($"A state at {last} for the members {configuration} is nothing to begin with.");
+            throw new RecoveryRefusedException($"A state at {last} for the members {configuration} cannot start a cluster.");
         }
 
         var written = new FirstWrite();

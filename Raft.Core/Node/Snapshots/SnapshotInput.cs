@@ -32,7 +32,7 @@ internal sealed class SnapshotInput(Stream content) : Stream
         {
             throw new StorageCorruptedException(CheckpointSnapshot.Is(snapshot)
                 ? $"The snapshot at {snapshot.Id} holds no state, because an IDurableStateMachine wrote it. Start that state machine."
-                : $"The snapshot at {snapshot.Id} has a form that this version does not know.");
+                : $"The snapshot at {snapshot.Id} has a format that this version cannot read.");
         }
     }
 
