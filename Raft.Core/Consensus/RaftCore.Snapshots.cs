@@ -25,7 +25,10 @@ public sealed partial class RaftCore
     /// The driver has sealed a snapshot of what it has applied. The log behind it is given up, except for <see cref="RaftOptions.TrailingEntries"/> and,
     /// within <see cref="RaftOptions.MaxTrailingEntries"/>, what followers in sight still need. A snapshot that is older than the newest one changes nothing.
     /// </summary>
-    public void OnSnapshotSaved(SnapshotMetadata snapshot)
+    public void OnSnapshotSaved(SnapshotMetadata snapshot) => OnSnapshotSaved(snapshot, byBytes: default);
+
+    /// <summary>The same with byte limits, which the driver gives as indexes because only it knows the sizes of old entries.</summary>
+    internal void OnSnapshotSaved(SnapshotMetadata snapshot, (ulong Usual, ulong Forced) byBytes)
     {
         ArgumentNullException.ThrowIfNull(snapshot);
         bool releasesCopy = CheckpointSnapshot.Is(snapshot) && snapshot.Id == _log.Snapshot?.Id && snapshot != _log.Snapshot;
@@ -35,13 +38,13 @@ public sealed partial class RaftCore
         }
 
         ulong last = snapshot.Id.Index;
-        ulong compactTo = last - Math.Min(last, _options.TrailingEntries);
+        ulong compactTo = Math.Max(byBytes.Usual, last - Math.Min(last, _options.TrailingEntries));
         foreach (Progress progress in _progress.Values)
         {
             compactTo = progress.InSight ? Math.Min(compactTo, progress.Needs) : compactTo;
         }
 
-        _log.Compact(snapshot, Math.Max(compactTo, last - Math.Min(last, _options.MaxTrailingEntries)));
+        _log.Compact(snapshot, Math.Max(Math.Max(compactTo, byBytes.Forced), last - Math.Min(last, _options.MaxTrailingEntries)));
     }
 
     /// <summary>The driver has written what was received of a snapshot up to an offset; more may come.</summary>

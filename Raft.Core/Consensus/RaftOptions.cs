@@ -37,13 +37,13 @@ public sealed record RaftOptions
     public long TickMicroseconds { get; init; }
 
     /// <summary>
-    /// How much this node should lead, 0 to 100. Members of less than 100 let others campaign first and come later the lower they are, but within an election
-    /// timeout after the first; the rule that the more up-to-date log wins stands above it. At 0 the node campaigns only when a leader hands over to it, so
-    /// if it is the only one left that holds a committed entry, nobody can lead.
+    /// The election priority, 0 to 100. Members with lower values campaign later, but within one election timeout of the first. A more
+    /// up-to-date log still wins. At 0, the node campaigns only when leadership is transferred to it, so no leader is elected if only this
+    /// node has all committed entries.
     /// </summary>
     public int Priority { get; init; } = 100;
 
-    /// <summary>Largest command, in bytes of payload; a node whose storage or transport carries less takes no more than that. Alike on all nodes.</summary>
+    /// <summary>The maximum payload of a command, in bytes; the same on all nodes. The storage and the transport may lower it.</summary>
     public int MaxEntryBytes { get; init; } = 1 << 20;
 
     /// <summary>
@@ -51,28 +51,35 @@ public sealed record RaftOptions
     /// </summary>
     public int MaxAppendBytes { get; init; } = 1 << 20;
 
-    /// <summary>Append messages under way to one follower.</summary>
+    /// <summary>The maximum number of append messages in flight to one follower.</summary>
     public int MaxInflightMessages { get; init; } = 256;
 
-    /// <summary>Bytes of entries under way to one follower.</summary>
+    /// <summary>The maximum bytes of entries in flight to one follower.</summary>
     public long MaxInflightBytes { get; init; } = 16 << 20;
 
-    /// <summary>Bytes of entries that the leader appended and that are not committed; more are refused. One proposal is always let in.</summary>
+    /// <summary>The maximum bytes of uncommitted entries on the leader. A single proposal is always accepted.</summary>
     public long MaxUncommittedBytes { get; init; } = 64 << 20;
 
-    /// <summary>Most bytes of recent entries kept in memory for followers that are a little behind; entries that are not durable come on top.</summary>
+    /// <summary>The maximum bytes of recent entries cached for lagging followers, in addition to those not yet durable.</summary>
     public long LogCacheBytes { get; init; } = 16 << 20;
 
-    /// <summary>Entries that a log keeps behind a snapshot, for followers that lag a little.</summary>
-    public ulong TrailingEntries { get; init; } = 10_000;
+    /// <summary>
+    /// Entries that the log retains although a snapshot covers them, for followers that lag a little. Unless you set this, a node also
+    /// limits them to 64 MiB or the snapshot's size, whichever is larger.
+    /// </summary>
+    public ulong TrailingEntries { get; init => (field, TrailingBytes) = (value, null); } = 10_000;
 
-    /// <summary>Entries that a leader's log keeps at most behind a snapshot for followers that it hears from and that still need them.</summary>
-    public ulong MaxTrailingEntries { get; init; } = 1_000_000;
+    /// <summary>
+    /// The maximum number of such entries that a leader retains for responsive followers that still need them. Unless you set this or
+    /// <see cref="TrailingEntries"/>, a node also limits them to 1 GiB or four times the snapshot's size, whichever is larger. That limit
+    /// does not apply to a durable state machine.
+    /// </summary>
+    public ulong MaxTrailingEntries { get; init => (field, MaxTrailingBytes) = (value, null); } = 1_000_000;
 
-    /// <summary>Length of the pieces in which a snapshot is sent, in bytes.</summary>
+    /// <summary>The chunk size of a snapshot transfer, in bytes.</summary>
     public int SnapshotChunkBytes { get; init; } = 64 << 10;
 
-    /// <summary>Pieces of a snapshot under way to one follower, and on that one, not written yet. The same on all nodes.</summary>
+    /// <summary>The maximum number of chunks that a follower has been sent but not written; the same on all nodes.</summary>
     public int MaxInflightSnapshotChunks { get; init; } = 16;
 
     /// <summary>Bytes of snapshots that a leader sends in a tick, to all followers together; unlimited by default.</summary>
@@ -80,6 +87,12 @@ public sealed record RaftOptions
 
     /// <summary>Entries that a learner may lack at most when it becomes a voter.</summary>
     public ulong PromotionLag { get; init; } = 1_000;
+
+    /// <summary>The byte limit of <see cref="TrailingEntries"/> for a small state; <c>null</c> if that was set explicitly.</summary>
+    internal long? TrailingBytes { get; init; } = 64 << 20;
+
+    /// <summary>The same for <see cref="MaxTrailingEntries"/>.</summary>
+    internal long? MaxTrailingBytes { get; init; } = 1 << 30;
 
     internal long ElectionMicroseconds => ElectionTicks * TickMicroseconds;
 

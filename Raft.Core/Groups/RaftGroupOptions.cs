@@ -21,16 +21,32 @@ public sealed record RaftGroupOptions
     public long LogCacheBytes { get; init; } = 128 << 10;
 
     /// <summary>Each group's <see cref="Consensus.RaftOptions.TrailingEntries"/>; at least 0.</summary>
-    public int TrailingEntries { get; init; } = 1_000;
+    public int TrailingEntries
+    {
+        get;
+        init => (field, HasFixedTrailing) = (value, true);
+    } = 1_000;
 
-    /// <summary>A group takes a snapshot after this many entries; at least 1.</summary>
-    public int SnapshotEntries { get; init; } = 10_000;
+    /// <summary>Each group's <see cref="Node.Snapshots.SnapshotPolicy.Entries"/>; at least 1.</summary>
+    public int SnapshotEntries
+    {
+        get;
+        init => (field, HasFixedSnapshots) = (value, true);
+    } = 10_000;
 
-    /// <summary>A group takes a snapshot after this many bytes, if that comes first; at least 1.</summary>
-    public long SnapshotBytes { get; init; } = 4 << 20;
+    /// <summary>Each group's <see cref="Node.Snapshots.SnapshotPolicy.Bytes"/>; at least 1.</summary>
+    public long SnapshotBytes
+    {
+        get;
+        init => (field, HasFixedSnapshots) = (value, true);
+    } = 4 << 20;
 
     /// <summary>A hosted node's <see cref="SharedTransport.MaxInflightBytes"/>; at least 1.</summary>
     public long MaxInflightBytes { get; init; } = SharedTransport.DefaultInflightBytes;
+
+    internal bool HasFixedTrailing { get; private init; }
+
+    internal bool HasFixedSnapshots { get; private init; }
 
     /// <summary>Checks the values.</summary>
     /// <exception cref="ValidationException">A value is out of range; the message names it and the range.</exception>

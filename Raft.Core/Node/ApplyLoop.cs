@@ -17,22 +17,21 @@ internal abstract class ApplyLoop
 
     private readonly IRaftStorage _storage;
     private readonly PendingProposals _proposals;
-    private readonly SnapshotPolicy _policy;
+    private readonly CompactionPlanner _planner;
     private ulong _applied;
     private ulong _replacedUpTo;
     private ulong _snapshotAt;
-    private long _bytesSince;
     private volatile bool _isBusy;
     private volatile bool _isSnapshotWanted;
     private volatile bool _isSnapshotLost;
     private long _steps;
 
-    protected ApplyLoop(NodeScheduler scheduler, IRaftStorage storage, PendingProposals proposals, SnapshotPolicy policy)
+    protected ApplyLoop(NodeScheduler scheduler, IRaftStorage storage, PendingProposals proposals, CompactionPlanner planner)
     {
         Batches = new WorkQueue<Batch>(scheduler, NodeWork.Apply);
         _storage = storage;
         _proposals = proposals;
-        _policy = policy;
+        _planner = planner;
         Recovered = storage.Recovered;
         Handed = Recovered.Snapshot?.Id.Index ?? 0;
     }
@@ -125,7 +124,7 @@ internal abstract class ApplyLoop
     {
         IsWitness |= entry.Type == EntryType.Withheld;
         State = State.After(entry);
-        _bytesSince += entry.Size;
+        _planner.OnApplied(entry);
         Volatile.Write(ref _applied, entry.Index);
         EndStep();
         _proposals.OnApplied(entry.Id, reply);
@@ -137,7 +136,8 @@ internal abstract class ApplyLoop
         IsWitness = snapshot.Size == 0;
         State = AppliedState.Of(snapshot);
         _snapshotAt = snapshot.Id.Index;
-        _bytesSince = 0;
+        _planner.CountFrom(_snapshotAt);
+        _planner.NoteSize(snapshot);
         _proposals.Abandon(
             after: 0,
             upTo: snapshot.Id.Index,
@@ -153,7 +153,7 @@ internal abstract class ApplyLoop
     protected bool IsSnapshotDue()
     {
         bool isWanted = _isSnapshotWanted;
-        bool isDue = isWanted || _applied - _snapshotAt >= _policy.Entries || _bytesSince >= _policy.Bytes;
+        bool isDue = isWanted || _planner.IsDue(_applied - _snapshotAt, State.Configuration);
         return isDue && (_applied != _snapshotAt || (isWanted && _isSnapshotLost));
     }
 
@@ -162,7 +162,7 @@ internal abstract class ApplyLoop
     {
         _isSnapshotLost = false;
         _snapshotAt = _applied;
-        _bytesSince = 0;
+        _planner.CountFrom(_snapshotAt);
     }
 
     protected void EndStep() => Volatile.Write(ref _steps, _steps + 1);

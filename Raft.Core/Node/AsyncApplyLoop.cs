@@ -19,11 +19,11 @@ internal sealed class AsyncApplyLoop(
     AsyncStateMachineHost stateMachine,
     IRaftStorage storage,
     PendingProposals proposals,
-    SnapshotPolicy policy,
+    CompactionPlanner planner,
     SnapshotSaver saver,
     NodeMetrics metrics,
     Action onProgress
-) : ApplyLoop(scheduler, storage, proposals, policy)
+) : ApplyLoop(scheduler, storage, proposals, planner)
 {
     private const int MaxBatchEntries = 1024;
 

@@ -55,7 +55,7 @@ public sealed partial class RaftNode
     private AsyncApplyLoop CreateApplyLoop(IAsyncStateMachine stateMachine)
     {
         var host = new AsyncStateMachineHost(stateMachine, _storage, PostSnapshotAbandoned, _logger);
-        return new AsyncApplyLoop(Scheduler, host, _storage, _proposals, _options.Snapshots, _snapshotSaver, _metrics, _mailbox.Wake);
+        return new AsyncApplyLoop(Scheduler, host, _storage, _proposals, _compaction, _snapshotSaver, _metrics, _mailbox.Wake);
     }
 
     /// <summary>Opens a full snapshot of a durable state machine, at the index or later.</summary>

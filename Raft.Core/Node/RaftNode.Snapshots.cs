@@ -10,6 +10,7 @@ namespace Raft.Core.Node;
 // Snapshots: what the core asks for is done by loops of their own, which report back through the mailbox.
 public sealed partial class RaftNode
 {
+    private readonly CompactionPlanner _compaction;
     private readonly SnapshotSaver _snapshotSaver;
     private readonly SnapshotSender _snapshotSender;
     private readonly SnapshotReceiver _snapshotReceiver;
@@ -20,13 +21,18 @@ public sealed partial class RaftNode
     private SyncApplyLoop CreateApplyLoop(IStateMachine stateMachine)
     {
         var host = new StateMachineHost(stateMachine, _storage, PostSnapshotAbandoned, _logger);
-        return new SyncApplyLoop(Scheduler, host, _storage, _proposals, _options.Snapshots, _snapshotSaver, _metrics, _mailbox.Wake);
+        return new SyncApplyLoop(Scheduler, host, _storage, _proposals, _compaction, _snapshotSaver, _metrics, _mailbox.Wake);
     }
 
     private SnapshotSaver CreateSaver() => new(
         Scheduler,
         _storage,
-        snapshot => _mailbox.PostNotice(() => OnSnapshotSaved(snapshot)),
+        snapshot =>
+        {
+            // The apply loop may begin the next snapshot before the node's loop has the notice.
+            _compaction.NoteSize(snapshot);
+            _mailbox.PostNotice(() => OnSnapshotSaved(snapshot));
+        },
         PostSnapshotAbandoned,
         LogSnapshotNotReleased);
 
@@ -64,7 +70,7 @@ public sealed partial class RaftNode
             return;
         }
 
-        _core.OnSnapshotSaved(snapshot);
+        _core.OnSnapshotSaved(snapshot, _compaction.LimitsFor(snapshot, _core.LogBase.Index));
         EndSnapshotCalls(snapshot);
         _apply.LookForSnapshot();
         LogSnapshotTaken(snapshot.Id, snapshot.Size);

@@ -126,6 +126,7 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
             _core.Bootstrap(options.Configuration);
         }
 
+        _compaction = new Snapshots.CompactionPlanner(options, isDurable: stateMachine is IDurableStateMachine);
         _snapshotSaver = CreateSaver();
         _snapshotSender = CreateSender();
         _snapshotReceiver = CreateReceiver();

@@ -13,11 +13,11 @@ internal sealed class SyncApplyLoop(
     StateMachineHost stateMachine,
     IRaftStorage storage,
     PendingProposals proposals,
-    SnapshotPolicy policy,
+    CompactionPlanner planner,
     SnapshotSaver saver,
     NodeMetrics metrics,
     Action onProgress
-) : ApplyLoop(scheduler, storage, proposals, policy)
+) : ApplyLoop(scheduler, storage, proposals, planner)
 {
     private readonly List<Entry> _readBuffer = [];
 

@@ -35,7 +35,8 @@ public static class RaftServices
 
         // Before the section is bound: that ends at the first value that it can't read, and passes over keys that it does not know.
         services.AddSingleton<IConfigureOptions<RaftHostOptions>>(new RaftSectionCheck(section));
-        services.AddOptions<RaftHostOptions>().Bind(section);
+        services.Configure<RaftHostOptions>(options => RaftSectionBinder.Bind(section, options));
+        services.AddSingleton<IOptionsChangeTokenSource<RaftHostOptions>>(new ConfigurationChangeTokenSource<RaftHostOptions>(section));
         return builder;
     }
 

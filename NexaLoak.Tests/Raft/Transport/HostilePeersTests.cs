@@ -65,7 +65,7 @@ public sealed class HostilePeersTests
         await writer.GoesOnAsync();
         await Eventually.Holds(
             () => cluster.Logs.Values.SelectMany(static log => log.Informations)
-                .Any(static line => line.StartsWith("Node 3 at", StringComparison.Ordinal)),
+                .Any(static line => line.StartsWith("Connected to node 3 at", StringComparison.Ordinal)),
             "there is a connection to lose");
 
         network.Freeze();

@@ -8,6 +8,8 @@ namespace Raft.Core.Groups.Runtime;
 /// <summary>What the replicas of one node share.</summary>
 internal sealed class GroupEnvironment : IDisposable
 {
+    private const long TrailingBytes = 4 << 20;
+
     private readonly SharedTicker _ticker;
 
     public GroupEnvironment(RaftGroupSetup setup)
@@ -31,12 +33,19 @@ internal sealed class GroupEnvironment : IDisposable
 
             // The catalog's node watches the pool for all.
             GrowThreadPool = false,
-            Snapshots = new SnapshotPolicy { Entries = (ulong)setup.Options.SnapshotEntries, Bytes = setup.Options.SnapshotBytes },
+            Snapshots = new SnapshotPolicy
+            {
+                Entries = (ulong)setup.Options.SnapshotEntries,
+                Bytes = setup.Options.SnapshotBytes,
+                IsFixed = setup.Options.HasFixedSnapshots,
+            },
             Raft = setup.Node.Raft with
             {
                 LogCacheBytes = setup.Options.LogCacheBytes,
                 TrailingEntries = trailing,
                 MaxTrailingEntries = Math.Max(trailing, setup.Node.Raft.MaxTrailingEntries),
+                TrailingBytes = setup.Options.HasFixedTrailing ? null : TrailingBytes,
+                MaxTrailingBytes = setup.Node.Raft.MaxTrailingBytes,
             },
         };
     }

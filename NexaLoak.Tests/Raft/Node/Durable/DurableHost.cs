@@ -11,7 +11,6 @@ namespace NexaLoak.Tests.Node.Durable;
 internal sealed class DurableHost(NodeWorld world, NodeNetwork network, RaftNodeOptions options) : SimulatedHost(world, network, options)
 {
     private readonly NodeNetwork _network = network;
-    private readonly RaftNodeOptions _options = options;
 
     public MachineDisk Store { get; } = new();
 
@@ -44,6 +43,9 @@ internal sealed class DurableHost(NodeWorld world, NodeNetwork network, RaftNode
         Store.CutPower(WritesKept(Store.Unflushed));
     }
 
+    /// <summary>Changes the options from the next start.</summary>
+    public void Configure(Func<RaftNodeOptions, RaftNodeOptions> change) => Options = change(Options);
+
     public void ReplaceRaftStorage(ulong storageId) => Disk = new NodeDisk(World, storageId);
 
     /// <summary>Ends the process, and gives the machine empty disks.</summary>
@@ -66,8 +68,8 @@ internal sealed class DurableHost(NodeWorld world, NodeNetwork network, RaftNode
         IRaftTransport transport = _network.CreateTransport(Id, clock);
         RaftNode node = (Substitute?.Invoke(this) ?? (IsDurable ? Machine : new VolatileMachine(Machine))) switch
         {
-            IStateMachine plain => new(_options, Storage, transport, WithSessions(plain), clock, logger: null, scheduler),
-            var other => new(_options, Storage, transport, WithSessions((IAsyncStateMachine)other), clock, logger: null, scheduler),
+            IStateMachine plain => new(Options, Storage, transport, WithSessions(plain), clock, logger: null, scheduler),
+            var other => new(Options, Storage, transport, WithSessions((IAsyncStateMachine)other), clock, logger: null, scheduler),
         };
         var retries = new RaftSessionOptions { RetryFor = TimeSpan.FromSeconds(5), KeepAlive = Timeout.InfiniteTimeSpan };
         Client = new RaftClient(node, retries, clock);

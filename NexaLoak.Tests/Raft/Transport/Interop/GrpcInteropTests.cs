@@ -86,7 +86,7 @@ public sealed class GrpcInteropTests
             Assert.That(frame.Messages.Single(), Is.EqualTo(new RaftMessage { Type = Raft.Transport.Grpc.Protos.MessageType.HeartbeatRequest, From = 1, To = 2, Term = 9 }));
         }
 
-        await Eventually.Holds(() => log.Informations.Any(static line => line.Contains("Node 2", StringComparison.Ordinal)), "the reply is understood");
+        await Eventually.Holds(() => log.Informations.Any(static line => line.Contains("Connected to node 2", StringComparison.Ordinal)), "the reply is understood");
     }
 
     [Test]
