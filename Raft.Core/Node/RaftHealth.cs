@@ -78,8 +78,17 @@ public sealed record RaftHealth(RaftHealthState State, string Reason)
                 lag > 0
                     ? $"The state machine is slow, and {lag} entries behind what is committed."
                     : "Entries are not being committed. Check the members' disks, and the links and their MTU."),
+            _ when SilentVoters(status, limits) is { Length: > 0 } voters => new(
+                RaftHealthState.Degraded,
+                $"Voters are not responding: {voters}. Restart or replace them. {status.LeaderWorkFailure}".TrimEnd()),
             { LeaderWorkFailure: { } failure } => new(RaftHealthState.Degraded, failure),
             _ => new(RaftHealthState.Healthy, string.Empty),
         };
     }
+
+    private static string SilentVoters(RaftStatus status, RaftHealthLimits limits) => string.Join(
+        ", ",
+        status.Peers
+            .Where(peer => status.Configuration.IsVoter(peer.Id) && (peer.SinceContact ?? status.LeadingFor) > limits.MaxLeaderSilence)
+            .Select(static peer => $"node {peer.Id}"));
 }

@@ -1,9 +1,9 @@
 namespace Raft.Core.Node;
 
-/// <summary>From when on <see cref="RaftHealth.Evaluate"/> finds fault.</summary>
+/// <summary>The thresholds of <see cref="RaftHealth.Evaluate"/>.</summary>
 public sealed record RaftHealthLimits
 {
-    /// <summary>Time without a leader's word after which a node counts as cut off; a few election timeouts.</summary>
+    /// <summary>How long a node may hear nothing from a leader, or a leader from a voter; a few election timeouts.</summary>
     public TimeSpan MaxLeaderSilence { get; init; } = TimeSpan.FromSeconds(5);
 
     /// <summary>Committed entries that the state machine may be behind.</summary>
