@@ -123,6 +123,11 @@ public readonly record struct Message
     /// </summary>
     internal bool AcceptsBatches { get => Commit != 0; init => Commit = value ? 1u : 0; }
 
+    internal bool AnnouncesVersion => Type == MessageType.HeartbeatResponse && Term > 0 && !Reject;
+
+    /// <summary>With <see cref="AnnouncesVersion"/>: the highest state machine version that the sender supports.</summary>
+    internal ulong SupportedVersion { get => LogIndex + 1; init => LogIndex = value - 1; }
+
     /// <summary>Total <see cref="Entry.Size"/> of <see cref="Entries"/>, in bytes.</summary>
     public long EntriesSize
     {

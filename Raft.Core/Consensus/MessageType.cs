@@ -56,4 +56,7 @@ public enum MessageType : byte
 
     /// <summary>Answers <see cref="ChecksumRequest"/>. With round number 0, a restarted member asks for a comparison.</summary>
     ChecksumResponse = 17,
+
+    /// <summary>A <see cref="ChecksumRequest"/> whose <see cref="Message.LogTerm"/> names another checksum format than 0.</summary>
+    VersionedChecksumRequest = 18,
 }

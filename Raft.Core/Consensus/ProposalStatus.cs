@@ -23,4 +23,7 @@ public enum ProposalStatus : byte
 
     /// <summary>The leader hands its leadership over and takes nothing more; try again in a moment.</summary>
     LeadershipTransfer = 6,
+
+    /// <summary>The command needs a state machine version that is not active, or the state machine does not understand it.</summary>
+    UnsupportedVersion = 7,
 }

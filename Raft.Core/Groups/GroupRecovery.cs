@@ -144,7 +144,7 @@ public static class GroupRecovery
                     Last = LastOf(found),
                     CommitIndex = found.HardState.Commit,
                     Before = before,
-                    After = new ClusterConfiguration([survivor]),
+                    After = new ClusterConfiguration([survivor]).WithStateVersion(before.StateVersion),
                     Appended = new LogId(found.HardState.Term + QuorumRecovery.TermGap, found.LastIndex + 1),
                 };
                 var written = new FirstWrite();

@@ -1,11 +1,14 @@
 namespace Raft.Core.Membership;
 
 /// <summary>
-/// Who belongs to a cluster and who decides. While <see cref="VotersOutgoing"/> is not empty the configuration is joint: every decision needs a majority of
-/// both halves (Raft paper, section 6). Immutable; compares by content.
+/// A cluster's members and their roles. While <see cref="VotersOutgoing"/> is not empty, the configuration is joint, and every decision
+/// needs a majority of both halves (Raft paper, section 6). Immutable. Compares by content, which includes the state machine version that
+/// is active with it.
 /// </summary>
 public sealed class ClusterConfiguration : IEquatable<ClusterConfiguration>
 {
+    internal const int MaxStateVersion = ushort.MaxValue;
+
     private readonly NodeId[] _voters;
     private readonly NodeId[] _outgoing;
     private readonly NodeId[] _learners;
@@ -101,6 +104,9 @@ public sealed class ClusterConfiguration : IEquatable<ClusterConfiguration>
     /// <summary>True when each half has a voter that is no witness.</summary>
     internal bool HasFullVoters => Array.Exists(_voters, IsFullVoter) && (!IsJoint || Array.Exists(_outgoing, IsFullVoter));
 
+    /// <summary>The state machine version that is active from this configuration on.</summary>
+    internal int StateVersion { get; private init; } = 1;
+
     internal ReadOnlySpan<NodeId> VoterSpan => _voters;
 
     internal ReadOnlySpan<NodeId> OutgoingSpan => _outgoing;
@@ -123,7 +129,8 @@ public sealed class ClusterConfiguration : IEquatable<ClusterConfiguration>
     public bool Equals(ClusterConfiguration? other)
         => ReferenceEquals(this, other) || (other is not null && VoterSpan.SequenceEqual(other._voters) && OutgoingSpan.SequenceEqual(other._outgoing)
             && _learners.AsSpan().SequenceEqual(other._learners) && _learnersNext.AsSpan().SequenceEqual(other._learnersNext)
-            && _witnesses.AsSpan().SequenceEqual(other._witnesses) && _addresses.SequenceEqual(other._addresses));
+            && _witnesses.AsSpan().SequenceEqual(other._witnesses) && _addresses.SequenceEqual(other._addresses)
+            && StateVersion == other.StateVersion);
 
     /// <inheritdoc/>
     public override bool Equals(object? obj) => Equals(obj as ClusterConfiguration);
@@ -157,6 +164,11 @@ public sealed class ClusterConfiguration : IEquatable<ClusterConfiguration>
 
     /// <summary>True when the node votes in the half that stays.</summary>
     internal bool IsIncomingVoter(NodeId id) => Array.BinarySearch(_voters, id) >= 0;
+
+    internal ClusterConfiguration WithStateVersion(int version)
+        => version == StateVersion
+            ? this
+            : new(_voters, _outgoing, _learners, _learnersNext, _witnesses, _addresses) { StateVersion = version };
 
     private bool IsOutgoingVoter(NodeId id) => Array.BinarySearch(_outgoing, id) >= 0;
 

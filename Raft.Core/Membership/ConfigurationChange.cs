@@ -1,8 +1,8 @@
 namespace Raft.Core.Membership;
 
 /// <summary>
-/// A wish for other members: steps that take effect together, by one joint configuration where the voters change (Raft paper, section 6). Immutable: each
-/// call returns a longer change. Whether it is possible, <see cref="ConfigurationChanger"/> decides.
+/// A membership change whose operations take effect together, through a joint configuration if the voters change (Raft paper, section 6).
+/// Immutable: each method returns a new change. <see cref="ConfigurationChanger"/> validates it.
 /// </summary>
 public sealed class ConfigurationChange
 {
@@ -15,6 +15,11 @@ public sealed class ConfigurationChange
 
     /// <summary>The steps. Their order means nothing.</summary>
     public IReadOnlyList<ConfigurationOperation> Operations => _operations;
+
+    /// <summary>The state machine version that the change activates; <c>null</c> for a change of members.</summary>
+    internal int? StateVersion { get; private init; }
+
+    internal static ConfigurationChange Activate(int version) => new([]) { StateVersion = version };
 
     /// <summary>Makes a node a voter that stores everything. For a learner this is the promotion.</summary>
     /// <param name="id">The node.</param>

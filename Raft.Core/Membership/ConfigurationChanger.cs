@@ -28,7 +28,7 @@ public static class ConfigurationChanger
             return refusal;
         }
 
-        next = roster.Follow(current);
+        next = roster.Follow(current).WithStateVersion(change.StateVersion ?? current.StateVersion);
         return next.Equals(current) ? Refuse(ConfigurationRefusalReason.NothingChanges, WhyNothingChanges(current, change)) : null;
     }
 
@@ -47,7 +47,8 @@ public static class ConfigurationChanger
             joint.Voters,
             learners: learners,
             witnesses: joint.Witnesses.Where(joint.IsIncomingVoter),
-            addresses: joint.Addresses.Where(address => joint.IsIncomingVoter(address.Key) || learners.Contains(address.Key)));
+            addresses: joint.Addresses.Where(address => joint.IsIncomingVoter(address.Key) || learners.Contains(address.Key)))
+            .WithStateVersion(joint.StateVersion);
     }
 
     /// <summary>The outgoing voters of a joint configuration alone. Its new voters are learners, and its new witnesses are gone.</summary>
@@ -58,7 +59,7 @@ public static class ConfigurationChanger
             joint.VotersOutgoing,
             learners: members.Except(joint.VotersOutgoing),
             witnesses: joint.Witnesses.Intersect(members),
-            addresses: joint.Addresses.Where(address => members.Contains(address.Key)));
+            addresses: joint.Addresses.Where(address => members.Contains(address.Key))).WithStateVersion(joint.StateVersion);
     }
 
     internal static ConfigurationRefusal Refuse(ConfigurationRefusalReason reason, string message) => new(reason, message);

@@ -5,17 +5,25 @@ namespace Raft.Core.Membership;
 /// <summary>
 /// The bytes of a configuration, as entries of type <see cref="Log.EntryType.Configuration"/>, snapshots and messages carry it: a version byte (1); voters,
 /// outgoing voters, learners, next learners and witnesses, each as a count and ids; then a count, and id, length and UTF-8 text of each address. Numbers are
-/// LEB128. Equal configurations have equal bytes.
+/// LEB128. Equal configurations have equal bytes. Once a state machine version above 1 is active, the first byte is 2, and that
+/// version follows it.
 /// </summary>
 public static class ConfigurationCodec
 {
     private const byte Version = 1;
+    private const byte WithStateVersion = 2;
 
     /// <summary>Encodes a configuration.</summary>
     public static byte[] Encode(ClusterConfiguration configuration)
     {
         ArgumentNullException.ThrowIfNull(configuration);
         var bytes = new List<byte> { Version };
+        if (configuration.StateVersion > 1)
+        {
+            bytes[0] = WithStateVersion;
+            Write(bytes, (ulong)configuration.StateVersion);
+        }
+
         foreach (IReadOnlyList<NodeId> group in GroupsOf(configuration))
         {
             Write(bytes, (ulong)group.Count);
@@ -41,12 +49,12 @@ public static class ConfigurationCodec
     /// <exception cref="FormatException">The bytes are no configuration, or that of a newer version.</exception>
     public static ClusterConfiguration Decode(ReadOnlySpan<byte> bytes)
     {
-        if (bytes.IsEmpty || bytes[0] != Version)
+        if (bytes.IsEmpty || bytes[0] is not (Version or WithStateVersion))
         {
             throw new FormatException(bytes.IsEmpty ? "A configuration has no bytes." : $"Configurations of version {bytes[0]} are not known.");
         }
 
-        bytes = bytes[1..];
+        int stateVersion = ReadStateVersion(ref bytes);
         NodeId[] voters = ReadIds(ref bytes);
         NodeId[] outgoing = ReadIds(ref bytes);
         NodeId[] learners = ReadIds(ref bytes);
@@ -65,7 +73,7 @@ public static class ConfigurationCodec
 
         try
         {
-            return new ClusterConfiguration(voters, outgoing, learners, learnersNext, witnesses, addresses);
+            return new ClusterConfiguration(voters, outgoing, learners, learnersNext, witnesses, addresses).WithStateVersion(stateVersion);
         }
         catch (ArgumentException error)
         {
@@ -88,6 +96,15 @@ public static class ConfigurationCodec
 
     private static IEnumerable<IReadOnlyList<NodeId>> GroupsOf(ClusterConfiguration configuration)
         => [configuration.Voters, configuration.VotersOutgoing, configuration.Learners, configuration.LearnersNext, configuration.Witnesses];
+
+    private static int ReadStateVersion(ref ReadOnlySpan<byte> bytes)
+    {
+        bool isPresent = bytes[0] == WithStateVersion;
+        bytes = bytes[1..];
+        return !isPresent ? 1
+            : Read(ref bytes) is > 1 and <= ClusterConfiguration.MaxStateVersion and var version ? (int)version
+            : throw new FormatException("A configuration's state machine version is out of range.");
+    }
 
     private static NodeId[] ReadIds(ref ReadOnlySpan<byte> bytes)
     {

@@ -1,6 +1,8 @@
 using Raft.Core.Log;
+using Raft.Core.Membership;
 using Raft.Core.Node.Scheduling;
 using Raft.Core.Node.Snapshots;
+using Raft.Core.StateMachine;
 using Raft.Core.Storage;
 
 namespace Raft.Core.Node;
@@ -25,6 +27,7 @@ internal abstract class ApplyLoop
     private volatile bool _isSnapshotWanted;
     private volatile bool _isSnapshotLost;
     private long _steps;
+    private int _version = 1;
 
     protected ApplyLoop(NodeScheduler scheduler, IRaftStorage storage, PendingProposals proposals, CompactionPlanner planner)
     {
@@ -42,6 +45,9 @@ internal abstract class ApplyLoop
 
     /// <inheritdoc cref="StateMachineHost.CanSave"/>
     public abstract bool CanSave { get; }
+
+    /// <summary>Is told the active version. Set before the loop runs.</summary>
+    public IVersionedStateMachine? Versioned { private get; set; }
 
     /// <summary>Highest index applied.</summary>
     public ulong Applied => Volatile.Read(ref _applied);
@@ -124,6 +130,7 @@ internal abstract class ApplyLoop
     {
         IsWitness |= entry.Type == EntryType.Withheld;
         State = State.After(entry);
+        UseVersionOf(State.Configuration);
         _planner.OnApplied(entry);
         Volatile.Write(ref _applied, entry.Index);
         EndStep();
@@ -135,6 +142,7 @@ internal abstract class ApplyLoop
     {
         IsWitness = snapshot.Size == 0;
         State = AppliedState.Of(snapshot);
+        UseVersionOf(snapshot.Configuration);
         _snapshotAt = snapshot.Id.Index;
         _planner.CountFrom(_snapshotAt);
         _planner.NoteSize(snapshot);
@@ -145,6 +153,18 @@ internal abstract class ApplyLoop
             "The leader's snapshot replaced the command's entry; it may or may not have been applied.");
         Volatile.Write(ref _applied, snapshot.Id.Index);
         EndStep();
+    }
+
+    protected bool ChangesVersion(in Entry entry)
+        => entry.Type == EntryType.Configuration && ConfigurationCodec.Decode(entry.Payload.Span).StateVersion != _version;
+
+    protected void UseVersionOf(ClusterConfiguration configuration)
+    {
+        if (configuration.StateVersion != _version)
+        {
+            _version = configuration.StateVersion;
+            Versioned?.UseVersion(_version);
+        }
     }
 
     protected bool IsObsolete(SnapshotMetadata snapshot) => snapshot.Id.Index < Volatile.Read(ref _replacedUpTo);

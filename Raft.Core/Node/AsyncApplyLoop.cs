@@ -138,7 +138,7 @@ internal sealed class AsyncApplyLoop(
 
             _gathered.Add(entry);
             _gatheredBytes += entry.Size;
-            if (_gathered.Count >= MaxBatchEntries || _gatheredBytes >= MaxBatchBytes)
+            if (_gathered.Count >= MaxBatchEntries || _gatheredBytes >= MaxBatchBytes || ChangesVersion(entry))
             {
                 await EndBatchAsync(cancellationToken).ConfigureAwait(false);
             }
@@ -189,6 +189,7 @@ internal sealed class AsyncApplyLoop(
         {
             if (snapshot.Size > 0)
             {
+                UseVersionOf(snapshot.Configuration);
                 await stateMachine.RestoreAsync(snapshot, cancellationToken).ConfigureAwait(false);
             }
         }

@@ -42,7 +42,7 @@ public interface IRaft
     /// change the bytes after the call, and awaits the result once. Cancellation ends the wait, not the command, whose outcome is then unknown.
     /// </summary>
     /// <exception cref="NotLeaderException">This node does not lead; the command was certainly not applied.</exception>
-    /// <exception cref="ProposalDroppedException">A limit was reached; the command was certainly not applied.</exception>
+    /// <exception cref="ProposalDroppedException">A limit was reached, or its version is not active; it was not applied.</exception>
     /// <exception cref="OperationCanceledException">The wait was cancelled.</exception>
     /// <exception cref="RaftStoppedException">The node has stopped; the command was certainly not applied.</exception>
     /// <exception cref="OutcomeUnknownException">

@@ -2,7 +2,7 @@ using Raft.Core.Consensus;
 
 namespace Raft.Core.Node;
 
-/// <summary>A proposal was refused because a limit was reached. It was certainly not carried out.</summary>
+/// <summary>A proposal was refused because of a limit or its version. It was certainly not applied.</summary>
 public sealed class ProposalDroppedException : Exception
 {
     /// <summary>Creates the exception.</summary>
@@ -15,6 +15,6 @@ public sealed class ProposalDroppedException : Exception
         : base($"The proposal was dropped: {reason}. {explanation}")
         => Reason = reason;
 
-    /// <summary>Which limit it was.</summary>
+    /// <summary>Why it was refused.</summary>
     public ProposalStatus Reason { get; }
 }

@@ -21,10 +21,10 @@ public sealed partial class RaftNode
             return ValueTask.FromCanceled<ProposalResult>(cancellationToken);
         }
 
-        if (command.Length > MaxCommandBytes)
+        if ((command.Length > MaxCommandBytes ? TooLarge(command) : _versions.Check(command)) is { } refusal)
         {
             _metrics.OnProposalEnded(ProposalOutcome.Dropped, _metrics.ProposalStart());
-            return ValueTask.FromException<ProposalResult>(TooLarge(command));
+            return ValueTask.FromException<ProposalResult>(refusal);
         }
 
         PooledCompletion<ProposalResult> proposer = _proposers.Rent(_metrics.ProposalStart());

@@ -17,12 +17,9 @@ public sealed partial class RaftNode
 
     private bool AwaitsComparison => _restartCheck?.IsPending == true;
 
-    private static IStateChecksum? FindChecksum(object stateMachine) =>
-        stateMachine as IStateChecksum ?? (stateMachine is IStateMachineWrapper wrapper ? FindChecksum(wrapper.Inner) : null);
-
     private (ChecksumReplica, ChecksumLeader)? CreateChecksums(object stateMachine)
     {
-        if (FindChecksum(stateMachine) is not { } machine)
+        if (IStateMachineWrapper.Find<IStateChecksum>(stateMachine) is not { } machine)
         {
             return null;
         }
@@ -30,7 +27,10 @@ public sealed partial class RaftNode
         _core.SetDiverged(Id, _identity?.Own.IsDiverged ?? false);
         _core.IsStateCopied = _identity?.Own.IsCopied ?? false;
         _core.HoldsSnapshots = true;
-        var replica = new ChecksumReplica(_core, machine, _apply, _mailbox.PostNotice, Send, _logger);
+        var replica = new ChecksumReplica(_core, machine, _apply, _mailbox.PostNotice, Send, _logger)
+        {
+            Format = (ulong)_versions.Supported - 1,
+        };
         _restartCheck = _storage.Recovered.IsEmpty ? null : new RestartCheck(_core, replica, Send, _options.Raft.ElectionTicks, _logger);
         long intervalTicks = Math.Max(_options.ChecksumInterval.Ticks / _tick.Ticks, _options.Raft.ElectionTicks);
         return (replica, new ChecksumLeader(_core, replica, Send, intervalTicks, _options.Raft.ElectionTicks));
@@ -55,7 +55,7 @@ public sealed partial class RaftNode
 
     private void TakeChecksum(in Message message)
     {
-        if (message.Type == MessageType.ChecksumRequest && message.To == Id)
+        if (message.Type is MessageType.ChecksumRequest or MessageType.VersionedChecksumRequest && message.To == Id)
         {
             _checksums?.Replica.OnRequest(message);
         }

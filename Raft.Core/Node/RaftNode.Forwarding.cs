@@ -23,11 +23,22 @@ public sealed partial class RaftNode
     public async ValueTask<ProposalResult> ForwardAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken = default)
     {
         long began = _time.GetTimestamp();
+        bool catchesUp = false;
         while (true)
         {
             try
             {
+                if (catchesUp)
+                {
+                    await ReadUntraced(ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false);
+                }
+
                 return await Propose(command, mayBeForwarded: true, cancellationToken).ConfigureAwait(false);
+            }
+            catch (ProposalDroppedException refusal) when (refusal.Reason == ProposalStatus.UnsupportedVersion && !catchesUp)
+            {
+                // This node may not have heard of an activation that has already completed.
+                catchesUp = true;
             }
             catch (Exception refusal) when (IsPassing(refusal) && _time.GetElapsedTime(began) < _electionTimeout * ForwardPatience)
             {

@@ -85,6 +85,7 @@ public sealed partial class RaftNode
 
         TakeNotices();
         bool more = TakeInputs();
+        _versions.Follow(_core);
         WatchStalls();
         FollowIdentity();
         FollowDivergence();
@@ -103,6 +104,7 @@ public sealed partial class RaftNode
 
         _lease.Update(_core);
 
+        _versions.Follow(_core);
         EndChanges();
         NoticeChange();
         EndLeaderChange();
@@ -222,6 +224,7 @@ public sealed partial class RaftNode
 
         _clock?.Observe(message);
         TakeChecksum(message);
+        TakeAnnouncement(message);
         if (!TakeForwarded(message))
         {
             _core.Step(message);
@@ -367,6 +370,11 @@ public sealed partial class RaftNode
         if (ClusterClock.CarriesClock(message) && (_clock is not null || _core.Configuration.IsWitness(Id)))
         {
             message = message with { WallClock = ClusterClock.WallClock(_time) };
+        }
+
+        if (message.AnnouncesVersion)
+        {
+            message = message with { SupportedVersion = (ulong)_versions.Supported };
         }
 
         message = _identity is null ? message : message with { Identity = _identity.IdentityFor(message.To, _mailbox.Persisted) };

@@ -92,7 +92,9 @@ public sealed partial class RaftNode
     }
 
     /// <summary>Proposes the call's step. Returns false when that ended the call.</summary>
-    private bool Propose(MembershipCall call)
+    private bool Propose(MembershipCall call) => call.Change.StateVersion is { } version ? Activate(call, version) : ProposeStep(call);
+
+    private bool ProposeStep(MembershipCall call)
     {
         // A voter may have failed since its last response, so no response counts before the call has its marker.
         ulong marker = call.Marker?.Index ?? ulong.MaxValue;

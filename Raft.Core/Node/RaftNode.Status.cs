@@ -44,6 +44,7 @@ public sealed partial class RaftNode
                 AwaitedFounders = _identity?.Poll.Awaited ?? [],
                 LeaderWorkFailure = view.Role == Role.Leader ? _workMonitor.Summary : null,
                 Failure = _failure,
+                ActiveVersion = _versions.Active,
                 IsStopping = _isStopAnnounced,
                 IsStopped = isStopped,
             };

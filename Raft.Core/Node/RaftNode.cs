@@ -6,6 +6,7 @@ using Raft.Core.Node.Events;
 using Raft.Core.Node.Forwarding;
 using Raft.Core.Node.Leading;
 using Raft.Core.Node.Scheduling;
+using Raft.Core.Node.Versions;
 using Raft.Core.StateMachine;
 using Raft.Core.Storage;
 using Raft.Core.Transport;
@@ -32,6 +33,7 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
     private readonly PendingReads _reads;
     private readonly ApplyLoop _apply;
     private readonly LeaderWorkMonitor _workMonitor;
+    private readonly VersionGate _versions;
     private readonly ClusterClock? _clock;
     private readonly CancellationTokenSource _stop = new();
     private readonly TaskCompletionSource _completion;
@@ -53,6 +55,7 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
     /// </param>
     /// <param name="logger">Receives elections and failures.</param>
     /// <exception cref="System.ComponentModel.DataAnnotations.ValidationException">An option is out of its bounds.</exception>
+    /// <exception cref="InvalidOperationException">The state machine is older than the version that the log has activated.</exception>
     public RaftNode(
         RaftNodeOptions options,
         IRaftStorage storage,
@@ -93,6 +96,7 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
         ArgumentNullException.ThrowIfNull(stateMachine);
         options.Validate();
         _options = options;
+        _versions = new VersionGate(stateMachine);
         Scheduler = scheduler;
         _completion = new TaskCompletionSource(scheduler.CompletionOptions);
         _released = new TaskCompletionSource(scheduler.CompletionOptions);
@@ -121,6 +125,7 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
         {
             Budget = (transport as Groups.IGroupTransport)?.CreateBudget(_electionTimeout, _mailbox.Wake),
         };
+        _versions.Follow(_core);
         if (storage.Recovered.IsEmpty && !options.Configuration.IsEmpty && !options.WaitForAllFounders)
         {
             _core.Bootstrap(options.Configuration);
@@ -131,6 +136,7 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
         _snapshotSender = CreateSender();
         _snapshotReceiver = CreateReceiver();
         _apply = createApplyLoop(this);
+        _apply.Versioned = _versions.Machine;
         _clock = stateMachine is ITimedStateMachine timed
             ? new ClusterClock(_core, timed, _time, _electionTimeout * ForwardPatience)
             : null;
@@ -202,7 +208,7 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
 
     /// <inheritdoc/>
     public bool TryForward(ReadOnlyMemory<byte> command)
-        => !_view.Leader.IsNone && _mailbox.TryPost(NodeInput.OfProposal(command, proposer: null));
+        => !_view.Leader.IsNone && _versions.Check(command) is null && _mailbox.TryPost(NodeInput.OfProposal(command, proposer: null));
 
     /// <inheritdoc/>
     public ValueTask ReadBarrierAsync(ReadConsistency consistency, CancellationToken cancellationToken = default)

@@ -86,6 +86,9 @@ public sealed record RaftStatus
     /// <summary>On a leader, the other members whose checksum differs from the majority's, in ascending order.</summary>
     public IReadOnlyList<NodeId> DivergedMembers { get; init; } = [];
 
+    /// <summary>The newest <see cref="StateMachine.IVersionedStateMachine"/> version that this node knows to be activated.</summary>
+    public int ActiveVersion { get; init; } = 1;
+
     /// <summary>Names each <see cref="Leading.LeaderWork"/> that is failing on this leader, and why; <c>null</c> if none is.</summary>
     public string? LeaderWorkFailure { get; init; }
 

@@ -94,6 +94,7 @@ internal sealed class SyncApplyLoop(
         {
             if (snapshot.Size > 0)
             {
+                UseVersionOf(snapshot.Configuration);
                 stateMachine.Restore(snapshot);
             }
         }

@@ -99,7 +99,7 @@ internal sealed class SessionSender
     private bool IsFinal(Exception refusal) => refusal switch
     {
         RaftStoppedException => true,
-        ProposalDroppedException { Reason: ProposalStatus.TooLarge } => true,
+        ProposalDroppedException { Reason: ProposalStatus.TooLarge or ProposalStatus.UnsupportedVersion } => true,
         NotLeaderException { Leader: var leader } => Options.Route is null && !leader.IsNone && leader != _raft.Id,
         _ => false,
     };

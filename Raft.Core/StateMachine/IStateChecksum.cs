@@ -7,7 +7,7 @@ namespace Raft.Core.StateMachine;
 public interface IStateChecksum
 {
     /// <summary>
-    /// A checksum of the state after the last command. Equal states must give equal checksums in every process and version, however they
+    /// A checksum of the state after the last command. Equal states must give equal checksums in every process of one version, however they
     /// were restored. The node applies no command until the task completes. An exception is logged, and skips that comparison.
     /// </summary>
     /// <param name="cancellationToken">Cancelled when the node stops.</param>

@@ -1,7 +1,10 @@
 namespace Raft.Core.StateMachine;
 
-/// <summary>A layer before the application's state machine. The node looks behind it for an <see cref="IStateChecksum"/>.</summary>
+/// <summary>A layer before the application's state machine. The node looks behind it for optional interfaces.</summary>
 internal interface IStateMachineWrapper
 {
     object Inner { get; }
+
+    static T? Find<T>(object machine)
+        where T : class => machine as T ?? (machine is IStateMachineWrapper wrapper ? Find<T>(wrapper.Inner) : null);
 }

@@ -191,7 +191,7 @@ internal ref struct FrameDecoder(ReadOnlySpan<byte> frame, long maxMessageSize)
 
     // A type that only newer versions know is ignored like a message that was lost.
     private static MessageType ToMessageType(ulong type)
-        => type is > (ulong)MessageType.None and <= (ulong)MessageType.ChecksumResponse ? (MessageType)type : MessageType.None;
+        => type is > (ulong)MessageType.None and <= (ulong)MessageType.VersionedChecksumRequest ? (MessageType)type : MessageType.None;
 
     // An entry can't be ignored: logs would differ.
     private static EntryType ToEntryType(ulong type)

@@ -7,13 +7,13 @@ using Raft.Core.Node;
 
 namespace Raft.Transport.Grpc.Hosting;
 
-/// <summary>Answers clients where the cluster can't do what an endpoint asked of it.</summary>
+/// <summary>Turns Raft's exceptions into HTTP responses.</summary>
 public static class LeaderRedirectExtensions
 {
     /// <summary>
-    /// Turns what <see cref="IRaft"/> throws in the endpoints behind it into answers. What only the leader can do is sent there (307), if that one tells where its API is
-    /// (<see cref="GrpcTransportOptions.Advertise"/>). Otherwise clients hear that they may try again (503), that nobody knows whether the command was carried out (504), that
-    /// it is too large (413), or why the members can't be changed like that (409).
+    /// Handles the exceptions of <see cref="IRaft"/> in later middleware and endpoints. A request that needs the leader is redirected there
+    /// (307) if the leader sets <see cref="GrpcTransportOptions.Advertise"/>. Otherwise the status is 503 (not applied, so retry), 504
+    /// (outcome unknown), 413 (too large), or 409 (a refused membership change or version).
     /// </summary>
     public static IApplicationBuilder UseLeaderRedirect(this IApplicationBuilder app)
     {
@@ -34,6 +34,7 @@ public static class LeaderRedirectExtensions
     private static int? StatusOf(Exception error) => error switch
     {
         ProposalDroppedException { Reason: ProposalStatus.TooLarge } => StatusCodes.Status413PayloadTooLarge,
+        ProposalDroppedException { Reason: ProposalStatus.UnsupportedVersion } => StatusCodes.Status409Conflict,
         NotLeaderException or ProposalDroppedException or RaftStoppedException => StatusCodes.Status503ServiceUnavailable,
         OutcomeUnknownException => StatusCodes.Status504GatewayTimeout,
         MembershipChangeException => StatusCodes.Status409Conflict,

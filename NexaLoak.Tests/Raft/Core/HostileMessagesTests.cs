@@ -77,7 +77,11 @@ internal sealed class HostileMessagesTests
     public void The_noise_is_made_of_messages_of_every_type()
     {
         IEnumerable<MessageType> sent = Enum.GetValues<Moment>().SelectMany(moment => Begin(moment).Sent).Select(message => message.Type);
-        MessageType[] others = [MessageType.None, MessageType.ProposalResponse, MessageType.ChecksumRequest, MessageType.ChecksumResponse];
+        MessageType[] others =
+        [
+            MessageType.None, MessageType.ProposalResponse, MessageType.ChecksumRequest, MessageType.ChecksumResponse,
+            MessageType.VersionedChecksumRequest,
+        ];
         Assert.That(Enum.GetValues<MessageType>().Except(sent), Is.EqualTo(others), "the core sends all but those");
     }
 

@@ -128,7 +128,8 @@ internal sealed class ChecksumLeader(RaftCore core, ChecksumReplica own, Action<
                 send(
                     new Message
                     {
-                        Type = MessageType.ChecksumRequest,
+                        Type = own.Format == 0 ? MessageType.ChecksumRequest : MessageType.VersionedChecksumRequest,
+                        LogTerm = own.Format,
                         From = core.Id,
                         To = member,
                         Term = round.Term,

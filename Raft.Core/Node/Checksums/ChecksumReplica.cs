@@ -25,6 +25,12 @@ internal sealed partial class ChecksumReplica(
 {
     private readonly ILogger _logger = logger;
 
+    /// <summary>Only checksums of the same format are comparable.</summary>
+    public required ulong Format { get; init; }
+
+    /// <summary>The last request came from a leader with another format.</summary>
+    public bool IsIncomparable { get; private set; }
+
     /// <summary>The newest comparison that this node knows of.</summary>
     public ChecksumRound? Round { get; private set; }
 
@@ -45,6 +51,12 @@ internal sealed partial class ChecksumReplica(
     public void OnRequest(in Message request)
     {
         if (request.Term != core.Term || request.From != core.Leader || core.Configuration.IsWitness(core.Id))
+        {
+            return;
+        }
+
+        IsIncomparable = request.LogTerm != Format;
+        if (IsIncomparable)
         {
             return;
         }

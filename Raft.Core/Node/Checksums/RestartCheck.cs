@@ -26,7 +26,11 @@ internal sealed partial class RestartCheck(RaftCore core, ChecksumReplica replic
             return;
         }
 
-        if (_waitedTicks++ % electionTicks == 0 && core.Role != Role.Leader)
+        if (replica.IsIncomparable)
+        {
+            _waitedTicks = long.MaxValue;
+        }
+        else if (_waitedTicks++ % electionTicks == 0 && core.Role != Role.Leader)
         {
             send(
                 new Message

@@ -11,7 +11,8 @@ namespace Raft.Core.Node.Recovery;
 /// </summary>
 /// <remarks>
 /// The file: <c>RAFTBAK1</c>; the term of the node that wrote it, index, length and CRC-32C of the content, and the CRC-32C of all that, as little-endian numbers of
-/// 8, 8, 8, 4 and 4 bytes; and the content of the snapshot.
+/// 8, 8, 8, 4 and 4 bytes; and the content of the snapshot. With a state machine version above 1, the first eight bytes are
+/// <c>RAFTB2</c> and that version in two bytes.
 /// </remarks>
 public static class ClusterBackup
 {
@@ -21,6 +22,8 @@ public static class ClusterBackup
     internal const ulong IndexGap = 1UL << 40;
 
     private static ReadOnlySpan<byte> Magic => "RAFTBAK1"u8;
+
+    private static ReadOnlySpan<byte> VersionedMagic => "RAFTB2"u8;
 
     /// <summary>
     /// Writes the state into an empty storage. Do so with the same file and the same members on each of them, dispose the storages, and start the nodes as usual: they go by
@@ -35,9 +38,13 @@ public static class ClusterBackup
     public static async Task RestoreAsync(Stream backup, IRaftStorage storage, ClusterConfiguration members)
     {
         ArgumentNullException.ThrowIfNull(backup);
+        ArgumentNullException.ThrowIfNull(members);
         byte[] header = new byte[HeaderBytes];
         int read = await backup.ReadAtLeastAsync(header, HeaderBytes, throwOnEndOfStream: false).ConfigureAwait(false);
-        if (read < HeaderBytes || !header.AsSpan().StartsWith(Magic))
+        int version = header.AsSpan().StartsWith(Magic) ? 1
+            : header.AsSpan().StartsWith(VersionedMagic) ? BinaryPrimitives.ReadUInt16LittleEndian(header.AsSpan(VersionedMagic.Length))
+            : 0;
+        if (read < HeaderBytes || version == 0)
         {
             throw new InvalidDataException("The file is not a backup of a Raft cluster: its header is not recognized.");
         }
@@ -54,7 +61,7 @@ public static class ClusterBackup
 
         // Elections of nodes that were lost don't reach that far, should one turn up again.
         var last = new LogId(checked(term + QuorumRecovery.TermGap), checked(index + IndexGap));
-        await StateSeed.PlantAsync(storage, last, members, checksum, backup.CopyTo, (written, actual) =>
+        await StateSeed.PlantAsync(storage, last, members.WithStateVersion(version), checksum, backup.CopyTo, (written, actual) =>
         {
             if (written != size || actual != checksum)
             {
@@ -69,6 +76,12 @@ public static class ClusterBackup
     {
         byte[] header = new byte[HeaderBytes];
         Magic.CopyTo(header);
+        if (snapshot.Configuration.StateVersion is > 1 and int version)
+        {
+            VersionedMagic.CopyTo(header);
+            BinaryPrimitives.WriteUInt16LittleEndian(header.AsSpan(VersionedMagic.Length), (ushort)version);
+        }
+
         BinaryPrimitives.WriteUInt64LittleEndian(header.AsSpan(8), term);
         BinaryPrimitives.WriteUInt64LittleEndian(header.AsSpan(16), snapshot.Id.Index);
         BinaryPrimitives.WriteInt64LittleEndian(header.AsSpan(24), snapshot.Size);

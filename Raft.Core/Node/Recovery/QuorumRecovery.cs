@@ -48,7 +48,8 @@ public static class QuorumRecovery
         }
 
         ulong commit = Math.Max(found.HardState.Commit, Math.Max(found.Base.Index, found.Snapshot?.Id.Index ?? 0));
-        ClusterConfiguration before = new ConfigurationHistory(ClusterConfiguration.Empty, found, commit).NewestWith(survivor);
+        var history = new ConfigurationHistory(ClusterConfiguration.Empty, found, commit);
+        ClusterConfiguration before = history.NewestWith(survivor);
         RequireStored(before, survivor);
         RequireDecidable(configuration, survivor, allowOthers);
 
@@ -60,7 +61,7 @@ public static class QuorumRecovery
             Last = last,
             CommitIndex = commit,
             Before = before,
-            After = configuration,
+            After = configuration.WithStateVersion(history.Current.StateVersion),
             Appended = new LogId(checked(term + TermGap), last.Index + 1),
         };
     }

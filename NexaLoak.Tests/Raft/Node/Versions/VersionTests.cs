@@ -1,0 +1,184 @@
+using NexaLoak.Tests.Node.Durable;
+using NUnit.Framework;
+using Raft.Core.Consensus;
+using Raft.Core.Membership;
+using Raft.Core.Node;
+using Raft.Core.Node.Recovery;
+using Raft.Core.Node.Versions;
+
+namespace NexaLoak.Tests.Node.Versions;
+
+/// <summary>Rolling updates of a state machine, in virtual time.</summary>
+[Parallelizable(ParallelScope.All)]
+internal sealed class VersionTests
+{
+    [Test]
+    public void An_update_can_be_rolled_back_until_it_is_activated([Values] bool sessions)
+    {
+        using var rollout = new Rollout(version: 1, sessions);
+        DurableCluster cluster = rollout.Cluster;
+        foreach ((int version, DurableHost host) in Enumerable.Range(0, 9).Select(i => (i / 3 == 1 ? 1 : 2, cluster.Hosts[i % 3])))
+        {
+            rollout.Deploy(host, version);
+            rollout.Write(host, "aaaaa");
+            cluster.Pass(seconds: 12);
+            Assert.That(cluster.Hosts.Select(static each => RaftHealth.Evaluate(each.Node.Status).Reason), Is.All.Empty);
+            if (version == 2)
+            {
+                ulong last = cluster.Leader.Node.Status.LastIndex;
+                Assert.That(() => rollout.Write(host, "b"), Throws.TypeOf<ProposalDroppedException>().With.Message.Contains("version 2"));
+                Assert.That(cluster.Leader.Node.Status.LastIndex, Is.EqualTo(last));
+            }
+        }
+
+        rollout.Activate(2);
+        rollout.Write(cluster.Follower, "ba");
+        rollout.RequireText(new string('a', 45) + "BA");
+    }
+
+    [Test]
+    public void Every_way_to_propose_refuses_an_inactive_or_unknown_command([Values("b", "?")] string command)
+    {
+        using var rollout = new Rollout(version: 2);
+        RaftNode leader = rollout.Cluster.Leader.Node;
+        Assert.That(leader.TryForward(NodeCluster.Command(command)), Is.False);
+        Assert.That(
+            Assert
+                .Throws<ProposalDroppedException>(() => rollout.Cluster.Await(leader.ProposeAsync(NodeCluster.Command(command)).AsTask()))!
+                .Reason,
+            Is.EqualTo(ProposalStatus.UnsupportedVersion)
+        );
+    }
+
+    [Test]
+    public void Activation_needs_every_member_and_is_final()
+    {
+        using var rollout = new Rollout(version: 2);
+        DurableHost other = rollout.Cluster.Follower;
+        Assert.Throws<NotLeaderException>(() => rollout.Cluster.Await(other.Node.ActivateVersionAsync(2)));
+        RequireRefusal(3, $"update node {rollout.Cluster.Leader.Id}");
+        other.Crash();
+        RequireRefusal(2, $"start or remove node {other.Id}");
+        rollout.Deploy(other, 1);
+        RequireRefusal(2, $"update node {other.Id}");
+
+        rollout.Deploy(other, 2);
+        rollout.Activate(2);
+        rollout.Activate(2);
+        RequireRefusal(1, "version 2 is active");
+
+        void RequireRefusal(int version, string reason) =>
+            Assert.That(() => rollout.Activate(version), Throws.TypeOf<MembershipChangeException>().With.Message.Contains(reason));
+    }
+
+    [Test]
+    public void A_node_that_is_too_old_neither_starts_nor_joins([Values(1, 30)] int commands)
+    {
+        using var rollout = new Rollout(version: 2);
+        rollout.Activate(2);
+        DurableHost old = rollout.Cluster.Follower;
+        rollout.Write(old, new string('b', commands));
+
+        Assert.That(() => rollout.Deploy(old, 1), Throws.InvalidOperationException.With.Message.Contains("supports only version 1"));
+        old.Wipe();
+        rollout.Deploy(old, 1);
+        Assert.That(rollout.Cluster.FailureOf(old).Message, Does.Contain("supports only version 1"));
+
+        rollout.Deploy(old, 2);
+        rollout.RequireText(new string('B', commands));
+    }
+
+    [Test]
+    public void The_version_survives_a_membership_change_and_a_recovery([Values] bool fromBackup)
+    {
+        using var rollout = new Rollout(version: 2);
+        DurableCluster cluster = rollout.Cluster;
+        rollout.Activate(2);
+        DurableHost survivor = cluster.Leader;
+        cluster.Await(survivor.Node.ChangeMembershipAsync(ConfigurationChange.Empty.Remove(cluster.Follower.Id)).AsTask());
+        rollout.Write(survivor, "b");
+        using var backup = new MemoryStream();
+        cluster.Await(survivor.Node.BackupAsync(backup));
+        backup.Position = 0;
+        cluster.Hosts.ForEach(host => (fromBackup ? host.Wipe : (Action)host.Crash)());
+
+        var alone = new ClusterConfiguration([survivor.Id]);
+        survivor.Disk.Prepare(storage =>
+            fromBackup ? ClusterBackup.RestoreAsync(backup, storage, alone) : QuorumRecovery.RecoverAsync(storage, survivor.Id, alone)
+        );
+        survivor.Start();
+        rollout.Write(survivor, "b");
+        Assert.That((survivor.Node.Status.ActiveVersion, rollout.Machines[survivor].Text), Is.EqualTo((2, "BB")));
+    }
+
+    [Test]
+    public void Replicas_of_the_new_version_are_compared_before_its_activation()
+    {
+        using var rollout = new Rollout(version: 2);
+        DurableHost faulty = rollout.Cluster.Follower;
+        rollout.Machines[faulty].Corrupt();
+        rollout.Cluster.Pass(seconds: 12);
+        Assert.That(faulty.Node.Status.IsStateDiverged);
+    }
+
+    [Test]
+    public void A_cluster_that_a_command_has_stopped_recovers_with_a_version_that_handles_it()
+    {
+        using var rollout = new Rollout(version: 1);
+        DurableCluster cluster = rollout.Cluster;
+        rollout.Write(cluster.Leader, "aa");
+        DurableHost updated = cluster.Follower;
+        rollout.Deploy(updated, 2, NotesV2.Mistake.CommandNotDeclared);
+        Assert.Throws<OutcomeUnknownException>(() => rollout.Write(updated, "b"));
+        cluster.Hosts.ForEach(host => rollout.Deploy(host, 1));
+        cluster.Until(() => cluster.Hosts.Count(static host => host.Node.Status.Failure is InvalidDataException) >= 2, "a majority fails");
+
+        cluster.Hosts.ForEach(host => rollout.Deploy(host, 2));
+        rollout.Activate(2);
+        rollout.Write(updated, "b");
+        rollout.RequireText("aabB");
+    }
+
+    private sealed class Rollout : IDisposable
+    {
+        public Rollout(int version, bool sessions = false)
+        {
+            Cluster.Hosts.ForEach(host => host.UsesSessions = sessions);
+            Cluster.Hosts.ForEach(host => Deploy(host, version));
+            Cluster.Pass(seconds: 2);
+        }
+
+        public DurableCluster Cluster { get; } = new(3);
+
+        public Dictionary<DurableHost, Notes> Machines { get; } = [];
+
+        public void Deploy(DurableHost host, int version, NotesV2.Mistake mistake = NotesV2.Mistake.None)
+        {
+            host.Crash();
+            host.Substitute = _ => Machines[host] = version == 1 ? new Notes() : new NotesV2(mistake);
+            host.Start();
+        }
+
+        public void Activate(int version) => Cluster.Await(Cluster.Leader.Node.ActivateVersionAsync(version));
+
+        /// <summary>Each letter is a command.</summary>
+        public void Write(DurableHost host, string letters)
+        {
+            foreach (byte[] command in NodeCluster.Command(letters).Chunk(1))
+            {
+                Cluster.Await(
+                    host.UsesSessions ? (Task)host.Client.ProposeAsync(command).AsTask() : host.Node.ForwardAsync(command).AsTask()
+                );
+            }
+        }
+
+        public void RequireText(string text)
+        {
+            Cluster.Pass(seconds: 12);
+            Assert.That(Machines.Values.Select(static machine => machine.Text), Is.All.EqualTo(text));
+            Assert.That(Cluster.Hosts.Select(static host => host.Node.Status.IsReady), Is.All.True);
+        }
+
+        public void Dispose() => Cluster.Dispose();
+    }
+}

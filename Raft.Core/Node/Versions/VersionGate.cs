@@ -1,0 +1,71 @@
+using Raft.Core.Consensus;
+using Raft.Core.Membership;
+using Raft.Core.Sessions;
+using Raft.Core.StateMachine;
+
+namespace Raft.Core.Node.Versions;
+
+/// <summary>Keeps commands out of the log until their version is active, and a node out of a cluster that it is too old for.</summary>
+internal sealed class VersionGate
+{
+    private readonly bool _hasSessions;
+    private volatile int _active = 1;
+
+    public VersionGate(object stateMachine)
+    {
+        Machine = IStateMachineWrapper.Find<IVersionedStateMachine>(stateMachine);
+        _hasSessions = IStateMachineWrapper.Find<ITimedStateMachine>(stateMachine) is not null;
+        Supported = Machine?.Version ?? 1;
+        if (Supported is < 1 or > ClusterConfiguration.MaxStateVersion)
+        {
+            throw new ArgumentException(
+                $"The state machine's Version is {Supported}; use 1 to {ClusterConfiguration.MaxStateVersion}.",
+                nameof(stateMachine)
+            );
+        }
+    }
+
+    public IVersionedStateMachine? Machine { get; }
+
+    public int Supported { get; }
+
+    /// <summary>The newest committed version that this node knows of. Thread-safe.</summary>
+    public int Active => _active;
+
+    /// <summary>Call it before the core's entries are stored or acknowledged.</summary>
+    /// <exception cref="InvalidOperationException">The state machine is too old.</exception>
+    public void Follow(RaftCore core)
+    {
+        if (core.Configuration.StateVersion is var needed && needed > Supported)
+        {
+            throw new InvalidOperationException(
+                $"The cluster has activated state machine version {needed}, but node {core.Id} supports only version {Supported}. "
+                    + $"Start it with version {needed} or later. An activation cannot be rolled back."
+            );
+        }
+
+        _active = core.CommittedConfiguration.StateVersion;
+    }
+
+    /// <summary>
+    /// Why a command is refused; <c>null</c> if it is not. The proposer's node decides, because an older leader cannot. Thread-safe.
+    /// </summary>
+    public ProposalDroppedException? Check(ReadOnlyMemory<byte> command) =>
+        RequiredBy(command) switch
+        {
+            var required when required <= Active => null,
+            var required when required <= Supported => new(
+                ProposalStatus.UnsupportedVersion,
+                $"The command needs state machine version {required}, but version {Active} is active. "
+                    + "Update all members, and then call ActivateVersionAsync."
+            ),
+            _ => new(ProposalStatus.UnsupportedVersion, $"The command is malformed, or too new for state machine version {Supported}."),
+        };
+
+    private int RequiredBy(ReadOnlyMemory<byte> command) =>
+        Machine is null ? 1
+        : !_hasSessions ? Machine.GetRequiredVersion(command.Span)
+        : SessionCodec.TryDecode(command, out SessionCommand inner) && inner.Kind is SessionCommandKind.Plain or SessionCommandKind.Propose
+            ? Machine.GetRequiredVersion(inner.Payload.Span)
+        : 1;
+}
