@@ -8,11 +8,16 @@ namespace Raft.Jepsen.Simulation.Nodes;
 /// Counts its commands, reports each to the ledger, and replies. It ignores empty commands, and checks that the
 /// node calls it as the interfaces promise.
 /// </summary>
-internal abstract class LedgerMachine(MachineSite site) : IStateMachineWrapper, IDisposable
+internal abstract class LedgerMachine(MachineSite site) : IStateMachineWrapper, IVersionedStateMachine, IDisposable
 {
     private const string Lifetime = "N12 state machine calls";
+    private const string Versions = "N21 versions";
 
     private bool _isInCall;
+    private int _activeVersion = 1;
+
+    /// <summary>Version 2 has another checksum, and commands with an extra byte.</summary>
+    public int Version { get; } = site.Host.Version;
 
     public CommandLedger Ledger => site.Ledger;
 
@@ -42,14 +47,30 @@ internal abstract class LedgerMachine(MachineSite site) : IStateMachineWrapper, 
 
     /// <summary>The command itself. Every eighth has no reply, so that one from an earlier attempt would show.</summary>
     public static ReadOnlyMemory<byte> ReplyTo(ReadOnlyMemory<byte> command) =>
-        command.IsEmpty || Decode(command.Span) % 8 == 0 ? default : command;
+        command.IsEmpty || Decode(command.Span) % 8 == 0 ? default : command[..sizeof(ulong)];
+
+    public byte[] CreateCommand(ulong number) => Version == 2 && number % 5 == 0 ? [.. Encode(number), 2] : Encode(number);
+
+    public int GetRequiredVersion(ReadOnlySpan<byte> command) => command.Length > sizeof(ulong) ? 2 : 1;
+
+    public void UseVersion(int version)
+    {
+        BeginCall();
+        if (version <= _activeVersion || version > Version)
+        {
+            site.Violate(Versions, $"version {version} follows version {_activeVersion}");
+        }
+
+        _activeVersion = version;
+        EndCall();
+    }
 
     public virtual ValueTask<ulong> ComputeChecksumAsync()
     {
         BeginCall();
         EndCall();
         ulong damage = site.Host.DamagedGroup == Ledger.Group ? 1u : 0;
-        return ValueTask.FromResult(Hash.Chain((ulong)State.Count, (ulong)State.LogTime) ^ damage);
+        return ValueTask.FromResult(Hash.Chain((ulong)(State.Count + Version), (ulong)State.LogTime) ^ damage);
     }
 
     public void Dispose()
@@ -79,6 +100,15 @@ internal abstract class LedgerMachine(MachineSite site) : IStateMachineWrapper, 
         if (site.Host.IsWitness)
         {
             site.Violate("N13 witnesses", "a witness applies a command");
+        }
+
+        if (GetRequiredVersion(command.Payload.Span) == 2)
+        {
+            site.World.Count(NodeOccurrence.NewCommandApplied);
+            if (_activeVersion < 2)
+            {
+                site.Violate(Versions, "a command is applied before its version is active");
+            }
         }
 
         if (!command.Payload.IsEmpty && !site.HasEnded)

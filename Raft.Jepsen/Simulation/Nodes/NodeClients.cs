@@ -114,7 +114,7 @@ internal sealed class NodeClients(NodeWorld world, NodeCluster cluster, NodeCall
         ulong command = replica.Ledger.Issue();
         try
         {
-            (ReadOnlyMemory<byte> reply, bool isAppliedLocally) = await send(LedgerMachine.Encode(command));
+            (ReadOnlyMemory<byte> reply, bool isAppliedLocally) = await send(replica.Machine.CreateCommand(command));
             world.Count(NodeOccurrence.CommandApplied);
             if (!process.HasEnded && replica.Ledger.OnAcknowledged(command, reply.Span) >= replica.Count && isAppliedLocally && hasState)
             {

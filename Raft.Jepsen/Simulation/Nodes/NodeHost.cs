@@ -21,6 +21,9 @@ internal sealed class NodeHost(NodeWorld world, NodeCluster cluster, RaftNodeOpt
 
     public required bool IsWitness { get; init; }
 
+    /// <summary>The state machine version of the next process.</summary>
+    public int Version { get; set; } = cluster.Hosts is [var first, ..] ? first.Version : 1;
+
     /// <summary>The disk holds a restored backup that the others do not share.</summary>
     public bool IsForeign { get; set; }
 

@@ -53,6 +53,7 @@ internal sealed class NodeRun
             Recover();
             RunDrills();
             RunCalm();
+            RunRestarts(duration / 4);
         }
         catch (Exception error)
         {
@@ -89,10 +90,10 @@ internal sealed class NodeRun
         Look();
     }
 
-    private void RunFaults(long duration)
+    private void RunFaults(long until)
     {
         long gap = _world.Pick([1, 2, 4]) * NodeWorld.Second;
-        while (_world.Now < duration)
+        while (_world.Now < until)
         {
             _world.Run(_world.Random.Between(LookInterval, 2 * gap));
             Action next = _world.OneIn(3) ? _operator.Act : _faults.Inject;
@@ -187,6 +188,60 @@ internal sealed class NodeRun
             "new commands do not reach every node"
         );
         _calls.Check();
+    }
+
+    private void RunRestarts(long duration)
+    {
+        (_clients.IsCalm, _messages.IsCalm, _operator.Membership.IsCalm, _operator.Groups.IsCalm) = (false, false, false, false);
+        AwaitHealthy();
+        if (_world.OneIn(4))
+        {
+            RunUpdate(duration);
+        }
+        else if (_world.OneIn(2))
+        {
+            new RestartDrill(_world, _cluster, _operator).Run();
+            AwaitHealthy();
+        }
+
+        Await(_status.HaveConverged, "the replicas do not converge after the restarts");
+        _calls.Check();
+    }
+
+    /// <summary>An update, a rollback and a second update under faults, and then the operator's actions on the new version.</summary>
+    private void RunUpdate(long duration)
+    {
+        NodeHost[] hosts = [.. _cluster.Hosts];
+        Deploy(2, hosts);
+        Deploy(1, hosts);
+        foreach (NodeHost[] part in new[] { hosts[1..], hosts[..1] })
+        {
+            Deploy(2, part);
+            Recover();
+            _isLoaded = true;
+            new ActivationDrill(_world, _cluster).Run();
+        }
+
+        RunFaults(_world.Now + duration);
+        Recover();
+    }
+
+    private void Deploy(int version, NodeHost[] hosts)
+    {
+        _isLoaded = true;
+        foreach (NodeHost host in hosts)
+        {
+            _world.Log($"node {host.Id} gets version {version}");
+            host.Crash();
+            host.Version = version;
+            host.Start();
+            if (_world.OneIn(3))
+            {
+                _faults.Inject();
+            }
+
+            _world.Run(_world.Random.Between(LookInterval, 3 * NodeWorld.Second));
+        }
     }
 
     /// <summary>Healthy for half a second, so that the leader has heard it from every member too.</summary>
