@@ -83,7 +83,22 @@ public sealed class ClusterSimulation<TMachine>
     /// <inheritdoc cref="Run"/>
     public SimulationReport Replay(int seed, Action<string>? log = null) => RunSeeds(seed, 1, log);
 
-    private SimulationReport RunSeeds(int first, int count, Action<string>? log)
+    /// <summary>
+    /// Updates a cluster from an older state machine to this one node by node, rolls it back, updates it again and activates the version,
+    /// under load and faults. Each node sends the commands of its own version. Both queries must give the same text until the activation.
+    /// Replies and the model are not compared, so call <see cref="Run"/> too.
+    /// </summary>
+    /// <param name="previous">The older state machine. Only the arguments of its constructor are used.</param>
+    /// <param name="log">Receives a line for every fault, start, restore and committed command.</param>
+    /// <inheritdoc cref="Run"/>
+    public SimulationReport RunUpdateFrom<TPrevious>(ClusterSimulation<TPrevious> previous, Action<string>? log = null)
+        where TPrevious : class
+    {
+        ArgumentNullException.ThrowIfNull(previous);
+        return RunSeeds(FirstSeed, Seeds, log, (previous._machine, previous._command));
+    }
+
+    private SimulationReport RunSeeds(int first, int count, Action<string>? log, (MachineDefinition, Func<Random, byte[]>)? previous = null)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(Seeds, 1);
         ArgumentOutOfRangeException.ThrowIfLessThan(Nodes, 1);
@@ -101,7 +116,9 @@ public sealed class ClusterSimulation<TMachine>
         {
             try
             {
-                report = Campaign.Run(plan, first, count);
+                report = previous is var (old, command)
+                    ? UpdateCampaign.Run(plan, old, command, first, count)
+                    : Campaign.Run(plan, first, count);
             }
             catch (Exception error)
             {

@@ -11,4 +11,8 @@ internal sealed record SimulationPlan(
     long Duration,
     bool UseChildProcesses,
     Action<string>? Log
-);
+)
+{
+    /// <summary>The version that the cluster starts with, and its commands; <c>null</c> without an update.</summary>
+    public (MachineDefinition Machine, Func<Random, byte[]> Command)? Previous { get; init; }
+}

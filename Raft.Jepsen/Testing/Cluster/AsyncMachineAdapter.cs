@@ -3,9 +3,11 @@ using Raft.Core.StateMachine;
 namespace Raft.Testing.Cluster;
 
 /// <summary>What a node sees of an asynchronous state machine. Every call completes before it returns.</summary>
-internal class AsyncMachineAdapter(ObservedReplica replica) : IAsyncStateMachine
+internal class AsyncMachineAdapter(ObservedReplica replica) : IAsyncStateMachine, IStateMachineWrapper
 {
     public ObservedReplica Replica => replica;
+
+    public object Inner => replica;
 
     public ValueTask ApplyAsync(CommandBatch batch, CancellationToken cancellationToken)
     {

@@ -9,11 +9,14 @@ namespace Raft.Testing.Cluster;
 /// Sends overlapping commands and linearizable reads to every node. Checks that the log order is a linearization: each call takes effect
 /// after every call that ended before it began, and returns what belongs to that position.
 /// </summary>
-internal sealed class ClusterClients(NodeWorld world, ReplicaLedger ledger, Func<Random, byte[]> generate, int seed)
+internal sealed class ClusterClients(NodeWorld world, ReplicaLedger ledger, SimulationPlan plan, int seed)
 {
     private readonly Random _random = new(seed);
     private readonly List<Task> _calls = [];
     private readonly ClientSession? _session = ledger.Machine.UseSessions ? new(world) : null;
+
+    /// <summary>Updated nodes have their own session, so that no older node repeats one of their commands.</summary>
+    private readonly ClientSession? _updatedSession = ledger.Machine.UseSessions ? new(world) : null;
 
     /// <summary>The highest position that a completed call has seen.</summary>
     private int _seen;
@@ -37,7 +40,7 @@ internal sealed class ClusterClients(NodeWorld world, ReplicaLedger ledger, Func
     private static bool IsExpected(Exception error) =>
         error is NotLeaderException or ProposalDroppedException or RaftStoppedException or OutcomeUnknownException;
 
-    private byte[] Generate() =>
+    private byte[] Generate(Func<Random, byte[]> generate) =>
         DefectException.Guard<byte[]>("The command generator", () =>
             [.. generate(_random) ?? throw new InvalidOperationException("It returned null.")]
         );
@@ -47,7 +50,10 @@ internal sealed class ClusterClients(NodeWorld world, ReplicaLedger ledger, Func
 
     private async Task ProposeAsync(ReplicaProcess process)
     {
-        byte[] command = _session?.Next(Generate) ?? Generate();
+        (ClientSession? session, Func<Random, byte[]> generate) = process.Replica.Replica.IsUpdate
+            ? (_updatedSession, plan.Command)
+            : (_session, plan.Previous?.Command ?? plan.Command);
+        byte[] command = session?.Next(() => Generate(generate)) ?? Generate(generate);
         int before = _seen;
         try
         {
@@ -56,14 +62,14 @@ internal sealed class ClusterClients(NodeWorld world, ReplicaLedger ledger, Func
             if (
                 position <= before
                 || !AsSent(ledger.Commands[position - 1].Payload).SequenceEqual(command)
-                || !ledger.Machine.Unwrap(result.Reply).AsSpan().SequenceEqual(ledger.Expected(position).Reply)
+                || (ledger.Expected(position).Reply is { } reply && !ledger.Machine.Unwrap(result.Reply).AsSpan().SequenceEqual(reply))
             )
             {
                 Fail($"Node {process.Node.Id} acknowledged a command with log index {result.Index}, or a reply, that is not its own.");
             }
 
             _seen = Math.Max(_seen, position);
-            Acknowledged += _session is null || _session.Accept(result.Reply) ? 1 : 0;
+            Acknowledged += session is null || session.Accept(result.Reply) ? 1 : 0;
         }
         catch (ProposalDroppedException error) when (error.Reason == ProposalStatus.TooLarge)
         {

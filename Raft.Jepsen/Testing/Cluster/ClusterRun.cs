@@ -2,6 +2,7 @@ using Raft.Core.Consensus;
 using Raft.Core.Membership;
 using Raft.Core.Node;
 using Raft.Core.Node.Snapshots;
+using Raft.Core.Node.Versions;
 using Raft.Jepsen.Simulation;
 using Raft.Jepsen.Simulation.Nodes;
 using Raft.Testing.Replicas;
@@ -15,7 +16,7 @@ internal sealed class ClusterRun
     private const long CallInterval = 30 * NodeWorld.Millisecond;
     private const long RecoveryLimit = 120 * NodeWorld.Second;
 
-    private readonly long _duration;
+    private readonly SimulationPlan _plan;
     private readonly NodeWorld _world;
     private readonly NodeNetwork _network;
     private readonly ReplicaHost[] _hosts;
@@ -25,18 +26,16 @@ internal sealed class ClusterRun
 
     public ClusterRun(SimulationPlan plan, int seed, Workspace workspace)
     {
-        _duration = plan.Duration;
+        _plan = plan;
         _world = new NodeWorld(unchecked((ulong)seed), plan.Log);
 
         // The size of the user's snapshots decides how many messages a link carries.
         _network = new NodeNetwork(_world) { IsBurstExpected = true, IsNoisy = _world.OneIn(2) };
         Ledger = new ReplicaLedger(_world, plan.Machine, workspace);
         var members = new ClusterConfiguration(Enumerable.Range(1, plan.Nodes).Select(static id => new NodeId((ulong)id)));
-        _hosts =
-        [
-            .. members.Members.Select(id => new ReplicaHost(_world, _network, DrawOptions(id, members), plan.Machine, Ledger, workspace)),
-        ];
-        _clients = new ClusterClients(_world, Ledger, plan.Command, seed);
+        MachineDefinition first = plan.Previous?.Machine ?? plan.Machine;
+        _hosts = [.. members.Members.Select(id => new ReplicaHost(_world, _network, DrawOptions(id, members), first, Ledger, workspace))];
+        _clients = new ClusterClients(_world, Ledger, plan, seed);
         _faults = new NodeFaults(_world, _hosts, _network);
     }
 
@@ -47,7 +46,14 @@ internal sealed class ClusterRun
         Catch(() =>
         {
             Ledger.Start();
-            RunFaults();
+            Array.ForEach(_hosts, static host => host.Start());
+            Call();
+            if (_plan.Previous is { } previous)
+            {
+                RunUpdate(previous.Machine);
+            }
+
+            RunFaults(_plan.Duration);
             Recover();
         });
         Array.ForEach(_hosts, static host => host.Crash());
@@ -92,11 +98,39 @@ internal sealed class ClusterRun
         }
     }
 
-    private void RunFaults()
+    private void RunUpdate(MachineDefinition previous)
     {
-        Array.ForEach(_hosts, static host => host.Start());
-        Call();
-        while (_world.Now < _duration)
+        foreach (MachineDefinition version in new[] { _plan.Machine, previous, _plan.Machine })
+        {
+            foreach (ReplicaHost host in _hosts)
+            {
+                RunFaults(_plan.Duration / (2 * _hosts.Length));
+                host.Deploy(version);
+            }
+
+            // Every node runs this version on the current state before it is replaced.
+            Recover();
+        }
+
+        Task? activation = null;
+        _isLoaded = true;
+        Await(Activate, "The new version is not activated");
+
+        bool Activate()
+        {
+            if (activation is null or { IsFaulted: true } && SimulatedHost.LeaderOf(_hosts)?.Process is { } leader)
+            {
+                activation = leader.Node.ActivateVersionAsync(leader.Replica.Version);
+            }
+
+            return activation is { IsCompletedSuccessfully: true };
+        }
+    }
+
+    private void RunFaults(long duration)
+    {
+        _isLoaded = true;
+        for (long end = _world.Now + duration; _world.Now < end; )
         {
             Advance(_world.Random.Between(Step, 2 * NodeWorld.Second));
             _faults.Inject();

@@ -8,7 +8,9 @@ using Raft.Testing.Replicas;
 namespace Raft.Testing.Cluster;
 
 /// <summary>The instance in one process of a node. Compares it with the ledger after every call.</summary>
-internal sealed class ObservedReplica(NodeId id, Replica replica, ReplicaLedger ledger, Action<string> log) : IDisposable
+internal sealed class ObservedReplica(NodeId id, Replica replica, ReplicaLedger ledger, Action<string> log)
+    : IVersionedStateMachine,
+        IDisposable
 {
     private string _origin = "";
     private bool _hasEnded;
@@ -21,6 +23,22 @@ internal sealed class ObservedReplica(NodeId id, Replica replica, ReplicaLedger 
 
     /// <summary>The log index up to which the state must survive a restart.</summary>
     public ulong Flushed { get; private set; }
+
+    /// <summary>A simulated cluster calls the version that it starts with 1, and the next one 2.</summary>
+    public int Version => replica.Version > replica.InitialVersion ? 2 : 1;
+
+    public int GetRequiredVersion(ReadOnlySpan<byte> command) =>
+        _hasEnded ? int.MaxValue
+        : replica.GetRequiredVersion(command.ToArray()) is var required && required <= replica.InitialVersion ? 1
+        : required <= replica.Version ? 2
+        : int.MaxValue;
+
+    public void UseVersion(int version) =>
+        Call(() =>
+        {
+            replica.UseVersion(replica.Version);
+            return true;
+        });
 
     /// <summary>Checks the state that the instance has opened.</summary>
     /// <param name="flushed">The log index up to which an earlier instance flushed the same directory.</param>
@@ -44,14 +62,17 @@ internal sealed class ObservedReplica(NodeId id, Replica replica, ReplicaLedger 
         Verify();
     }
 
-    public byte[] Apply(Entry entry) => Call(() => Compare(replica.Apply([ledger.Record(Position, entry)]))[0]);
+    public byte[] Apply(Entry entry) => Call(() => Compare(replica.Apply([ledger.Record(Position, entry, replica.ActiveVersion)]))[0]);
 
     /// <summary>Passes the node's own batch on, so that the node gets this replica's replies.</summary>
     public void Apply(CommandBatch batch) =>
         Call(() =>
         {
             IEnumerable<Entry> commands = batch.Entries.ToArray().Where(static entry => entry.Type == EntryType.Command);
-            byte[][] replies = replica.Apply(batch, [.. commands.Select((entry, i) => ledger.Record(Position + i, entry))]);
+            byte[][] replies = replica.Apply(
+                batch,
+                [.. commands.Select((entry, i) => ledger.Record(Position + i, entry, replica.ActiveVersion))]
+            );
             _applied = batch.Entries[^1].Index;
             return Compare(replies);
         });

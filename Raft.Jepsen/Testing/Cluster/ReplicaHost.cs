@@ -20,6 +20,15 @@ internal sealed class ReplicaHost(
 
     public override ReplicaProcess? Process => (ReplicaProcess?)base.Process;
 
+    /// <summary>Restarts the node with another state machine.</summary>
+    public void Deploy(MachineDefinition version)
+    {
+        Crash();
+        machine = version;
+        World.Log($"node {Id} is {(version.UpdatedFrom > 0 ? "updated" : "rolled back")}");
+        Start();
+    }
+
     public override void Crash()
     {
         ObservedReplica? ended = Process?.Replica;

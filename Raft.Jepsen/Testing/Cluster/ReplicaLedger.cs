@@ -50,7 +50,7 @@ internal sealed class ReplicaLedger : IDisposable
     public Observation Expected(int position) => _expected[position];
 
     /// <summary>Records the command that a replica is about to apply, after this many others.</summary>
-    public LoggedCommand Record(int position, in Entry entry)
+    public LoggedCommand Record(int position, in Entry entry, int activeVersion)
     {
         if (position == _commands.Count)
         {
@@ -58,7 +58,11 @@ internal sealed class ReplicaLedger : IDisposable
             _commands.Add(new LoggedCommand(entry.Term, entry.Index, payload, Machine.NameOf(payload)));
             _indexes.Add(entry.Index);
             _world.Log($"{_commands[^1]} is committed");
-            _expected.Add(_reference!.ObserveNext());
+            _reference!.Replica.UseVersion(activeVersion);
+            Observation seen = _reference.ObserveNext();
+
+            // A newer version may add fields to its replies.
+            _expected.Add(_reference.Replica.IsUpdate ? seen with { Reply = null } : seen);
         }
 
         LoggedCommand command = _commands[position];

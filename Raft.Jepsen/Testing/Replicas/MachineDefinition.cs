@@ -11,6 +11,9 @@ internal sealed record MachineDefinition(
     bool UseSessions
 )
 {
+    /// <summary>In an update, the version that is active at first; 0 if that is the state machine's own.</summary>
+    public int UpdatedFrom { get; init; }
+
     public static MachineDefinition Of<TMachine>(Func<ReplicaContext, TMachine> create, Func<TMachine, string?> query)
         where TMachine : class => new(create, machine => query((TMachine)machine), CompareSnapshots: true, UseSessions: true);
 

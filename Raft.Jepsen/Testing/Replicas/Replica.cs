@@ -46,6 +46,15 @@ internal sealed class Replica : IDisposable
     /// <summary>The number of batches that it read more than once.</summary>
     public int Retries { get; private set; }
 
+    public int Version => (Machine as IVersionedStateMachine)?.Version ?? 1;
+
+    public int ActiveVersion { get; private set; } = 1;
+
+    /// <summary>Whether this is the newer state machine of an update.</summary>
+    public bool IsUpdate => _definition.UpdatedFrom > 0;
+
+    public int InitialVersion => IsUpdate ? _definition.UpdatedFrom : Version;
+
     public bool CanSave => Machine is ISnapshotStateMachine or IAsyncStateMachine;
 
     /// <summary>The position that a durable state machine found in its files.</summary>
@@ -64,6 +73,7 @@ internal sealed class Replica : IDisposable
                 replica.Stored = replica.Guard(nameof(durable.OpenAsync), () => Wait(durable.OpenAsync(default)));
             }
 
+            replica.UseVersion(replica.InitialVersion);
             return replica;
         }
         catch (DefectException)
@@ -72,6 +82,18 @@ internal sealed class Replica : IDisposable
             throw;
         }
     }
+
+    public void UseVersion(int version)
+    {
+        if (version != ActiveVersion)
+        {
+            ActiveVersion = version;
+            Guard(nameof(UseVersion), () => (Machine as IVersionedStateMachine)?.UseVersion(version));
+        }
+    }
+
+    public int GetRequiredVersion(byte[] command) =>
+        Guard(nameof(GetRequiredVersion), () => (Machine as IVersionedStateMachine)?.GetRequiredVersion(command) ?? 1);
 
     /// <summary>Applies commands, in one batch if the state machine is asynchronous.</summary>
     /// <returns>The replies, as a node would get them.</returns>
@@ -118,7 +140,10 @@ internal sealed class Replica : IDisposable
             Machine is IStateChecksum state
                 ? Guard(nameof(state.ComputeChecksumAsync), () => Wait(state.ComputeChecksumAsync(default)))
                 : null
-        );
+        )
+        {
+            Versions = $"{Version}/{ActiveVersion}",
+        };
 
     public IStateMachineSnapshot Capture()
     {
