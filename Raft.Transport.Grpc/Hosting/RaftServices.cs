@@ -122,7 +122,7 @@ public static class RaftServices
             NodeOptions(options),
             storage,
             provider.GetService<CatalogTransport>()?.Value ?? Require<IRaftTransport>(provider, "transport, such as UseGrpcTransport"),
-            Require<IStateMachine>(provider, "state machine: UseStateMachine"),
+            provider.GetService<IStateMachine>() ?? new NoStateMachine(),
             provider.GetService<TimeProvider>(),
             provider.GetService<ILogger<RaftNode>>());
     }

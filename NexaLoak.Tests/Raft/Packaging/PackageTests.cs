@@ -90,6 +90,18 @@ public sealed class PackageTests
         await SimulationScenario.RunAsync(await BuildInAsync(project, sources.FullName, reference));
     }
 
+    [Test]
+    public async Task The_manuals_worker_runs_its_leader_work()
+    {
+        string page = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "docs", "raft", "README.md"));
+        string sources = _folder.CreateSubdirectory("worker-sources").FullName;
+        string example = page.Split("## Leader election only")[1].Split("```csharp")[1].Split("```")[0];
+        await File.WriteAllTextAsync(Path.Combine(sources, "Program.cs"), example);
+        string program = await BuildAsync("worker", sources);
+        using var node = new SampleProcess(program, 1, [LoopbackPort.Reserve()], LoopbackPort.Reserve(), sources);
+        await Eventually.Holds(() => node.Output.Contains("Leading in term", StringComparison.Ordinal), "the work runs");
+    }
+
     /// <summary>Nor does it need packages: the repository may lie in another one.</summary>
     [Test]
     [Nightly]
