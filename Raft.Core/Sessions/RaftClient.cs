@@ -4,20 +4,45 @@ using Raft.Core.Node;
 namespace Raft.Core.Sessions;
 
 /// <summary>
-/// Has commands carried out at most once from any node, by a <see cref="RaftSession"/> that it opens when the first command comes, and anew when the cluster has
-/// forgotten it. One object for the whole application. All members are safe to call from any thread, and commands may be under way together.
+/// Proposes commands with retries, and has each applied at most once. It opens a <see cref="RaftSession"/> for the first command, and
+/// another when that has expired. Use one instance for the whole application. Thread-safe; commands may be concurrent.
 /// </summary>
-/// <param name="raft">A node of this process.</param>
-/// <param name="options">How to reach the leader, and how long to try.</param>
-/// <param name="time">Times retries; the system's by default.</param>
-public sealed class RaftClient(IRaft raft, RaftSessionOptions? options = null, TimeProvider? time = null) : IAsyncDisposable
+public sealed class RaftClient : IAsyncDisposable
 {
     private readonly Lock _gate = new();
     private readonly CancellationTokenSource _stop = new();
-    private SessionSender? _sender;
+    private readonly Lazy<SessionSender> _sender;
     private Task<RaftSession>? _session;
 
-    private SessionSender Sender => _sender ??= new SessionSender(raft, options, time);
+    /// <summary>Creates a client in a process that has a node.</summary>
+    /// <param name="raft">The node.</param>
+    /// <param name="options">How to reach the leader, and how long to retry.</param>
+    /// <param name="time">Times the retries; the system clock by default.</param>
+    public RaftClient(IRaft raft, RaftSessionOptions? options = null, TimeProvider? time = null)
+        => _sender = new(() => new SessionSender(raft, options, time));
+
+    private RaftClient(SessionSender sender) => _sender = new(sender);
+
+    private SessionSender Sender => _sender.Value;
+
+    /// <summary>Creates a client outside the cluster that uses your own protocol. It sends nothing before the first command.</summary>
+    /// <param name="send">Makes one attempt.</param>
+    /// <param name="options">How long to retry. <see cref="RaftSessionOptions.Route"/> is not used.</param>
+    /// <param name="time">Times the retries; the system clock by default.</param>
+    public static RaftClient Connect(CommandSender send, RaftSessionOptions? options = null, TimeProvider? time = null)
+        => new(new SessionSender(send, options, time));
+
+    /// <summary>Creates a client outside the cluster that uses HTTP. After an error or a 10 s timeout, it tries the next node.</summary>
+    /// <param name="http">Carries the credentials. The caller disposes it.</param>
+    /// <param name="endpoints">The URLs of <c>MapRaftCommands</c> on the nodes; at least one.</param>
+    /// <param name="options">How long to retry.</param>
+    public static RaftClient Connect(HttpClient http, IEnumerable<Uri> endpoints, RaftSessionOptions? options = null)
+    {
+        ArgumentNullException.ThrowIfNull(http);
+        return endpoints.ToArray() is { Length: > 0 } all
+            ? Connect(new HttpCommandSender(http, all).SendAsync, options)
+            : throw new ArgumentException("Give the URL of at least one node.", nameof(endpoints));
+    }
 
     /// <inheritdoc cref="RaftSession.ProposeAsync(ReadOnlyMemory{byte}, CancellationToken)"/>
     /// <remarks><see cref="RaftSessionOptions.RetryFor"/> counts from the call, and includes the opening of a session.</remarks>

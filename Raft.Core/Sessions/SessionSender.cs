@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Raft.Core.Consensus;
 using Raft.Core.Node;
 
@@ -6,13 +7,21 @@ namespace Raft.Core.Sessions;
 /// <summary>Sends one command until the cluster has answered it, or the time is over. For commands that are safe to repeat. Safe to use from any thread.</summary>
 internal sealed class SessionSender
 {
-    private readonly IRaft _raft;
+    /// <summary><c>null</c> in a process without a node.</summary>
+    private readonly IRaft? _raft;
+    private readonly CommandSender? _send;
 
     /// <exception cref="System.ComponentModel.DataAnnotations.ValidationException">An option is out of its bounds.</exception>
     public SessionSender(IRaft raft, RaftSessionOptions? options, TimeProvider? time)
+        : this(options, time)
+        => _raft = raft ?? throw new ArgumentNullException(nameof(raft));
+
+    public SessionSender(CommandSender send, RaftSessionOptions? options, TimeProvider? time)
+        : this(options, time)
+        => _send = send ?? throw new ArgumentNullException(nameof(send));
+
+    private SessionSender(RaftSessionOptions? options, TimeProvider? time)
     {
-        ArgumentNullException.ThrowIfNull(raft);
-        _raft = raft;
         Options = options ?? new RaftSessionOptions();
         Options.Validate();
         Time = time ?? TimeProvider.System;
@@ -80,6 +89,11 @@ internal sealed class SessionSender
 
     private async ValueTask<ReadOnlyMemory<byte>> AttemptAsync(byte[] command, CancellationToken cancellationToken)
     {
+        if (_raft is null)
+        {
+            return await SendRemotelyAsync(command, cancellationToken).ConfigureAwait(false);
+        }
+
         if (Options.Route is null)
         {
             return (await _raft.ForwardAsync(command, cancellationToken).ConfigureAwait(false)).Reply;
@@ -95,12 +109,25 @@ internal sealed class SessionSender
         }
     }
 
+    private async ValueTask<ReadOnlyMemory<byte>> SendRemotelyAsync(byte[] command, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await _send!(command, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception error) when (error is IOException or SocketException or HttpRequestException or TimeoutException
+            || (error is OperationCanceledException && !cancellationToken.IsCancellationRequested))
+        {
+            throw new OutcomeUnknownException($"The node did not respond: {error.Message}", error);
+        }
+    }
+
     /// <summary>Whether another attempt would end in the same way.</summary>
     private bool IsFinal(Exception refusal) => refusal switch
     {
-        RaftStoppedException => true,
+        RaftStoppedException => _raft is not null,
         ProposalDroppedException { Reason: ProposalStatus.TooLarge or ProposalStatus.UnsupportedVersion } => true,
-        NotLeaderException { Leader: var leader } => Options.Route is null && !leader.IsNone && leader != _raft.Id,
+        NotLeaderException { Leader: var leader } => _raft is not null && Options.Route is null && !leader.IsNone && leader != _raft.Id,
         _ => false,
     };
 }

@@ -31,7 +31,7 @@ public static class LeaderRedirectExtensions
         });
     }
 
-    private static int? StatusOf(Exception error) => error switch
+    internal static int? StatusOf(Exception error) => error switch
     {
         ProposalDroppedException { Reason: ProposalStatus.TooLarge } => StatusCodes.Status413PayloadTooLarge,
         ProposalDroppedException { Reason: ProposalStatus.UnsupportedVersion } => StatusCodes.Status409Conflict,

@@ -6,6 +6,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using NexaLoak.Tests.Node;
 using Raft.Core.Consensus;
+using Raft.Core.Hosting;
 using Raft.Core.Node;
 using Raft.Core.Storage;
 using Raft.Transport.Grpc.Hosting;
@@ -13,7 +14,7 @@ using Raft.Transport.Grpc.Hosting;
 namespace NexaLoak.Tests.Hosting;
 
 /// <summary>Applications that form one cluster on loopback, with their logs in memory. Node 1 wins the first election.</summary>
-internal sealed class Applications(int size) : IAsyncDisposable
+internal sealed class Applications(int size, Func<IRaftBuilder, IRaftBuilder>? useStateMachine = null) : IAsyncDisposable
 {
     private readonly List<IHost> _hosts = [];
 
@@ -67,7 +68,8 @@ internal sealed class Applications(int size) : IAsyncDisposable
         builder.Logging.AddProvider(Log);
         builder.Services.Configure<HostOptions>(static options => options.ShutdownTimeout = Eventually.Limit);
         builder.Services.AddSingleton<IRaftStorage>(static _ => new MemoryStorage());
-        builder.Services.AddRaft(options => Describe(options, id)).UseGrpcTransport().UseStateMachine<JournalMachine>();
+        IRaftBuilder raft = builder.Services.AddRaft(options => Describe(options, id)).UseGrpcTransport();
+        _ = useStateMachine?.Invoke(raft) ?? raft.UseStateMachine<JournalMachine>();
     }
 
     private void Describe(RaftHostOptions options, int id)
