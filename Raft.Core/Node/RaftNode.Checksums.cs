@@ -27,9 +27,9 @@ public sealed partial class RaftNode
         _core.SetDiverged(Id, _identity?.Own.IsDiverged ?? false);
         _core.IsStateCopied = _identity?.Own.IsCopied ?? false;
         _core.HoldsSnapshots = true;
-        var replica = new ChecksumReplica(_core, machine, _apply, _mailbox.PostNotice, Send, _logger)
+        var replica = new ChecksumReplica(_core, machine, _apply, Scheduler, _mailbox.PostNotice, Send, _logger)
         {
-            Format = (ulong)_versions.Supported - 1,
+            Format = ((ulong)_versions.Supported - 1) | (machine is IImmutableState ? JsonChecksum.Format : 0),
         };
         _restartCheck = _storage.Recovered.IsEmpty ? null : new RestartCheck(_core, replica, Send, _options.Raft.ElectionTicks, _logger);
         long intervalTicks = Math.Max(_options.ChecksumInterval.Ticks / _tick.Ticks, _options.Raft.ElectionTicks);

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Raft.Core.Consensus;
+using Raft.Core.Node.Scheduling;
 using Raft.Core.StateMachine;
 
 namespace Raft.Core.Node.Checksums;
@@ -11,6 +12,7 @@ namespace Raft.Core.Node.Checksums;
 /// <param name="core">The node's core.</param>
 /// <param name="machine">The application's state machine.</param>
 /// <param name="apply">Calls it between two entries.</param>
+/// <param name="scheduler">Computes the checksum of an immutable state in the background.</param>
 /// <param name="post">Runs an action in the node's loop.</param>
 /// <param name="send">Sends a message.</param>
 /// <param name="logger">The node's.</param>
@@ -18,6 +20,7 @@ internal sealed partial class ChecksumReplica(
     RaftCore core,
     IStateChecksum machine,
     ApplyLoop apply,
+    NodeScheduler scheduler,
     Action<Action> post,
     Action<Message> send,
     ILogger logger
@@ -132,14 +135,30 @@ internal sealed partial class ChecksumReplica(
         }
     }
 
-    private bool TryHand(ChecksumRound round) => apply.TryHand((isExact, stop) => ComputeAsync(round, isExact, stop));
+    private bool TryHand(ChecksumRound round) =>
+        apply.TryHand(
+            (isExact, stop) =>
+            {
+                Task computed = ComputeAsync(round, isExact, stop);
+                return machine is IImmutableState ? Task.CompletedTask : computed;
+            }
+        );
 
     private async Task ComputeAsync(ChecksumRound round, bool isExact, CancellationToken stop)
     {
         ulong? checksum = null;
         try
         {
-            checksum = isExact ? await machine.ComputeChecksumAsync(stop).ConfigureAwait(false) : null;
+            if (isExact && machine is IImmutableState state)
+            {
+                Func<CancellationToken, ulong> compute = state.CaptureChecksum();
+                await scheduler.SwitchTo(NodeWork.Snapshot);
+                checksum = compute(stop);
+            }
+            else if (isExact)
+            {
+                checksum = await machine.ComputeChecksumAsync(stop).ConfigureAwait(false);
+            }
         }
         catch (Exception error) when (error is not OperationCanceledException || !stop.IsCancellationRequested)
         {

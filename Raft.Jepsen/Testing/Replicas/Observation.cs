@@ -9,7 +9,7 @@ internal sealed record Observation(byte[]? Reply, string State, ulong? Checksum)
     private const string OnlyChecksumsDiffer =
         "\n  The queries agree. If the states are equal, fix ComputeChecksumAsync: it would stop a correct replica.";
 
-    /// <summary>The supported and the active version. Checksums are comparable only if both are the same.</summary>
+    /// <summary>The versions and the kind of checksum. Checksums are comparable only if this is the same.</summary>
     public string Versions { get; init; } = "";
 
     /// <summary>Describes the difference in indented lines; <c>null</c> if there is none.</summary>

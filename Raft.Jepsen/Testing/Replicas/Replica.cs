@@ -142,7 +142,7 @@ internal sealed class Replica : IDisposable
                 : null
         )
         {
-            Versions = $"{Version}/{ActiveVersion}",
+            Versions = $"{Version}/{ActiveVersion}/{Machine is IImmutableState}",
         };
 
     public IStateMachineSnapshot Capture()

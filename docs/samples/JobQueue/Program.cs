@@ -18,17 +18,15 @@ app.UseLeaderRedirect();
 app.MapHealthChecks("/health");
 app.MapPrometheusScrapingEndpoint();
 
-// Any node takes these: a command finds its way to the leader, and is carried out once however often it had to be sent.
-app.MapPost("/jobs", async (string text, RaftClient client, CancellationToken ct) => Jobs.Read(await client.ProposeAsync(Jobs.Write(new Add(text)), ct)));
-app.MapPost("/jobs/take", async (string worker, int seconds, RaftClient client, CancellationToken ct)
-    => Jobs.Read(await client.ProposeAsync(Jobs.Write(new Take(worker, seconds)), ct)) is { } job ? Results.Ok(job) : Results.NoContent());
-app.MapDelete("/jobs/{id}", async (long id, string worker, RaftClient client, CancellationToken ct)
-    => Jobs.Read(await client.ProposeAsync(Jobs.Write(new Finish(id, worker)), ct)) is { } job ? Results.Ok(job) : Results.Conflict("Somebody else has the job by now."));
-app.MapGet("/jobs", async (IRaft raft, Jobs jobs, CancellationToken ct) =>
-{
-    await raft.ReadBarrierAsync(ReadConsistency.Linearizable, ct);
-    return jobs.All;
-});
+// Any node accepts these. The client forwards each order to the leader, and it is applied once, however often it is retried.
+var (jobs, client) = (app.Services.GetRequiredService<Jobs>(), app.Services.GetRequiredService<RaftClient>());
+app.MapPost("/jobs", (string text, CancellationToken ct) => jobs.Commands.ProposeAsync(client, new Add(text), ct));
+app.MapPost("/jobs/take", async (string worker, int seconds, CancellationToken ct)
+    => await jobs.Commands.ProposeAsync(client, new Take(worker, seconds), ct) is { } job ? Results.Ok(job) : Results.NoContent());
+app.MapDelete("/jobs/{id}", async (long id, string worker, CancellationToken ct)
+    => await jobs.Commands.ProposeAsync(client, new Finish(id, worker), ct) is { } job
+        ? Results.Ok(job) : Results.Conflict("Another worker has the job."));
+app.MapGet("/jobs", async (IRaft raft, CancellationToken ct) => (await jobs.ReadAsync(raft, ct)).Jobs.Values);
 
 // Only the leader can change who belongs to the cluster; another node sends the client there.
 app.MapPost("/members/{id}", async (ulong id, string address, IRaft raft, CancellationToken ct)

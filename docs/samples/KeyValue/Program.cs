@@ -17,9 +17,6 @@ app.UseLeaderRedirect();
 app.MapRaftProbes();
 app.MapPut("/kv/{key}", async (string key, string value, IRaft raft, CancellationToken ct)
     => (await raft.ForwardAsync(KeyValueStore.Put(key, value), ct)).Index);
-app.MapGet("/kv/{key}", async (string key, IRaft raft, KeyValueStore store, CancellationToken ct) =>
-{
-    await raft.ReadBarrierAsync(ReadConsistency.Linearizable, ct);
-    return store.Get(key) is { } value ? Results.Text(value) : Results.NotFound();
-});
+app.MapGet("/kv/{key}", async (string key, IRaft raft, KeyValueStore store, CancellationToken ct)
+    => (await store.ReadAsync(raft, ct)).TryGetValue(key, out string? value) ? Results.Text(value) : Results.NotFound());
 app.Run();

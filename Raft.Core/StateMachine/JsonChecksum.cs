@@ -1,0 +1,63 @@
+using System.Buffers;
+using Raft.Core.Consensus;
+
+namespace Raft.Core.StateMachine;
+
+/// <summary>
+/// Hashes JSON while it is written, without keeping it. The order of properties and of array items is ignored, because dictionaries and
+/// sets enumerate in a different order in each process. Replicas compare the result, so the algorithm is part of the wire format.
+/// </summary>
+internal sealed class JsonChecksum(CancellationToken cancellationToken) : IBufferWriter<byte>
+{
+    /// <summary>Keeps these checksums from being compared with those of a hand-written predecessor of the same version.</summary>
+    public const ulong Format = 1 << 16;
+
+    private const ulong FnvOffset = 0xCBF29CE484222325;
+    private const ulong FnvPrime = 0x100000001B3;
+
+    private readonly Stack<(ulong Sum, ulong Item)> _parents = new();
+    private byte[] _buffer = new byte[4096];
+    private ulong _sum;
+    private bool _isInString;
+    private bool _isEscaped;
+
+    /// <summary>The hash of the current item; after the last byte, that of the document.</summary>
+    public ulong Value { get; private set; } = FnvOffset;
+
+    public Memory<byte> GetMemory(int sizeHint = 0) => _buffer = sizeHint > _buffer.Length ? new byte[sizeHint] : _buffer;
+
+    public Span<byte> GetSpan(int sizeHint = 0) => GetMemory(sizeHint).Span;
+
+    public void Advance(int count)
+    {
+        cancellationToken.ThrowIfCancellationRequested();
+        foreach (byte next in _buffer.AsSpan(0, count))
+        {
+            Add((char)next);
+        }
+    }
+
+    private void Add(char next)
+    {
+        switch (_isInString ? default : next)
+        {
+            case '{' or '[':
+                _parents.Push((_sum, Value));
+                (_sum, Value) = (next, FnvOffset);
+                break;
+            case ',':
+                (_sum, Value) = (_sum + ElectionTimer.Mix(Value), FnvOffset);
+                break;
+            case '}' or ']':
+                ulong items = _sum + ElectionTimer.Mix(Value);
+                (_sum, ulong name) = _parents.Pop();
+                Value = ElectionTimer.Mix(name ^ items);
+                break;
+            default:
+                Value = (Value ^ next) * FnvPrime;
+                _isInString ^= next == '"' && !_isEscaped;
+                _isEscaped = next == '\\' && !_isEscaped;
+                break;
+        }
+    }
+}

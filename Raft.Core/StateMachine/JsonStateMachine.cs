@@ -1,0 +1,176 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+using Raft.Core.Log;
+using Raft.Core.Node;
+
+namespace Raft.Core.StateMachine;
+
+/// <summary>
+/// A state machine that is a function of an immutable state and a typed command. It supplies the serialization, the snapshots, the
+/// checksum and the versions. Members that are not part of its interfaces are thread-safe.
+/// </summary>
+/// <typeparam name="TState">The whole state. It must be deeply immutable, and survive a round trip through JSON.</typeparam>
+/// <typeparam name="TCommand">The command, or a base type with a <see cref="JsonDerivedTypeAttribute"/> for each command.</typeparam>
+/// <typeparam name="TReply">The reply.</typeparam>
+public abstract class JsonStateMachine<TState, TCommand, TReply> : ISnapshotStateMachine, IVersionedStateMachine, IImmutableState
+    where TState : class
+{
+    private readonly JsonTypeInfo<TState> _stateType;
+    private readonly JsonCommands<TCommand, TReply> _strict;
+    private volatile TState _state;
+    private TaskCompletionSource? _changed;
+
+    /// <summary>Serializes by reflection, with the default options.</summary>
+    /// <param name="initial">The state before the first command.</param>
+    [RequiresUnreferencedCode(JsonCommands<TCommand, TReply>.UsesReflection)]
+    [RequiresDynamicCode(JsonCommands<TCommand, TReply>.UsesReflection)]
+    protected JsonStateMachine(TState initial)
+        : this(initial, JsonSerializerOptions.Default) { }
+
+    /// <summary>Serializes with the given options.</summary>
+    /// <param name="initial">The state before the first command.</param>
+    /// <param name="json">Has a resolver for the three types. For Native AOT, pass <see cref="JsonSerializerContext.Options"/>.</param>
+    /// <exception cref="NotSupportedException">The options have no metadata for one of the types.</exception>
+    protected JsonStateMachine(TState initial, JsonSerializerOptions json)
+    {
+        ArgumentNullException.ThrowIfNull(initial);
+        (_state, Commands) = (initial, new(json));
+        _stateType = (JsonTypeInfo<TState>)json.GetTypeInfo(typeof(TState));
+        _strict = new(new JsonSerializerOptions(json) { UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow });
+    }
+
+    /// <summary>The state that this node has applied. It may be stale: see <see cref="ReadAsync"/>.</summary>
+    public TState State => _state;
+
+    /// <summary>Encodes and proposes commands.</summary>
+    public JsonCommands<TCommand, TReply> Commands { get; }
+
+    /// <inheritdoc/>
+    public virtual int Version => 1;
+
+    /// <summary>The version that is active for the command being applied.</summary>
+    protected int ActiveVersion { get; private set; } = 1;
+
+    /// <summary>The log index of the command being applied.</summary>
+    protected ulong LogIndex { get; private set; }
+
+    /// <summary>Returns the state after a linearizable <see cref="IRaft.ReadBarrierAsync"/> on this state machine's node.</summary>
+    public async Task<TState> ReadAsync(IRaft raft, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(raft);
+        await raft.ReadBarrierAsync(ReadConsistency.Linearizable, cancellationToken).ConfigureAwait(false);
+        return _state;
+    }
+
+    /// <summary>Waits until this node's state meets a condition, and returns that state. It may miss a short-lived state.</summary>
+    public async Task<TState> WaitUntilAsync(Func<TState, bool> condition, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(condition);
+        while (true)
+        {
+            var signal = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            Task changed = (Interlocked.CompareExchange(ref _changed, signal, null) ?? signal).Task;
+            if (_state is var state && condition(state))
+            {
+                return state;
+            }
+
+            await changed.WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    /// <inheritdoc/>
+    public ReadOnlyMemory<byte> Apply(in Entry entry)
+    {
+        // The proposer's node could read this command, and applies it. Answering with an error here would make the replicas diverge.
+        TCommand command = Commands.DecodeCommand(entry.Payload.Span);
+        LogIndex = entry.Index;
+        try
+        {
+            (TState state, TReply reply) = Apply(_state, command);
+            byte[] encoded = Commands.EncodeReply(reply);
+            Publish(state);
+            return encoded;
+        }
+        catch (Exception error) when (!IsLocal(error))
+        {
+            return JsonCommands<TCommand, TReply>.EncodeFailure(error);
+        }
+    }
+
+    /// <inheritdoc/>
+    public IStateMachineSnapshot Capture()
+    {
+        TState state = _state;
+        return StateMachineSnapshot.WrittenBy(content => JsonSerializer.Serialize(content, state, _stateType));
+    }
+
+    /// <inheritdoc/>
+    public void Restore(Stream content) => Publish(JsonSerializer.Deserialize(content, _stateType));
+
+    /// <inheritdoc/>
+    public ValueTask<ulong> ComputeChecksumAsync(CancellationToken cancellationToken) => new(ChecksumOf(_state, cancellationToken));
+
+    /// <inheritdoc/>
+    public int GetRequiredVersion(ReadOnlySpan<byte> command)
+    {
+        try
+        {
+            return VersionOf(_strict.DecodeCommand(command));
+        }
+        catch (Exception error) when (error is JsonException or NotSupportedException)
+        {
+            return int.MaxValue;
+        }
+    }
+
+    /// <inheritdoc/>
+    public void UseVersion(int version) => ActiveVersion = version;
+
+    /// <inheritdoc/>
+    Func<CancellationToken, ulong> IImmutableState.CaptureChecksum()
+    {
+        TState state = _state;
+        return cancellationToken => ChecksumOf(state, cancellationToken);
+    }
+
+    /// <summary>
+    /// Returns the next state and the reply, deterministically. If it throws, the state stays unchanged and the proposer gets
+    /// <see cref="CommandFailedException"/>. Only errors of this process, such as a lack of memory or a missing assembly, stop the node.
+    /// </summary>
+    protected abstract (TState State, TReply Reply) Apply(TState state, TCommand command);
+
+    /// <summary>The version that introduced a command's type, or the newest field that it uses. Must not use the state.</summary>
+    protected virtual int VersionOf(TCommand command) => 1;
+
+    private static bool IsLocal(Exception error) =>
+        error
+            is OutOfMemoryException
+                or InsufficientExecutionStackException
+                or IOException
+                or TimeoutException
+                or OperationCanceledException
+                or ObjectDisposedException
+                or TypeLoadException
+                or TypeInitializationException
+                or MemberAccessException
+                or BadImageFormatException
+        || (error.InnerException is { } cause && IsLocal(cause));
+
+    private ulong ChecksumOf(TState state, CancellationToken cancellationToken)
+    {
+        var checksum = new JsonChecksum(cancellationToken);
+        using var writer = new Utf8JsonWriter(checksum);
+        JsonSerializer.Serialize(writer, state, _stateType);
+        writer.Flush();
+        return checksum.Value;
+    }
+
+    private void Publish(TState? state)
+    {
+        _state = state ?? throw new InvalidOperationException("The state must not be null.");
+        Interlocked.Exchange(ref _changed, null)?.SetResult();
+    }
+}
