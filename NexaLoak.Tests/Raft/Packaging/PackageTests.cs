@@ -102,6 +102,17 @@ public sealed class PackageTests
         await Eventually.Holds(() => node.Output.Contains("Leading in term", StringComparison.Ordinal), "the work runs");
     }
 
+    [Test]
+    public async Task Three_processes_are_updated_rolled_back_and_updated_again_under_load()
+    {
+        const string withoutReflection = "-p:JsonSerializerIsReflectionEnabledByDefault=false";
+        string sources = Path.Combine(Repository.Root, "NexaLoak.Tests", "Raft", "Packaging", "Counter");
+        using var scenario = new RollingUpdateScenario(_folder.CreateSubdirectory("counter-data"));
+        await scenario.RunAsync(
+            await BuildAsync("counter-1", sources, "", withoutReflection),
+            await BuildAsync("counter-2", sources, "", withoutReflection, "-p:DefineConstants=V2"));
+    }
+
     /// <summary>Nor does it need packages: the repository may lie in another one.</summary>
     [Test]
     [Nightly]
@@ -147,10 +158,10 @@ public sealed class PackageTests
 
     /// <summary>Builds sources as their author would, who has nothing but the packages.</summary>
     /// <returns>Path of the program.</returns>
-    private Task<string> BuildAsync(string name, string sources, string more = "")
+    private Task<string> BuildAsync(string name, string sources, string more = "", params string[] options)
     {
         string references = string.Concat(Assemblies.Select(assembly => $"""<PackageReference Include="NexaLoak.{assembly}" Version="[{Version}]" />"""));
-        return BuildInAsync(_folder.CreateSubdirectory(name).FullName, sources, references + more);
+        return BuildInAsync(_folder.CreateSubdirectory(name).FullName, sources, references + more, options);
     }
 
     private async Task<string> BuildInAsync(string project, string sources, string references, params string[] options)

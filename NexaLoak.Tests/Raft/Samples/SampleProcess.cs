@@ -56,6 +56,9 @@ internal sealed class SampleProcess : IDisposable
     /// <summary>Waits until it gives up by itself, with a code that tells a supervisor so.</summary>
     public void WaitForFailure() => Assert.That(_process.WaitAsync().GetAwaiter().GetResult().ExitCode, Is.Not.Zero);
 
+    /// <summary>Sends SIGTERM, and returns the exit code.</summary>
+    public Task<int> StopAsync() => _process.TerminateAsync();
+
     /// <summary>Kills it, and the sample with what runs it.</summary>
     public void Kill() => _process.Kill();
 
