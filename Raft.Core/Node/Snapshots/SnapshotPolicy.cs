@@ -5,7 +5,7 @@ namespace Raft.Core.Node.Snapshots;
 /// <summary>
 /// When a node takes a snapshot. If you set <see cref="Entries"/> or <see cref="Bytes"/>, it does so as soon as either is reached.
 /// Otherwise both are minimums: the node also waits until the new entries are 1.5 times the size of the last snapshot (thesis,
-/// section 5.1.2), and members raise the thresholds by different amounts, up to half, so that they save at different times.
+/// section 5.1), and members raise the thresholds by different amounts, up to half, so that they save at different times.
 /// </summary>
 public sealed record SnapshotPolicy
 {
