@@ -60,7 +60,13 @@ internal sealed class ControllerArchitectureTests
     private static async Task<Dictionary<string, Placement>> ListAsync(bool votes)
     {
         using var files = new FleetFiles(Alone.Of);
-        files.Edit(root => HostedNode.EnableEverything(root, files.Root));
+        files.Edit(root =>
+        {
+            HostedNode.EnableEverything(root, files.Root);
+
+            // The node is never started, so any existing file stands in for HAProxy.
+            root["edge"]!["program"] = files.Config;
+        });
         NodeConfiguration configuration = NodeConfigurationReader.Read(files.Config);
         Directory.CreateDirectory(files.Data);
         var standing = new Standing(files.Data, votes, configuration.Tls.Certificate);

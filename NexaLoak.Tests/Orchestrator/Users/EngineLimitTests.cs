@@ -205,6 +205,7 @@ public sealed class EngineLimitTests
     }
 
     [Test]
+    [Long]
     public async Task A_connection_to_a_Unix_socket_is_counted_but_continues()
     {
         await using var engine = LimitedEngine.Of(EngineKind.V2Ray);
