@@ -11,29 +11,30 @@ using Raft.Storage.Faster.Snapshots;
 namespace Raft.Storage.Faster;
 
 /// <summary>
-/// Keeps a node's log, hard state and snapshots in a directory, the log on Microsoft FASTER's. What it reports durable has been synced to the disk with
-/// <c>fdatasync</c>; writes that wait together share one sync. On Windows and macOS it is for development only: see
+/// Stores a node's log, hard state and snapshots in a directory, using Microsoft FASTER for the log. A write is reported as durable after
+/// <c>fdatasync</c>, and writes that are queued together share one sync. On Windows and macOS it is for development only: see
 /// <see cref="FasterStorageOptions.PortableDisk"/>.
 /// </summary>
 /// <remarks>
 /// <para>
-/// The log on the disk only grows: an entry whose index is at or below the last one replaces it and what follows, when it is written as well as
-/// when the log is read again. Each record carries a CRC-32C and that of the record before it; opening verifies all of them. When the log's base moves,
-/// files that hold nothing behind it are deleted, and the pages before it in the first one are given back (by a hole in the file, where the file system can),
-/// so at most two files' worth of the disk is used beside what is live: the rest of the last file, and one that is prepared. With files of one page it is
-/// three. Before they are deleted, up to five files wait a minute for a busy log to use them again.
+/// The log on disk is append-only: an entry at or below the last index replaces that entry and all later ones, both when it is written and
+/// when the log is recovered. Each record has its own CRC-32C and that of the previous record; opening verifies them all. When the log is
+/// compacted, files with no entries after the new base are deleted, and the pages before the base in the first file are deallocated (by
+/// hole punching, where the file system supports it). The disk overhead beyond the live data is therefore at most two files: the rest of
+/// the last file, and one preallocated file. With single-page files it is three. Up to five obsolete files are kept for a minute before
+/// deletion, so that a busy log can reuse them.
 /// </para>
 /// <para>
-/// Each snapshot is a file. Every commit names the newest one, so that log, hard state and snapshot can't disagree after a crash. A failure in writing a
-/// snapshot is told to its writer and does not touch the log; one in syncing it, or the directory, ends the storage. Opening reads the newest snapshot
-/// whole, and refuses to go on without it.
+/// Each snapshot is a file. Every commit references the newest one, so the log, the hard state and the snapshot are consistent after a
+/// crash. A failure to write a snapshot is reported to its writer and does not affect the log; a failure to sync the snapshot or the
+/// directory stops the storage. Opening reads the whole newest snapshot, and fails without it.
 /// </para>
 /// <para>
-/// Opening cuts off what a crash left of a commit that was never acknowledged, and refuses everything else that is not what had been written.
-/// The one loss that can't be told from an interrupted commit is that of whole sectors of the very last commit before a crash.
+/// Opening truncates the remains of an unacknowledged commit that a crash interrupted, and rejects all other corruption. The only loss that
+/// is indistinguishable from an interrupted commit is that of whole sectors of the last commit before a crash.
 /// </para>
 /// <para>
-/// <see cref="Read"/> is safe from any thread. After a failed write or sync nothing more is written or reported until the directory is opened again.
+/// <see cref="Read"/> is thread-safe. After a failed write or sync, nothing more is written or reported until the directory is reopened.
 /// </para>
 /// </remarks>
 public sealed partial class FasterRaftStorage : IRaftStorage
@@ -106,12 +107,14 @@ public sealed partial class FasterRaftStorage : IRaftStorage
     /// <inheritdoc/>
     public int MaxPayloadBytes => EntryRecord.MaxPayload(_files.Geometry.PageBytes);
 
-    /// <summary>Opens the storage in a directory and recovers what is there, or starts a new one.</summary>
-    /// <param name="options">Where and how.</param>
-    /// <param name="logger">Told of what was recovered, and of a failure.</param>
+    /// <summary>Opens the storage in a directory and recovers its content, or creates a new storage.</summary>
+    /// <param name="options">The directory and the settings.</param>
+    /// <param name="logger">Logs the recovered state and failures.</param>
     /// <exception cref="System.ComponentModel.DataAnnotations.ValidationException">An option is out of its bounds.</exception>
-    /// <exception cref="StorageOpenException">The directory can't be had, is another node's, or a newer version wrote it.</exception>
-    /// <exception cref="StorageCorruptedException">The directory's content is not what had been written. Nothing was changed.</exception>
+    /// <exception cref="StorageOpenException">
+    /// The directory cannot be accessed or locked, belongs to another node, or was written by a newer version.
+    /// </exception>
+    /// <exception cref="StorageCorruptedException">The directory's content is corrupt. Nothing was changed.</exception>
     /// <exception cref="IOException">Reading or writing failed.</exception>
     public static FasterRaftStorage Open(FasterStorageOptions options, ILogger? logger = null)
     {
@@ -244,7 +247,7 @@ public sealed partial class FasterRaftStorage : IRaftStorage
         return _snapshots.Open(snapshot);
     }
 
-    /// <summary>Makes durable what was enqueued, reports it, and closes the files. After a failure it only closes them.</summary>
+    /// <summary>Makes all enqueued writes durable, reports them, and closes the files. After a failure, it only closes the files.</summary>
     public async ValueTask DisposeAsync()
     {
         Thread? thread;

@@ -18,24 +18,25 @@ public readonly record struct Message
 
     /// <summary>
     /// The sender's term. A <see cref="MessageType.PreVoteRequest"/> carries the term that the sender would campaign in, and a granted
-    /// <see cref="MessageType.PreVoteResponse"/> repeats it; a refusal carries the refuser's own term, so that the sender learns a higher one.
-    /// A <see cref="MessageType.ForwardedProposal"/> has no term.
+    /// <see cref="MessageType.PreVoteResponse"/> repeats it. A rejection carries the rejecting node's own term, so that the pre-candidate
+    /// learns of a higher one. A <see cref="MessageType.ForwardedProposal"/> has no term.
     /// </summary>
     public ulong Term { get; init; }
 
     /// <summary>
-    /// Index of a log position. Append request: the entry before <see cref="Entries"/>. Vote requests: the candidate's last entry. TimeoutNow
-    /// request: the leader's last entry. Append response: the last entry known to match, or the refused <c>prevLogIndex</c> when <see cref="Reject"/> is
-    /// set. Refused vote: index of the committed configuration that the asker has no place in, or 0. Snapshot response: last entry of the snapshot. ReadIndex
-    /// response: the read index. Proposal response: index of the command's entry, if it was carried out. Refused heartbeat: the commit
-    /// index that lies beyond the sender's log, which proves that it lost entries.
+    /// A log index whose meaning depends on the message type. Append request: the entry before <see cref="Entries"/>. Vote requests: the
+    /// candidate's last entry. TimeoutNow request: the leader's last entry. Append response: the last entry known to match, or the rejected
+    /// <c>prevLogIndex</c> when <see cref="Reject"/> is set. Rejected vote: the index of the committed configuration that excludes the
+    /// candidate, or 0. Snapshot response: the snapshot's last entry. ReadIndex response: the read index. Proposal response: the command's
+    /// entry, if it was applied. Rejected heartbeat: the commit index that is beyond the end of the sender's log, which proves that it lost
+    /// entries.
     /// </summary>
     public ulong LogIndex { get; init; }
 
     /// <summary>
-    /// Term of the entry at <see cref="LogIndex"/>; in a refused append response, of the entry at <see cref="RejectHint"/>. Refused vote: the term that the asker
-    /// campaigned in, so that the refusal is not taken for one of a later campaign. Forwarded proposal: the term of the leader that it is
-    /// for.
+    /// The term of the entry at <see cref="LogIndex"/>; in a rejected append response, of the entry at <see cref="RejectHint"/>. Rejected
+    /// vote: the term that the candidate campaigned in, so that the rejection is not counted in a later campaign. Forwarded proposal: the
+    /// term of the leader that it is addressed to.
     /// </summary>
     public ulong LogTerm { get; init; }
 
@@ -43,7 +44,8 @@ public readonly record struct Message
     public ulong Commit { get; init; }
 
     /// <summary>
-    /// Consecutive entries, the first one behind <see cref="LogIndex"/>; or the commands of a forwarded proposal, or the reply to it, without term and index.
+    /// Consecutive log entries, starting after <see cref="LogIndex"/>. In a forwarded proposal or its response: the commands or the reply,
+    /// without term and index.
     /// </summary>
     public ReadOnlyMemory<Entry> Entries { get; init; }
 
@@ -51,38 +53,46 @@ public readonly record struct Message
     public bool Reject { get; init; }
 
     /// <summary>
-    /// In a refused append response: the highest index at which the follower's log may match the leader's. In a snapshot response: the offset in bytes from
-    /// which on the receiver needs more. In a refused proposal response: the <see cref="ProposalStatus"/> of a command that was certainly not carried out, else 0.
+    /// In a rejected append response: the highest index at which the follower's log may match the leader's. In a snapshot response: the
+    /// byte offset from which the follower needs data. In a rejected proposal response: the <see cref="ProposalStatus"/> of a command that
+    /// was certainly not applied, otherwise 0.
     /// </summary>
     public ulong RejectHint { get; init; }
 
     /// <summary>
-    /// Append and heartbeat messages: number of the newest read round that this message asks for or confirms; 0 when there is none. ReadIndex messages, and
-    /// forwarded proposals that want an answer, and the answers: the asker's own number, which counts up by one for each command.
+    /// In append and heartbeat messages: the number of the newest read round that this message requests or confirms; 0 if there is none. In
+    /// ReadIndex messages, forwarded proposals that expect a response, and their responses: the requester's own number, which increases by
+    /// one for each command.
     /// </summary>
     public ulong ReadContext { get; init; }
 
     /// <summary>
-    /// In a <see cref="MessageType.VoteRequest"/>: the leader itself asked for the election, so members that still hear from it vote all the same.
+    /// In a <see cref="MessageType.VoteRequest"/>: the leader requested this election, so members vote even if they still hear from that
+    /// leader.
     /// </summary>
     public bool LeadershipTransfer { get; init; }
 
     /// <summary>
-    /// In an append request without entries: it only tells the commit index, and is answered only when it is refused. Nodes that do not know this field answer.
+    /// In an append request without entries: the request only announces the commit index, and needs a response only if it is rejected.
+    /// Older nodes that do not know this field always respond.
     /// </summary>
     public bool IsNotice { get; init; }
 
     /// <summary>
-    /// In append and heartbeat responses: how far the sender's state machine has come; <c>null</c> when it does not say, as nodes that do not know this field.
+    /// In append and heartbeat responses: the sender's applied index; <c>null</c> if it is not reported, as by older nodes that do not know
+    /// this field.
     /// </summary>
     public ulong? Applied { get; init; }
 
     /// <summary>
-    /// In a <see cref="MessageType.SnapshotChunk"/>: the piece. Refused vote: without data, the committed configuration that the asker has no place in.
+    /// In a <see cref="MessageType.SnapshotChunk"/>: the chunk. In a rejected vote: a chunk without data that carries the committed
+    /// configuration that excludes the candidate.
     /// </summary>
     public SnapshotChunk? Chunk { get; init; }
 
-    /// <summary>Which of the groups that share a transport it belongs to. The core does not look at it: <see cref="SharedTransport"/> writes and reads it.</summary>
+    /// <summary>
+    /// The Raft group of this message, when groups share a transport. <see cref="SharedTransport"/> sets and reads it; the core ignores it.
+    /// </summary>
     public GroupId Group { get; init; }
 
     /// <summary>
@@ -100,7 +110,7 @@ public readonly record struct Message
     // The properties below reuse fields that their message types leave zero, so every existing transport carries them.
 
     /// <summary>
-    /// Append and heartbeat responses: for how many microseconds after the request the sender helps elect no other leader.
+    /// Append and heartbeat responses: for how many microseconds after the request the sender will not help elect another leader.
     /// </summary>
     internal ulong LeasePromise { get => Commit; init => Commit = value; }
 
@@ -114,7 +124,7 @@ public readonly record struct Message
     internal ulong PriorityDeficit { get => LogTerm; init => LogTerm = value; }
 
     /// <summary>
-    /// Heartbeat requests: the receiver's place, from 1, among the leader's successors; 0 if the receiver derives it from IDs.
+    /// Heartbeat requests: the receiver's rank, from 1, among the leader's successors; 0 if the receiver derives it from IDs.
     /// </summary>
     internal ulong SuccessorRank { get => LogIndex; init => LogIndex = value; }
 

@@ -10,14 +10,14 @@ public sealed partial class RaftCore
     private ulong _leaderCommit;
 
     /// <summary>
-    /// Highest index that a leader has said is committed: at least <see cref="CommitIndex"/>, and more while this node does not hold, or can't verify, the entries
-    /// up to there.
+    /// The highest commit index that a leader has reported. It is at least <see cref="CommitIndex"/>, and higher while this node lacks, or
+    /// cannot verify, the entries up to that index.
     /// </summary>
     public ulong LeaderCommitIndex => Math.Max(_leaderCommit, _log.CommitIndex);
 
     /// <summary>
-    /// True on a leader when another voter, of which it still hears, has applied more than this node, or does not say how much it has: if this node's state machine
-    /// hangs, that one may serve.
+    /// True on a leader if another responsive voter has applied more than this node, or does not report its applied index. That voter may
+    /// be able to serve if this node's state machine is stalled.
     /// </summary>
     public bool IsOutrun
     {
@@ -36,12 +36,12 @@ public sealed partial class RaftCore
     }
 
     /// <summary>
-    /// This node's state machine has applied everything up to <paramref name="index"/>. The leader is told, and hands its leadership over to nobody who is behind. A
-    /// driver that never calls it has its node taken for one that keeps up.
+    /// Reports that this node's state machine has applied everything up to <paramref name="index"/>. The index is sent to the leader, which
+    /// does not transfer leadership to a lagging member. If the driver never calls this, the node is assumed to keep up.
     /// </summary>
     public void OnApplied(ulong index) => _applied = index;
 
-    /// <summary>What a member has said of how far it has applied; <c>null</c> when it says nothing, and on a node that does not lead.</summary>
+    /// <summary>The applied index that a member has reported; <c>null</c> if it reports none, or if this node is not the leader.</summary>
     public ulong? AppliedBy(NodeId member) => _progress.TryGetValue(member, out Progress? progress) ? progress.Applied : null;
 
     private void HearOfCommitted(ulong index) => _leaderCommit = index <= MaxIndex ? Math.Max(_leaderCommit, index) : _leaderCommit;

@@ -16,7 +16,7 @@ public sealed partial class RaftCore
     private bool MaySendChunk(NodeId peer, SnapshotTransfer transfer) =>
         Budget?.MaySend(peer, transfer.UnacknowledgedBytes, transfer.NextLength) ?? true;
 
-    /// <summary>An upper bound for entries that would have to be read from the storage.</summary>
+    /// <summary>The size of the next append; an upper bound if its entries would have to be read from the storage.</summary>
     private long NextAppendBytes(Progress progress)
     {
         if (progress.Next < _log.CachedFrom)

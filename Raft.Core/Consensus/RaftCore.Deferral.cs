@@ -9,7 +9,7 @@ public sealed partial class RaftCore
     /// <summary>With fewer uncommitted entries there is little to save, and a second follower hides the delays of the first.</summary>
     internal ulong MinEntriesToDefer { get; set; } = 16;
 
-    /// <summary>The driver sets it for a short time. When it is cleared, the postponed messages go out.</summary>
+    /// <summary>Whether messages are being postponed. The driver sets it briefly, and clearing it releases them.</summary>
     internal bool IsDeferring { get; set; }
 
     /// <summary>A caller on a follower waits for the commits up to this index, so they are not postponed.</summary>
@@ -17,7 +17,7 @@ public sealed partial class RaftCore
 
     internal ulong NewestRead => _newestRead;
 
-    /// <summary>The commit of a configuration cannot wait either, because a removed leader steps down.</summary>
+    /// <summary>The commit index to announce. A configuration's commit is never postponed, because a removed leader steps down.</summary>
     private ulong CommitToAnnounce =>
         IsDeferring ? Math.Min(_log.CommitIndex, Math.Max(AwaitedIndex, ConfigurationIndex)) : _log.CommitIndex;
 

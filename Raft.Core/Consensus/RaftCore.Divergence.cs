@@ -8,10 +8,10 @@ public sealed partial class RaftCore
 {
     internal bool IsStateDiverged { get; private set; }
 
-    /// <summary>The state came from a leader's snapshot, so it is no independent evidence. The driver resets it.</summary>
+    /// <summary>The state came from a leader's snapshot, so its checksum is not independent evidence. The driver resets it.</summary>
     internal bool IsStateCopied { get; set; }
 
-    /// <summary>No transfer of a state begins, because the driver has not compared this node's state lately.</summary>
+    /// <summary>Blocks new snapshot transfers, because the driver has not compared this node's state recently.</summary>
     internal bool HoldsSnapshots { get; set; }
 
     /// <summary>A member has waited because of <see cref="HoldsSnapshots"/>. The driver resets it.</summary>
@@ -34,7 +34,7 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>In ascending order. Allocates nothing if there are none.</summary>
+    /// <summary>The diverged peers, in ascending order. Allocates nothing if there are none.</summary>
     internal NodeId[] FindDivergedPeers()
     {
         NodeId[] diverged = [];
@@ -58,7 +58,7 @@ public sealed partial class RaftCore
         return progress.MayGetSnapshot;
     }
 
-    /// <summary>A leader gets one attempt to hand over, which spares the others an election timeout.</summary>
+    /// <summary>Steps down if this node has diverged. A leader first gets one transfer attempt, which saves an election timeout.</summary>
     private void StepDownIfDiverged()
     {
         if (IsStateDiverged && Role != Role.Follower && TransferTarget.IsNone)

@@ -21,8 +21,9 @@ public sealed partial class RaftCore
     private const int PriorityStep = 20;
 
     /// <summary>
-    /// Starts an election now, or a pre-election where pre-vote is on. Nothing happens on a leader, on a node that may not lead, on a candidate that
-    /// waits for its disk before it asks anyone, and on a node that owes a leader its lease (<see cref="RaftOptions.LeaseReads"/>).
+    /// Starts an election now, or a pre-vote if that is enabled. Does nothing on a leader, on a node that is not eligible to lead, on a
+    /// candidate whose own vote is not yet durable, or on a node that is still bound by a leader's lease
+    /// (<see cref="RaftOptions.LeaseReads"/>).
     /// </summary>
     public void Campaign()
     {
@@ -43,10 +44,13 @@ public sealed partial class RaftCore
     }
 
     /// <summary>
-    /// Takes the leader for gone, so that this node may vote for another at once, where an operator or a failure detector knows more than the election timer.
-    /// The leader is followed again with its next message. Pending reads fail.
+    /// Forgets the current leader, so that this node can vote for another candidate at once. Use it when an operator or a failure detector
+    /// knows of a failure before the election timeout. The node follows the leader again on its next message. Pending reads fail.
     /// </summary>
-    /// <returns>False when there was nothing to forget, and with <see cref="RaftOptions.LeaseReads"/>: the leader counts on this node then.</returns>
+    /// <returns>
+    /// False if there is no leader to forget, or if <see cref="RaftOptions.LeaseReads"/> is enabled, because the leader's lease then
+    /// depends on this node.
+    /// </returns>
     public bool ForgetLeader()
     {
         if (Role != Role.Follower || Leader.IsNone || _options.LeaseReads)
@@ -74,8 +78,8 @@ public sealed partial class RaftCore
     }
 
     /// <summary>
-    /// The election timeout of a node that does not lead is over. One of lower priority waits on for those above it, a little for each step; one that may not
-    /// campaign just knows the leader for gone, so that reads do not wait for it.
+    /// Handles the election timeout of a non-leader. A node with a lower priority waits a little longer for each priority step above it. A
+    /// node that may not campaign only forgets the leader, so that reads do not wait for it.
     /// </summary>
     private void EndWait()
     {
@@ -99,7 +103,7 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>A leader lives: the lease that it may count on begins, and a lower priority is the lower again.</summary>
+    /// <summary>Records contact with a leader: starts the lease promise, and resets the target priority.</summary>
     private void NoteContact()
     {
         _heardAt = _now ?? 0;
@@ -141,8 +145,8 @@ public sealed partial class RaftCore
     }
 
     /// <summary>
-    /// A candidate's own vote counts once it is durable, as everyone else's does. A voter that needs no other vote would otherwise lead, and send entries
-    /// to learners, in a term that a crash makes it forget and lead a second time with other entries.
+    /// Counts a candidate's own vote once it is durable, like any other vote. Otherwise a sole voter could lead and replicate to learners
+    /// in a term that it forgets in a crash, and then lead that term again with different entries.
     /// </summary>
     private void CountOwnVote()
     {
@@ -154,8 +158,8 @@ public sealed partial class RaftCore
     }
 
     /// <summary>
-    /// Asks in a campaign, and again with each heartbeat that is due, until there is an answer (Raft paper, section 5.1): a request may be lost, and one for a
-    /// pre-vote may come before its receiver has given up the leader.
+    /// Requests votes at the start of a campaign, and again at each heartbeat interval until there is a response (Raft paper, section 5.1).
+    /// A request may be lost, and a pre-vote request may arrive before its receiver's election timeout.
     /// </summary>
     private void AskElectors()
     {
@@ -193,8 +197,8 @@ public sealed partial class RaftCore
         });
 
     /// <summary>
-    /// Grants at most one vote a term, and only to a log at least as up to date as the own one (Raft paper, section 5.4.1). Only a granted real vote
-    /// restarts the election timer. A pre-vote is granted without remembering it: it promises nothing.
+    /// Grants at most one vote per term, and only to a candidate whose log is at least as up to date as this node's (Raft paper, section
+    /// 5.4.1). Only a granted real vote restarts the election timer. A pre-vote is not binding, so it is not recorded.
     /// </summary>
     private void AnswerVoteRequest(in Message message)
     {
@@ -225,8 +229,8 @@ public sealed partial class RaftCore
     }
 
     /// <summary>
-    /// Two that grant each other the pre-vote would split the votes. So of two that campaign at the same time with equal logs the one with the lower id goes
-    /// first: it lets the other ask a second time.
+    /// Breaks a tie between simultaneous pre-candidates with equal logs, which would split the vote if each granted the other's pre-vote.
+    /// The lower ID goes first: it ignores the other's first request.
     /// </summary>
     private bool PutsOff(in Message request)
         => Role == Role.PreCandidate && Id < request.From && request.Term == Term + 1 && Configuration.IsVoter(request.From)
@@ -245,7 +249,10 @@ public sealed partial class RaftCore
             Chunk = granted ? null : MembersFor(request.From),
         });
 
-    /// <summary>A refusal of an earlier campaign may come with the term of this one: its sender just told its term. It says nothing about this campaign.</summary>
+    /// <summary>
+    /// Counts a vote of the current campaign. A rejection of an earlier campaign may carry this campaign's term, which is only its sender's
+    /// current term, and is ignored.
+    /// </summary>
     private void CountVote(in Message message)
     {
         bool isPreVote = message.Type == MessageType.PreVoteResponse;
@@ -259,7 +266,7 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>Draws the consequence of the votes so far, if they decide anything.</summary>
+    /// <summary>Changes the role if the votes so far decide the election.</summary>
     private void EvaluateVotes()
     {
         switch (_rules.Tally(Configuration, _votes))
@@ -280,8 +287,8 @@ public sealed partial class RaftCore
     }
 
     /// <summary>
-    /// Members that waited for the same dead first choice may split the votes. Once they come again in the order of their priorities, and not after a whole
-    /// election timeout; if that fails too, because priorities are equal, chance decides as ever.
+    /// Retries once, early and in priority order, because members that waited for the same failed high-priority node may split the vote. If
+    /// equal priorities make that fail too, the usual randomized timeout decides.
     /// </summary>
     private void RetrySoonOnce()
     {

@@ -14,7 +14,7 @@ public sealed partial class RaftCore
     /// <summary>The newest export, if the log continues from it. The storage may have deleted it.</summary>
     internal SnapshotMetadata? Export => _export?.Id.Index >= _log.Snapshot?.Id.Index ? _export : null;
 
-    /// <summary>True while a follower in sight receives the export, and the log may still be kept for that follower.</summary>
+    /// <summary>True while a responsive follower receives the export, and the log may still be retained for that follower.</summary>
     internal bool IsSendingExport
     {
         get

@@ -21,11 +21,11 @@ public sealed partial class RaftCore
     private bool _leaseForfeited;
 
     /// <summary>
-    /// Tells the time. For <see cref="RaftOptions.LeaseReads"/> the driver must call it before every input, with a time that it read after it took the input
-    /// from wherever the input waited: a message must not seem older than it is, and a lease read is as old as this time. Then a pause of the process, at
-    /// whatever point, makes no promise too short and no read stale.
+    /// Sets the current time. With <see cref="RaftOptions.LeaseReads"/>, the driver must call this before every input, with a time that it
+    /// read after dequeuing that input: a message must not appear older than it is, and a lease read is evaluated at this time. A process
+    /// pause at any point then cannot shorten a lease promise or make a read stale.
     /// </summary>
-    /// <param name="microseconds">A monotonic clock that runs on while the process is paused. Where it begins does not matter.</param>
+    /// <param name="microseconds">A monotonic clock that keeps running while the process is paused. Its origin does not matter.</param>
     public void AdvanceTime(long microseconds)
     {
         RaftInvariantException.Require(_now is null || microseconds >= _now, "a monotonic clock never goes back");
@@ -38,8 +38,9 @@ public sealed partial class RaftCore
     }
 
     /// <summary>
-    /// Reads without any message, on a leader that a quorum confirmed so lately that nobody else can lead yet. The read must have arrived before the time of
-    /// the last <see cref="AdvanceTime"/>; it is served once <paramref name="index"/> is applied. When it returns false, <see cref="RequestRead"/> is the way.
+    /// Tries a lease read, which needs no messages. It succeeds on a leader that a quorum confirmed so recently that no other leader can
+    /// exist yet. The read must have arrived before the time of the last <see cref="AdvanceTime"/>, and can be served once
+    /// <paramref name="index"/> is applied. If this returns false, use <see cref="RequestRead"/>.
     /// </summary>
     public bool TryLeaseRead(out ulong index)
     {
@@ -47,7 +48,9 @@ public sealed partial class RaftCore
         return _now < LeaseEnd;
     }
 
-    /// <summary>The time of <see cref="AdvanceTime"/> before which nobody else leads; <see cref="long.MinValue"/> without a lease.</summary>
+    /// <summary>
+    /// The <see cref="AdvanceTime"/> time before which no other node can lead; <see cref="long.MinValue"/> without a lease.
+    /// </summary>
     internal long LeaseEnd
     {
         get
@@ -57,10 +60,10 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>True while this node owes a leader, or may have owed one before it started, that it helps no other to be elected.</summary>
+    /// <summary>True while this node has promised a leader not to help elect another, or may have promised so before it started.</summary>
     private bool HasPromised => _options.LeaseReads && (_now is null || _now - _heardAt < _options.ElectionMicroseconds);
 
-    /// <summary>A round of its own with each heartbeat keeps the lease without readers.</summary>
+    /// <summary>Starts a read round with each heartbeat, which renews the lease even without reads.</summary>
     private void BeginLeaseRound()
     {
         if (_options.LeaseReads && _log.CommitIndex >= _termStart)

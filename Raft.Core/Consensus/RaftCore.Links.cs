@@ -24,8 +24,8 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>On a leader that is to lose its vote, the new voters that a possible successor has not reached since the marker.</summary>
-    /// <remarks>Only the leader has the address of a node that is no member yet, so links to it cannot be tested.</remarks>
+    /// <summary>On a leader that will lose its vote: the new voters that a possible successor has not reached since the marker.</summary>
+    /// <remarks>Only the leader has the address of a node that is not a member yet, so links to it cannot be tested.</remarks>
     internal IEnumerable<NodeId> UnreachedBy(NodeId voter, ClusterConfiguration next, ulong? marker) =>
         next.IsIncomingVoter(Id) || next.IsWitness(voter) || !_progress.TryGetValue(voter, out Progress? progress)
             ? []
@@ -45,7 +45,7 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>Takes the refusal of a node that is not the leader. The number of a real read is far beyond every marker.</summary>
+    /// <summary>Handles a rejection from a non-leader as the result of a link test. Real read numbers are far above every marker.</summary>
     private void OnLinkTested(in Message refusal)
     {
         if (refusal.ReadContext > _log.LastIndex || Leader.IsNone)

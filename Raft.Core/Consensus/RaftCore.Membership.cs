@@ -12,25 +12,25 @@ public sealed partial class RaftCore
     private readonly ConfigurationHistory _configurations;
     private readonly SortedDictionary<NodeId, Departure> _departing = [];
 
-    /// <summary>The configuration in force: the newest one in the log, committed or not.</summary>
+    /// <summary>The current configuration: the newest one in the log, committed or not.</summary>
     public ClusterConfiguration Configuration => _configurations.Current;
 
-    /// <summary>Index of the entry that brought <see cref="Configuration"/>; 0 when no entry did.</summary>
+    /// <summary>The index of the entry that holds <see cref="Configuration"/>; 0 if there is none.</summary>
     public ulong ConfigurationIndex => _configurations.CurrentIndex;
 
-    /// <summary>True when <see cref="Configuration"/> is known to be committed, so that it can't fall back.</summary>
+    /// <summary>True when <see cref="Configuration"/> is known to be committed, so it cannot be rolled back.</summary>
     public bool IsConfigurationCommitted => _configurations.IsCommitted;
 
     /// <summary>The newest configuration that is known to be committed.</summary>
     internal ClusterConfiguration CommittedConfiguration => _configurations.Committed;
 
     /// <summary>
-    /// Founds a cluster: the configuration becomes entry 1 of term 1, committed at once. Every founding node calls this with the same configuration, and so has
-    /// the same entry; whoever joins later does not.
+    /// Bootstraps a cluster: the configuration becomes entry 1 of term 1, and is committed immediately. Every initial member calls this
+    /// with the same configuration, and so has the same entry. Nodes that join later must not call it.
     /// </summary>
-    /// <param name="configuration">The founding members, this node among them.</param>
+    /// <param name="configuration">The initial members, including this node.</param>
     /// <exception cref="ArgumentException">The configuration is joint, lacks this node, or has no voter that stores commands.</exception>
-    /// <exception cref="InvalidOperationException">The node has a past, or knows a configuration already.</exception>
+    /// <exception cref="InvalidOperationException">The node already has a term, a log or a configuration.</exception>
     public void Bootstrap(ClusterConfiguration configuration)
     {
         ArgumentNullException.ThrowIfNull(configuration);
@@ -51,21 +51,28 @@ public sealed partial class RaftCore
     }
 
     /// <summary>
-    /// Begins a change of the configuration. It is in force at once. A joint configuration that this brings about is left by the leader, this one or a later one,
-    /// as soon as it is committed. A leader that is no voter any more leads until the change is committed, then tells another voter to campaign.
+    /// Starts a membership change, which takes effect as soon as it is appended. If it needs a joint configuration, this leader or a later
+    /// one leaves that as soon as it is committed. A leader that is no longer a voter leads until the change is committed, and then tells
+    /// another voter to campaign.
     /// </summary>
     /// <remarks>
-    /// A majority of the new voters must work, as far as their last responses show. A voter that is no member yet is assumed to work only
-    /// if all others do, so add it as a learner first.
+    /// A majority of the new voters must be healthy, judging by their last responses. A voter that is not a member yet is assumed to be
+    /// healthy only if all others are, so add it as a learner first.
     /// </remarks>
-    /// <param name="change">What shall be different.</param>
-    /// <param name="expectedIndex">Refuse unless <see cref="ConfigurationIndex"/> is this: nobody has changed the configuration that the caller saw.</param>
-    /// <param name="id">Place of the change's first entry, when the result is <see cref="ConfigurationStatus.Appended"/>.</param>
+    /// <param name="change">The change to make.</param>
+    /// <param name="expectedIndex">
+    /// If set, the change is rejected unless <see cref="ConfigurationIndex"/> has this value, which detects concurrent changes.
+    /// </param>
+    /// <param name="id">
+    /// The term and index of the change's first entry, when the result is <see cref="ConfigurationStatus.Appended"/>.
+    /// </param>
     public ConfigurationStatus ProposeConfiguration(ConfigurationChange change, ulong? expectedIndex, out LogId id)
         => ProposeConfiguration(change, expectedIndex, marker: null, unreached: [], out id);
 
-    /// <summary>With a marker (<see cref="AppendMarker"/>), only voters that have responded since then are taken to work.</summary>
-    /// <remarks>The unreached are voters that have not answered at the address that the change gives them.</remarks>
+    /// <summary>
+    /// Starts a membership change. With a marker (<see cref="AppendMarker"/>), only voters that have responded since then count as healthy.
+    /// </summary>
+    /// <remarks><paramref name="unreached"/> lists the voters that have not responded at the address that the change gives them.</remarks>
     internal ConfigurationStatus ProposeConfiguration(
         ConfigurationChange change, ulong? expectedIndex, ulong? marker, IReadOnlyCollection<NodeId> unreached, out LogId id)
     {
@@ -96,7 +103,9 @@ public sealed partial class RaftCore
         return ConfigurationStatus.Appended;
     }
 
-    /// <summary>One change at a time, each from a leader that stays and knows what is committed.</summary>
+    /// <summary>
+    /// Allows one change at a time, and only on a leader that has committed in its term and is not transferring leadership.
+    /// </summary>
     private ConfigurationStatus CheckConfigurationGate(ulong? expectedIndex)
         => Role != Role.Leader ? ConfigurationStatus.NotLeader
             : !TransferTarget.IsNone ? ConfigurationStatus.LeadershipTransfer
@@ -105,7 +114,7 @@ public sealed partial class RaftCore
             : expectedIndex is { } expected && expected != ConfigurationIndex ? ConfigurationStatus.IndexMismatch
             : ConfigurationStatus.Appended;
 
-    /// <summary>A learner far behind would cost the cluster the votes of its quorum until it has caught up.</summary>
+    /// <summary>Whether a learner is too far behind for promotion: it could not help form a quorum until it has caught up.</summary>
     private bool LearnerLags(ConfigurationOperation operation)
         => operation.Kind == ConfigurationOperationKind.AddVoter
             && Configuration.Contains(operation.Id) && !Configuration.IsVoter(operation.Id)
@@ -135,7 +144,7 @@ public sealed partial class RaftCore
         return entry.Id;
     }
 
-    /// <summary>A leader's entries were appended here, in place of whatever was at their indexes.</summary>
+    /// <summary>Updates the configuration after a leader's entries were appended, replacing any at the same indexes.</summary>
     private void FollowConfigurations(ReadOnlySpan<Entry> added)
     {
         if (added.IsEmpty)
@@ -167,7 +176,7 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>Called when an entry of the own term has been committed.</summary>
+    /// <summary>Leaves a committed joint configuration. Called when an entry of the current term has been committed.</summary>
     private void LeaveJoint()
     {
         if (Configuration.IsJoint && IsConfigurationCommitted)
@@ -177,7 +186,7 @@ public sealed partial class RaftCore
     }
 
     /// <summary>
-    /// A leader that the committed configuration has no vote for is of no more use. By now a voter that may lead holds everything that is committed.
+    /// Steps down if this leader is not a voter in the committed configuration. By then, an eligible voter has all committed entries.
     /// </summary>
     private void StepDownIfRemoved()
     {
@@ -196,7 +205,10 @@ public sealed partial class RaftCore
         BecomeFollower(Term, NodeId.None);
     }
 
-    /// <summary>A node that the newest configurations have no full vote for can't lead, unless only such a node has the newest entries (thesis, section 4.2.2).</summary>
+    /// <summary>
+    /// Whether this node may campaign. It must be a full voter in the current configuration, or in an earlier one while the change is
+    /// uncommitted, because only such a node may have the newest entries (thesis, section 4.2.2).
+    /// </summary>
     private bool MayCampaign
         => !IsWithdrawn && !IsRejoining && !IsStateDiverged && !_isSuperseded && !_toldRemoved && _configurations.MayStillBeFullVoter(Id)
             && _log.LastId.Term >= MinLogTerm;
@@ -205,8 +217,9 @@ public sealed partial class RaftCore
     private bool IsEligible(NodeId id) => Configuration.IsIncomingVoter(id) && !Configuration.IsWitness(id) && !IsDivergedPeer(id);
 
     /// <summary>
-    /// Highest index that a full voter of each half holds durably. A witness helps to commit what it does not store, so nothing beyond is committed. Nor is
-    /// it sent to a witness: one with a longer log than anybody who may lead would refuse its vote to all of them.
+    /// The highest index that a full voter in each half of the configuration has stored durably. A witness acknowledges entries that it
+    /// does not store, so nothing after this index is committed. Nor is it sent to a witness, which would deny its vote to every eligible
+    /// candidate if its log were longer than theirs.
     /// </summary>
     private ulong HeldByFullVoters() => Math.Min(HighestFullMatch(Configuration.VoterSpan), HighestFullMatch(Configuration.OutgoingSpan));
 
@@ -223,7 +236,7 @@ public sealed partial class RaftCore
         return highest;
     }
 
-    /// <summary>What a witness gets in place of entries: all but the commands.</summary>
+    /// <summary>The entries as a witness receives them, without command payloads.</summary>
     private static Entry[] Withhold(ReadOnlySpan<Entry> entries, out long bytes)
     {
         Entry[] withheld = entries.ToArray();
@@ -237,7 +250,9 @@ public sealed partial class RaftCore
         return withheld;
     }
 
-    /// <summary>Members of a configuration that may still fall back are fed too: a node on its way out shall learn that it is.</summary>
+    /// <summary>
+    /// Starts replication to all members, including those that an uncommitted change removes, so that they learn of their removal.
+    /// </summary>
     private void StartMembers()
     {
         FollowMembers();
@@ -292,8 +307,8 @@ public sealed partial class RaftCore
     }
 
     /// <summary>
-    /// Lets go of nodes that have acknowledged the entry that removed them and were told that it is committed, or had the time to. Whoever missed it
-    /// learns it when it asks for votes.
+    /// Stops replicating to removed nodes once they have acknowledged their removal and were sent its commit, or after a timeout. A node
+    /// that missed its removal learns of it when it requests votes.
     /// </summary>
     private void ReleaseDeparted()
     {
@@ -314,7 +329,7 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <param name="RemovedBy">Index of the configuration that has no place for the node.</param>
+    /// <param name="RemovedBy">The index of the configuration that excludes the node.</param>
     /// <param name="Ticks">Ticks since that configuration was committed.</param>
     private readonly record struct Departure(ulong RemovedBy, int Ticks);
 }

@@ -7,9 +7,9 @@ namespace Raft.Core.Consensus;
 public sealed partial class RaftCore
 {
     /// <summary>
-    /// The machine was suspended, and no tick came for an election timeout of real time or longer. To be called before any other input. A leader was heard
-    /// by nobody meanwhile, so that its followers may have another: as when it hears from no majority it stops leading, and so does whoever wants to. A
-    /// follower has listened to nobody meanwhile, and gives its leader an election timeout to be heard.
+    /// Reports that the machine was suspended, with no tick for at least an election timeout of real time. Call it before any other input.
+    /// A leader steps down, as when it loses its quorum, because its followers may have elected another; so does a candidate. A follower
+    /// could not receive messages either, so it restarts its election timer.
     /// </summary>
     public void OnPause()
     {
@@ -23,7 +23,7 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>True when a leader can lose its office without knowing it, and has to give it up when it does not hear from others.</summary>
+    /// <summary>True if a leader can be deposed without knowing it, and so must step down when it loses contact with the others.</summary>
     internal static bool DependsOnOthers(ClusterConfiguration configuration, NodeId leader, RaftOptions options)
         => options.CheckQuorum && JointQuorum.Tally(configuration, static (self, id) => id == self, leader) != VoteResult.Won;
 }

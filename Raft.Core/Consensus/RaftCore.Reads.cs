@@ -23,11 +23,11 @@ public sealed partial class RaftCore
     private (long At, ulong Index)? _freshest;
 
     /// <summary>
-    /// Begins a linearizable read on a leader, or on a follower or learner that knows one. Its number comes back in <see cref="Ready.Reads"/> once a
-    /// majority has confirmed, by messages sent after this call, that the leader still leads; or in <see cref="Ready.FailedReads"/> as soon as this node's
-    /// role, term or leader changes first.
+    /// Starts a linearizable read on a leader, or on a follower or learner that knows the leader. Its number appears in
+    /// <see cref="Ready.Reads"/> once a majority has confirmed the leadership with messages sent after this call. It appears in
+    /// <see cref="Ready.FailedReads"/> instead if this node's role, term or leader changes first.
     /// </summary>
-    /// <returns>The read's number, never used twice by a core; 0 when no leader is known.</returns>
+    /// <returns>The read's number, which is unique within this instance; 0 if no leader is known.</returns>
     public ulong RequestRead()
     {
         if (Leader.IsNone)
@@ -50,18 +50,19 @@ public sealed partial class RaftCore
     }
 
     /// <summary>
-    /// Answers from what the last confirmed read or lease round told, without a message. A read of the state at <paramref name="index"/> misses nothing
-    /// that was acknowledged <paramref name="maxAge"/> ago. When it returns false, <see cref="RequestRead"/> brings news. Needs <see cref="AdvanceTime"/>.
+    /// Tries a read with bounded staleness from the last confirmed read or lease round, without messages. The state at
+    /// <paramref name="index"/> includes every write that was acknowledged at least <paramref name="maxAge"/> ago. If this returns false,
+    /// use <see cref="RequestRead"/>. Requires <see cref="AdvanceTime"/>.
     /// </summary>
-    /// <param name="maxAge">Greatest age, in microseconds.</param>
-    /// <param name="index">What must be applied before the read.</param>
+    /// <param name="maxAge">The maximum staleness, in microseconds.</param>
+    /// <param name="index">The index that must be applied before the read.</param>
     public bool TryBoundedStaleRead(long maxAge, out ulong index)
     {
         index = _freshest?.Index ?? 0;
         return _now - _freshest?.At <= maxAge;
     }
 
-    /// <summary>Fails a follower's reads up to a number, which nobody waits for any more.</summary>
+    /// <summary>Fails a follower's reads up to the given number, because their callers no longer wait.</summary>
     internal void ExpireReads(ulong context)
     {
         if (Role != Role.Leader)
@@ -79,7 +80,9 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>A new leader does not know what is committed before it has committed in its own term; reads wait for that.</summary>
+    /// <summary>
+    /// Starts a read round. A new leader does not know the commit index until it has committed in its own term, so reads wait for that.
+    /// </summary>
     private void BeginRound(in ReadRound read)
     {
         if (_log.CommitIndex < _termStart)
@@ -101,7 +104,7 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>An answer to a message of this term: its sender followed this node after the round had begun.</summary>
+    /// <summary>Handles a response in the current term, which proves that its sender followed this node after the round began.</summary>
     private void OnRoundConfirmed(Progress progress, in Message answer)
     {
         ulong context = Math.Min(answer.ReadContext, _newestRead);
@@ -157,7 +160,7 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>One request for all reads that gathered. It is repeated, in case it or its answer is lost.</summary>
+    /// <summary>Sends one ReadIndex request for all pending reads. It is repeated in case the request or the response is lost.</summary>
     private void AskForReads()
     {
         if (!_askDue)
@@ -179,8 +182,8 @@ public sealed partial class RaftCore
     }
 
     /// <summary>
-    /// A leader confirms that it leads after the request arrived, by a round of its own. A repeated request waits for the round of the first. While too many
-    /// rounds wait, further requests are passed over: their askers repeat them.
+    /// Starts a new read round, to confirm leadership after the request arrived. A repeated request waits for the round of the first. While
+    /// too many rounds are pending, further requests are ignored, and their senders repeat them.
     /// </summary>
     private void AnswerReadIndexRequest(in Message message)
     {
@@ -208,8 +211,8 @@ public sealed partial class RaftCore
     }
 
     /// <summary>
-    /// Covers every read that was asked before the request left. Numbers on the wire begin at a random place at each start, so an answer to a request of
-    /// before a crash names none of today's.
+    /// Resolves every read that began before the request was sent. Numbers on the wire have a random offset for each start, so a response
+    /// to a request from before a crash matches no current read.
     /// </summary>
     private void HandleReadIndexResponse(in Message message)
     {
@@ -234,7 +237,7 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>Whoever was to confirm these reads does so no more. A read that is confirmed already stays good.</summary>
+    /// <summary>Fails the pending reads, because their leader can no longer confirm them. Confirmed reads remain valid.</summary>
     private void FailReads()
     {
         _askDue = _readRoundDue = false;
@@ -256,7 +259,10 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>A node that gets no entries any more shall not keep its readers waiting: until the index is committed here, too, its reads can still fail.</summary>
+    /// <summary>
+    /// Releases a follower's reads once their index is committed locally. Until then they can still fail, so that readers do not wait
+    /// forever on a node that receives no more entries.
+    /// </summary>
     private void ReleaseAnswered()
     {
         while (_answeredReads.TryPeek(out ReadRound read) && read.Index <= _log.CommitIndex)

@@ -17,7 +17,9 @@ public sealed partial class RaftCore
     /// <summary>This node lost data and is not readmitted yet. It neither votes nor campaigns.</summary>
     internal bool IsRejoining => _isSuspended || _hasLostEntries;
 
-    /// <summary>A log that ends before this term lacks the entry of a recovery. It gets no vote here, not even the own.</summary>
+    /// <summary>
+    /// A log that ends before this term lacks a recovery's entry. This node votes for no candidate with such a log, including itself.
+    /// </summary>
     internal ulong MinLogTerm { get; set; }
 
     /// <summary>How often a leader has shown this node that it lost entries.</summary>
@@ -88,7 +90,9 @@ public sealed partial class RaftCore
     /// <summary>The progress of a member that counts toward a quorum.</summary>
     private Progress? Counted(NodeId member) => _progress.TryGetValue(member, out Progress? progress) && progress.Counts ? progress : null;
 
-    /// <summary>A loss ends with the heartbeat of a leader that has verified this log and counts this node.</summary>
+    /// <summary>
+    /// Tracks lost entries. The loss ends with a heartbeat from a leader that has verified this log and counts this node.
+    /// </summary>
     private void WatchOwnLog(in Message heartbeat, bool hasLostEntries)
     {
         DetectedLosses += hasLostEntries && !_hasLostEntries ? 1 : 0;

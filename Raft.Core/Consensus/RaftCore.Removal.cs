@@ -19,25 +19,30 @@ public sealed partial class RaftCore
     private bool _wasInTouch;
 
     /// <summary>
-    /// The cluster has removed this node: a committed configuration has no place for it, which had one before, and no leader has called for some election
-    /// timeouts since this node learned of it. Nobody counts on its votes and acknowledgements any more. False again as soon as a leader adds it anew.
+    /// True if the cluster has removed this node: a committed configuration excludes this former member, and no leader has contacted it for
+    /// several election timeouts since it learned that. The cluster no longer needs its votes or acknowledgements. Becomes false as soon as
+    /// a leader adds it again.
     /// </summary>
     public bool IsRemoved { get; private set; }
 
-    /// <summary>The members as far as this node knows: those of <see cref="Configuration"/>, or those that it was told of together with its removal.</summary>
+    /// <summary>
+    /// The members as far as this node knows: those of <see cref="Configuration"/>, or those that came with the notice of its removal.
+    /// </summary>
     public ClusterConfiguration KnownMembers => _toldMembers?.Configuration ?? Configuration;
 
-    /// <summary>Index of the committed configuration if it has no place for a node, else 0.</summary>
+    /// <summary>The index of the committed configuration if it excludes the node; otherwise 0.</summary>
     private ulong RemovalKnownOf(NodeId node) => _configurations.Committed.Contains(node) ? 0 : _configurations.CommittedIndex;
 
-    /// <summary>The members, for a node that is none. In the form of a snapshot without content, which versions that don't look for it pass over.</summary>
+    /// <summary>
+    /// The committed configuration, for a node that it excludes. It is sent as an empty snapshot, which older versions ignore.
+    /// </summary>
     private SnapshotChunk? MembersFor(NodeId node)
     {
         ulong index = RemovalKnownOf(node);
         return index == 0 ? null : new SnapshotChunk(new SnapshotMetadata(new LogId(0, index), _configurations.Committed, index, 0, 0), 0, default);
     }
 
-    /// <summary>A node that was removed without hearing of it is told, also by those who take no part in elections because they have a leader.</summary>
+    /// <summary>Notifies a removed node of its removal, even if this node ignores vote requests because it has a leader.</summary>
     private void TellIfRemoved(in Message request)
     {
         if (RemovalKnownOf(request.From) > 0)
@@ -47,8 +52,8 @@ public sealed partial class RaftCore
     }
 
     /// <summary>
-    /// A refused vote tells that a committed configuration has no place for this node. What is committed is so in every term. If this node knows nothing newer, it
-    /// keeps quiet until a leader calls.
+    /// Handles a vote rejection that reports a committed configuration without this node, which is valid in any term. Unless this node
+    /// knows a newer configuration, it stops campaigning until a leader contacts it.
     /// </summary>
     private void HearOfRemoval(in Message message)
     {
@@ -75,7 +80,9 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>A leader feeds members, and whoever does not know yet that it is none.</summary>
+    /// <summary>
+    /// Records contact from a leader, which replicates only to members and to nodes that do not yet know of their removal.
+    /// </summary>
     private void HearOfMembership()
     {
         _wasInTouch = true;
@@ -89,9 +96,10 @@ public sealed partial class RaftCore
         => IsRemoved |= (_toldRemoved || _configurations.HasLeft(Id)) && _timer.Elapsed >= SilentElections * _options.ElectionTicks;
 
     /// <summary>
-    /// Asks the others, now and then, whether this node is still one of them, if it has heard of no leader for long and does not campaign: a learner, a witness,
-    /// or a node that starts with its removal in its log would never hear what became of them meanwhile. For after each <see cref="Tick"/>. The question is a
-    /// request for votes, which nobody counts: every version answers it, and a leader that could not reach this node finds out that it can.
+    /// Periodically asks the other nodes whether this node is still a member, if it has not heard from a leader for a long time and does
+    /// not campaign. Otherwise a learner, a witness or a node that starts with its removal in its log would never learn its status. Call it
+    /// after each <see cref="Tick"/>. The query is a pre-vote request whose result is not counted: every version responds to it, and it
+    /// shows a leader that this node is reachable again.
     /// </summary>
     public void AskForMembership()
     {

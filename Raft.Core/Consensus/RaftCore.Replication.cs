@@ -16,13 +16,13 @@ public sealed partial class RaftCore
     /// <summary>Bytes of proposals of this term that are in the leader's log and not committed (<see cref="RaftOptions.MaxUncommittedBytes"/>).</summary>
     public long UncommittedBytes => _uncommittedBytes;
 
-    /// <summary>The leader of this term, if it offered another entry in place of a committed one. Its appends go unanswered.</summary>
+    /// <summary>The leader of this term, if it sent an entry that conflicts with a committed one. Its appends get no response.</summary>
     internal NodeId DivergentLeader { get; private set; }
 
-    /// <summary>Appends a command to the leader's log, or passes it on to the leader when <paramref name="forward"/> allows.</summary>
-    /// <param name="command">The command; not changed after the call.</param>
-    /// <param name="forward">Send it to the leader when this node does not lead.</param>
-    /// <param name="id">The entry's place, when the result is <see cref="ProposalStatus.Appended"/>.</param>
+    /// <summary>Appends a command to the leader's log, or forwards it to the leader if <paramref name="forward"/> is true.</summary>
+    /// <param name="command">The command. Do not modify it after the call.</param>
+    /// <param name="forward">Whether to send it to the leader when this node is not the leader.</param>
+    /// <param name="id">The entry's term and index, when the result is <see cref="ProposalStatus.Appended"/>.</param>
     public ProposalStatus Propose(ReadOnlyMemory<byte> command, bool forward, out LogId id)
     {
         id = default;
@@ -54,7 +54,7 @@ public sealed partial class RaftCore
         return ProposalStatus.Appended;
     }
 
-    /// <summary>Messages to a peer were lost. A leader finds out anew what has arrived there.</summary>
+    /// <summary>Reports that messages to a peer were lost. A leader then probes the peer's log again.</summary>
     public void OnUnreachable(NodeId peer)
     {
         if (!_progress.TryGetValue(peer, out Progress? progress))
@@ -91,7 +91,9 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>A leader opens its term with an empty entry: only with it can it commit, and learn, what earlier terms left (section 8).</summary>
+    /// <summary>
+    /// Appends a no-op at the start of a term. Only then can a leader commit earlier terms' entries and learn the commit index (section 8).
+    /// </summary>
     private void AppendNoOp() => _termStart = AppendMarker();
 
     /// <summary>Appends an empty entry on a leader. A member that acknowledges it has stored everything before it, after this call.</summary>
@@ -145,7 +147,7 @@ public sealed partial class RaftCore
     }
 
     /// <summary>
-    /// Everything that gathered since the last time goes out as few messages as the limits allow, beside the leader's own write of the same entries.
+    /// Sends everything pending since the last call in as few messages as the limits allow, in parallel with the leader's own write.
     /// </summary>
     private void ReplicateToAll()
     {
@@ -188,7 +190,9 @@ public sealed partial class RaftCore
         AskTransferTarget();
     }
 
-    /// <summary>A heartbeat tells no commit index beyond what the member is known to hold: the rest of its log may still differ from ours.</summary>
+    /// <summary>
+    /// Sends a heartbeat. Its commit index is capped at the member's match index, because the rest of that log may still differ.
+    /// </summary>
     private void SendHeartbeat(NodeId peer, Progress progress)
         => Send(new Message
         {
@@ -230,7 +234,9 @@ public sealed partial class RaftCore
         progress.OnAppendSent(previous, entries.Length, bytes, _log.CommitIndex);
     }
 
-    /// <summary>Raft paper, Figure 2, AppendEntries, receiver. What lies at or below the commit index is known to match, and is passed over.</summary>
+    /// <summary>
+    /// The receiver of AppendEntries (Raft paper, Figure 2). Entries up to the commit index are known to match, and are skipped.
+    /// </summary>
     private void AnswerAppend(in Message message)
     {
         HearOfCommitted(message.Commit);
@@ -301,7 +307,9 @@ public sealed partial class RaftCore
             Applied = _applied,
         });
 
-    /// <summary>The refusal names the highest entry at which the logs may match, so that the leader skips a whole term at a time (section 5.3, last part).</summary>
+    /// <summary>
+    /// Rejects an append with the highest entry at which the logs may match, so that the leader can skip a whole term (end of section 5.3).
+    /// </summary>
     private void RejectAppend(in Message message)
     {
         LogId hint = _log.LastAtOrBelow(Math.Min(message.LogIndex, _log.LastIndex), message.LogTerm);
@@ -322,7 +330,7 @@ public sealed partial class RaftCore
     }
 
     /// <summary>
-    /// A commit index beyond the own log means that this node lost entries that it had acknowledged. It tells the leader so.
+    /// Responds to a heartbeat. A commit index beyond the end of the log means that this node lost acknowledged entries, which it reports.
     /// </summary>
     private void AnswerHeartbeat(in Message message)
     {
@@ -396,8 +404,8 @@ public sealed partial class RaftCore
     }
 
     /// <summary>
-    /// Commits what a quorum holds durably, but only by an entry of the own term: one of an earlier term can still be replaced although a majority holds it
-    /// (section 5.4.2, Figure 8).
+    /// Commits what a quorum has stored durably, but only through an entry of the current term. An entry of an earlier term can still be
+    /// overwritten even if a majority has it (section 5.4.2, Figure 8).
     /// </summary>
     private void AdvanceCommit()
     {

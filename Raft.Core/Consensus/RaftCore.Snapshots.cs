@@ -22,12 +22,16 @@ public sealed partial class RaftCore
     public LogId LogBase => _log.Base;
 
     /// <summary>
-    /// The driver has sealed a snapshot of what it has applied. The log behind it is given up, except for <see cref="RaftOptions.TrailingEntries"/> and,
-    /// within <see cref="RaftOptions.MaxTrailingEntries"/>, what followers in sight still need. A snapshot that is older than the newest one changes nothing.
+    /// Reports that the driver has sealed a snapshot of the applied state. The log is compacted up to the snapshot, except for
+    /// <see cref="RaftOptions.TrailingEntries"/> and, within <see cref="RaftOptions.MaxTrailingEntries"/>, the entries that responsive
+    /// followers still need. A snapshot that is older than the newest one is ignored.
     /// </summary>
     public void OnSnapshotSaved(SnapshotMetadata snapshot) => OnSnapshotSaved(snapshot, byBytes: default);
 
-    /// <summary>The same with byte limits, which the driver gives as indexes because only it knows the sizes of old entries.</summary>
+    /// <summary>
+    /// Compacts the log after a snapshot, with byte limits. The driver gives them as indexes, because only it knows the sizes of old
+    /// entries.
+    /// </summary>
     internal void OnSnapshotSaved(SnapshotMetadata snapshot, (ulong Usual, ulong Forced) byBytes)
     {
         ArgumentNullException.ThrowIfNull(snapshot);
@@ -47,7 +51,7 @@ public sealed partial class RaftCore
         _log.Compact(snapshot, Math.Max(Math.Max(compactTo, byBytes.Forced), last - Math.Min(last, _options.MaxTrailingEntries)));
     }
 
-    /// <summary>The driver has written what was received of a snapshot up to an offset; more may come.</summary>
+    /// <summary>Reports that the driver has written a received snapshot up to an offset, so the leader may send more chunks.</summary>
     public void OnChunkWritten(SnapshotMetadata snapshot, long upTo)
     {
         if (_incoming is { } incoming && incoming.Snapshot == snapshot)
@@ -58,8 +62,9 @@ public sealed partial class RaftCore
     }
 
     /// <summary>
-    /// The driver has sealed a received snapshot. If it still brings news it takes the place of the log, and comes back in <see cref="Ready.Restore"/> once
-    /// that is durable. Where the log holds the snapshot's last entry, it is the log that has the news: all up to there is committed.
+    /// Reports that the driver has sealed a received snapshot. If it is still ahead of the commit index, it replaces the log, and appears
+    /// in <see cref="Ready.Restore"/> once that is durable. If the log already contains the snapshot's last entry, the log is kept and
+    /// committed up to that entry instead.
     /// </summary>
     public void OnSnapshotStaged(SnapshotMetadata snapshot)
     {
@@ -100,7 +105,7 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>What was received of a snapshot is not what had been sent, or could not be written: it is asked for from the beginning.</summary>
+    /// <summary>Reports that a received snapshot is corrupt or could not be written. It is requested again from the beginning.</summary>
     public void OnStagingFailed(SnapshotMetadata snapshot)
     {
         if (_incoming?.Snapshot == snapshot)
@@ -110,7 +115,9 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>The driver can't read a piece, because a newer snapshot has taken the place of that one. The follower gets the newer one.</summary>
+    /// <summary>
+    /// Reports that the driver cannot read a chunk because a newer snapshot has replaced its snapshot. The follower is sent the newer one.
+    /// </summary>
     public void OnChunkGone(in OutboundChunk chunk)
     {
         OnExportGone(chunk.Snapshot);
@@ -121,8 +128,9 @@ public sealed partial class RaftCore
     }
 
     /// <summary>
-    /// Pieces come in order, and no more of them than the driver has not written yet; one that leaves a gap is refused with the offset that is wanted, and so is the rest of a snapshot that another one has replaced. A
-    /// transfer that broke goes on where it was, also under the next leader, if that one sends the same snapshot.
+    /// Accepts chunks in order, up to a limit on those that the driver has not written yet. A chunk that leaves a gap is rejected with the
+    /// expected offset, as is the rest of a snapshot that another has replaced. An interrupted transfer resumes at its offset, even under
+    /// the next leader if that sends the same snapshot.
     /// </summary>
     private void TakeChunk(in Message message)
     {
@@ -203,7 +211,7 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>A member that needs entries which are gone gets the newest snapshot, once it shows a sign of life.</summary>
+    /// <summary>Sends the newest snapshot to a member that needs compacted entries, once that member responds.</summary>
     private void FeedSnapshot(NodeId peer, Progress progress)
     {
         if (IsStateDiverged)
@@ -238,7 +246,9 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>A witness learns the place and the configuration, and no content. <c>null</c> until there is an export.</summary>
+    /// <summary>
+    /// The snapshot to send. A witness gets the log position and the configuration, but no content. <c>null</c> while an export is needed.
+    /// </summary>
     private SnapshotMetadata? SnapshotFor(Progress progress)
         => progress.IsWitness ? _log.Snapshot! with { Size = 0, Checksum = 0 }
             : CheckpointSnapshot.Is(_log.Snapshot) ? Export
@@ -258,7 +268,7 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>Pieces that can't be right: from a broken or a lying peer.</summary>
+    /// <summary>Rejects malformed chunks from a faulty or malicious peer.</summary>
     private static bool IsPlausible(SnapshotChunk? chunk, ulong term)
         => chunk is { Offset: >= 0, Snapshot: { Size: >= 0, Configuration.IsEmpty: false } snapshot }
             && snapshot.Id is { Index: > 0 and <= MaxIndex, Term: > 0 }

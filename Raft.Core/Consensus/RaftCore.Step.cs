@@ -6,14 +6,19 @@ namespace Raft.Core.Consensus;
 // What happens on the arrival of a message.
 public sealed partial class RaftCore
 {
-    /// <summary>Terms above this are taken for damage: one such message would use up all terms there are.</summary>
+    /// <summary>
+    /// The highest valid term. A message with a higher term is treated as corrupt, because it could exhaust the range of terms.
+    /// </summary>
     public const ulong MaxTerm = ulong.MaxValue >> 1;
 
-    /// <summary>Messages ignored because they came from a second leader of a term: a sign of a peer that lies or has lost what it stored.</summary>
+    /// <summary>
+    /// The number of messages ignored because they came from a second leader in one term. They indicate a peer that is faulty or has lost
+    /// its stored state.
+    /// </summary>
     public long SecondLeaderMessages { get; private set; }
 
     /// <summary>
-    /// Takes a message of another member. A message that is malformed, out of date or not for this node changes nothing.
+    /// Processes a message from another member. A message that is malformed, stale or addressed to another node changes nothing.
     /// </summary>
     public void Step(in Message message)
     {
@@ -90,8 +95,8 @@ public sealed partial class RaftCore
     }
 
     /// <summary>
-    /// A message of a higher term makes this node a follower of that term, with the exceptions of the pre-vote, which raises nobody's term, and of leader
-    /// stickiness. Returns false when the message must be ignored. A pre-vote request or grant is handed on in spite of its term.
+    /// Makes this node a follower in the message's higher term, except for pre-votes, which raise no term, and under leader stickiness.
+    /// Returns false if the message needs no further processing. A pre-vote request or grant is handled despite its term.
     /// </summary>
     private bool FollowHigherTerm(in Message message)
     {
@@ -125,12 +130,15 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>While a node hears from a leader it takes no part in elections (thesis, section 4.2.3), so that a node that was cut off can't disturb.</summary>
+    /// <summary>
+    /// Whether this node ignores elections because it hears from a leader (thesis, section 4.2.3), so that a partitioned node cannot
+    /// disrupt the cluster.
+    /// </summary>
     private bool IsLeaderSticky => HasPromised || (_options.CheckQuorum && !Leader.IsNone && _timer.IsWithinLease);
 
     /// <summary>
-    /// Answers a message of a lower term with the own one. A leader cut off for a while steps down on it, and a candidate that is refused learns
-    /// which term it must beat; without that, pre-vote and check-quorum can keep a cluster without a leader.
+    /// Responds to a message of a lower term with the current term. A stale leader then steps down, and a rejected candidate learns which
+    /// term it must exceed. Without this, pre-vote and check-quorum can leave a cluster without a leader.
     /// </summary>
     private void TeachTerm(in Message message)
     {
@@ -162,8 +170,8 @@ public sealed partial class RaftCore
     }
 
     /// <summary>
-    /// Follows the leader of this term. Returns false for a second one, whose message is ignored: a peer that lies, or that forgot what it stored, shall not be
-    /// able to stop this node.
+    /// Follows the leader of this term. Returns false for a second leader, whose message is ignored, so that a peer that is faulty or has
+    /// lost its stored state cannot stop this node.
     /// </summary>
     private bool HearFromLeader(NodeId leader)
     {

@@ -5,12 +5,13 @@ namespace Raft.Core.Consensus;
 // Keeping out of leadership for a reason that only the driver sees.
 public sealed partial class RaftCore
 {
-    /// <summary>True while this node keeps out of leadership: see <see cref="Withdraw"/>.</summary>
+    /// <summary>True while this node neither leads nor campaigns because of <see cref="Withdraw"/>.</summary>
     public bool IsWithdrawn { get; private set; }
 
     /// <summary>
-    /// Stops to lead or to campaign, and does neither until <see cref="Return"/>. A leader becomes a follower of its term without a leader, as when it loses its
-    /// majority (thesis, section 6.2). For a node whose disk hangs: heartbeats, which need no disk, would keep it in office. Votes and acknowledgements go on.
+    /// Stops leading or campaigning until <see cref="Return"/> is called. A leader becomes a follower in the same term, as when it loses
+    /// its quorum (thesis, section 6.2). Use it when the disk is stalled: heartbeats need no disk, so the node would otherwise remain the
+    /// leader. The node still votes and acknowledges entries.
     /// </summary>
     public void Withdraw()
     {
@@ -21,6 +22,6 @@ public sealed partial class RaftCore
         }
     }
 
-    /// <summary>Takes part in elections again.</summary>
+    /// <summary>Ends a <see cref="Withdraw"/>, so that this node can campaign again.</summary>
     public void Return() => IsWithdrawn = false;
 }

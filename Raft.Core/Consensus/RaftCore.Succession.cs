@@ -13,12 +13,12 @@ public sealed partial class RaftCore
     private (ulong Term, ulong Rank) _successorRank;
 
     /// <summary>
-    /// The process of a node has ended: connections to where it listens are refused. Its followers then need no election timeout. They
-    /// campaign in turn: by <see cref="RaftOptions.Priority"/>, then the next higher id first. A false report is harmless: a voter that
-    /// still hears from the leader refuses the pre-vote; so without <see cref="RaftOptions.PreVote"/> nothing happens. Followers that owe
-    /// the leader its lease (<see cref="RaftOptions.LeaseReads"/>) wait for it to end, and have their turns after that.
+    /// Reports that a node's process has ended, because connections to its address are refused. Its followers then skip the election
+    /// timeout and campaign in turn: by <see cref="RaftOptions.Priority"/>, then starting with the next higher ID. A false report is
+    /// harmless, because a voter that still hears from the leader rejects the pre-vote; without <see cref="RaftOptions.PreVote"/>, no early
+    /// election starts. With <see cref="RaftOptions.LeaseReads"/>, followers first wait for the leader's lease to expire.
     /// </summary>
-    /// <param name="node">The node; <see cref="NodeId.None"/> at a start, to say that there is nobody to wait for.</param>
+    /// <param name="node">The node; <see cref="NodeId.None"/> at startup, when there is no leader to wait for.</param>
     public void OnGone(NodeId node)
     {
         if (_progress.TryGetValue(node, out Progress? progress))
@@ -72,7 +72,7 @@ public sealed partial class RaftCore
         return grace + (_options.Priority < MaxPriority ? Configuration.Voters.Count - 1 : PlaceAfter(leader, Id));
     }
 
-    /// <summary>A member's place in the circle of ids that begins behind the leader, rotated for this group.</summary>
+    /// <summary>A member's position in the ring of IDs that starts after the leader, rotated for this group.</summary>
     private int PlaceAfter(NodeId leader, NodeId member)
     {
         int place = 0;

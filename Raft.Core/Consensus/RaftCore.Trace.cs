@@ -16,14 +16,14 @@ public sealed partial class RaftCore
 
     private Message OwnAcknowledgement(ulong index) => new() { Type = MessageType.AppendResponse, From = Id, To = Id, Term = Term, LogIndex = index };
 
-    /// <summary>The leader appended an entry, of which the event tells the kind.</summary>
+    /// <summary>Traces an entry that the leader appended. The event gives its kind.</summary>
     private void TraceAppend(RaftTraceEvent what)
     {
         _trace?.OnEvent(this, what);
         _trace?.OnSend(this, OwnAcknowledgement(_log.LastIndex));
     }
 
-    /// <summary>Entries of earlier terms may become durable late: those the leader has not acknowledged as such.</summary>
+    /// <summary>Traces the leader's own acknowledgement, except for entries of earlier terms that become durable late.</summary>
     private void TraceStable(ulong before)
     {
         if (_trace is not null && _log.StableIndex > before && _log.StableIndex >= _termStart)

@@ -12,20 +12,23 @@ public sealed partial class RaftCore
     private bool _transferIsOpen;
     private ulong _transferFloor;
 
-    /// <summary>To whom this leader hands its leadership over; <see cref="NodeId.None"/> while it does not.</summary>
+    /// <summary>The target of the leadership transfer in progress; <see cref="NodeId.None"/> if there is none.</summary>
     public NodeId TransferTarget { get; private set; }
 
-    /// <summary>The member that the last transfer waited for in vain, because its state machine did not catch up; <see cref="NodeId.None"/> for any other end.</summary>
+    /// <summary>
+    /// The target of the last transfer, if that timed out because the target's state machine did not catch up; otherwise
+    /// <see cref="NodeId.None"/>.
+    /// </summary>
     public NodeId LaggingTarget { get; private set; }
 
     /// <summary>
-    /// Begins to hand leadership over: takes no more proposals, brings the target's log up to date, waits until its state machine has applied what is committed
-    /// by now, and tells it to campaign at once. When that has not worked after an election timeout, this node goes on to lead. A second call for another
-    /// target replaces the first.
+    /// Starts a leadership transfer. The leader stops accepting proposals, brings the target's log up to date, waits until the target has
+    /// applied the current commit index, and sends it TimeoutNow. If that has not succeeded after an election timeout, this node continues
+    /// as the leader. A second call with another target replaces the first.
     /// </summary>
     /// <param name="target">
-    /// A voter that is neither a witness nor on its way out, or <see cref="NodeId.None"/> for the one that can take over the soonest: this node hears from it, its
-    /// state machine keeps up, and its log is the most up to date.
+    /// A voter that is not a witness and is not being removed, or <see cref="NodeId.None"/> for the voter that can take over soonest: it is
+    /// responsive, its state machine keeps up, and its log is the most up to date.
     /// </param>
     public TransferStatus TransferLeadership(NodeId target)
     {
@@ -61,7 +64,10 @@ public sealed partial class RaftCore
 
     private NodeId MostUpToDateVoter() => MostUpToDateVoter(_log.CommitIndex);
 
-    /// <summary>Of those in sight, one whose state machine has applied everything up to <paramref name="floor"/> goes before one that does not say, and that before one that lags.</summary>
+    /// <summary>
+    /// The best successor. Among responsive voters, it prefers one that has applied <paramref name="floor"/>, then one that reports no
+    /// applied index, then one that lags.
+    /// </summary>
     private NodeId MostUpToDateVoter(ulong floor)
     {
         (NodeId Id, (bool InSight, int Applied, ulong Match) Rank) best = default;
@@ -99,7 +105,7 @@ public sealed partial class RaftCore
 
     private bool IsTargetBehind => _progress.TryGetValue(TransferTarget, out Progress? progress) && progress.Applied < _transferFloor;
 
-    /// <summary>What the target said last may be as old as the last heartbeat. The answer to one that leaves now is news.</summary>
+    /// <summary>Requests a heartbeat to refresh the target's applied index, which may be as old as the last heartbeat.</summary>
     private void AskHowFarTargetIs() => _heartbeatDue |= IsTargetBehind;
 
     private void EndTransfer()
@@ -112,8 +118,8 @@ public sealed partial class RaftCore
     }
 
     /// <summary>
-    /// Asks the target once it is known to hold everything, and to have applied it. It is asked once: a lost message ends the attempt, not the leadership. Where the
-    /// caller named nobody, whoever is the first to be ready takes the place of a target that is not.
+    /// Sends TimeoutNow once the target has the whole log and has caught up applying it. It is sent once: a lost message ends the transfer,
+    /// not the leadership. If the caller named no target, the first voter that is ready replaces a lagging target.
     /// </summary>
     private void AskTransferTarget()
     {
@@ -156,7 +162,9 @@ public sealed partial class RaftCore
         });
     }
 
-    /// <summary>Campaigns without a pre-vote, unless the own log lacks what the leader says it has: such a campaign could not be won.</summary>
+    /// <summary>
+    /// Campaigns without a pre-vote, unless this log lacks the leader's last entry, in which case the election could not be won.
+    /// </summary>
     private void AnswerTimeoutNow(in Message message)
     {
         bool isFromLeader = Leader.IsNone || Leader == message.From;

@@ -11,16 +11,16 @@ public sealed partial class RaftCore
     // Nodes that are no members and were asked whether they run, with the leader's last index when they answered.
     private readonly Dictionary<NodeId, ulong> _strangers = [];
 
-    /// <summary>Asks a node that is no member whether it runs. The question is a pre-vote, which changes nothing there.</summary>
+    /// <summary>Checks whether a non-member is running, with a pre-vote request, which changes nothing on that node.</summary>
     internal void AskStranger(NodeId node)
     {
         _strangers.TryAdd(node, 0);
         AskForVote(node, MessageType.PreVoteRequest, Term + 1);
     }
 
-    /// <summary>On a leader, why a new voter cannot be relied on; <c>null</c> if it works.</summary>
+    /// <summary>On a leader, why a new voter cannot be relied on; <c>null</c> if it is healthy.</summary>
     /// <param name="voter">The node.</param>
-    /// <param name="marker">An entry that it must have stored. Without one, it may lag as much as a learner at its promotion.</param>
+    /// <param name="marker">An entry that it must have stored. Without one, it may lag as much as a learner that is being promoted.</param>
     internal string? WhyNotWorking(NodeId voter, ulong? marker)
     {
         ulong needed = marker ?? (_log.CommitIndex - Math.Min(_options.PromotionLag, _log.CommitIndex - 1));

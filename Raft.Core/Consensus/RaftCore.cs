@@ -6,15 +6,16 @@ using Raft.Core.Storage;
 namespace Raft.Core.Consensus;
 
 /// <summary>
-/// The Raft protocol as a function: inputs change the state and gather work, which <see cref="TakeReady"/> hands out. It does no I/O but reading old
-/// entries through <see cref="IRaftLogReader"/>, has no clock, no threads and no randomness but its seed, so the same inputs give the
-/// same outputs bit for bit. Not thread-safe: one thread at a time.
+/// The Raft protocol as a deterministic state machine: inputs change its state and accumulate work, which <see cref="TakeReady"/> returns.
+/// It does no I/O except reading old entries through <see cref="IRaftLogReader"/>, and has no clock, no threads and no randomness other
+/// than its seed, so the same inputs give identical outputs. Not thread-safe.
 /// </summary>
 /// <remarks>
-/// The driver's duties, in any order and at any pace: call <see cref="Tick"/> regularly; give every arriving message to <see cref="Step"/>; after inputs, take
-/// the <see cref="Ready"/>, give its write to the storage and call <see cref="OnPersisted"/> when it is durable; send each message once the write it
-/// waits for is durable; apply entries up to <see cref="Ready.ApplicableIndex"/>. What gathers between two calls of <see cref="TakeReady"/> becomes one
-/// write and one message a peer, so batches grow by themselves under load.
+/// The driver must do the following, in any order and at any pace: call <see cref="Tick"/> regularly; pass every incoming message to
+/// <see cref="Step"/>; after inputs, take the <see cref="Ready"/>, pass its write to the storage, and call <see cref="OnPersisted"/> when
+/// that is durable; send each message once the write that it depends on is durable; and apply entries up to
+/// <see cref="Ready.ApplicableIndex"/>. The work between two calls of <see cref="TakeReady"/> becomes one write and one message per peer,
+/// so batches grow automatically under load.
 /// </remarks>
 public sealed partial class RaftCore
 {
@@ -35,12 +36,14 @@ public sealed partial class RaftCore
 
     /// <summary>Creates the core of a node that starts as a follower.</summary>
     /// <param name="id">This node.</param>
-    /// <param name="configuration">In force where neither the log nor a snapshot names a configuration; empty for a node that shall join or found a cluster.</param>
+    /// <param name="configuration">
+    /// The configuration to use if neither the log nor a snapshot has one; empty for a node that will join or bootstrap a cluster.
+    /// </param>
     /// <param name="options">Timing and limits.</param>
-    /// <param name="recovered">What the node's storage held.</param>
+    /// <param name="recovered">The state that the storage recovered.</param>
     /// <param name="reader">Reads entries that are no longer in memory.</param>
-    /// <param name="seed">Seed of the election timeouts; should differ from node to node and from start to start.</param>
-    /// <param name="trace">Hears of every protocol event; <c>null</c> for nobody.</param>
+    /// <param name="seed">The seed of the election timeouts. It should differ between nodes and between starts.</param>
+    /// <param name="trace">Receives every protocol event; <c>null</c> for no tracing.</param>
     /// <exception cref="System.ComponentModel.DataAnnotations.ValidationException">An option is out of its bounds.</exception>
     /// <exception cref="StorageCorruptedException">A recovered configuration can't be read.</exception>
     public RaftCore(
@@ -55,7 +58,7 @@ public sealed partial class RaftCore
     {
     }
 
-    /// <summary>Creates a core that goes by other rules, to show what they are good for.</summary>
+    /// <summary>Creates a core with other consensus rules, so that tests can show why each rule is needed.</summary>
     internal RaftCore(
         NodeId id,
         ClusterConfiguration configuration,
@@ -94,7 +97,7 @@ public sealed partial class RaftCore
     /// <summary>Latest term the node has seen.</summary>
     public ulong Term { get; private set; }
 
-    /// <summary>Who got the node's vote in <see cref="Term"/>.</summary>
+    /// <summary>The candidate that this node voted for in <see cref="Term"/>.</summary>
     public NodeId VotedFor { get; private set; }
 
     /// <summary>The leader of <see cref="Term"/>, as far as known.</summary>
@@ -112,7 +115,9 @@ public sealed partial class RaftCore
     /// <summary>Term of an entry of the log, or <c>null</c> when it is compacted away or does not exist.</summary>
     public ulong? TermAt(ulong index) => _log.TermAt(index);
 
-    /// <summary>Visits what a leader knows of the other members, in ascending order of id; nothing on others.</summary>
+    /// <summary>
+    /// On a leader, visits the replication progress of each other member in ascending order of ID. Does nothing on other nodes.
+    /// </summary>
     public void VisitProgress<TState>(TState state, Action<TState, NodeId, ulong, ulong, ProgressState> visit)
     {
         ArgumentNullException.ThrowIfNull(visit);
@@ -126,13 +131,14 @@ public sealed partial class RaftCore
     }
 
     /// <summary>
-    /// Entries up to <see cref="Ready.ApplicableIndex"/> from <paramref name="from"/> on, as far as they are in memory in one piece; empty when
-    /// <paramref name="from"/> is not, and must be read from the storage.
+    /// Returns entries from <paramref name="from"/> up to at most <paramref name="to"/>, as far as they are contiguous in memory; use it
+    /// for entries up to <see cref="Ready.ApplicableIndex"/>. Empty if <paramref name="from"/> is not cached and must be read from the
+    /// storage.
     /// </summary>
     public ReadOnlyMemory<Entry> CachedEntries(ulong from, ulong to)
         => from >= _log.CachedFrom && from <= to && to <= _log.LastIndex ? _log.Slice(from, to, long.MaxValue, out _) : default;
 
-    /// <summary>One tick of time has passed.</summary>
+    /// <summary>Advances the logical clock by one tick.</summary>
     public void Tick()
     {
         _timer.Tick();
@@ -147,8 +153,8 @@ public sealed partial class RaftCore
     }
 
     /// <summary>
-    /// Every write up to <paramref name="sequence"/> is durable. Only now does a leader count itself among those who have the entries, and a candidate its
-    /// own vote.
+    /// Reports that every write up to <paramref name="sequence"/> is durable. Only then does a leader count itself toward the quorum for
+    /// those entries, and a candidate count its own vote.
     /// </summary>
     public void OnPersisted(ulong sequence)
     {
@@ -165,9 +171,9 @@ public sealed partial class RaftCore
     }
 
     /// <summary>
-    /// The driver, the storage and the receivers of messages look no more at any entries or lists that were handed out with the <see cref="Ready"/> of that
-    /// number or an earlier one, or by <see cref="CachedEntries"/> before the next one. Their memory is then used again, and a steady stream of commands allocates
-    /// nothing. Never needed: without it that memory is left to the garbage collector.
+    /// Reports that the driver, the storage and message receivers no longer use the entries or lists of the <see cref="Ready"/> with this
+    /// number or an earlier one, or those that <see cref="CachedEntries"/> returned before the next one. Their memory is then reused, so a
+    /// steady stream of commands allocates nothing. Optional: without it, that memory is left to the garbage collector.
     /// </summary>
     public void Release(ulong readyNumber)
     {
@@ -175,7 +181,7 @@ public sealed partial class RaftCore
         _log.Release(readyNumber);
     }
 
-    /// <summary>Fills <paramref name="ready"/> with all work that has gathered. Returns false when there is none.</summary>
+    /// <summary>Fills <paramref name="ready"/> with all pending work. Returns false if there is none.</summary>
     public bool TakeReady(Ready ready)
     {
         ArgumentNullException.ThrowIfNull(ready);
@@ -211,7 +217,9 @@ public sealed partial class RaftCore
         return isWork;
     }
 
-    /// <summary>A term or a vote must be durable before the promises that follow from it; a commit index alone can wait for the next write.</summary>
+    /// <summary>
+    /// Creates the next write. A term or vote must be durable before the messages that depend on it; a commit index alone can wait.
+    /// </summary>
     private void TakeWrite(Ready ready)
     {
         var state = new HardState(Term, VotedFor, _log.CommitIndex);
@@ -239,15 +247,15 @@ public sealed partial class RaftCore
         return _lastSequence + 1;
     }
 
-    /// <summary>Sends a message that promises nothing.</summary>
+    /// <summary>Sends a message that depends on no durable state.</summary>
     private void Send(in Message message) => SendAfter(0, message);
 
-    /// <summary>Sends a message that holds only if this node remembers all it has done so far.</summary>
+    /// <summary>Sends a message once all of this node's changes so far are durable.</summary>
     private void SendPromise(in Message message) => SendAfter(HasUnwrittenState ? _lastSequence + 1 : _lastSequence, message);
 
     /// <summary>
-    /// Sends a message that holds only if this node remembers its term. It does not wait for entries that are on their way to a slow disk: a leader
-    /// shall not take a slow follower for a dead one, and reads shall not wait for writes.
+    /// Sends a message once this node's term is durable. It does not wait for entries to be written, so that a leader does not mistake a
+    /// slow follower for a failed one, and reads do not wait for writes.
     /// </summary>
     private void SendTermPromise(in Message message) => SendAfter(Term != _writtenState.Term ? _lastSequence + 1 : _termWrite, message);
 
@@ -258,8 +266,8 @@ public sealed partial class RaftCore
     }
 
     /// <summary>
-    /// Enters a term. Promises of the old one that still wait for the coming write are dropped: that write holds the new state, and may no longer hold
-    /// what they promised.
+    /// Enters a term. Messages of the old term that wait for the next write are dropped, because that write holds the new state and may no
+    /// longer include what they acknowledge.
     /// </summary>
     private void EnterTerm(ulong term)
     {
@@ -271,7 +279,9 @@ public sealed partial class RaftCore
         _outbox.RemoveAll(outbound => outbound.AfterWrite > _lastSequence);
     }
 
-    /// <summary>A follower that merely learns a higher term keeps its election timer: only a leader or a granted vote restarts it.</summary>
+    /// <summary>
+    /// Becomes a follower. Learning a higher term does not restart the election timer; only a leader or a granted vote does.
+    /// </summary>
     private void BecomeFollower(ulong term, NodeId leader)
     {
         if (term > Term)
@@ -290,7 +300,7 @@ public sealed partial class RaftCore
         _trace?.OnEvent(this, RaftTraceEvent.BecomeFollower);
     }
 
-    /// <summary>Reads that the old leader was asked for end with it.</summary>
+    /// <summary>Changes the leader, and fails the reads that were waiting for the old one.</summary>
     private void ChangeLeader(NodeId leader)
     {
         if (Leader != leader)

@@ -5,34 +5,41 @@ namespace Raft.Core.Consensus;
 /// <summary>Timing and limits of one node. Times are counted in ticks, whose length the node's driver chooses.</summary>
 public sealed record RaftOptions
 {
-    /// <summary>Ticks without a leader's message after which a node campaigns; the actual wait is drawn from this to twice this minus one.</summary>
+    /// <summary>
+    /// The election timeout: ticks without a message from a leader before a node campaigns. The actual timeout is random, from this value
+    /// to twice this value minus one.
+    /// </summary>
     public int ElectionTicks { get; init; } = 10;
 
     /// <summary>Ticks between a leader's heartbeats; less than <see cref="ElectionTicks"/>.</summary>
     public int HeartbeatTicks { get; init; } = 1;
 
-    /// <summary>Ask for votes without raising the term first, so that a node that comes back does not depose a working leader (thesis, section 9.6).</summary>
+    /// <summary>
+    /// Enables pre-vote: a node asks for votes before it increments its term, so that a reconnecting node does not depose a healthy leader
+    /// (thesis, section 9.6).
+    /// </summary>
     public bool PreVote { get; init; } = true;
 
     /// <summary>
-    /// A leader that hears from no majority for an election timeout steps down, and nobody votes for another while it hears from a leader (thesis,
-    /// sections 6.2 and 4.2.3).
+    /// Enables check-quorum: a leader steps down if it does not hear from a majority for an election timeout, and a node that hears from a
+    /// leader votes for no other candidate (thesis, sections 6.2 and 4.2.3).
     /// </summary>
     public bool CheckQuorum { get; init; } = true;
 
     /// <summary>
-    /// Serve reads on the leader by lease (<see cref="RaftCore.TryLeaseRead"/>). Trusts the bound <see cref="LeaseDriftPercent"/> on clocks; needs
-    /// <see cref="CheckQuorum"/>, a majority with leases on (the leader counts only the time that they promise), and a clock
-    /// that counts the time in which the machine is suspended, as <see cref="Node.BootTimeProvider"/> does on Linux and Windows, but not on macOS.
+    /// Enables lease reads on the leader (<see cref="RaftCore.TryLeaseRead"/>). They assume that clock drift stays within
+    /// <see cref="LeaseDriftPercent"/>. They require <see cref="CheckQuorum"/>, a majority with leases enabled (the leader counts only the
+    /// time that they promise), and a clock that runs while the machine is suspended, as <see cref="Node.BootTimeProvider"/> does on Linux
+    /// and Windows, but not on macOS.
     /// </summary>
     public bool LeaseReads { get; init; }
 
-    /// <summary>How much slower than any other member's monotonic clock a leader's may run, in percent, 0 to 90.</summary>
+    /// <summary>How much slower the leader's monotonic clock may run than any other member's, in percent, 0 to 90.</summary>
     public int LeaseDriftPercent { get; init; } = 10;
 
     /// <summary>
-    /// Length of a tick in microseconds, 1 to one minute; only needed for <see cref="LeaseReads"/>, by who drives a <see cref="RaftCore"/>. A
-    /// <see cref="Node.RaftNode"/> puts that of its own ticks here.
+    /// The length of a tick in microseconds, from 1 to one minute. Needed only for <see cref="LeaseReads"/>, when you drive a
+    /// <see cref="RaftCore"/> yourself. A <see cref="Node.RaftNode"/> sets it to its own tick interval.
     /// </summary>
     public long TickMicroseconds { get; init; }
 
@@ -47,7 +54,8 @@ public sealed record RaftOptions
     public int MaxEntryBytes { get; init; } = 1 << 20;
 
     /// <summary>
-    /// Entries of one append message, in bytes by <see cref="Log.Entry.Size"/>; a single larger entry still goes out alone. Never more than the transport carries.
+    /// The maximum size of the entries in one append message, in bytes of <see cref="Log.Entry.Size"/>. A single larger entry is sent
+    /// alone. The transport's limit also applies.
     /// </summary>
     public int MaxAppendBytes { get; init; } = 1 << 20;
 
@@ -70,9 +78,9 @@ public sealed record RaftOptions
     public ulong TrailingEntries { get; init => (field, TrailingBytes) = (value, null); } = 10_000;
 
     /// <summary>
-    /// The maximum number of such entries that a leader retains for responsive followers that still need them. Unless you set this or
-    /// <see cref="TrailingEntries"/>, a node also limits them to 1 GiB or four times the snapshot's size, whichever is larger. That limit
-    /// does not apply to a durable state machine.
+    /// The maximum number of entries before a snapshot that a leader retains for responsive followers that still need them. Unless you set
+    /// this or <see cref="TrailingEntries"/>, a node also limits them to 1 GiB or four times the snapshot's size, whichever is larger. That
+    /// limit does not apply to a durable state machine.
     /// </summary>
     public ulong MaxTrailingEntries { get; init => (field, MaxTrailingBytes) = (value, null); } = 1_000_000;
 
@@ -82,16 +90,18 @@ public sealed record RaftOptions
     /// <summary>The maximum number of chunks that a follower has been sent but not written; the same on all nodes.</summary>
     public int MaxInflightSnapshotChunks { get; init; } = 16;
 
-    /// <summary>Bytes of snapshots that a leader sends in a tick, to all followers together; unlimited by default.</summary>
+    /// <summary>The maximum snapshot bytes that a leader sends per tick, to all followers together; unlimited by default.</summary>
     public long SnapshotBytesPerTick { get; init; } = long.MaxValue;
 
-    /// <summary>Entries that a learner may lack at most when it becomes a voter.</summary>
+    /// <summary>The maximum number of entries by which a learner may lag when it is promoted to voter.</summary>
     public ulong PromotionLag { get; init; } = 1_000;
 
     /// <summary>The byte limit of <see cref="TrailingEntries"/> for a small state; <c>null</c> if that was set explicitly.</summary>
     internal long? TrailingBytes { get; init; } = 64 << 20;
 
-    /// <summary>The same for <see cref="MaxTrailingEntries"/>.</summary>
+    /// <summary>
+    /// The byte limit of <see cref="MaxTrailingEntries"/> for a small state; <c>null</c> if an entry limit was set explicitly.
+    /// </summary>
     internal long? MaxTrailingBytes { get; init; } = 1 << 30;
 
     internal long ElectionMicroseconds => ElectionTicks * TickMicroseconds;

@@ -16,13 +16,15 @@ namespace Raft.Core.Groups;
 /// </summary>
 public static class GroupRecovery
 {
-    /// <summary>Writes a backup into a node's empty storages. Do so on every founding member, with the same file and members.</summary>
+    /// <summary>Restores a backup into a node's empty storages. Call it on every initial member, with the same file and members.</summary>
     /// <param name="backup">The file that <see cref="RaftGroups.BackupAsync"/> wrote, from its beginning.</param>
     /// <param name="catalog">The storage of the catalog's node.</param>
     /// <param name="groups">The storage of the groups.</param>
-    /// <param name="members">The members from now on.</param>
-    /// <exception cref="InvalidDataException">The file is not such a backup, or is damaged or cut off. The storages stay empty.</exception>
-    /// <exception cref="RecoveryRefusedException">A storage holds data, or there would be nobody to vote.</exception>
+    /// <param name="members">The members of the restored cluster.</param>
+    /// <exception cref="InvalidDataException">
+    /// The file is not a group backup, or is corrupt or truncated. The storages stay empty.
+    /// </exception>
+    /// <exception cref="RecoveryRefusedException">A storage is not empty, or the configuration is empty or joint.</exception>
     /// <exception cref="IOException">The file cannot be read, or a storage cannot be written.</exception>
     public static async Task RestoreAsync(Stream backup, IRaftStorage catalog, IGroupStorage groups, ClusterConfiguration members)
     {
@@ -60,8 +62,8 @@ public static class GroupRecovery
     }
 
     /// <summary>
-    /// The last log entry of each group on this node, by name; <c>default</c> for a group of which it has nothing. Compare them to choose
-    /// among survivors, as with <see cref="QuorumRecoveryPlan.Last"/>. Changes no log.
+    /// Returns the last log entry of each group on this node, by name; <c>default</c> for a group without local data. Compare them to
+    /// choose among survivors, as with <see cref="QuorumRecoveryPlan.Last"/>. Changes no log.
     /// </summary>
     /// <param name="catalog">The storage of the catalog's node.</param>
     /// <param name="groups">The storage of the groups.</param>
@@ -80,15 +82,17 @@ public static class GroupRecovery
     }
 
     /// <summary>
-    /// Makes the catalog and every group go on from this node's logs. <see cref="QuorumRecovery"/> says what may be lost, and what to do
+    /// Recovers the catalog and every group from this node's logs. See <see cref="QuorumRecovery"/> for what may be lost, and what to do
     /// with the other nodes.
     /// </summary>
     /// <param name="catalog">The storage of the catalog's node.</param>
     /// <param name="groups">The storage of the groups.</param>
-    /// <param name="survivor">The node whose storages they are.</param>
-    /// <param name="members">The members from now on.</param>
-    /// <param name="allowOthers">As in <see cref="QuorumRecovery.RecoverAsync"/>. Empty the other members before they start.</param>
-    /// <returns>The names of the groups of which this node had nothing. They begin again, empty.</returns>
+    /// <param name="survivor">The node that owns the storages.</param>
+    /// <param name="members">The members after the recovery.</param>
+    /// <param name="allowOthers">
+    /// Allows members other than the survivor, as in <see cref="QuorumRecovery.RecoverAsync"/>. Delete their data before they start.
+    /// </param>
+    /// <returns>The names of the groups that had no data on this node. They restart empty.</returns>
     /// <exception cref="RecoveryRefusedException"><see cref="QuorumRecovery.Plan"/> refuses the catalog. Nothing was changed.</exception>
     /// <exception cref="IOException">A storage failed. Repeat the call before you start the node.</exception>
     public static async Task<IReadOnlyList<string>> RecoverAsync(
@@ -174,7 +178,9 @@ public static class GroupRecovery
         }
     }
 
-    /// <summary>Nobody leads in the term of a restore, and every later entry has a higher term.</summary>
+    /// <summary>
+    /// Whether a storage was restored and never used. No node leads in the term of a restore, so later entries have a higher term.
+    /// </summary>
     private static bool IsRestoredAndUnused(RecoveredState found) =>
         found is { Snapshot: not null, TermRuns.Count: 0, HardState.VotedFor.IsNone: true }
         && IdentityRecord.Decode(found.Identity.Span)?.Cluster.FirstTerm == found.HardState.Term;

@@ -18,12 +18,12 @@ public sealed class ClusterConfiguration : IEquatable<ClusterConfiguration>
     private readonly SortedDictionary<NodeId, string> _addresses;
 
     /// <summary>Creates a configuration.</summary>
-    /// <param name="voters">Members whose majority decides.</param>
+    /// <param name="voters">The voting members.</param>
     /// <param name="votersOutgoing">Voters of the configuration that is being left; empty outside a change.</param>
     /// <param name="learners">Members that receive the log and do not vote.</param>
     /// <param name="learnersNext">Outgoing voters that become learners when the joint configuration is left.</param>
     /// <param name="witnesses">Voters that store no commands.</param>
-    /// <param name="addresses">Where members are reached, in whatever form the transport takes.</param>
+    /// <param name="addresses">The members' addresses, in the transport's format.</param>
     /// <exception cref="ArgumentException">There is no voter, an id is <see cref="NodeId.None"/>, or a node has two roles that exclude each other.</exception>
     public ClusterConfiguration(
         IEnumerable<NodeId> voters,
@@ -71,7 +71,7 @@ public sealed class ClusterConfiguration : IEquatable<ClusterConfiguration>
         _addresses = new SortedDictionary<NodeId, string>(new Dictionary<NodeId, string>(addresses));
     }
 
-    /// <summary>No members: what a node knows that has not heard of its cluster yet. It decides nothing.</summary>
+    /// <summary>The configuration without members, which a node has until it learns of its cluster. It has no quorum.</summary>
     public static ClusterConfiguration Empty { get; } = new([], [], [], [], [], new Dictionary<NodeId, string>());
 
     /// <summary>Voters of the incoming half, ascending.</summary>
@@ -92,7 +92,7 @@ public sealed class ClusterConfiguration : IEquatable<ClusterConfiguration>
     /// <summary>All members, ascending, each once.</summary>
     public IReadOnlyList<NodeId> Members => _members;
 
-    /// <summary>Where members are reached, by id in ascending order; members without a known address are missing.</summary>
+    /// <summary>The members' addresses, in ascending order of ID. Members without a known address are omitted.</summary>
     public IReadOnlyDictionary<NodeId, string> Addresses => _addresses;
 
     /// <summary>True for <see cref="Empty"/>.</summary>
@@ -101,7 +101,7 @@ public sealed class ClusterConfiguration : IEquatable<ClusterConfiguration>
     /// <summary>True while two majorities are needed.</summary>
     public bool IsJoint => _outgoing.Length > 0;
 
-    /// <summary>True when each half has a voter that is no witness.</summary>
+    /// <summary>True when each half has a voter that is not a witness.</summary>
     internal bool HasFullVoters => Array.Exists(_voters, IsFullVoter) && (!IsJoint || Array.Exists(_outgoing, IsFullVoter));
 
     /// <summary>The state machine version that is active from this configuration on.</summary>
@@ -119,7 +119,7 @@ public sealed class ClusterConfiguration : IEquatable<ClusterConfiguration>
     /// <summary>True when the node votes and stores no commands.</summary>
     public bool IsWitness(NodeId id) => Array.BinarySearch(_witnesses, id) >= 0;
 
-    /// <summary>True when the node votes and stores all that it votes for, so that it may lead.</summary>
+    /// <summary>True when the node is a voter and not a witness, so it can become the leader.</summary>
     public bool IsFullVoter(NodeId id) => IsVoter(id) && !IsWitness(id);
 
     /// <summary>True when the node belongs to the cluster.</summary>
@@ -147,7 +147,9 @@ public sealed class ClusterConfiguration : IEquatable<ClusterConfiguration>
         return hash.ToHashCode();
     }
 
-    /// <summary>The form of Raft's literature: <c>(1 2 3)&amp;&amp;(2 3 4) learners=(5) learners_next=(4) witnesses=(3)</c>.</summary>
+    /// <summary>
+    /// Formats the configuration in the usual Raft notation: <c>(1 2 3)&amp;&amp;(2 3 4) learners=(5) learners_next=(4) witnesses=(3)</c>.
+    /// </summary>
     public override string ToString()
     {
         string text = Group(_voters);
@@ -162,7 +164,7 @@ public sealed class ClusterConfiguration : IEquatable<ClusterConfiguration>
         static string Named(string name, NodeId[] ids) => ids.Length == 0 ? "" : $" {name}={Group(ids)}";
     }
 
-    /// <summary>True when the node votes in the half that stays.</summary>
+    /// <summary>True when the node is a voter in the incoming half.</summary>
     internal bool IsIncomingVoter(NodeId id) => Array.BinarySearch(_voters, id) >= 0;
 
     internal ClusterConfiguration WithStateVersion(int version)

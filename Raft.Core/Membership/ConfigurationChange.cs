@@ -10,10 +10,10 @@ public sealed class ConfigurationChange
 
     private ConfigurationChange(ConfigurationOperation[] operations) => _operations = operations;
 
-    /// <summary>The change without steps, to begin with.</summary>
+    /// <summary>A change without operations, from which others are built.</summary>
     public static ConfigurationChange Empty { get; } = new([]);
 
-    /// <summary>The steps. Their order means nothing.</summary>
+    /// <summary>The operations. Their order does not matter.</summary>
     public IReadOnlyList<ConfigurationOperation> Operations => _operations;
 
     /// <summary>The state machine version that the change activates; <c>null</c> for a change of members.</summary>
@@ -21,25 +21,25 @@ public sealed class ConfigurationChange
 
     internal static ConfigurationChange Activate(int version) => new([]) { StateVersion = version };
 
-    /// <summary>Makes a node a voter that stores everything. For a learner this is the promotion.</summary>
+    /// <summary>Adds a node as a full voter, or promotes a learner.</summary>
     /// <param name="id">The node.</param>
-    /// <param name="address">Where it is reached; <c>null</c> leaves what is known.</param>
+    /// <param name="address">The node's address; <c>null</c> keeps the current one.</param>
     /// <exception cref="ArgumentException">The id is <see cref="NodeId.None"/>, or the address is empty.</exception>
     public ConfigurationChange AddVoter(NodeId id, string? address = null) => With(ConfigurationOperationKind.AddVoter, id, address);
 
-    /// <summary>Makes a node a member that does not vote. For a voter this is the demotion.</summary>
+    /// <summary>Adds a node as a learner, which does not vote, or demotes a voter.</summary>
     /// <inheritdoc cref="AddVoter"/>
     public ConfigurationChange AddLearner(NodeId id, string? address = null) => With(ConfigurationOperationKind.AddLearner, id, address);
 
-    /// <summary>Adds a voter that stores no commands. Only for a node that is no member yet.</summary>
+    /// <summary>Adds a witness: a voter that stores no commands. The node must not be a member yet.</summary>
     /// <inheritdoc cref="AddVoter"/>
     public ConfigurationChange AddWitness(NodeId id, string? address = null) => With(ConfigurationOperationKind.AddWitness, id, address);
 
-    /// <summary>Takes a node out of the cluster.</summary>
+    /// <summary>Removes a node from the cluster.</summary>
     /// <exception cref="ArgumentException">The id is <see cref="NodeId.None"/>.</exception>
     public ConfigurationChange Remove(NodeId id) => With(ConfigurationOperationKind.Remove, id, null);
 
-    /// <summary>Tells where a member is reached from now on.</summary>
+    /// <summary>Changes a member's address.</summary>
     /// <exception cref="ArgumentException">The id is <see cref="NodeId.None"/>, or the address is empty.</exception>
     public ConfigurationChange UpdateAddress(NodeId id, string address)
     {

@@ -1,16 +1,16 @@
 namespace Raft.Core.Membership;
 
 /// <summary>
-/// The algebra of configurations. A change of voters leads through a joint configuration, in which the old voters and the new ones decide together (Raft
-/// paper, section 6); any other change takes one step. Safe to call from any thread.
+/// Computes and validates configuration transitions. A change of voters goes through a joint configuration, which needs majorities of both
+/// the old and the new voters (Raft paper, section 6). Any other change takes one step. Thread-safe.
 /// </summary>
 public static class ConfigurationChanger
 {
-    /// <summary>The configuration with which a change begins; it is also the last one, unless it is joint.</summary>
-    /// <param name="current">The configuration in force.</param>
-    /// <param name="change">What shall be different.</param>
+    /// <summary>Computes the first configuration of a change. It is also the final one, unless it is joint.</summary>
+    /// <param name="current">The current configuration.</param>
+    /// <param name="change">The change to apply.</param>
     /// <param name="next">The configuration to append; <paramref name="current"/> when the change is refused.</param>
-    /// <returns>Why the change is not possible; <c>null</c> when it is.</returns>
+    /// <returns>The reason why the change is refused; <c>null</c> if it is valid.</returns>
     public static ConfigurationRefusal? Apply(ClusterConfiguration current, ConfigurationChange change, out ClusterConfiguration next)
     {
         ArgumentNullException.ThrowIfNull(current);
@@ -101,7 +101,7 @@ public static class ConfigurationChanger
         return !sameRole || movesAndGoes || !sameAddress;
     }
 
-    /// <summary>Each half needs somebody who stores the commands: whoever leads must have them.</summary>
+    /// <summary>Each half needs a voter that stores commands, because a leader must have them.</summary>
     private static ConfigurationRefusal? CheckVoters(ClusterConfiguration current, MemberRoster roster)
     {
         if (roster.Voters.Count == 0 || current.IsEmpty)

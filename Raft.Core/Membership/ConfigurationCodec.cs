@@ -3,10 +3,10 @@ using System.Text;
 namespace Raft.Core.Membership;
 
 /// <summary>
-/// The bytes of a configuration, as entries of type <see cref="Log.EntryType.Configuration"/>, snapshots and messages carry it: a version byte (1); voters,
-/// outgoing voters, learners, next learners and witnesses, each as a count and ids; then a count, and id, length and UTF-8 text of each address. Numbers are
-/// LEB128. Equal configurations have equal bytes. Once a state machine version above 1 is active, the first byte is 2, and that
-/// version follows it.
+/// The binary format of a configuration in <see cref="Log.EntryType.Configuration"/> entries, snapshots and messages: a version byte (1);
+/// the voters, outgoing voters, learners, next learners and witnesses, each as a count and IDs; then a count, and the ID, length and UTF-8
+/// text of each address. Numbers are LEB128. Equal configurations have equal bytes. Once a state machine version above 1 is active, the
+/// first byte is 2, and that version follows it.
 /// </summary>
 public static class ConfigurationCodec
 {
@@ -46,7 +46,7 @@ public static class ConfigurationCodec
     }
 
     /// <summary>Decodes what <see cref="Encode"/> wrote.</summary>
-    /// <exception cref="FormatException">The bytes are no configuration, or that of a newer version.</exception>
+    /// <exception cref="FormatException">The bytes are not a valid configuration, or a newer version wrote them.</exception>
     public static ClusterConfiguration Decode(ReadOnlySpan<byte> bytes)
     {
         if (bytes.IsEmpty || bytes[0] is not (Version or WithStateVersion))
@@ -131,7 +131,7 @@ public static class ConfigurationCodec
         return addresses;
     }
 
-    /// <summary>A count of things that take at least a byte each, so damaged bytes can't ask for more memory than they are long.</summary>
+    /// <summary>Reads a count of items of at least one byte each, so corrupt input cannot claim more items than it has bytes.</summary>
     private static int ReadCount(ref ReadOnlySpan<byte> bytes)
     {
         ulong count = Read(ref bytes);

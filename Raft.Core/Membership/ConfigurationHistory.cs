@@ -4,18 +4,18 @@ using Raft.Core.Storage;
 namespace Raft.Core.Membership;
 
 /// <summary>
-/// The configurations of a log, by the index of their entry: the newest one that is known to be committed, and those behind it. The last of them is in force,
-/// committed or not; when it is truncated, the one before it is in force again.
+/// The configurations in a log, by entry index: the newest one known to be committed, and all later ones. The last one is in effect,
+/// committed or not. If it is truncated, the previous one takes effect again.
 /// </summary>
 internal sealed class ConfigurationHistory
 {
     private readonly List<Point> _points = [];
     private readonly HashSet<NodeId> _former = [];
 
-    /// <param name="initial">In force where neither the log nor a snapshot names a configuration.</param>
+    /// <param name="initial">The configuration to use if neither the log nor a snapshot has one.</param>
     /// <param name="recovered">What the storage held.</param>
     /// <param name="commit">Highest index known to be committed.</param>
-    /// <exception cref="StorageCorruptedException">An entry is no configuration.</exception>
+    /// <exception cref="StorageCorruptedException">An entry is not a valid configuration.</exception>
     public ConfigurationHistory(ClusterConfiguration initial, RecoveredState recovered, ulong commit)
     {
         _points.Add(recovered.Snapshot is { } snapshot ? new Point(snapshot.ConfigurationIndex, snapshot.Configuration) : new Point(0, initial));
@@ -49,11 +49,11 @@ internal sealed class ConfigurationHistory
     /// <summary>True when the configuration in force is known to be committed.</summary>
     public bool IsCommitted => _points.Count == 1;
 
-    /// <summary>True when the node was a member by a committed configuration, and is none by the newest committed one nor by one behind it.</summary>
+    /// <summary>True if the node was in a committed configuration, but is in neither the newest committed one nor a later one.</summary>
     public bool HasLeft(NodeId id) => _former.Contains(id) && !_points.Exists(point => point.Configuration.Contains(id));
 
     /// <summary>
-    /// True when the node votes, and stores what it votes for, in the configuration in force or in one that may still be the newest committed one.
+    /// True if the node is a full voter in the current configuration, or in one that may still be the newest committed one.
     /// </summary>
     public bool MayStillBeFullVoter(NodeId id)
     {
@@ -80,7 +80,7 @@ internal sealed class ConfigurationHistory
         _points.Add(new Point(index, configuration));
     }
 
-    /// <summary>The entry at <paramref name="index"/> and all behind it are gone.</summary>
+    /// <summary>Removes the configurations at and after <paramref name="index"/>.</summary>
     public void TruncateFrom(ulong index)
     {
         while (CurrentIndex >= index)
@@ -90,7 +90,9 @@ internal sealed class ConfigurationHistory
         }
     }
 
-    /// <summary>Everything up to <paramref name="index"/> is committed: what was in force before can't come back.</summary>
+    /// <summary>
+    /// Records that everything up to <paramref name="index"/> is committed, so earlier configurations cannot take effect again.
+    /// </summary>
     public void CommitTo(ulong index)
     {
         int superseded = 0;
@@ -103,7 +105,7 @@ internal sealed class ConfigurationHistory
         _points.RemoveRange(0, superseded);
     }
 
-    /// <summary>The log was given up for a snapshot with this configuration.</summary>
+    /// <summary>Resets the history after a snapshot with this configuration has replaced the log.</summary>
     public void Reset(ClusterConfiguration configuration, ulong index)
     {
         _former.UnionWith(Committed.Members);

@@ -1,6 +1,6 @@
 namespace Raft.Core.Membership;
 
-/// <summary>What every member shall be at the end of a change: a scratch pad of <see cref="ConfigurationChanger"/>.</summary>
+/// <summary>The role of every member at the end of a change. Working state of <see cref="ConfigurationChanger"/>.</summary>
 internal sealed class MemberRoster
 {
     private readonly SortedDictionary<NodeId, Part> _parts = [];
@@ -32,7 +32,7 @@ internal sealed class MemberRoster
 
     public bool HasFullVoter => Those(Part.Voter).Any();
 
-    /// <summary>Carries out steps that do not contradict each other.</summary>
+    /// <summary>Applies the operations of a change, which must not contradict each other.</summary>
     public ConfigurationRefusal? Take(ConfigurationChange change)
     {
         foreach (ConfigurationOperation operation in change.Operations)
@@ -55,8 +55,8 @@ internal sealed class MemberRoster
     }
 
     /// <summary>
-    /// The step from a configuration towards this one. Demoted voters stay voters of the outgoing half, and wait in
-    /// <see cref="ClusterConfiguration.LearnersNext"/>; whoever goes stays a voter, with its address, as long as the old half decides.
+    /// The next configuration on the way to this roster. Demoted voters remain in the outgoing half, and are listed in
+    /// <see cref="ClusterConfiguration.LearnersNext"/>. Removed voters keep their vote and address until the joint configuration is left.
     /// </summary>
     public ClusterConfiguration Follow(ClusterConfiguration current)
     {

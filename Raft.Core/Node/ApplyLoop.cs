@@ -8,8 +8,8 @@ using Raft.Core.Storage;
 namespace Raft.Core.Node;
 
 /// <summary>
-/// Feeds committed entries to the state machine, in order, apart from the node's loop, so that a slow state machine delays no heartbeat; restores it from
-/// snapshots, and captures it for new ones. The number of batches that wait here is bounded; the rest stays where the log has it.
+/// Applies committed entries to the state machine in order, outside the node's loop, so that a slow state machine delays no heartbeat. It
+/// also restores and captures snapshots. The number of queued batches is bounded; the remaining entries stay in the log.
 /// </summary>
 internal abstract class ApplyLoop
 {
@@ -46,23 +46,23 @@ internal abstract class ApplyLoop
     /// <inheritdoc cref="StateMachineHost.CanSave"/>
     public abstract bool CanSave { get; }
 
-    /// <summary>Is told the active version. Set before the loop runs.</summary>
+    /// <summary>Receives the active version. Set it before the loop runs.</summary>
     public IVersionedStateMachine? Versioned { private get; set; }
 
     /// <summary>Highest index applied.</summary>
     public ulong Applied => Volatile.Read(ref _applied);
 
-    /// <summary>True while the state machine works, or what it needs is read.</summary>
+    /// <summary>True while the state machine is running, or its input is being read.</summary>
     public bool IsBusy
     {
         get => _isBusy;
         protected set => _isBusy = value;
     }
 
-    /// <summary>Grows each time the state machine comes back: from a command, and from the restoring or capturing of a snapshot.</summary>
+    /// <summary>Increases each time the state machine returns from a command, a restore or a capture.</summary>
     public long Steps => Volatile.Read(ref _steps);
 
-    /// <summary>Highest index handed over. Used by the node's loop only.</summary>
+    /// <summary>The highest index queued for this loop. Used by the node's loop only.</summary>
     public ulong Handed { get; private set; }
 
     /// <summary>What the storage held when the node was created.</summary>
@@ -82,30 +82,30 @@ internal abstract class ApplyLoop
     /// </summary>
     public void OnLogReplaced(ulong snapshotIndex) => Volatile.Write(ref _replacedUpTo, snapshotIndex);
 
-    /// <summary>Hands over entries that follow <see cref="Handed"/>. Returns false when too many wait already.</summary>
+    /// <summary>Queues the entries that follow <see cref="Handed"/>. Returns false if the queue is full.</summary>
     public bool TryHand(ReadOnlyMemory<Entry> entries)
         => TryHand(new Batch(entries, entries.Span[^1].Index, null), entries.Span[^1].Index);
 
-    /// <summary>Hands over the entries that follow <see cref="Handed"/> up to <paramref name="upTo"/>, to be read from the storage.</summary>
+    /// <summary>Queues the entries from after <see cref="Handed"/> up to <paramref name="upTo"/>, to be read from the storage.</summary>
     public bool TryHand(ulong upTo) => TryHand(new Batch(default, upTo, null), upTo);
 
-    /// <summary>Hands over a snapshot that takes the place of whatever was applied.</summary>
+    /// <summary>Queues a snapshot that replaces the applied state.</summary>
     public bool TryHand(SnapshotMetadata snapshot) => TryHand(new Batch(default, snapshot.Id.Index, snapshot), snapshot.Id.Index);
 
-    /// <summary>Has the state inspected after the entry <see cref="Handed"/>, before anything later is applied.</summary>
+    /// <summary>Queues an inspection of the state after entry <see cref="Handed"/>, before any later entry is applied.</summary>
     public bool TryHand(Inspection inspect) => TryHand(new Batch(default, Handed, null, inspect), Handed);
 
-    /// <summary>Whether the next snapshot is due whatever the policy says. <see cref="LookForSnapshot"/> has it taken at once.</summary>
+    /// <summary>Whether a snapshot is due regardless of the policy. <see cref="LookForSnapshot"/> triggers it immediately.</summary>
     public bool IsSnapshotWanted
     {
         protected get => _isSnapshotWanted;
         set => _isSnapshotWanted = value;
     }
 
-    /// <summary>A state that was captured could not be saved: the same one may be captured again.</summary>
+    /// <summary>Reports that a captured state could not be saved, so the same state may be captured again.</summary>
     public void OnSnapshotLost() => _isSnapshotLost = true;
 
-    /// <summary>A snapshot that was being written is done: another may have become due meanwhile. When the queue is full, what is in it will do.</summary>
+    /// <summary>Wakes the loop to check whether a snapshot is due. If the queue is full, the queued batches trigger that check.</summary>
     public void LookForSnapshot() => TryHand(Handed);
 
     public abstract Task RunAsync(CancellationToken cancellationToken);
@@ -125,7 +125,7 @@ internal abstract class ApplyLoop
         }
     }
 
-    /// <summary>The state machine holds the effect of the next entry.</summary>
+    /// <summary>Records that the state machine has applied the next entry.</summary>
     protected void OnApplied(in Entry entry, ReadOnlyMemory<byte> reply)
     {
         IsWitness |= entry.Type == EntryType.Withheld;
@@ -137,7 +137,7 @@ internal abstract class ApplyLoop
         _proposals.OnApplied(entry.Id, reply);
     }
 
-    /// <summary>The state machine holds the effect of a snapshot.</summary>
+    /// <summary>Records that the state machine has restored a snapshot.</summary>
     protected void OnRestored(SnapshotMetadata snapshot)
     {
         IsWitness = snapshot.Size == 0;

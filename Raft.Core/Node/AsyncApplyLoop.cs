@@ -51,7 +51,7 @@ internal sealed class AsyncApplyLoop(
 
     private ulong Next => Applied + (ulong)_gathered.Count + 1;
 
-    /// <summary>Has the full state of a durable state machine saved once.</summary>
+    /// <summary>Requests one full snapshot of a durable state machine.</summary>
     public void RequestExport()
     {
         Volatile.Write(ref _isExportWanted, true);

@@ -3,12 +3,13 @@ using System.Runtime.InteropServices;
 namespace Raft.Core.Node;
 
 /// <summary>
-/// The system's time, with timestamps that also count how long the machine was suspended. Those of <see cref="TimeProvider.System"/> don't on Linux: a node that
-/// slept for an hour would take what it knew before for new.
+/// The system clock, with timestamps that include the time for which the machine was suspended. On Linux, those of
+/// <see cref="TimeProvider.System"/> do not, so a node that was suspended for an hour would treat stale information as current.
 /// </summary>
 /// <remarks>
-/// On Linux the timestamps are those of CLOCK_BOOTTIME. On Windows the system's own count a suspension. On macOS they don't, and there is no such provider: a
-/// node there should not be suspended while it leads. Timers are the system's everywhere: they stand still while the machine does.
+/// On Linux, the timestamps come from CLOCK_BOOTTIME. On Windows, the system's timestamps already include suspension. On macOS they do not,
+/// and there is no such provider, so do not suspend a leader there. On all platforms, timers are the system's and pause while the machine
+/// is suspended.
 /// </remarks>
 public sealed partial class BootTimeProvider : TimeProvider
 {
@@ -19,13 +20,16 @@ public sealed partial class BootTimeProvider : TimeProvider
     {
     }
 
-    /// <summary>The provider; <see cref="TimeProvider.System"/> where there is no such clock.</summary>
+    /// <summary>The shared instance; <see cref="TimeProvider.System"/> on platforms without CLOCK_BOOTTIME.</summary>
     public static TimeProvider Instance { get; } = OperatingSystem.IsLinux() && TryRead(out _) ? new BootTimeProvider() : System;
 
     /// <inheritdoc/>
     public override long TimestampFrequency => NanosecondsPerSecond;
 
-    /// <summary>What a node goes by: a time that was chosen for it, or <see cref="Instance"/> for none and for <see cref="TimeProvider.System"/>.</summary>
+    /// <summary>
+    /// Returns the clock that a node uses: <paramref name="time"/>, or <see cref="Instance"/> if that is <c>null</c> or
+    /// <see cref="TimeProvider.System"/>.
+    /// </summary>
     public static TimeProvider InPlaceOf(TimeProvider? time) => time is null || ReferenceEquals(time, System) ? Instance : time;
 
     /// <inheritdoc/>

@@ -6,27 +6,27 @@ using Raft.Core.Storage;
 
 namespace Raft.Core.Node;
 
-/// <summary>What an application sees of the Raft node that runs in its process. All members are safe to call from any thread.</summary>
+/// <summary>The application's interface to the Raft node in its process. All members are thread-safe.</summary>
 public interface IRaft
 {
-    /// <summary>This node.</summary>
+    /// <summary>This node's ID.</summary>
     NodeId Id { get; }
 
-    /// <summary>The newest view of this node; cheap to read.</summary>
+    /// <summary>This node's current status; cheap to read.</summary>
     RaftStatus Status { get; }
 
     /// <summary>Completes when the node has stopped, and faults if an error stopped it.</summary>
     Task Completion { get; }
 
     /// <summary>
-    /// A token for the leadership that this node has now, cancelled when that is lost; already cancelled when the node does not lead. For work that only a
-    /// leader does: take it once, and give it to that work.
+    /// A token that is cancelled when this node loses its current leadership; already cancelled if the node is not the leader. For
+    /// leader-only work, read it once and pass it to that work.
     /// </summary>
     /// <remarks>
-    /// The token is cancelled when this node learns of its loss, and another may lead by then: one that is cut off from the others goes on
-    /// for up to two election timeouts. A token that is not cancelled proves nothing; <see cref="ReadBarrierAsync"/> proves that this node
-    /// led after it was called. What must not be done by two nodes at once needs a check where it is done, such as the term as a fencing
-    /// token. Callbacks run on the thread pool.
+    /// The token is cancelled when this node learns of the loss, and another node may be the leader by then: a partitioned leader continues
+    /// for up to two election timeouts. An uncancelled token therefore proves nothing; <see cref="ReadBarrierAsync"/> proves that this node
+    /// was the leader after the call began. An action that two nodes must not perform at once needs a check at the target, such as the term
+    /// as a fencing token. Callbacks run on the thread pool.
     /// </remarks>
     CancellationToken LeadershipToken { get; }
 
@@ -38,10 +38,10 @@ public interface IRaft
     IAsyncEnumerable<RaftEvent> WatchAsync(CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Replicates a command and completes once it is durable on a majority and applied by this node's state machine. The caller does not
-    /// change the bytes after the call, and awaits the result once. Cancellation ends the wait, not the command, whose outcome is then unknown.
+    /// Replicates a command, and completes once it is durable on a majority and applied by this node's state machine. Do not modify the
+    /// bytes after the call, and await the result only once. Cancellation ends the wait but not the command, whose outcome is then unknown.
     /// </summary>
-    /// <exception cref="NotLeaderException">This node does not lead; the command was certainly not applied.</exception>
+    /// <exception cref="NotLeaderException">This node is not the leader; the command was certainly not applied.</exception>
     /// <exception cref="ProposalDroppedException">A limit was reached, or its version is not active; it was not applied.</exception>
     /// <exception cref="OperationCanceledException">The wait was cancelled.</exception>
     /// <exception cref="RaftStoppedException">The node has stopped; the command was certainly not applied.</exception>
@@ -68,14 +68,14 @@ public interface IRaft
     bool TryForward(ReadOnlyMemory<byte> command);
 
     /// <summary>
-    /// Hands leadership over without the wait for an election timeout, and completes when this node leads no more. Meanwhile it refuses proposals.
-    /// Cancellation ends the wait, not the attempt.
+    /// Transfers leadership without waiting for an election timeout, and completes when this node is no longer the leader. Proposals are
+    /// rejected during the transfer. Cancellation ends the wait, not the transfer.
     /// </summary>
     /// <param name="target">
     /// The successor: a voter, or <see cref="NodeId.None"/> for the one that can take over the soonest. Its log and its state machine catch up first.
     /// </param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    /// <exception cref="NotLeaderException">This node does not lead.</exception>
+    /// <exception cref="NotLeaderException">This node is not the leader.</exception>
     /// <exception cref="LeadershipTransferException">
     /// There is no such voter, it does not answer, or it did not take over within an election timeout, perhaps because its state machine
     /// did not catch up.
@@ -89,12 +89,15 @@ public interface IRaft
     /// up, the call waits until it is cancelled. Cancellation does not undo a step that is already in the log.
     /// </summary>
     /// <param name="change">The change.</param>
-    /// <param name="expectedIndex">Refuse unless <see cref="RaftStatus.ConfigurationIndex"/> is this: nobody has changed what the caller saw.</param>
+    /// <param name="expectedIndex">
+    /// If set, the change is rejected unless <see cref="RaftStatus.ConfigurationIndex"/> has this value, which detects concurrent changes.
+    /// </param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    /// <returns>The configuration that is in force then.</returns>
-    /// <exception cref="NotLeaderException">This node does not lead; nothing was changed.</exception>
+    /// <returns>The resulting configuration.</returns>
+    /// <exception cref="NotLeaderException">This node is not the leader; nothing was changed.</exception>
     /// <exception cref="MembershipChangeException">
-    /// The change was refused; nothing was changed, unless another change came while new voters caught up: they are learners then. The message says why.
+    /// The change was rejected, and the message says why. Nothing was changed, unless another change intervened while new voters were
+    /// catching up; they then remain learners.
     /// </exception>
     /// <exception cref="ProposalDroppedException">The mailbox is full; nothing was changed.</exception>
     /// <exception cref="OutcomeUnknownException">
@@ -105,8 +108,8 @@ public interface IRaft
         ConfigurationChange change, ulong? expectedIndex = null, CancellationToken cancellationToken = default);
 
     /// <summary>
-    /// Completes when this node's <see cref="IStateMachine"/> holds everything that <paramref name="consistency"/> asks for. A read of the
-    /// state machine after that has the named consistency.
+    /// Completes when this node's <see cref="IStateMachine"/> has applied everything that <paramref name="consistency"/> requires. A
+    /// subsequent read of the state machine has that consistency.
     /// </summary>
     /// <exception cref="NotLeaderException">
     /// No leader is known, or the consistency is <see cref="ReadConsistency.Leader"/> and this node does not lead. During a leadership

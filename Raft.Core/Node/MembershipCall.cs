@@ -3,7 +3,7 @@ using Raft.Core.Membership;
 
 namespace Raft.Core.Node;
 
-/// <summary>A change of the membership that somebody waits for. It takes two steps where new voters have to catch up as learners first.</summary>
+/// <summary>A membership change that a caller is waiting for. It takes two steps if new voters must first catch up as learners.</summary>
 internal sealed class MembershipCall(
     ConfigurationChange change, ulong? expectedIndex, TaskCreationOptions completionOptions, CancellationToken cancellation)
 {
@@ -11,7 +11,7 @@ internal sealed class MembershipCall(
 
     public ConfigurationChange Change { get; } = change;
 
-    /// <summary>The step that is proposed, or is to be.</summary>
+    /// <summary>The step that has been or will be proposed.</summary>
     public ConfigurationChange Step { get; private set; } = change;
 
     public ulong? ExpectedIndex { get; private set; } = expectedIndex;
@@ -35,7 +35,7 @@ internal sealed class MembershipCall(
     /// <summary>The new voters of the change are learners already.</summary>
     public bool HasAddedLearners { get; private set; }
 
-    /// <summary>Nobody wants the change any more.</summary>
+    /// <summary>The caller has cancelled the change.</summary>
     public bool IsCancelled => cancellation.IsCancellationRequested;
 
     public Task<ClusterConfiguration> Task => _done.Task.WaitAsync(cancellation);
@@ -57,14 +57,14 @@ internal sealed class MembershipCall(
         }
     }
 
-    /// <summary>The learners are members by the entry at an index; the change itself comes next.</summary>
+    /// <summary>Records that the entry at an index has added the learners. The change itself is the next step.</summary>
     public void OnLearnersAdded(ulong configurationIndex)
     {
         (Step, HasAddedLearners) = (Change, true);
         WaitFrom(configurationIndex);
     }
 
-    /// <summary>The step waits for learners to catch up, for as long as the configuration stays the one of that entry.</summary>
+    /// <summary>Makes the step wait for learners to catch up, as long as the configuration at that index remains current.</summary>
     public void WaitFrom(ulong configurationIndex) => (Id, ExpectedIndex) = (default, configurationIndex);
 
     public void Complete(ClusterConfiguration configuration) => _done.TrySetResult(configuration);

@@ -11,10 +11,10 @@ internal sealed class PendingReads(NodeMetrics metrics)
     private readonly Queue<(ulong Context, long Tick)> _rounds = new();
     private readonly PriorityQueue<Read[], ulong> _confirmed = new();
 
-    /// <summary>True when readers arrived for whom nothing was begun yet.</summary>
+    /// <summary>True when there are new reads that have no round yet.</summary>
     public bool HasArrived => _arrived.Count > 0;
 
-    /// <summary>True when some of them are content with what was true a while ago.</summary>
+    /// <summary>True when some of the new reads accept bounded staleness.</summary>
     public bool HasArrivedBounded => _arrived.Exists(static arrived => arrived.Consistency == ReadConsistency.BoundedStale);
 
     /// <summary>True when readers wait for the state machine.</summary>
@@ -43,7 +43,7 @@ internal sealed class PendingReads(NodeMetrics metrics)
         _suspended.Clear();
     }
 
-    /// <summary>One round serves all who arrived before it.</summary>
+    /// <summary>Assigns all new reads to a round.</summary>
     public void OnRoundBegun(ulong context, long tick)
     {
         ForgetEndedRounds();
@@ -72,10 +72,10 @@ internal sealed class PendingReads(NodeMetrics metrics)
         }
     }
 
-    /// <summary>The leader's lease serves all who arrived before it was looked at.</summary>
+    /// <summary>Confirms all reads that arrived before the leader's lease was checked.</summary>
     public void OnLease(ulong index) => _confirmed.Enqueue(TakeArrived(), index);
 
-    /// <summary>What is known of late serves those who are content with it.</summary>
+    /// <summary>Confirms the new reads that accept bounded staleness, at a recently confirmed index.</summary>
     public void OnFresh(ulong index)
     {
         _confirmed.Enqueue([.. ArrivedWith(ReadConsistency.BoundedStale)], index);
@@ -106,17 +106,17 @@ internal sealed class PendingReads(NodeMetrics metrics)
         }
     }
 
-    /// <summary>Ends the waits for whom nothing was begun.</summary>
+    /// <summary>Fails the new reads that have no round yet.</summary>
     public void FailArrived(Func<Exception> reason) => Fail(TakeArrived(), reason);
 
-    /// <summary>Of those for whom nothing was begun, ends the waits that only a leader can serve.</summary>
+    /// <summary>Fails the new reads that only a leader can serve.</summary>
     public void FailArrivedOnLeaderOnly(Func<Exception> reason)
     {
         Fail(ArrivedWith(ReadConsistency.Leader), reason);
         _arrived.RemoveAll(static arrived => arrived.Consistency == ReadConsistency.Leader);
     }
 
-    /// <summary>Ends the waits for a round that nobody will confirm any more.</summary>
+    /// <summary>Fails the reads of a round that can no longer be confirmed.</summary>
     public void OnFailed(ulong context, Func<Exception> reason)
     {
         if (_asked.Remove(context, out Read[]? readers))

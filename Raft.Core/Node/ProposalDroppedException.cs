@@ -10,7 +10,7 @@ public sealed class ProposalDroppedException : Exception
         : base($"The proposal was dropped: {reason}.")
         => Reason = reason;
 
-    /// <summary>Creates the exception with a sentence that says more.</summary>
+    /// <summary>Creates the exception with an explanation that is appended to the message.</summary>
     public ProposalDroppedException(ProposalStatus reason, string explanation)
         : base($"The proposal was dropped: {reason}. {explanation}")
         => Reason = reason;

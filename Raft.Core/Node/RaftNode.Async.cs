@@ -26,7 +26,7 @@ public sealed partial class RaftNode
     /// after its start, and <see cref="Completion"/> has the reason.
     /// </param>
     /// <param name="time">The source of ticks and of real time; <see cref="BootTimeProvider"/> by default.</param>
-    /// <param name="logger">Receives elections and failures.</param>
+    /// <param name="logger">Logs elections and failures.</param>
     /// <exception cref="System.ComponentModel.DataAnnotations.ValidationException">An option is out of its bounds.</exception>
     /// <exception cref="InvalidOperationException">The state machine is older than the version that the log has activated.</exception>
     public RaftNode(

@@ -9,13 +9,13 @@ public sealed partial class RaftNode
     private readonly List<(ulong Index, TaskCompletionSource<SnapshotMetadata> Taken)> _snapshotCalls = [];
 
     /// <summary>
-    /// Takes a snapshot that holds all that this node's state machine has applied, whatever <see cref="RaftNodeOptions.Snapshots"/> say, unless there is one already. The log
-    /// behind it is given up as usual. Cancellation ends the wait.
-    /// An <see cref="StateMachine.IDurableStateMachine"/> is flushed instead, and the snapshot holds no state.
+    /// Takes a snapshot of everything that this node's state machine has applied, regardless of <see cref="RaftNodeOptions.Snapshots"/>,
+    /// unless such a snapshot already exists. The log is then compacted as usual. Cancellation ends the wait. An
+    /// <see cref="StateMachine.IDurableStateMachine"/> is flushed instead, and its snapshot holds no state.
     /// </summary>
-    /// <exception cref="NotSupportedException">The state machine can't be saved.</exception>
+    /// <exception cref="NotSupportedException">The state machine does not support snapshots.</exception>
     /// <exception cref="RaftStoppedException">The node has stopped.</exception>
-    /// <exception cref="Exception">What the state machine or the storage failed with.</exception>
+    /// <exception cref="Exception">Any exception that the state machine or the storage threw.</exception>
     public async Task<SnapshotMetadata> TakeSnapshotAsync(CancellationToken cancellationToken = default)
     {
         RequireStarted();
@@ -32,12 +32,12 @@ public sealed partial class RaftNode
     }
 
     /// <summary>
-    /// Writes all that this node's state machine has applied into one file, of which <see cref="ClusterBackup"/> makes a cluster again. Any member will do; call
-    /// <see cref="ReadBarrierAsync"/> before to miss nothing that others have acknowledged.
+    /// Writes everything that this node's state machine has applied to one backup file, from which <see cref="ClusterBackup"/> can restore
+    /// a cluster. It need not run on the leader. Call <see cref="ReadBarrierAsync"/> first to include all acknowledged writes.
     /// </summary>
-    /// <param name="destination">Takes the file, in order; stays open.</param>
-    /// <param name="cancellationToken">Ends it; what was written is of no use then.</param>
-    /// <returns>What the file holds.</returns>
+    /// <param name="destination">Receives the backup sequentially, and is left open.</param>
+    /// <param name="cancellationToken">Cancels the backup. The partial output is unusable.</param>
+    /// <returns>The metadata of the snapshot in the backup.</returns>
     /// <exception cref="NotLeaderException">This replica has diverged (<see cref="RaftStatus.IsStateDiverged"/>).</exception>
     /// <inheritdoc cref="TakeSnapshotAsync"/>
     public async Task<SnapshotMetadata> BackupAsync(Stream destination, CancellationToken cancellationToken = default)

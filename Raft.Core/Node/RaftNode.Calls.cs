@@ -86,7 +86,7 @@ public sealed partial class RaftNode
         return ValueTask.FromException(Refusal());
     }
 
-    /// <summary>What is asked of a node that does not run yet would wait for nothing.</summary>
+    /// <summary>Throws if the node has not been started, because the call would never complete.</summary>
     private void RequireStarted()
     {
         if (Volatile.Read(ref _started) == 0)

@@ -55,7 +55,10 @@ public sealed partial class RaftNode
         TellChange(before, now);
     }
 
-    /// <summary>Apart from <see cref="NoticeChange"/>, which each turn calls: what a lambda captures is allocated as soon as its method begins.</summary>
+    /// <summary>
+    /// Separate from <see cref="NoticeChange"/>, which runs in every iteration, because a lambda's closure is allocated when its method
+    /// begins.
+    /// </summary>
     private void ChangeMembers(ClusterConfiguration members)
     {
         _unreachable.RemoveWhere(peer => !members.Contains(peer));
@@ -147,14 +150,16 @@ public sealed partial class RaftNode
         return now.Configuration.IsVoter(Id) ? StepDownReason.QuorumLost : StepDownReason.Removed;
     }
 
-    /// <summary>The token is cancelled here and now; what was registered on it runs elsewhere, so that it can't hold up the node.</summary>
+    /// <summary>
+    /// Cancels the leadership token immediately. Its callbacks run on the thread pool, so that they cannot block the node.
+    /// </summary>
     private void EndLeadership()
     {
         _ = _leadership?.CancelAsync();
         _leadership = null;
     }
 
-    /// <summary>Nobody hears of the node any more.</summary>
+    /// <summary>Ends the node's leadership token, events and metrics.</summary>
     private void EndObservation()
     {
         EndLeadership();
@@ -183,7 +188,7 @@ public sealed partial class RaftNode
     [LoggerMessage(Level = LogLevel.Information, Message = "{Role} in term {Term}, leader {Leader}")]
     private partial void LogRole(Role role, ulong term, NodeId leader);
 
-    /// <summary>What of the core is compared from turn to turn.</summary>
+    /// <summary>The core's state that is compared between iterations of the loop.</summary>
     private readonly record struct CoreView(
         ulong Term, Role Role, NodeId Leader, NodeId TransferTarget, ClusterConfiguration Configuration, bool IsSettled)
     {

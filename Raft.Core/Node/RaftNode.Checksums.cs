@@ -65,7 +65,10 @@ public sealed partial class RaftNode
         }
     }
 
-    /// <summary>Stores the verdict, so that a restart does not undo it, and ends the calls that this state would answer.</summary>
+    /// <summary>
+    /// Persists whether this replica has diverged, so that a restart does not reset it, and fails the calls that a diverged state would
+    /// answer.
+    /// </summary>
     private void FollowDivergence()
     {
         _identity?.Own.SetState(_core.IsStateDiverged, isCopied: _checksums is not null && _core.IsStateCopied);

@@ -10,16 +10,19 @@ namespace Raft.Core.Node;
 // What storage and transport carry bounds what the node takes.
 public sealed partial class RaftNode
 {
-    /// <summary>Largest configuration in bytes: nodes refuse a larger one in a snapshot, because decoded it takes many times as much memory.</summary>
+    /// <summary>
+    /// The maximum size of a configuration in bytes. Nodes reject a larger one in a snapshot, because it takes many times more memory when
+    /// decoded.
+    /// </summary>
     internal const int MaxConfigurationBytes = 256 << 10;
 
-    /// <summary>Largest payload that this node can both keep and send.</summary>
+    /// <summary>The largest payload that this node can both store and send.</summary>
     private int MaxPayloadBytes => (int)Math.Min(_storage.MaxPayloadBytes, _transport.MaxEntriesBytes - Entry.Overhead);
 
     private int MaxCommandBytes => Math.Min(_options.Raft.MaxEntryBytes, MaxPayloadBytes);
 
-    /// <summary>A mailbox that takes nothing that storage and transport can't carry.</summary>
-    /// <exception cref="ValidationException">The founding configuration is too large.</exception>
+    /// <summary>Creates a mailbox that rejects entries too large for the storage or the transport.</summary>
+    /// <exception cref="ValidationException">The initial configuration is too large.</exception>
     private Mailbox CreateMailbox()
     {
         // Managed groups have small pages on purpose.
@@ -38,7 +41,7 @@ public sealed partial class RaftNode
         return new Mailbox(_options.MailboxCapacity, _options.MailboxBytes, limit, Scheduler);
     }
 
-    /// <summary>The core's options, within what storage and transport carry.</summary>
+    /// <summary>The core's options, capped at the limits of the storage and the transport.</summary>
     private RaftOptions CreateCoreOptions()
     {
         RaftOptions asked = _options.Raft;
@@ -56,8 +59,8 @@ public sealed partial class RaftNode
         };
     }
 
-    /// <summary>Ends a call that would make the configuration larger than an entry can be.</summary>
-    /// <returns>Whether it did.</returns>
+    /// <summary>Fails a call that would make the configuration too large for an entry.</summary>
+    /// <returns>Whether the call was failed.</returns>
     private bool RefuseTooLarge(MembershipCall call)
     {
         ConfigurationChanger.Apply(_core.Configuration, call.Change, out ClusterConfiguration next);

@@ -50,7 +50,7 @@ public sealed partial class RaftNode
         await FinishAsync(applying).ConfigureAwait(false);
     }
 
-    /// <summary>Runs a loop beside the node's; when it fails the node stops.</summary>
+    /// <summary>Runs a background loop, and stops the node if it fails.</summary>
     private async Task GuardAsync(NodeWork kind, Func<CancellationToken, Task> loop)
     {
         try
@@ -68,7 +68,7 @@ public sealed partial class RaftNode
         }
     }
 
-    /// <summary>Feeds the core with what waits, and does what it asks. Returns true when there may be more to do at once.</summary>
+    /// <summary>Passes pending inputs to the core and executes its output. Returns true if more work may be pending.</summary>
     private bool RunOnce()
     {
         _mailbox.LetTickWait(false);
@@ -171,7 +171,10 @@ public sealed partial class RaftNode
         return true;
     }
 
-    /// <summary>Leases depend on the time being read after whatever comes next was taken. Without leases, only reads of a bounded age need it.</summary>
+    /// <summary>
+    /// Passes the time to the core. Leases require that it is read after the next input is dequeued. Without leases, only reads with
+    /// bounded staleness need it.
+    /// </summary>
     private void TellTime()
     {
         if (_options.Raft.LeaseReads || _readsAreTimed)
@@ -240,8 +243,8 @@ public sealed partial class RaftNode
     }
 
     /// <summary>
-    /// No timeout ends with the first tick after the leader's heartbeat, so it can be counted when the next heartbeat comes. An idle follower then has one
-    /// turn a tick and not two, which tells where a process has many.
+    /// No timeout expires on the first tick after the leader's heartbeat, so that tick can wait for the next heartbeat. An idle follower
+    /// then runs one iteration per tick instead of two, which matters in a process with many groups.
     /// </summary>
     private bool IsHeartbeatAmongGroups(in Message message)
         => message.Type == MessageType.HeartbeatRequest && message.From == _core.Leader && _options.Ticker is not null;
@@ -281,7 +284,7 @@ public sealed partial class RaftNode
         _metrics.OnProposalEnded(proposer.TrySetException(reason) ? outcome : ProposalOutcome.Cancelled, startedAt);
     }
 
-    /// <summary>All reads that arrived in one turn share one lease, round of heartbeats or request to the leader.</summary>
+    /// <summary>All reads that arrived in one iteration share one lease check, heartbeat round or request to the leader.</summary>
     private void BeginReadRound()
     {
         if (_reads.HasArrived && _core.Role != Role.Leader)
@@ -324,7 +327,9 @@ public sealed partial class RaftNode
         }
     }
 
-    /// <summary>The write is on its way before the messages, and both travel at the same time: only promises wait for it.</summary>
+    /// <summary>
+    /// Executes the core's output. The write starts first and runs in parallel with the messages; only those that depend on it wait.
+    /// </summary>
     private void CarryOut()
     {
         if (_ready.Write is { } write)

@@ -10,7 +10,7 @@ public sealed partial class RaftNode
     private readonly List<MembershipCall> _changes = [];
     private bool _transportKnowsStrangers;
 
-    /// <summary>Given the present and the next members, says why the change must wait; <c>null</c> if it need not.</summary>
+    /// <summary>Given the current and the next configuration, returns why the change must wait; <c>null</c> if it need not.</summary>
     internal Func<ClusterConfiguration, ClusterConfiguration, string?>? ChangeGuard { get; set; }
 
     /// <inheritdoc/>
@@ -82,7 +82,7 @@ public sealed partial class RaftNode
         }
     }
 
-    /// <summary>Changes whose learners had to catch up go on when they have.</summary>
+    /// <summary>Continues the changes whose learners have caught up.</summary>
     private void ContinueChanges()
     {
         if (_changes.Count > 0)
@@ -191,8 +191,8 @@ public sealed partial class RaftNode
     }
 
     /// <summary>
-    /// A change is done when a configuration at or behind its entry is committed and not joint. When the term of its entry is over before, nobody here knows
-    /// what becomes of it; a leader that removed itself has seen it committed.
+    /// Completes changes. A change is done when a configuration at or after its entry is committed and not joint. If the term of its entry
+    /// ends first, the outcome is unknown; a leader that removed itself has seen the commit.
     /// </summary>
     private void EndChanges()
     {
@@ -224,7 +224,10 @@ public sealed partial class RaftNode
         return isDone || isOver;
     }
 
-    /// <summary>Founders are expected to differ from later members, unless an empty node relies on them to find its cluster.</summary>
+    /// <summary>
+    /// Logs a difference between the initial and the current members. That is expected, unless an empty node needs the initial members to
+    /// find its cluster.
+    /// </summary>
     private void CompareFounders()
     {
         (ClusterConfiguration founders, ClusterConfiguration members) = (_options.Configuration, _core.Configuration);

@@ -12,7 +12,8 @@ public sealed partial class RaftNode
     private long _awakeAt;
 
     /// <summary>
-    /// The ticks that came, and the first thing that the loop does in each turn: what it does next must not rest on what was true before the machine was suspended.
+    /// Takes the pending ticks and detects a suspension. It runs first in each iteration, so that nothing relies on state from before the
+    /// machine was suspended.
     /// </summary>
     private int TakeTicks()
     {
@@ -45,8 +46,8 @@ public sealed partial class RaftNode
     }
 
     /// <summary>
-    /// True when there was no tick for an election timeout, and the machine slept for a part of it: by the clock of the timers less time has passed. A process that just gets no
-    /// processor is not meant, since its followers are often without one, too.
+    /// True if there was no tick for an election timeout and the machine was suspended for part of it, so that less time has passed on the
+    /// timers' clock. CPU starvation does not count, because it often affects the followers too.
     /// </summary>
     private bool HasSlept(out TimeSpan silence)
     {

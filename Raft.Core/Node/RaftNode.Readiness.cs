@@ -17,7 +17,7 @@ public sealed partial class RaftNode
     /// <summary><see cref="RaftStatus.IsReady"/> is true, or has been since the start. Safe to read from any thread.</summary>
     internal bool HasBeenReady => _wasReady || Status.IsReady;
 
-    /// <summary>The last entry that was committed when this node found the leader that it has now; <c>null</c> until the leader has told.</summary>
+    /// <summary>The commit index when this node found its current leader; <c>null</c> until the leader has reported it.</summary>
     private ulong? Tail => Volatile.Read(ref _tail) is var tail && tail != Unknown ? tail : null;
 
     /// <summary>The leader has committed entries that this node lacks, and none has arrived for five election timeouts.</summary>

@@ -13,7 +13,7 @@ public sealed partial class RaftNode
     /// </summary>
     public Task StateMachineReleased => _released.Task;
 
-    /// <summary>Waits for the other loops, but not for ever: the state machine is not ours.</summary>
+    /// <summary>Waits for the other loops with a timeout, because the application's state machine may hang.</summary>
     private async Task AwaitStateMachineAsync(Task applying)
     {
         try

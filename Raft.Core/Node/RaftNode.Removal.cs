@@ -10,7 +10,7 @@ public sealed partial class RaftNode
     private bool _isRemoved;
     private RemovedFromClusterException? _removal;
 
-    /// <summary>Why the node stops or has stopped, for those who wait for it; <c>null</c> when it was asked to.</summary>
+    /// <summary>Why the node is stopping or has stopped, for pending calls; <c>null</c> if the stop was requested.</summary>
     private Exception? StopReason => _failure ?? _removal;
 
     private void NoticeRemoval()

@@ -8,8 +8,8 @@ namespace Raft.Core.Node;
 public sealed partial class RaftNode
 {
     /// <summary>
-    /// A state may take long to serialize before the first byte of it is written, and meanwhile only later snapshots wait: much more patience than with a step that all
-    /// commands wait for.
+    /// The stall timeout of a snapshot, as a multiple of that of a state machine call. It is much longer, because serialization may take
+    /// long before the first byte is written, and only later snapshots wait for it.
     /// </summary>
     private const long SavePatience = 30;
 
@@ -29,7 +29,7 @@ public sealed partial class RaftNode
 
     private bool IsStateMachineStalled => _turnsTicked - _stepSeenAt > _options.MaxApplyStallTicks;
 
-    /// <summary>An entry of the log waits long to be committed or applied, although no single step may have stalled.</summary>
+    /// <summary>A log entry has waited too long to be committed or applied, even if no single call has stalled.</summary>
     private bool IsApplyDelayed => _turnsTicked - _awaitedEntry.Tick > Math.Max(ForwardTicks, _options.MaxApplyStallTicks / 2);
 
     private string WhyNobodyTookOver
@@ -46,7 +46,9 @@ public sealed partial class RaftNode
         }
     }
 
-    /// <summary>Looks each turn at what others do for the node, and keeps it out of leadership while it could not serve.</summary>
+    /// <summary>
+    /// Checks the storage and the state machine in each iteration, and keeps the node from leading while it could not serve.
+    /// </summary>
     private void WatchStalls()
     {
         // Ticks that come all at once, after the process was paused, were no time for the state machine either.
@@ -107,7 +109,7 @@ public sealed partial class RaftNode
         }
     }
 
-    /// <summary>A successor that is asked to campaign spares the others the wait for an election timeout. When none takes over, the node just stops leading.</summary>
+    /// <summary>Transfers leadership, which saves an election timeout. If no voter takes over, the node steps down.</summary>
     private void GiveUpLeadership()
     {
         if (_core.IsWithdrawn)
@@ -126,8 +128,8 @@ public sealed partial class RaftNode
     }
 
     /// <summary>
-    /// A command on which every state machine hangs would send leadership round for ever. So a leader stays, whose log and elections are sound, until another member
-    /// has got beyond the step that it hangs in.
+    /// Handles a stalled state machine. A command that hangs every replica would make leadership rotate forever, so a leader stays until
+    /// another member has applied more; its log and elections still work.
     /// </summary>
     private void LeaveLeadershipToWhoeverIsAhead()
     {
@@ -144,7 +146,9 @@ public sealed partial class RaftNode
         }
     }
 
-    /// <summary>A slow leader is better than none: it stays when nobody takes over.</summary>
+    /// <summary>
+    /// Transfers leadership away from a slow disk. A slow leader is better than none, so it stays if no voter takes over.
+    /// </summary>
     private void LeaveLeadershipToFasterDisk()
     {
         if (_core.Role == Role.Leader && _core.TransferTarget.IsNone && _slowDisk.OnTick(_core.Term, _core.StableIndex, _core.CommitIndex, _core.LastLogId.Index)
@@ -154,7 +158,7 @@ public sealed partial class RaftNode
         }
     }
 
-    /// <summary>What waits here for the state machine can be had elsewhere.</summary>
+    /// <summary>Fails the calls that wait for a stalled state machine on a non-leader, because another node can serve them.</summary>
     private void EndCallsIfStepHangs()
     {
         _endedCallsInStep &= IsStateMachineStalled;

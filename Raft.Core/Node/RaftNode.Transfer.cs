@@ -42,7 +42,7 @@ public sealed partial class RaftNode
         }
     }
 
-    /// <summary>Calls that are still under way when the node stops would have an unknown outcome.</summary>
+    /// <summary>Transfers leadership, and waits for the pending calls, whose outcome would be unknown if the node stopped first.</summary>
     private async Task TransferAndDrainAsync()
     {
         await TransferLeadershipAsync().ConfigureAwait(false);

@@ -41,7 +41,10 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
     private Exception? _failure;
     private int _started;
 
-    /// <summary>Creates a node that does nothing until <see cref="Start"/>. It does not own storage and transport: dispose them after the node.</summary>
+    /// <summary>
+    /// Creates a node that does nothing until <see cref="Start"/>. It does not own the storage or the transport: dispose them after the
+    /// node.
+    /// </summary>
     /// <param name="options">The node's identity and timing.</param>
     /// <param name="storage">Opened, and not in use elsewhere.</param>
     /// <param name="transport">Not started.</param>
@@ -50,10 +53,10 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
     /// <see cref="ISnapshotStateMachine"/>.
     /// </param>
     /// <param name="time">
-    /// Source of ticks and of real time. By default, and in place of <see cref="TimeProvider.System"/>, <see cref="BootTimeProvider"/>, which also counts the time in
-    /// which the machine is suspended.
+    /// The source of ticks and of real time. For <c>null</c> or <see cref="TimeProvider.System"/>, the node uses
+    /// <see cref="BootTimeProvider"/>, which also counts the time for which the machine is suspended.
     /// </param>
-    /// <param name="logger">Receives elections and failures.</param>
+    /// <param name="logger">Logs elections and failures.</param>
     /// <exception cref="System.ComponentModel.DataAnnotations.ValidationException">An option is out of its bounds.</exception>
     /// <exception cref="InvalidOperationException">The state machine is older than the version that the log has activated.</exception>
     public RaftNode(
@@ -217,17 +220,19 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
     /// <inheritdoc/>
     public async ValueTask DisposeAsync() => await StopAsync().ConfigureAwait(false);
 
-    /// <summary>True once a call that the mailbox refuses is refused because the node stops.</summary>
+    /// <summary>True once the node is stopping, which is then the reason why the mailbox rejects calls.</summary>
     private bool IsStopping => _stop.IsCancellationRequested || _completion.Task.IsCompleted;
 
-    /// <summary>What storage and transport see of the node.</summary>
+    /// <summary>Receives the callbacks of the storage and the transport.</summary>
     private sealed class Listener(RaftNode node) : IStorageListener, ITransportListener
     {
         public void OnPersisted(ulong sequence) => node._mailbox.PostPersisted(sequence);
 
         public void OnFailed(Exception error) => node.Fail(error);
 
-        /// <summary>A message of a group that arrives here has met no <see cref="Groups.SharedTransport"/>: it is meant for another log.</summary>
+        /// <summary>
+        /// Drops a message for another group: it has bypassed <see cref="Groups.SharedTransport"/>, and belongs to another log.
+        /// </summary>
         public bool OnMessage(in Message message) => message.Group.IsDefault && node._mailbox.TryPost(NodeInput.OfMessage(message));
 
         public void OnUnreachable(NodeId peer) => node._mailbox.TryPost(NodeInput.OfUnreachable(peer));

@@ -9,16 +9,16 @@ public sealed record RaftStatus
     /// <summary>This node.</summary>
     public required NodeId Id { get; init; }
 
-    /// <summary>Its role.</summary>
+    /// <summary>This node's role.</summary>
     public required Role Role { get; init; }
 
-    /// <summary>Its current term.</summary>
+    /// <summary>This node's current term.</summary>
     public required ulong Term { get; init; }
 
     /// <summary>The leader of <see cref="Term"/> as far as known.</summary>
     public required NodeId Leader { get; init; }
 
-    /// <summary>Time this node has led in <see cref="Term"/>; zero on others.</summary>
+    /// <summary>How long this node has been the leader in <see cref="Term"/>; zero if it is not the leader.</summary>
     public TimeSpan LeadingFor { get; init; }
 
     /// <summary>Time since this node last led or heard from a leader; <c>null</c> if it has done neither since it started.</summary>
@@ -66,7 +66,7 @@ public sealed record RaftStatus
     public IReadOnlyList<NodeId> RejoiningMembers { get; init; } = [];
 
     /// <summary>
-    /// The founders whose answer this empty node needs before it bootstraps (<see cref="RaftNodeOptions.WaitForAllFounders"/>), in
+    /// The initial members that must respond before this empty node bootstraps (<see cref="RaftNodeOptions.WaitForAllFounders"/>), in
     /// ascending order.
     /// </summary>
     public IReadOnlyList<NodeId> AwaitedFounders { get; init; } = [];
@@ -104,7 +104,7 @@ public sealed record RaftStatus
     /// <summary>An entry of its log has waited for several election timeouts to be committed or applied.</summary>
     internal bool IsApplyDelayed { get; init; }
 
-    /// <summary>Index of the last entry in its log.</summary>
+    /// <summary>The index of the last entry in this node's log.</summary>
     public required ulong LastIndex { get; init; }
 
     /// <summary>The highest index of this node's log that is known to be committed.</summary>
@@ -113,10 +113,10 @@ public sealed record RaftStatus
     /// <summary>The highest commit index that a leader has reported. It exceeds <see cref="CommitIndex"/> while this node lags.</summary>
     public ulong LeaderCommitIndex { get; init; }
 
-    /// <summary>Highest index that its state machine has applied.</summary>
+    /// <summary>The highest index that this node's state machine has applied.</summary>
     public required ulong AppliedIndex { get; init; }
 
-    /// <summary>The configuration in force.</summary>
+    /// <summary>The current configuration.</summary>
     public required ClusterConfiguration Configuration { get; init; }
 
     /// <summary>The index of the entry that holds <see cref="Configuration"/>; 0 if there is none.</summary>
@@ -140,7 +140,7 @@ public sealed record RaftStatus
     /// <summary>A graceful stop has begun. The node is not ready, but serves calls until <see cref="IsStopped"/>.</summary>
     public bool IsStopping { get; init; }
 
-    /// <summary>The node has stopped, on request or for <see cref="Failure"/>.</summary>
+    /// <summary>The node has stopped, on request or because of <see cref="Failure"/>.</summary>
     public bool IsStopped { get; init; }
 
     /// <summary>The error that stopped the node; <c>null</c> if there was none.</summary>

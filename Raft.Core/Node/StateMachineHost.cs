@@ -8,17 +8,17 @@ using Raft.Core.Storage;
 namespace Raft.Core.Node;
 
 /// <summary>
-/// Calls the state machine, which is not ours: contains what it throws where the node can go on without, and names the step where it can't. Used by the thread that
-/// applies commands.
+/// Calls the application's state machine. It catches exceptions that the node can survive, and logs the failed step for the others. Used by
+/// the thread that applies commands.
 /// </summary>
 internal sealed partial class StateMachineHost(IStateMachine machine, IRaftStorage storage, Action<Exception> onSnapshotAbandoned, ILogger logger)
 {
     private readonly ILogger _logger = logger;
 
-    /// <summary>Whether the state can be saved at all.</summary>
+    /// <summary>Whether the state machine supports snapshots.</summary>
     public bool CanSave => machine is ISnapshotStateMachine;
 
-    /// <summary>Applies a command. What it throws stops the node.</summary>
+    /// <summary>Applies a command. An exception stops the node.</summary>
     public ReadOnlyMemory<byte> Apply(in Entry entry)
     {
         try
@@ -32,7 +32,7 @@ internal sealed partial class StateMachineHost(IStateMachine machine, IRaftStora
         }
     }
 
-    /// <summary>Captures the state, if it can be saved at all. A failure costs that snapshot.</summary>
+    /// <summary>Captures the state if the state machine supports snapshots. A failure only skips that snapshot.</summary>
     public bool TryCapture([NotNullWhen(true)] out IStateMachineSnapshot? captured)
     {
         captured = null;
@@ -56,7 +56,8 @@ internal sealed partial class StateMachineHost(IStateMachine machine, IRaftStora
     }
 
     /// <summary>
-    /// Restores the state. The content is read to its end, so that its checksum is verified before anything that follows is applied to it. What is thrown stops the node.
+    /// Restores the state. The content is read to its end, so that its checksum is verified before any later entry is applied. An exception
+    /// stops the node.
     /// </summary>
     public void Restore(SnapshotMetadata snapshot)
     {

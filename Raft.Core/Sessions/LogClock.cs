@@ -3,10 +3,10 @@ using Raft.Core.StateMachine;
 namespace Raft.Core.Sessions;
 
 /// <summary>
-/// The time by the log, the same on every node: the latest time that a leader wrote into a command, which never falls. A state machine
-/// behind a <see cref="SessionStateMachine"/> asks it in <see cref="IStateMachine.Apply"/>, where the machine's own clock would tell each
-/// node something else. During a call it shows the time of the current command. Between calls it shows the time of the last applied entry,
-/// also after a restore and once a durable state machine is open.
+/// A replicated clock that is the same on every node: the latest time that a leader wrote into a command. It never goes backwards. A state
+/// machine wrapped in a <see cref="SessionStateMachine"/> reads it in <see cref="IStateMachine.Apply"/>, where the system clock would
+/// differ between nodes. During a call, it returns the time of the current command. Between calls, it returns the time of the last applied
+/// entry, also after a restore and once a durable state machine is open.
 /// </summary>
 public sealed class LogClock : TimeProvider
 {
@@ -21,7 +21,7 @@ public sealed class LogClock : TimeProvider
     /// <inheritdoc/>
     public override long GetTimestamp() => Volatile.Read(ref _milliseconds);
 
-    /// <summary>Not to be had: nothing happens between two commands.</summary>
+    /// <summary>Not supported, because this clock does not advance between commands.</summary>
     /// <exception cref="NotSupportedException">Always.</exception>
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
         => throw new NotSupportedException("Log time advances only with commands, so it has no timers. Check deadlines in Apply.");

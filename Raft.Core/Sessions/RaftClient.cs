@@ -46,7 +46,7 @@ public sealed class RaftClient : IAsyncDisposable
 
     /// <inheritdoc cref="RaftSession.ProposeAsync(ReadOnlyMemory{byte}, CancellationToken)"/>
     /// <remarks><see cref="RaftSessionOptions.RetryFor"/> counts from the call, and includes the opening of a session.</remarks>
-    /// <exception cref="SessionExpiredException">The session has expired, and an earlier attempt may have carried the command out.</exception>
+    /// <exception cref="SessionExpiredException">The session has expired, and an earlier attempt may have applied the command.</exception>
     public async ValueTask<ReadOnlyMemory<byte>> ProposeAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken = default)
     {
         long began = Sender.Time.GetTimestamp();
@@ -66,7 +66,7 @@ public sealed class RaftClient : IAsyncDisposable
         }
     }
 
-    /// <summary>Ends the keep-alive; the session then expires. Call it once no command is under way.</summary>
+    /// <summary>Stops the keep-alive; the session then expires. Call it once no command is in progress.</summary>
     public async ValueTask DisposeAsync()
     {
         await _stop.CancelAsync().ConfigureAwait(false);

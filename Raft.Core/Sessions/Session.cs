@@ -2,7 +2,9 @@ using System.Runtime.InteropServices;
 
 namespace Raft.Core.Sessions;
 
-/// <summary>One session: which of its commands were carried out, as far as the client may still ask. A link of the table's list, in order of last use.</summary>
+/// <summary>
+/// One session, with the replies to the applied commands that the client may still retry. It is a node of the table's LRU list.
+/// </summary>
 internal sealed class Session(ulong id)
 {
     private readonly List<KeptReply> _replies = [];
@@ -12,7 +14,7 @@ internal sealed class Session(ulong id)
     /// <summary>Log time of the last use, in milliseconds.</summary>
     public ulong LastUsed { get; set; }
 
-    /// <summary>Lowest sequence that may still be asked for; nothing below is carried out or answered again.</summary>
+    /// <summary>The lowest sequence number that the client may still retry. Lower ones are neither applied nor answered again.</summary>
     public ulong LowestUnanswered { get; private set; } = 1;
 
     /// <summary>The kept replies in ascending order of sequence, none below <see cref="LowestUnanswered"/>.</summary>
@@ -24,7 +26,7 @@ internal sealed class Session(ulong id)
 
     public Session? Newer { get; set; }
 
-    /// <summary>The reply to a command that was carried out, or <c>null</c>.</summary>
+    /// <summary>The reply to a command that was applied, or <c>null</c>.</summary>
     public byte[]? Find(ulong sequence)
     {
         int place = PlaceOf(sequence);
@@ -73,7 +75,7 @@ internal sealed class Session(ulong id)
         }
     }
 
-    /// <summary>Place of the first reply that is not below a sequence. New commands come last nearly always.</summary>
+    /// <summary>The position of the first reply at or above a sequence number. New commands almost always belong at the end.</summary>
     private int PlaceOf(ulong sequence)
     {
         int low = 0;

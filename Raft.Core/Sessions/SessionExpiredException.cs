@@ -1,11 +1,11 @@
 namespace Raft.Core.Sessions;
 
-/// <summary>The cluster does not know the session any more: it was not used for too long, gave way to others, or was closed. Open another one.</summary>
+/// <summary>The cluster no longer has the session: it timed out, was evicted for other sessions, or was closed. Open a new one.</summary>
 public sealed class SessionExpiredException : Exception
 {
     /// <summary>Creates the exception.</summary>
     /// <param name="session">The session.</param>
-    /// <param name="outcomeUnknown">Whether an earlier attempt of the command may have been carried out.</param>
+    /// <param name="outcomeUnknown">Whether an earlier attempt may have applied the command.</param>
     public SessionExpiredException(ulong session, bool outcomeUnknown)
         : base(outcomeUnknown
             ? $"Session {session} has expired; the command may have been applied before."
@@ -19,7 +19,7 @@ public sealed class SessionExpiredException : Exception
     public ulong Session { get; }
 
     /// <summary>
-    /// True when an earlier attempt of the command ended without an answer and may have been carried out; false when the command was certainly not carried out.
+    /// True if an earlier attempt got no response and may have applied the command; false if the command was certainly not applied.
     /// </summary>
     public bool OutcomeUnknown { get; }
 }

@@ -4,7 +4,9 @@ using Raft.Core.Node;
 
 namespace Raft.Core.Sessions;
 
-/// <summary>Sends one command until the cluster has answered it, or the time is over. For commands that are safe to repeat. Safe to use from any thread.</summary>
+/// <summary>
+/// Retries one command until the cluster responds or the time limit expires. For commands that are safe to repeat. Thread-safe.
+/// </summary>
 internal sealed class SessionSender
 {
     /// <summary><c>null</c> in a process without a node.</summary>
@@ -32,9 +34,9 @@ internal sealed class SessionSender
     public TimeProvider Time { get; }
 
     /// <summary>Sends a command until it is answered.</summary>
-    /// <param name="encode">Makes the bytes of an attempt.</param>
-    /// <param name="take">Takes a reply; returns false when the command must be sent again.</param>
-    /// <param name="onUnknown">An attempt ended without an answer.</param>
+    /// <param name="encode">Encodes one attempt.</param>
+    /// <param name="take">Handles a reply; returns false if the command must be sent again.</param>
+    /// <param name="onUnknown">Called when an attempt ends without a response.</param>
     /// <param name="cancellationToken">Ends the attempts.</param>
     public ValueTask SendAsync(
         Func<byte[]> encode, Func<ReadOnlyMemory<byte>, bool> take, Action? onUnknown, CancellationToken cancellationToken)
@@ -47,7 +49,7 @@ internal sealed class SessionSender
     /// <summary>True when a call that began at that timestamp may begin no further attempt.</summary>
     public bool IsOver(long began) => Time.GetElapsedTime(began) >= Options.RetryFor;
 
-    /// <summary>What is left of that call's time, within what a timer takes.</summary>
+    /// <summary>The time left for a call that began at that timestamp, capped at a timer's maximum.</summary>
     public TimeSpan TimeLeft(long began)
         => TimeSpan.FromMilliseconds(Math.Clamp((Options.RetryFor - Time.GetElapsedTime(began)).TotalMilliseconds, 0, int.MaxValue));
 

@@ -1,6 +1,6 @@
 namespace Raft.Core.StateMachine;
 
-/// <summary>A layer before the application's state machine. The node looks behind it for optional interfaces.</summary>
+/// <summary>A wrapper around the application's state machine. The node unwraps it to find optional interfaces.</summary>
 internal interface IStateMachineWrapper
 {
     object Inner { get; }

@@ -6,7 +6,7 @@ internal sealed class MemorySnapshots
     private readonly Lock _lock = new();
     private readonly Dictionary<SnapshotMetadata, byte[]> _sealed = [];
 
-    /// <summary>Whether a snapshot is there.</summary>
+    /// <summary>Whether a snapshot exists.</summary>
     public bool Contains(SnapshotMetadata snapshot)
     {
         lock (_lock)
@@ -15,7 +15,7 @@ internal sealed class MemorySnapshots
         }
     }
 
-    /// <summary>Takes a snapshot.</summary>
+    /// <summary>Adds a sealed snapshot.</summary>
     public void Add(SnapshotMetadata snapshot, byte[] content)
     {
         lock (_lock)
@@ -24,13 +24,15 @@ internal sealed class MemorySnapshots
         }
     }
 
-    /// <summary>Forgets the snapshots whose place <paramref name="newest"/> has taken. A later one, which no write has named yet, stays.</summary>
+    /// <summary>
+    /// Removes the snapshots that <paramref name="newest"/> replaces. A later one that no write has referenced yet is kept.
+    /// </summary>
     public void Supersede(SnapshotMetadata newest) => Forget(snapshot => snapshot.Id.Index <= newest.Id.Index && snapshot != newest);
 
-    /// <summary>Forgets all but one.</summary>
+    /// <summary>Removes all snapshots but one.</summary>
     public void ForgetOthers(SnapshotMetadata? kept) => Forget(snapshot => snapshot != kept);
 
-    /// <summary>As <see cref="IRaftStorage.OpenSnapshot"/>.</summary>
+    /// <summary>Opens a sealed snapshot for <see cref="IRaftStorage.OpenSnapshot"/>.</summary>
     public Stream Open(SnapshotMetadata snapshot)
     {
         lock (_lock)

@@ -61,8 +61,8 @@ public sealed class ClusterSimulation<TMachine>
     public bool CompareSnapshots { get; init; } = true;
 
     /// <summary>
-    /// Whether the state machine runs behind client sessions, which also drive <see cref="ReplicaContext.LogClock"/>. Turn it off only for
-    /// a state machine that cannot run behind them. The default is <c>true</c>.
+    /// Whether the state machine is wrapped in client sessions, which also drive <see cref="ReplicaContext.LogClock"/>. Turn it off only
+    /// for a state machine that cannot run with sessions. The default is <c>true</c>.
     /// </summary>
     public bool UseSessions { get; init; } = true;
 

@@ -46,10 +46,10 @@ internal static partial class Libc
         SyncAll(directory, path);
     }
 
-    /// <summary>Whether this user may change a file or a directory, on a file system that can be changed.</summary>
+    /// <summary>Whether this user can write to a file or a directory. False on a read-only file system.</summary>
     public static bool MayWrite(string path) => Access(path, WriteAccess) == 0;
 
-    /// <summary>Gives back the room of a file's first bytes, which are zeros then. Does nothing on a file system that can't.</summary>
+    /// <summary>Deallocates a file's first bytes, which then read as zeros. Does nothing if the file system does not support it.</summary>
     public static void PunchHole(SafeFileHandle file, string path, long length)
     {
         if (FAllocate(file, KeepSizeAndPunchHole, 0, length) != 0 && Marshal.GetLastPInvokeError() != OperationNotSupported)
@@ -58,7 +58,7 @@ internal static partial class Libc
         }
     }
 
-    /// <summary>A hint to the kernel; what it answers says nothing that the next sync does not say.</summary>
+    /// <summary>Asks the kernel to start writeback. Errors are ignored, because the next sync reports them.</summary>
     public static void BeginWriteback(SafeFileHandle file, long offset, long length) => _ = SyncFileRange(file, offset, length, WriteRange);
 
     private static SyncFailedException SyncFailed(string path)

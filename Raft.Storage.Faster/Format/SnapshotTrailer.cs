@@ -7,12 +7,12 @@ using Raft.Storage.Faster.Disk;
 namespace Raft.Storage.Faster.Format;
 
 /// <summary>
-/// What stands behind a snapshot's content in its file, which holds nothing else:
+/// The trailer of a snapshot file, which holds only the content and then this:
 /// <code>
 /// configuration | crc32c u32 | magic u32 | version u32 | configuration length i32 | size i64 | checksum u32 | zero u32 |
 /// index u64 | term u64 | configuration index u64
 /// </code>
-/// The CRC covers the configuration and everything behind itself, and starts from the directory's salt.
+/// The CRC covers the configuration and everything after the CRC, and is seeded with the directory's salt.
 /// </summary>
 internal static class SnapshotTrailer
 {

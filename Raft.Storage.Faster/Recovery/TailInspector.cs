@@ -5,13 +5,13 @@ using Raft.Storage.Faster.Format;
 namespace Raft.Storage.Faster.Recovery;
 
 /// <summary>
-/// Judges the bytes behind the last good commit. Either they are a commit that a crash interrupted, which was never acknowledged and may go; or they
-/// had been durable and are damaged now, and an acknowledged entry may be among them.
+/// Classifies the bytes after the last valid commit. Either they are an unacknowledged commit that a crash interrupted, which can be
+/// discarded, or they were durable and are now corrupt, and may include an acknowledged entry.
 /// </summary>
 /// <remarks>
-/// They had been durable when a record of a later commit follows, since one commit is synced before the next is written; or when the interrupted
-/// commit is there to its very end with no sector missing, since an interrupted write leaves sectors out or stops early. What can't be told apart is
-/// the loss of whole sectors of the very last commit before a crash, on the disk's side, after it had confirmed them.
+/// They were durable if a record of a later commit follows, because each commit is synced before the next is written; or if the commit is
+/// complete with no sector missing, because an interrupted write omits sectors or stops early. The one case that cannot be detected is a
+/// disk that loses whole sectors of the last commit before a crash, after it has confirmed them.
 /// </remarks>
 internal sealed class TailInspector
 {
@@ -31,8 +31,8 @@ internal sealed class TailInspector
     }
 
     /// <summary>
-    /// Returns how many bytes lie between the last good commit and the end of all that was written; 0 when nothing follows. They are an interrupted
-    /// commit, or, when they had been durable, <paramref name="damage"/>.
+    /// Returns the number of bytes between the last valid commit and the end of the written data; 0 if nothing follows. They are an
+    /// interrupted commit or, if they were durable, <paramref name="damage"/>.
     /// </summary>
     public static long Inspect(SegmentFiles files, in Checkpoint last, uint salt, out StorageFinding? damage)
     {
@@ -64,7 +64,7 @@ internal sealed class TailInspector
         $"The log is damaged after index {_last.LastIndex}: a record at or behind {_files.Describe(_last.Until)} is not what was written, "
         + $"and {evidence}.");
 
-    /// <summary>Address behind the last byte that is not zero, and whether a sector before it holds nothing but zeros.</summary>
+    /// <summary>The address after the last nonzero byte, and whether a sector before it is all zeros.</summary>
     private long FindEnd(out bool sectorMissing)
     {
         long end = _last.Until;

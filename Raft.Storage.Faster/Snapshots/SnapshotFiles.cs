@@ -5,8 +5,8 @@ using Raft.Storage.Faster.Format;
 namespace Raft.Storage.Faster.Snapshots;
 
 /// <summary>
-/// The sealed snapshots of a directory, each in a file of its own that is never changed. Which of them is the newest is said by the log's commits alone; after
-/// a crash the others are deleted. Thread-safe.
+/// The sealed snapshots of a directory, each in its own immutable file. Only the log's commits determine which is the newest; the others
+/// are deleted after a crash. Thread-safe.
 /// </summary>
 internal sealed class SnapshotFiles
 {
@@ -20,7 +20,7 @@ internal sealed class SnapshotFiles
 
     /// <param name="disk">The directory.</param>
     /// <param name="remover">Deletes files.</param>
-    /// <param name="failures">Told of failed syncs.</param>
+    /// <param name="failures">Receives failed syncs.</param>
     /// <param name="marker">The marker of this opening.</param>
     /// <param name="newest">The snapshot that recovery found.</param>
     public SnapshotFiles(IDisk disk, FileRemover remover, SyncFailures failures, Marker marker, SnapshotMetadata? newest)
@@ -36,8 +36,8 @@ internal sealed class SnapshotFiles
         }
     }
 
-    /// <summary>Reads all of a snapshot's file; <c>null</c> when <paramref name="name"/> names none.</summary>
-    /// <exception cref="StorageCorruptedException">The file is missing, or is not what had been written.</exception>
+    /// <summary>Reads and verifies a whole snapshot file; <c>null</c> if <paramref name="name"/> is the default.</summary>
+    /// <exception cref="StorageCorruptedException">The file is missing or corrupt.</exception>
     public static SnapshotMetadata? Verify(IDisk disk, in SnapshotName name, uint salt)
     {
         if (name == default)
@@ -56,8 +56,8 @@ internal sealed class SnapshotFiles
         return Read(disk, fileName, salt, name);
     }
 
-    /// <summary>Reads all of a snapshot's file, whether a commit names it or not.</summary>
-    /// <exception cref="StorageCorruptedException">The file is not what had been written.</exception>
+    /// <summary>Reads and verifies a whole snapshot file, whether or not a commit references it.</summary>
+    /// <exception cref="StorageCorruptedException">The file is corrupt.</exception>
     public static SnapshotMetadata Read(IDisk disk, string fileName, uint salt)
     {
         SnapshotName itself;
@@ -69,7 +69,7 @@ internal sealed class SnapshotFiles
         return Read(disk, fileName, salt, itself);
     }
 
-    /// <summary>Names of the snapshots' files in a directory, short of <paramref name="kept"/>, and of everything half written.</summary>
+    /// <summary>The names of a directory's temporary files, and of its snapshot files other than <paramref name="kept"/>.</summary>
     public static IReadOnlyList<string> FindLeftovers(IEnumerable<string> names, in SnapshotName kept)
     {
         string keptFile = SnapshotName.FileOf(kept.Number);
@@ -88,7 +88,7 @@ internal sealed class SnapshotFiles
         return new SnapshotWriter(_disk, _remover, _failures, this, number, _salt);
     }
 
-    /// <summary>Takes a snapshot whose file is durable. False when an equal one is there.</summary>
+    /// <summary>Adds a snapshot whose file is durable. Returns false if an equal one exists.</summary>
     public bool TryAdd(SnapshotMetadata snapshot, in SnapshotName name)
     {
         lock (_gate)
@@ -107,8 +107,8 @@ internal sealed class SnapshotFiles
     }
 
     /// <summary>Opens the content of a sealed snapshot.</summary>
-    /// <exception cref="FileNotFoundException">It is not there.</exception>
-    /// <exception cref="StorageCorruptedException">Its file is not what had been written.</exception>
+    /// <exception cref="FileNotFoundException">The snapshot does not exist.</exception>
+    /// <exception cref="StorageCorruptedException">Its file is corrupt.</exception>
     public Stream Open(SnapshotMetadata snapshot)
     {
         const int buffer = 64 << 10;
@@ -121,7 +121,8 @@ internal sealed class SnapshotFiles
     }
 
     /// <summary>
-    /// Deletes the snapshots whose place the one called <paramref name="newest"/> has taken, durably. A later one stays: a write may be about to name it.
+    /// Deletes the snapshots that <paramref name="newest"/> has durably replaced. A later one is kept, because a write may be about to
+    /// reference it.
     /// </summary>
     public void Supersede(SnapshotName newest)
     {

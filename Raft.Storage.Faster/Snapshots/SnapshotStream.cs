@@ -5,8 +5,8 @@ using Raft.Storage.Faster.Format;
 namespace Raft.Storage.Faster.Snapshots;
 
 /// <summary>
-/// Reads the content of a snapshot's file. Whoever reads all of it from start to end does not get the last bytes unless the checksum holds; reads at other
-/// places do not count. One use, one thread.
+/// Reads the content of a snapshot file. A sequential read of the whole content returns the last bytes only if the checksum matches; reads
+/// at other offsets are not verified. Single-use and not thread-safe.
 /// </summary>
 internal sealed class SnapshotStream : Stream
 {
@@ -15,8 +15,8 @@ internal sealed class SnapshotStream : Stream
     private long _verified;
     private uint _checksum;
 
-    /// <summary>Takes the open file of the snapshot called <paramref name="name"/>, and closes it if there is something wrong.</summary>
-    /// <exception cref="StorageCorruptedException">It is not that snapshot, or its end is damaged.</exception>
+    /// <summary>Takes ownership of the open file of the snapshot <paramref name="name"/>, and closes it if it is invalid.</summary>
+    /// <exception cref="StorageCorruptedException">The file is another snapshot, or its trailer is corrupt.</exception>
     public SnapshotStream(IDiskFile file, uint salt, in SnapshotName name)
     {
         _file = file;
@@ -37,7 +37,7 @@ internal sealed class SnapshotStream : Stream
         }
     }
 
-    /// <summary>What the file says of itself.</summary>
+    /// <summary>The metadata in the file's trailer.</summary>
     public SnapshotMetadata Snapshot { get; }
 
     public override bool CanRead => true;
@@ -98,7 +98,7 @@ internal sealed class SnapshotStream : Stream
         base.Dispose(disposing);
     }
 
-    /// <summary>Goes on with the checksum where <paramref name="read"/> reaches beyond what it covers.</summary>
+    /// <summary>Extends the checksum with the part of <paramref name="read"/> that it does not cover yet.</summary>
     private void Verify(ReadOnlySpan<byte> read)
     {
         long known = _verified - _position;

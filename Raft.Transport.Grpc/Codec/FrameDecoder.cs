@@ -9,9 +9,9 @@ using MessageType = Raft.Core.Consensus.MessageType;
 namespace Raft.Transport.Grpc.Codec;
 
 /// <summary>
-/// Reads the messages of a <c>RaftFrame</c> one after the other. What it returns shares no memory with the frame. The frame comes from another machine,
-/// so nothing in it is believed: the entries of a message, by <see cref="Entry.Size"/>, and its piece of a snapshot may each take
-/// <paramref name="maxMessageSize"/> bytes of memory.
+/// Reads the messages of a <c>RaftFrame</c> in order. The results share no memory with the frame. The frame is untrusted input, so a
+/// message's entries (by <see cref="Entry.Size"/>) and its snapshot chunk are each limited to <paramref name="maxMessageSize"/> bytes of
+/// memory.
 /// </summary>
 internal ref struct FrameDecoder(ReadOnlySpan<byte> frame, long maxMessageSize)
 {

@@ -11,13 +11,13 @@ using Raft.Transport.Grpc.Security;
 namespace Raft.Transport.Grpc.Hosting;
 
 /// <summary>
-/// Connections whose other side has not proven yet to be a node of the cluster: strangers can open as many as they like. They have ten seconds for the
-/// first byte, and as many for the TLS handshake; and beyond a bound the one that waits longest is closed, because a node proves itself at once. Whoever
-/// is turned away is in the log. Safe for concurrent use.
+/// Connections that are not yet authenticated as nodes of the cluster, which any client can open. They get ten seconds for the first byte,
+/// and ten for the TLS handshake. Above a limit, the oldest is closed, because a real node authenticates at once. Rejections are logged.
+/// Thread-safe.
 /// </summary>
 internal sealed class Arrivals(PeerAuthentication authentication, RefusalLog refusals)
 {
-    /// <summary>How many may wait.</summary>
+    /// <summary>The maximum number of unauthenticated connections.</summary>
     public const int MaxWaiting = 256;
 
     private const byte TlsHandshakeRecord = 0x16;
@@ -160,7 +160,7 @@ internal sealed class Arrivals(PeerAuthentication authentication, RefusalLog ref
         }
     }
 
-    /// <summary>Once for a connection: what comes after the first reason follows from it.</summary>
+    /// <summary>Logs a rejection once per connection, because later errors follow from the first.</summary>
     private void Refuse(Arrival arrival, string why)
     {
         if (arrival.TryRefuse())
@@ -169,7 +169,7 @@ internal sealed class Arrivals(PeerAuthentication authentication, RefusalLog ref
         }
     }
 
-    /// <summary>A connection, and its place among those that wait.</summary>
+    /// <summary>A connection, and its node in the list of unauthenticated connections.</summary>
     private sealed class Arrival
     {
         private bool _refused;

@@ -54,7 +54,7 @@ public static class RaftBuilderExtensions
         return builder;
     }
 
-    /// <summary>The node's credentials, or <c>null</c> when it talks in plain text.</summary>
+    /// <summary>The node's credentials, or <c>null</c> if it uses plaintext.</summary>
     internal static PeerAuthentication? Credentials(IServiceProvider provider, RaftHostOptions options)
         => RaftHostOptionsValidator.IsPlaintext(options) ? null : provider.GetRequiredService<PeerAuthentication>();
 

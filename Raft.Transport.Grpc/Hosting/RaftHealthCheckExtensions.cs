@@ -8,7 +8,7 @@ namespace Raft.Transport.Grpc.Hosting;
 public static class RaftHealthCheckExtensions
 {
     /// <summary>Adds a check that uses <see cref="RaftHealth.Evaluate"/>. A node that is not ready is at least degraded.</summary>
-    /// <param name="checks">The application's.</param>
+    /// <param name="checks">The application's health check builder.</param>
     /// <param name="name">Name of the check.</param>
     /// <param name="limits">The thresholds; <c>null</c> for the defaults.</param>
     public static IHealthChecksBuilder AddRaft(this IHealthChecksBuilder checks, string name = "raft", RaftHealthLimits? limits = null)

@@ -10,8 +10,8 @@ using Raft.Transport.Grpc.Security;
 
 namespace Raft.Transport.Grpc.Hosting;
 
-/// <summary>Finds what is wrong with the options of a node, and names each key and the remedy.</summary>
-/// <param name="section">Path of the section, before the keys in messages.</param>
+/// <summary>Validates a node's options. Each error names the key and the remedy.</summary>
+/// <param name="section">The section's path, which prefixes the keys in messages.</param>
 internal sealed class RaftHostOptionsValidator(string section) : IValidateOptions<RaftHostOptions>
 {
     public ValidateOptionsResult Validate(string? name, RaftHostOptions options)
@@ -20,7 +20,7 @@ internal sealed class RaftHostOptionsValidator(string section) : IValidateOption
         return problems.Length == 0 ? ValidateOptionsResult.Success : ValidateOptionsResult.Fail(problems);
     }
 
-    /// <summary>True when the node talks in plain text: it has no credentials, and that is allowed.</summary>
+    /// <summary>True if the node uses plaintext: it has no credentials, and plaintext is allowed.</summary>
     public static bool IsPlaintext(RaftHostOptions options)
         => options.Transport.AllowPlaintextOnLoopback && options.Tls is { Certificate: null, Key: null, Authority: null, Revoked: null };
 

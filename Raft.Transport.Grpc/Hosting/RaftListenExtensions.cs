@@ -9,7 +9,7 @@ using Raft.Transport.Grpc.Security;
 
 namespace Raft.Transport.Grpc.Hosting;
 
-/// <summary>Opens Kestrel for the nodes of a cluster.</summary>
+/// <summary>Configures Kestrel to accept connections from the nodes of a cluster.</summary>
 public static class RaftListenExtensions
 {
     private const int WindowBytes = 4 << 20;

@@ -15,7 +15,7 @@ internal sealed class RaftProbes(IReadOnlyDictionary<NodeId, Uri> peers, Func<st
     private readonly Lock _gate = new();
     private Task<string?>? _search;
 
-    /// <summary>A restart brings no quorum back, so nothing but the node's own end fails this.</summary>
+    /// <summary>Fails only if the node has stopped, because a restart does not restore a lost quorum.</summary>
     public static (bool Passes, string Reason) Liveness(RaftStatus status) =>
         HasStopped(status) ? (false, RaftHealth.Evaluate(status).Reason) : (true, "The node is running.");
 

@@ -7,8 +7,8 @@ using Microsoft.Extensions.Options;
 namespace Raft.Transport.Grpc.Hosting;
 
 /// <summary>
-/// Finds keys of the section that mean nothing, and values that can't be read or would be read as something else than was meant: the binder passes over the first, and
-/// tells of the second without a remedy.
+/// Finds unknown keys in the section, and values that are invalid or would be misread. The standard binder ignores unknown keys, and
+/// reports invalid values without a remedy.
 /// </summary>
 [RequiresUnreferencedCode("Looks at the properties of the options.")]
 [RequiresDynamicCode("Looks at the properties of the options.")]
@@ -23,7 +23,7 @@ internal sealed class RaftSectionCheck(IConfigurationSection section) : IConfigu
         typeof(GrpcTransportOptions), typeof(Raft.Core.Groups.RaftGroupOptions),
     ];
 
-    /// <summary>All keys, with the types of their values; those of a section within the section with its name before them.</summary>
+    /// <summary>All keys, with the types of their values. Keys of a subsection are prefixed with its name.</summary>
     public static IReadOnlyDictionary<string, Type> Keys { get; } = KeysOf(typeof(RaftHostOptions), "").ToDictionary(StringComparer.OrdinalIgnoreCase);
 
     public void Configure(RaftHostOptions options)
@@ -83,7 +83,7 @@ internal sealed class RaftSectionCheck(IConfigurationSection section) : IConfigu
                 .FirstOrDefault();
     }
 
-    /// <summary>How many letters one has to put in, take out or replace.</summary>
+    /// <summary>The case-insensitive edit distance: the number of insertions, deletions and substitutions.</summary>
     private static int Distance(string one, string other)
     {
         int[] row = [.. Enumerable.Range(0, other.Length + 1)];

@@ -10,7 +10,7 @@ using Raft.Transport.Grpc.Security;
 
 namespace Raft.Transport.Grpc.Hosting;
 
-/// <summary>The transport's own Kestrel server. It shares only the log with the application, so it works in any host.</summary>
+/// <summary>The transport's own Kestrel server. It shares only logging with the application, so it works in any host.</summary>
 internal sealed class RaftServer(
     IServiceProvider application,
     IOptions<RaftHostOptions> options,

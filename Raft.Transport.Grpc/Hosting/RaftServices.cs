@@ -40,7 +40,7 @@ public static class RaftServices
         return builder;
     }
 
-    /// <summary>Adds a node that starts and stops with the application, described by code.</summary>
+    /// <summary>Adds a node that starts and stops with the application, and is configured in code.</summary>
     /// <inheritdoc cref="AddRaft(IServiceCollection, IConfigurationSection)"/>
     public static IRaftBuilder AddRaft(this IServiceCollection services, Action<RaftHostOptions> configure)
     {
@@ -80,7 +80,7 @@ public static class RaftServices
         return new RaftBuilder(services);
     }
 
-    /// <summary>What the node itself is told, of options that were found to be valid.</summary>
+    /// <summary>Converts validated host options to the node's options.</summary>
     internal static RaftNodeOptions NodeOptions(RaftHostOptions options) => new()
     {
         Id = new NodeId(options.NodeId),

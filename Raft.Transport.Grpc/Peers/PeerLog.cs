@@ -4,7 +4,7 @@ using Raft.Core.Membership;
 
 namespace Raft.Transport.Grpc.Peers;
 
-/// <summary>What the sending side has to say about a peer.</summary>
+/// <summary>The sender's log messages about a peer.</summary>
 internal static partial class PeerLog
 {
     [LoggerMessage(Level = LogLevel.Information, Message = "Connected to node {Peer} at {Address} for {What}")]

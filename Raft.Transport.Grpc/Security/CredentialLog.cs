@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Raft.Transport.Grpc.Security;
 
-/// <summary>What there is to say about a node's own credentials.</summary>
+/// <summary>The log messages about a node's own credentials.</summary>
 internal static partial class CredentialLog
 {
     [LoggerMessage(Level = LogLevel.Information, Message = "The credentials have changed: new connections use {File}, which expires on {Date:u}")]

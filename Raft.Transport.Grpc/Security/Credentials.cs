@@ -6,7 +6,8 @@ using Raft.Core.Membership;
 namespace Raft.Transport.Grpc.Security;
 
 /// <summary>
-/// A node's certificate with its key, and the authorities to trust, found to belong together. Immutable; safe to use from any thread until it is disposed.
+/// A node's certificate and key, and the trusted CA certificates, validated against each other. Immutable, and thread-safe until it is
+/// disposed.
 /// </summary>
 internal sealed class Credentials : IDisposable
 {
@@ -19,12 +20,13 @@ internal sealed class Credentials : IDisposable
     private readonly X509Certificate2? _storedCopy;
     private readonly bool _ignoreExpiry;
 
-    /// <summary>Takes over a certificate and the authorities to trust, and disposes them in the end.</summary>
+    /// <summary>Takes ownership of a certificate and the trusted CA certificates.</summary>
     /// <param name="certificate">This node's certificate.</param>
-    /// <param name="authorities">At least one, all of the cluster.</param>
-    /// <param name="ignoreExpiry">Whether certificates count whatever their dates.</param>
+    /// <param name="authorities">At least one CA certificate, all of this cluster.</param>
+    /// <param name="ignoreExpiry">Whether to ignore the certificates' validity periods.</param>
     /// <exception cref="CertificateException">
-    /// There is no authority or one of another cluster, or peers would refuse the node's certificate: it has expired, or another authority issued it.
+    /// There is no CA, a CA belongs to another cluster, or peers would reject the node's certificate because it has expired or has another
+    /// issuer.
     /// </exception>
     public Credentials(NodeCertificate certificate, X509Certificate2Collection authorities, bool ignoreExpiry = false)
     {
@@ -39,13 +41,13 @@ internal sealed class Credentials : IDisposable
         _context = SslStreamCertificateContext.Create(_storedCopy ?? certificate.Certificate, additionalCertificates: null, offline: true);
     }
 
-    /// <summary>Who this node is.</summary>
+    /// <summary>This node's identity.</summary>
     public NodeIdentity Identity => _certificate.Identity;
 
     /// <summary>The authorities to trust.</summary>
     public X509Certificate2Collection Authorities => _authorities;
 
-    /// <summary>From when on the node's certificate is valid.</summary>
+    /// <summary>The start of the certificate's validity period.</summary>
     public DateTimeOffset ValidFrom => _certificate.Certificate.NotBefore;
 
     /// <summary>When the node's certificate expires.</summary>
@@ -53,7 +55,7 @@ internal sealed class Credentials : IDisposable
 
     /// <summary>Settings for a TLS client that talks to one node of the cluster, whatever its host name is.</summary>
     /// <param name="expected">The node that must answer.</param>
-    /// <param name="admit">Has the last word on a certificate that is in order otherwise: says why it is refused, or <c>null</c>.</param>
+    /// <param name="admit">The final check of an otherwise valid certificate. Returns the reason for a rejection, or <c>null</c>.</param>
     /// <param name="refused">Called with the reason when the other side is refused, before the handshake fails.</param>
     public SslClientAuthenticationOptions CreateClientOptions(NodeId expected, Func<X509Certificate2, string?> admit, Action<string>? refused)
         => new()
@@ -77,7 +79,7 @@ internal sealed class Credentials : IDisposable
         };
 
     /// <summary>Settings for a TLS server that talks to nodes of the cluster only.</summary>
-    /// <param name="admit">Has the last word on a certificate that is in order otherwise: says why it is refused, or <c>null</c>.</param>
+    /// <param name="admit">The final check of an otherwise valid certificate. Returns the reason for a rejection, or <c>null</c>.</param>
     /// <param name="accepted">Called with the identity of an authenticated node.</param>
     /// <param name="refused">Called with the reason when the other side is refused, before the handshake fails.</param>
     public SslServerAuthenticationOptions CreateServerOptions(

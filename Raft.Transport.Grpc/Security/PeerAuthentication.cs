@@ -7,9 +7,9 @@ using Raft.Core.Membership;
 namespace Raft.Transport.Grpc.Security;
 
 /// <summary>
-/// How a node proves who it is, and checks who others are: TLS 1.3 with certificates on both sides, of the cluster's own authority and nobody else's. What
-/// was loaded from files is read again when they change: connections that are made from then on go by the new credentials, those that stand live on, but for
-/// those with a node whose certificate was revoked. Safe to use from any thread until it is disposed.
+/// Authenticates this node and its peers with mutual TLS 1.3, trusting only the cluster's own CA. Credentials from files are reloaded when
+/// the files change: new connections use the new credentials, and existing connections stay open unless the peer's certificate was revoked.
+/// Thread-safe until it is disposed.
 /// </summary>
 public sealed class PeerAuthentication : IDisposable
 {
@@ -33,11 +33,12 @@ public sealed class PeerAuthentication : IDisposable
     private DateTimeOffset? _reminded;
     private bool _disposed;
 
-    /// <summary>Takes over a certificate and the authorities to trust, and disposes them in the end.</summary>
+    /// <summary>Creates an instance that owns a certificate and the trusted CA certificates, and disposes them with itself.</summary>
     /// <param name="certificate">This node's certificate.</param>
-    /// <param name="authorities">The cluster's authority; more than one while one takes the place of another.</param>
+    /// <param name="authorities">The cluster's CA certificate; more than one during a CA rotation.</param>
     /// <exception cref="CertificateException">
-    /// There is no authority or one of another cluster, or peers would refuse the node's certificate: it has expired, or another authority issued it.
+    /// There is no CA, a CA belongs to another cluster, or peers would reject the node's certificate because it has expired or has another
+    /// issuer.
     /// </exception>
     public PeerAuthentication(NodeCertificate certificate, X509Certificate2Collection authorities)
     {
@@ -64,43 +65,52 @@ public sealed class PeerAuthentication : IDisposable
         _watch = time.CreateTimer(static self => ((PeerAuthentication)self!).Look(), this, _lookInterval, _lookInterval);
     }
 
-    /// <summary>Who this node is.</summary>
+    /// <summary>This node's identity, from its certificate.</summary>
     public NodeIdentity Identity => _credentials.Identity;
 
-    /// <summary>Decides who sees this node's certificate; <c>null</c> shows it to every caller. Set it before the node starts.</summary>
+    /// <summary>
+    /// Decides which callers are shown this node's certificate; <c>null</c> shows it to all. Set it before the node starts.
+    /// </summary>
     public ITlsGate? Gate { get; set; }
 
-    /// <summary>When this node's certificate expires; put another one in its place before.</summary>
+    /// <summary>When this node's certificate expires. Replace the certificate before then.</summary>
     public DateTimeOffset ExpiresAt => _credentials.ExpiresAt;
 
     /// <summary>
-    /// Reads the node's certificate, its key, and the authorities to trust from PEM files, and again whenever their content has changed: before each new
-    /// connection, and every ten seconds. Files that can't be used, such as half of a change, leave the credentials as they were.
+    /// Loads the node's certificate, its key and the trusted CA certificates from PEM files. The files are checked for changes before each
+    /// new connection and every ten seconds. If they are unusable, for example during a partial update, the previous credentials remain in
+    /// use.
     /// </summary>
     /// <param name="certificatePath">The node's certificate.</param>
-    /// <param name="keyPath">Its private key.</param>
-    /// <param name="authorityPath">The cluster's authority; several while one takes the place of another.</param>
-    /// <param name="logger">Told of changes, of files that can't be used, and, once a day, of a certificate that expires soon.</param>
-    /// <param name="time">Tells when to look and what expires.</param>
-    /// <exception cref="CertificateException">A file is missing or malformed, or its content can't be used; the message names it and says why.</exception>
+    /// <param name="keyPath">The certificate's private key.</param>
+    /// <param name="authorityPath">The cluster's CA certificate; several during a CA rotation.</param>
+    /// <param name="logger">Logs changes, unusable files and, once a day, a certificate that expires soon.</param>
+    /// <param name="time">The clock for file checks and expiry warnings.</param>
+    /// <exception cref="CertificateException">
+    /// A file is missing, malformed or unusable. The message names the file and the reason.
+    /// </exception>
     public static PeerAuthentication Load(
         string certificatePath, string keyPath, string authorityPath, ILogger? logger = null, TimeProvider? time = null)
         => Load(certificatePath, keyPath, authorityPath, logger, time, revokedPath: null);
 
     /// <summary>
-    /// Does the same, and reads from a fourth file which certificates are revoked (<see cref="RevokedCertificates.Parse"/>). Nodes that show one of them are
-    /// refused, and connections that stand on one are closed within ten seconds after the file has changed.
+    /// Loads the node's certificate, its key, the trusted CA certificates and the revocation lists
+    /// (<see cref="RevokedCertificates.Parse"/>) from PEM files. The files are checked for changes before each new connection and every ten
+    /// seconds; unusable changes leave the previous credentials in use. Nodes with a revoked certificate are rejected, and their
+    /// connections are closed within ten seconds of the change.
     /// </summary>
     /// <param name="certificatePath">The node's certificate.</param>
-    /// <param name="keyPath">Its private key.</param>
-    /// <param name="authorityPath">The cluster's authority; several while one takes the place of another.</param>
-    /// <param name="logger">Told of changes, of files that can't be used, and, once a day, of a certificate that expires soon.</param>
-    /// <param name="time">Tells when to look and what expires.</param>
+    /// <param name="keyPath">The certificate's private key.</param>
+    /// <param name="authorityPath">The cluster's CA certificate; several during a CA rotation.</param>
+    /// <param name="logger">Logs changes, unusable files and, once a day, a certificate that expires soon.</param>
+    /// <param name="time">The clock for file checks and expiry warnings.</param>
     /// <param name="revokedPath">
-    /// Revocation lists of the authorities. Nothing is revoked while the file is missing, or when this is <c>null</c>. One that is half written takes nothing back:
-    /// what it does not name any more is revoked until it has stood so for ten seconds.
+    /// The CAs' revocation lists. Nothing is revoked if the file is missing or this is <c>null</c>. A partly written file lifts no
+    /// revocation: a certificate that is no longer listed stays revoked until the file has been unchanged for ten seconds.
     /// </param>
-    /// <exception cref="CertificateException">A file is missing or malformed, or its content can't be used; the message names it and says why.</exception>
+    /// <exception cref="CertificateException">
+    /// A file is missing, malformed or unusable. The message names the file and the reason.
+    /// </exception>
     public static PeerAuthentication Load(
         string certificatePath, string keyPath, string authorityPath, ILogger? logger, TimeProvider? time, string? revokedPath)
         => Load(new CredentialFiles(certificatePath, keyPath, authorityPath), logger, time, revokedPath);
@@ -113,16 +123,16 @@ public sealed class PeerAuthentication : IDisposable
     }
 
     /// <summary>
-    /// Settings for a TLS client that talks to one node of the cluster, whatever its host name is. They hold the credentials of now: create others for
-    /// each connection, or the client goes on with these when the files change. A node whose certificate is revoked is refused from then on; connections that
-    /// stand are the client's to close.
+    /// Creates TLS client options for connecting to one node of the cluster, regardless of its host name. They hold the current
+    /// credentials, so create new options for each connection to pick up file changes. New connections to a node are rejected once its
+    /// certificate is revoked; the client must close existing connections itself.
     /// </summary>
     /// <param name="expected">The node that must answer.</param>
-    /// <param name="refused">Called with the reason when the other side is refused, before the handshake fails.</param>
+    /// <param name="refused">Called with the reason when the peer is rejected, before the handshake fails.</param>
     public SslClientAuthenticationOptions CreateClientOptions(NodeId expected, Action<string>? refused = null)
         => Refresh().CreateClientOptions(expected, _connections.RefusalOf, refused);
 
-    /// <summary>Prepares a connection that is closed when the other side's certificate is revoked; to be disposed when it has ended.</summary>
+    /// <summary>Prepares a connection that is closed when the peer's certificate is revoked. Dispose it when the connection ends.</summary>
     /// <param name="end">Closes it, and is given the reason; see <see cref="PeerConnection"/>.</param>
     internal PeerConnection Prepare(Action<string> end) => new(_connections, end);
 
@@ -164,7 +174,7 @@ public sealed class PeerAuthentication : IDisposable
         }
     }
 
-    /// <summary>What the files hold by now if it can be used, else what they held before.</summary>
+    /// <summary>Returns the credentials in the files if they are usable, otherwise the previous ones.</summary>
     private Credentials Refresh()
     {
         if (_files is null)

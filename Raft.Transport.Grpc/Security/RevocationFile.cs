@@ -3,7 +3,7 @@ using Microsoft.Extensions.Logging;
 
 namespace Raft.Transport.Grpc.Security;
 
-/// <summary>The PEM file that says which certificates are revoked; it may be missing. For one reader at a time.</summary>
+/// <summary>The PEM file that lists revoked certificates. It may be missing. Not thread-safe.</summary>
 internal sealed class RevocationFile(string path, ILogger logger, TimeProvider time)
 {
     // Whoever writes a file may empty it first, or delete it: what it named before stays revoked until it has stood without that for so long.
@@ -15,11 +15,12 @@ internal sealed class RevocationFile(string path, ILogger logger, TimeProvider t
     private RevokedCertificates _named = RevokedCertificates.None;
     private RevokedCertificates _inForce = RevokedCertificates.None;
 
-    /// <summary>Reads the file unless it is as it was at the last call, and tells the log what it says.</summary>
-    /// <param name="authorities">Whose lists count.</param>
-    /// <returns>What is revoked by now; the same object as before when nothing has changed.</returns>
+    /// <summary>Reads the file if it has changed since the last call, and logs the result.</summary>
+    /// <param name="authorities">The CAs whose lists are trusted.</param>
+    /// <returns>The current revocations; the same object as before if nothing has changed.</returns>
     /// <exception cref="CertificateException">
-    /// The file can't be read, or is not in PEM form. What was revoked stays so, and nothing is thrown again before something changes.
+    /// The file cannot be read, or is not in PEM format. Earlier revocations remain, and the exception is not repeated until something
+    /// changes.
     /// </exception>
     public RevokedCertificates Read(X509Certificate2Collection authorities)
     {
@@ -40,7 +41,7 @@ internal sealed class RevocationFile(string path, ILogger logger, TimeProvider t
         return _inForce;
     }
 
-    /// <summary>The content of the file, none when it is missing; or why it can't be read.</summary>
+    /// <summary>The file's content, which is empty if it is missing; or why it cannot be read.</summary>
     private (string Text, CertificateException? Problem) ReadText()
     {
         try

@@ -4,9 +4,8 @@ using Raft.Core.Membership;
 namespace Raft.Core.Node.Checksums;
 
 /// <summary>
-/// The leader's part in a comparison: names an index that no replica has passed, collects the checksums, and tells the verdict. It
-/// compares after its election, at each interval, for a restarted member, and before it sends a snapshot.
-/// Used by the node's loop only.
+/// The leader's side of a checksum comparison: picks an index that no replica has passed, collects the checksums, and announces the result.
+/// It compares after its election, at each interval, for a restarted member, and before it sends a snapshot. Used by the node's loop only.
 /// </summary>
 /// <param name="core">The node's core.</param>
 /// <param name="own">This node's replica.</param>
@@ -15,7 +14,7 @@ namespace Raft.Core.Node.Checksums;
 /// <param name="electionTicks">The election timeout.</param>
 internal sealed class ChecksumLeader(RaftCore core, ChecksumReplica own, Action<Message> send, long intervalTicks, int electionTicks)
 {
-    /// <summary>Election timeouts for which missing answers are awaited, apart from the time that the own checksum takes.</summary>
+    /// <summary>How many election timeouts to wait for missing responses, excluding the time to compute this node's checksum.</summary>
     private const int AnswerElections = 2;
 
     private long _ticks;

@@ -6,16 +6,16 @@ using Raft.Core.StateMachine;
 namespace Raft.Core.Node.Checksums;
 
 /// <summary>
-/// This node's part in a comparison: computes its checksum at the leader's index, and judges itself by the verdict. Used by the node's
-/// loop, except for the computation.
+/// This node's side of a checksum comparison: computes its checksum at the leader's index, and checks it against the result. Used by the
+/// node's loop, except for the computation.
 /// </summary>
 /// <param name="core">The node's core.</param>
 /// <param name="machine">The application's state machine.</param>
-/// <param name="apply">Calls it between two entries.</param>
+/// <param name="apply">Calls the state machine between two entries.</param>
 /// <param name="scheduler">Computes the checksum of an immutable state in the background.</param>
 /// <param name="post">Runs an action in the node's loop.</param>
 /// <param name="send">Sends a message.</param>
-/// <param name="logger">The node's.</param>
+/// <param name="logger">The node's logger.</param>
 internal sealed partial class ChecksumReplica(
     RaftCore core,
     IStateChecksum machine,
@@ -86,7 +86,9 @@ internal sealed partial class ChecksumReplica(
         Answer();
     }
 
-    /// <summary>Asks the apply loop for the checksum once it has been given the round's entry. Returns false while it is full.</summary>
+    /// <summary>
+    /// Requests the checksum from the apply loop once the round's entry is queued there. Returns false while that queue is full.
+    /// </summary>
     public bool TryHand()
     {
         if (DueAt is null || DueAt > apply.Handed)
@@ -103,7 +105,7 @@ internal sealed partial class ChecksumReplica(
         return true;
     }
 
-    /// <summary>Only a majority changes whether this node has diverged.</summary>
+    /// <summary>Checks this node's checksum against the result. Only a majority changes whether this node has diverged.</summary>
     public void JudgeSelf()
     {
         if (Round is not { Verdict: ChecksumVerdict.Agreed or ChecksumVerdict.Disputed } round)

@@ -8,7 +8,9 @@ namespace Raft.Core.Node.Checksums;
 /// </summary>
 internal sealed partial class RestartCheck(RaftCore core, ChecksumReplica replica, Action<Message> send, int electionTicks, ILogger logger)
 {
-    /// <summary>In election timeouts. No verdict comes if the leader, or too many voters, have no checksum to compare with.</summary>
+    /// <summary>
+    /// The timeout, in election timeouts. There is no result if the leader, or too many voters, have no comparable checksum.
+    /// </summary>
     private const int Timeout = 5;
 
     private readonly ILogger _logger = logger;

@@ -10,7 +10,7 @@ namespace Raft.Core.Node.Forwarding;
 /// Commands that this node has sent to a leader. Their callers wait for its answer, then for this node's state machine to apply the
 /// command, so that a read here finds it. Used by the node's loop only.
 /// </summary>
-/// <param name="seed">Differs at each start, so that no answer to an earlier process is taken for one to this.</param>
+/// <param name="seed">Differs at each start, so that a response to an earlier process is not mistaken for one to this process.</param>
 /// <param name="groups">The load of all groups that share the transport, this one included; <c>null</c> without groups.</param>
 internal sealed class ForwardedProposals(ulong seed, ForwardingLoad? groups)
 {
@@ -120,17 +120,19 @@ internal sealed class ForwardedProposals(ulong seed, ForwardingLoad? groups)
         }
     }
 
-    /// <summary>Messages to a node were lost, and perhaps a command with them.</summary>
+    /// <summary>Reports that messages to a node were lost, possibly including a command.</summary>
     public void OnUnreachable(NodeId peer)
         => Abandon(peer, static (leader, _, peer) => leader == peer, "The connection to the leader broke before it answered.");
 
-    /// <summary>Gives up on former leaders that are silent since a tick. One that has handed over still answers.</summary>
+    /// <summary>
+    /// Gives up on former leaders that have been silent since a tick. A leader that transferred leadership still responds.
+    /// </summary>
     public void GiveUpFormerLeaders(NodeId current, long silentSince) => Abandon(
         (current, silentSince, heardAt: _heardAt),
         static (leader, _, state) => leader != state.current && state.heardAt[leader] <= state.silentSince,
         "The leader changed before it answered.");
 
-    /// <summary>Ends the calls that the node took before a tick.</summary>
+    /// <summary>Ends the calls that the node accepted before a tick.</summary>
     public void GiveUpOlderThan(long tick)
     {
         Abandon(tick, static (_, call, tick) => call.Tick < tick, "The leader did not answer in time.");
@@ -140,7 +142,7 @@ internal sealed class ForwardedProposals(ulong seed, ForwardingLoad? groups)
         }
     }
 
-    /// <summary>The node stops.</summary>
+    /// <summary>Ends all calls, because the node is stopping.</summary>
     public void EndAll(Exception? reason)
     {
         Abandon(0, static (_, _, _) => true, "The node stopped before the leader answered.", reason);
@@ -157,7 +159,9 @@ internal sealed class ForwardedProposals(ulong seed, ForwardingLoad? groups)
         var status => new ProposalDroppedException(status),
     };
 
-    /// <summary>A group takes no more of the window than stays free, so a busy one leaves room for the others.</summary>
+    /// <summary>
+    /// Whether the window has room. A group uses no more of it than remains free, so a busy group leaves room for the others.
+    /// </summary>
     private bool HasRoom(ForwardQueue queue)
     {
         if (queue.Count == 0 || _asked.Count == 0)
@@ -177,7 +181,7 @@ internal sealed class ForwardedProposals(ulong seed, ForwardingLoad? groups)
     }
 
     /// <summary>
-    /// The leader has carried these commands out, so their callers get the reply although this node has not applied them.
+    /// Completes commands that the leader has applied, so their callers get the reply although this node has not applied them.
     /// </summary>
     private void EndAnswered(long before)
     {
@@ -196,7 +200,7 @@ internal sealed class ForwardedProposals(ulong seed, ForwardingLoad? groups)
         }
     }
 
-    /// <summary>Takes its state apart from the condition, so that a tick allocates nothing.</summary>
+    /// <summary>Fails the matching calls. The state is passed separately from the predicate, so that a tick allocates nothing.</summary>
     private void Abandon<TState>(TState state, Func<NodeId, ForwardedCall, TState, bool> which, string why, Exception? reason = null)
     {
         foreach ((ulong number, (NodeId leader, ForwardedCall call)) in _asked)

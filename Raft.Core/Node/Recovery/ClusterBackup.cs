@@ -6,13 +6,13 @@ using Raft.Core.Storage;
 namespace Raft.Core.Node.Recovery;
 
 /// <summary>
-/// A cluster's state in one file, as <see cref="RaftNode.BackupAsync"/> writes it: starts a new cluster with any members. The restored
-/// cluster has an ID of its own, and refuses nodes of the old one.
+/// Restores a backup file from <see cref="RaftNode.BackupAsync"/> as a new cluster with any members. The restored cluster has its own ID,
+/// and rejects nodes of the old one.
 /// </summary>
 /// <remarks>
-/// The file: <c>RAFTBAK1</c>; the term of the node that wrote it, index, length and CRC-32C of the content, and the CRC-32C of all that, as little-endian numbers of
-/// 8, 8, 8, 4 and 4 bytes; and the content of the snapshot. With a state machine version above 1, the first eight bytes are
-/// <c>RAFTB2</c> and that version in two bytes.
+/// The file format: <c>RAFTBAK1</c>; the term of the node that wrote it, the snapshot's index, the length and CRC-32C of the content, and
+/// the CRC-32C of the header so far, as little-endian numbers of 8, 8, 8, 4 and 4 bytes; then the snapshot's content. With a state machine
+/// version above 1, the first eight bytes are <c>RAFTB2</c> and that version in two bytes.
 /// </remarks>
 public static class ClusterBackup
 {
@@ -26,14 +26,14 @@ public static class ClusterBackup
     private static ReadOnlySpan<byte> VersionedMagic => "RAFTB2"u8;
 
     /// <summary>
-    /// Writes the state into an empty storage. Do so with the same file and the same members on each of them, dispose the storages, and start the nodes as usual: they go by
-    /// what is there. Or do so on one, as the only member, and let the others join it.
+    /// Restores a backup into an empty storage. Call it on every member with the same file and members, dispose the storages, and start the
+    /// nodes as usual; they use the stored configuration. Alternatively, restore one node as the only member, and let the others join.
     /// </summary>
     /// <param name="backup">The file, from its beginning.</param>
-    /// <param name="storage">An empty one, opened, and not started: no node runs on it.</param>
-    /// <param name="members">The members from now on.</param>
-    /// <exception cref="InvalidDataException">The file is no backup, or it is damaged or cut off. The storage is empty as before.</exception>
-    /// <exception cref="RecoveryRefusedException">The storage holds something, or there would be nobody to vote.</exception>
+    /// <param name="storage">An empty storage that is open but not started, and that no node uses.</param>
+    /// <param name="members">The members of the restored cluster.</param>
+    /// <exception cref="InvalidDataException">The file is not a backup, or is corrupt or truncated. The storage stays empty.</exception>
+    /// <exception cref="RecoveryRefusedException">The storage is not empty, or the configuration is empty or joint.</exception>
     /// <exception cref="IOException">The file can't be read, or the storage can't be written.</exception>
     public static async Task RestoreAsync(Stream backup, IRaftStorage storage, ClusterConfiguration members)
     {

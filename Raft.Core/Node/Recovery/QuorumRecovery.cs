@@ -6,35 +6,35 @@ using Raft.Core.Storage;
 namespace Raft.Core.Node.Recovery;
 
 /// <summary>
-/// Makes a cluster that lost the majority of its voters for good go on from the log of one survivor. Raft can't do this by itself, and promises nothing
-/// across it: it is a decision of an operator, made on stopped nodes, that replaces what a majority would have decided.
+/// Recovers a cluster that has permanently lost a majority of its voters, from the log of one survivor. Raft cannot do this itself, and its
+/// guarantees do not hold across a recovery: an operator's decision, made on stopped nodes, overrides the majority.
 /// </summary>
 /// <remarks>
 /// <para>
-/// <b>What may be lost.</b> Commands that the lost nodes acknowledged and the survivor does not have are gone, although their clients were told that they
-/// are carried out. Commands at the end of the survivor's log that never had a majority are carried out now, although their clients may have been told
-/// nothing, or may have given up. What the survivor itself acknowledged is all there.
+/// <b>What may be lost.</b> Commands that the lost nodes acknowledged and the survivor lacks are lost, although their clients were told
+/// that they succeeded. Commands at the end of the survivor's log that never reached a majority are now applied, although their clients may
+/// have received no response, or may have given up. Everything that the survivor itself acknowledged is kept.
 /// </para>
 /// <para>
-/// <b>Which survivor.</b> Stop all of them, ask <see cref="Plan"/> on each, and compare <see cref="QuorumRecoveryPlan.Last"/> as elections do: the higher
-/// term wins, then the higher index (Raft paper, section 5.4.1). Recover that one and no other: two recovered nodes are two clusters. Commit indices say
-/// nothing here.
+/// <b>Which survivor.</b> Stop all survivors, call <see cref="Plan"/> on each, and compare <see cref="QuorumRecoveryPlan.Last"/> as in an
+/// election: the higher term wins, then the higher index (Raft paper, section 5.4.1). Recover only that node: two recovered nodes are two
+/// clusters. Commit indexes are irrelevant to the choice.
 /// </para>
 /// <para>
-/// <b>The other nodes</b>, lost ones that turn up again too, must never start on their old data: a majority of them would be a second cluster, and one of
-/// them may hold committed entries that the survivor never got. They join anew by a change of the membership, with empty disks and new ids: an empty disk
-/// forgets for whom a node has voted, and a new id keeps the old node's messages apart from the new one's.
+/// <b>The other nodes</b>, including lost ones that reappear, must never start with their old data: a majority of them would form a second
+/// cluster, and one of them may have committed entries that the survivor never received. Add them again through a membership change, with
+/// empty disks and new IDs: an empty disk has lost the node's votes, and a new ID keeps the old node's messages apart from the new one's.
 /// </para>
 /// </remarks>
 public static class QuorumRecovery
 {
     /// <summary>
-    /// How far the new term lies above the survivor's. The lost nodes may have been in later terms, and two leaders of one term would make two different
-    /// entries of one name; elections at one a second take eleven days to get this far.
+    /// The amount by which the new term exceeds the survivor's. The lost nodes may have reached later terms, and two leaders in one term
+    /// would create different entries with the same term and index. At one election per second, this gap lasts eleven days.
     /// </summary>
     public const ulong TermGap = 1_000_000;
 
-    /// <summary>Says what <see cref="RecoverAsync"/> would do. Changes nothing, and does not start the storage.</summary>
+    /// <summary>Returns what <see cref="RecoverAsync"/> would do. Changes nothing, and does not start the storage.</summary>
     /// <inheritdoc cref="RecoverAsync"/>
     public static QuorumRecoveryPlan Plan(IRaftStorage storage, NodeId survivor, ClusterConfiguration configuration, bool allowOthers = false)
     {
@@ -67,21 +67,24 @@ public static class QuorumRecovery
     }
 
     /// <summary>
-    /// Appends the configuration to the survivor's log in a new term and declares it, and all before it, committed: one durable write. Dispose the storage
-    /// afterwards, and start the node on it as usual; it goes by its log, whatever its options name as founding members.
+    /// Appends the configuration to the survivor's log in a new term, and commits it and all earlier entries, in one durable write.
+    /// Afterwards, dispose the storage and start the node as usual. It uses the configuration in its log, not the initial members in its
+    /// options.
     /// </summary>
-    /// <param name="storage">The survivor's, opened, and not started: no node runs on it.</param>
-    /// <param name="survivor">The node whose storage it is; it must have been a member that stores commands.</param>
-    /// <param name="configuration">The members from now on. With the survivor as the only one it goes on at once, and others join it later.</param>
-    /// <param name="allowOthers">
-    /// Let <paramref name="configuration"/> have members beside the survivor. Where they vote, nothing is decided until a majority of all voters runs. One
-    /// that starts on an old disk stops for good when it holds committed entries that the survivor lacks. Stop the others before the
-    /// recovery, and empty those that were rejoining.
+    /// <param name="storage">The survivor's storage: open, not started, and not used by a node.</param>
+    /// <param name="survivor">The node that owns the storage. It must have been a member that stores commands.</param>
+    /// <param name="configuration">
+    /// The members after the recovery. If the survivor is the only member, it resumes at once, and others can join later.
     /// </param>
-    /// <returns>What was done.</returns>
+    /// <param name="allowOthers">
+    /// Allows <paramref name="configuration"/> to have members other than the survivor. If they are voters, nothing is committed until a
+    /// majority of all voters runs. A member that starts with its old data stops permanently if it has committed entries that the survivor
+    /// lacks. Stop the other members before the recovery, and delete the data of those that were rejoining.
+    /// </param>
+    /// <returns>The plan that was executed.</returns>
     /// <exception cref="RecoveryRefusedException">
-    /// The storage has no log; the survivor was no member, or a witness; or the configuration is joint, lacks the survivor as a voter that stores
-    /// commands, or has others without leave.
+    /// The storage has no log; the survivor was not a member, or was a witness; or the configuration is joint, lacks the survivor as a full
+    /// voter, or has other members although <paramref name="allowOthers"/> is false.
     /// </exception>
     /// <exception cref="StorageCorruptedException">A stored configuration can't be read.</exception>
     /// <exception cref="IOException">The write failed. Open the storage again to see whether it took effect.</exception>

@@ -7,18 +7,25 @@ using Raft.Core.Storage;
 namespace Raft.Core.Node.Recovery;
 
 /// <summary>
-/// Begins a cluster with a state that was kept elsewhere, such as a backup: the state becomes the snapshot of a storage that holds nothing yet. The node that starts on it
-/// leads, and others join it as usual. Nodes of the cluster that the state comes from must not start again.
+/// Starts a cluster from externally stored state, such as a backup: the state becomes the snapshot of an empty storage. The node that
+/// starts on that storage becomes the leader, and others join as usual. Nodes of the original cluster must not start again.
 /// </summary>
 public static class StateSeed
 {
-    /// <summary>Writes the state. Dispose the storage afterwards, and start the node on it as usual; it goes by what is here, whatever its options name as founding members.</summary>
-    /// <param name="storage">An empty one, opened, and not started: no node runs on it.</param>
-    /// <param name="last">What the state counts as: a term above those of the cluster that it comes from, and an index from 1. With
-    /// sessions, an index above those too, since session IDs are indexes.</param>
-    /// <param name="configuration">The members from now on.</param>
-    /// <param name="write">Writes the state as the state machine's snapshots do.</param>
-    /// <exception cref="RecoveryRefusedException">The storage holds something, or there would be nobody to vote.</exception>
+    /// <summary>
+    /// Writes the state as a snapshot into an empty storage. Afterwards, dispose the storage and start the node as usual. It uses the
+    /// stored configuration, not the initial members in its options.
+    /// </summary>
+    /// <param name="storage">An empty storage that is open but not started, and that no node uses.</param>
+    /// <param name="last">
+    /// The log position to give the state: a term above all terms of the original cluster, and an index of at least 1. With sessions, the
+    /// index must also exceed that cluster's indexes, because session IDs are indexes.
+    /// </param>
+    /// <param name="configuration">The members of the new cluster.</param>
+    /// <param name="write">Writes the state in the state machine's snapshot format.</param>
+    /// <exception cref="RecoveryRefusedException">
+    /// The storage is not empty, the configuration is empty or joint, or the term or index is 0.
+    /// </exception>
     /// <exception cref="IOException">The write failed.</exception>
     public static Task WriteAsync(IRaftStorage storage, LogId last, ClusterConfiguration configuration, Action<Stream> write)
     {
@@ -36,8 +43,12 @@ public static class StateSeed
             static (_, _) => { });
     }
 
-    /// <summary>Writes the content of a snapshot, which <paramref name="verify"/> may refuse by its length and checksum; the storage is empty then as before.</summary>
-    /// <remarks>The cluster ID follows from the place, the members and <paramref name="fingerprint"/>, which tells inputs apart.</remarks>
+    /// <summary>
+    /// Writes a snapshot's content. If <paramref name="verify"/> rejects its length or checksum, the storage stays empty.
+    /// </summary>
+    /// <remarks>
+    /// The cluster ID is derived from the log position, the members and <paramref name="fingerprint"/>, which distinguishes inputs.
+    /// </remarks>
     internal static async Task PlantAsync(
         IRaftStorage storage,
         LogId last,

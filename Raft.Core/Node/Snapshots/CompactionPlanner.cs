@@ -12,7 +12,9 @@ namespace Raft.Core.Node.Snapshots;
 /// <param name="isDurable">The state machine makes checkpoints, whose cost does not depend on the state's size.</param>
 internal sealed class CompactionPlanner(RaftNodeOptions options, bool isDurable)
 {
-    /// <summary>All snapshots of a growing state then add up to at most 5/3 of its final size.</summary>
+    /// <summary>
+    /// Log bytes per snapshot byte. With this ratio, all snapshots of a growing state add up to at most 5/3 of its final size.
+    /// </summary>
     private const double LogPerSnapshot = 1.5;
 
     private const int MaxTrailingPerSnapshot = 4;

@@ -3,8 +3,8 @@ using Raft.Core.Storage;
 namespace Raft.Core.Node.Snapshots;
 
 /// <summary>
-/// The content of a snapshot as a state machine reads it. Closing it closes nothing, because its checksum is only verified by whoever reads all of it: what the
-/// state machine left out is read afterwards.
+/// A snapshot's content, as the state machine reads it. Disposing it leaves the inner stream open, because the checksum is verified only by
+/// a complete read: the node afterwards reads what the state machine skipped.
 /// </summary>
 internal sealed class SnapshotInput(Stream content) : Stream
 {

@@ -9,10 +9,10 @@ namespace Raft.Core.Node.Snapshots;
 /// </summary>
 public sealed record SnapshotPolicy
 {
-    /// <summary>Entries applied since the last snapshot. At least 1.</summary>
+    /// <summary>The threshold for the number of entries applied since the last snapshot. At least 1.</summary>
     public ulong Entries { get; init => (field, IsFixed) = (value, true); } = 100_000;
 
-    /// <summary>Bytes of those entries, by <see cref="Log.Entry.Size"/>. At least 1.</summary>
+    /// <summary>The threshold for the bytes applied since the last snapshot, by <see cref="Log.Entry.Size"/>. At least 1.</summary>
     public long Bytes { get; init => (field, IsFixed) = (value, true); } = 64 << 20;
 
     /// <summary>A threshold was set explicitly.</summary>

@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace Raft.Core.Storage.Conformance;
 
-/// <summary>One thing that is tried on a storage, to see whether it keeps a rule.</summary>
+/// <summary>One conformance test, which checks that a storage follows a rule.</summary>
 public sealed class StorageCheck
 {
     private readonly Func<StorageTrial, Task> _body;
@@ -16,17 +16,17 @@ public sealed class StorageCheck
         _needsCrash = needsCrash;
     }
 
-    /// <summary>What the storage must do, in a sentence; no two checks share it.</summary>
+    /// <summary>A sentence that states the required behaviour. It is unique among the checks.</summary>
     public string Name { get; }
 
-    /// <summary>The rule that the check is about. It may find another one broken on its way.</summary>
+    /// <summary>The rule that this check tests. The check may also detect a violation of another rule.</summary>
     public StorageRule Rule { get; }
 
-    /// <summary>Tries a storage, and leaves it closed.</summary>
-    /// <param name="storage">How to open it.</param>
-    /// <param name="cancellationToken">Ends a wait for the storage.</param>
-    /// <exception cref="ArgumentException">The check needs <see cref="StorageUnderTest.Crash"/>, and there is none.</exception>
-    /// <exception cref="StorageConformanceException">The storage breaks a rule.</exception>
+    /// <summary>Runs this check against a storage, and closes the storage afterwards.</summary>
+    /// <param name="storage">Describes how to open the storage.</param>
+    /// <param name="cancellationToken">Cancels waiting for the storage.</param>
+    /// <exception cref="ArgumentException">The check requires <see cref="StorageUnderTest.Crash"/>, which is not set.</exception>
+    /// <exception cref="StorageConformanceException">The storage violates a rule.</exception>
     public async Task RunAsync(StorageUnderTest storage, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(storage);
@@ -48,6 +48,6 @@ public sealed class StorageCheck
         }
     }
 
-    /// <summary>The name, for lists of tests.</summary>
+    /// <summary>Returns the check's name, for display in test lists.</summary>
     public override string ToString() => Name;
 }

@@ -101,7 +101,7 @@ internal sealed class ObservedReplica(NodeId id, Replica replica, ReplicaLedger 
         });
 
     /// <param name="content">What <see cref="Capture"/> wrote.</param>
-    /// <param name="last">The snapshot's last entry, if the node tells it.</param>
+    /// <param name="last">The snapshot's last entry, if the node supplies it.</param>
     public void Restore(Stream content, LogId? last = null)
     {
         using var copy = new MemoryStream();

@@ -6,8 +6,8 @@ using Raft.Testing.Replicas;
 namespace Raft.Testing.Cluster;
 
 /// <summary>
-/// The committed commands of one seed, and what a reference instance made of each. The reference applies one command at a time and is
-/// never restored. Every replica must agree with it.
+/// The committed commands of one seed, and a reference instance's result for each. The reference applies one command at a time and is never
+/// restored. Every replica must agree with it.
 /// </summary>
 internal sealed class ReplicaLedger : IDisposable
 {
@@ -24,7 +24,9 @@ internal sealed class ReplicaLedger : IDisposable
 
     public MachineDefinition Machine => _subject.Machine;
 
-    /// <summary>The reference's instance of the user's state machine, to tell its kind; <c>null</c> if it could not be created.</summary>
+    /// <summary>
+    /// The reference instance of the user's state machine, to determine its kind; <c>null</c> if it could not be created.
+    /// </summary>
     public object? Instance => _reference?.Replica.Machine;
 
     public IReadOnlyList<LoggedCommand> Commands => _commands;
