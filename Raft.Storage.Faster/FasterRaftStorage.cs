@@ -289,7 +289,7 @@ public sealed partial class FasterRaftStorage : IRaftStorage
                 if (entry.Payload.Length > max)
                 {
                     throw new ArgumentException(
-                        $"Entry {entry.Id} has a payload of {entry.Payload.Length} bytes, and a page of this storage takes at most {max}.");
+                        $"Entry {entry.Id} has a payload of {entry.Payload.Length} bytes, and a page of this storage holds at most {max}.");
                 }
             }
         }

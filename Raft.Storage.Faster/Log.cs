@@ -11,7 +11,7 @@ internal static partial class Log
     [LoggerMessage(
         2,
         LogLevel.Warning,
-        "A crash had interrupted a commit that was never acknowledged: cut {Bytes} bytes at {Place}, behind index {LastIndex}.")]
+        "A crash had interrupted a commit that was never acknowledged: truncated {Bytes} bytes at {Place}, after index {LastIndex}.")]
     public static partial void InterruptedCommitCut(this ILogger logger, string place, long bytes, ulong lastIndex);
 
     [LoggerMessage(

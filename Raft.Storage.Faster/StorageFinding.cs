@@ -9,7 +9,7 @@ namespace Raft.Storage.Faster;
 /// <param name="Message">One line that says what it is, and what to do about damage: the line with which a node refuses to start.</param>
 public sealed record StorageFinding(StorageFindingKind Kind, string File, long? Offset, string Message)
 {
-    internal const string Remedy = "Replace this node by a new one, or restore the directory.";
+    internal const string Remedy = "Replace this node with a new one, or restore the directory.";
 
     internal static StorageFinding Damage(string file, long? offset, string what) => new(StorageFindingKind.Damage, file, offset, $"{what} {Remedy}");
 

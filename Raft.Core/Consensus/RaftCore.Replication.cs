@@ -421,7 +421,7 @@ public sealed partial class RaftCore
         CommitTo(held);
         _uncommittedBytes -= _log.CommandBytes(firstCounted, held);
         bool isTail = _uncommittedBytes >= 0 && (_uncommittedBytes == 0 || held < _log.LastIndex);
-        RaftInvariantException.Require(isTail, "what counts as uncommitted are the commands behind the commit index");
+        RaftInvariantException.Require(isTail, "the uncommitted bytes are those of the commands after the commit index");
         _trace?.OnEvent(this, RaftTraceEvent.Commit);
         StartReads();
         LeaveJoint();

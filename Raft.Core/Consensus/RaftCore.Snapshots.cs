@@ -226,7 +226,7 @@ public sealed partial class RaftCore
                 return;
             }
 
-            RaftInvariantException.Require(_log.Snapshot is not null, "entries are given up only for a snapshot");
+            RaftInvariantException.Require(_log.Snapshot is not null, "entries are compacted only if a snapshot covers them");
             if (SnapshotFor(progress) is not { } snapshot)
             {
                 _isExportNeeded = true;

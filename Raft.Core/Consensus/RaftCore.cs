@@ -158,7 +158,7 @@ public sealed partial class RaftCore
     /// </summary>
     public void OnPersisted(ulong sequence)
     {
-        RaftInvariantException.Require(sequence <= _lastSequence, "no write is durable before it was made");
+        RaftInvariantException.Require(sequence <= _lastSequence, "only an issued write is reported as durable");
         _persistedSequence = Math.Max(_persistedSequence, sequence);
         ulong stableBefore = _log.StableIndex;
         _log.OnPersisted(sequence);

@@ -107,7 +107,7 @@ public sealed partial class SharedTransport : IAsyncDisposable
         {
             if (!_groups.TryAdd(group, listener))
             {
-                throw new InvalidOperationException($"Group {group} runs here already.");
+                throw new InvalidOperationException($"Group {group} is already running on this node.");
             }
 
             if (!_started)
@@ -250,7 +250,9 @@ public sealed partial class SharedTransport : IAsyncDisposable
         }
     }
 
-    [LoggerMessage(Level = LogLevel.Information, Message = "Node {From} talks to group {Group}, which does not run here (yet); its messages are ignored")]
+    [LoggerMessage(
+        Level = LogLevel.Information,
+        Message = "Node {From} sent messages to group {Group}, which is not running on this node; ignoring them")]
     private partial void LogStray(NodeId from, GroupId group);
 
     /// <summary>What the carrier sees.</summary>

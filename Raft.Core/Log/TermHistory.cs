@@ -37,7 +37,7 @@ internal sealed class TermHistory
     public void Append(LogId id)
     {
         RaftInvariantException.Require(id.Index == LastIndex + 1, "an entry continues the log");
-        RaftInvariantException.Require(id.Term >= LastId.Term, "terms never fall along the log");
+        RaftInvariantException.Require(id.Term >= LastId.Term, "terms never decrease along the log");
         if (_runs.Count == 0 || id.Term > LastId.Term)
         {
             _runs.Add(new TermRun(id.Index, id.Term));

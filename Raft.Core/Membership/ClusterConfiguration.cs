@@ -41,8 +41,8 @@ public sealed class ClusterConfiguration : IEquatable<ClusterConfiguration>
             Array.TrueForAll(_learnersNext, id => IsOutgoingVoter(id) && !IsIncomingVoter(id)),
             nameof(learnersNext),
             "Only an outgoing voter can be a pending learner.");
-        Require(Array.TrueForAll(_witnesses, IsVoter), nameof(witnesses), "A witness is a voter.");
-        Require(_addresses.Keys.All(Contains), nameof(addresses), "An address belongs to no member.");
+        Require(Array.TrueForAll(_witnesses, IsVoter), nameof(witnesses), "A witness must be a voter.");
+        Require(_addresses.Keys.All(Contains), nameof(addresses), "An address is given for a node that is not a member.");
         return;
 
         static void Require(bool holds, string name, string message)

@@ -59,7 +59,7 @@ public sealed class ConfigurationChange
 
         if (address is "")
         {
-            throw new ArgumentException("An address has at least one character.", nameof(address));
+            throw new ArgumentException("An address must not be empty.", nameof(address));
         }
 
         return new ConfigurationChange([.. _operations, new ConfigurationOperation(kind, id, address)]);

@@ -51,7 +51,8 @@ public static class ConfigurationCodec
     {
         if (bytes.IsEmpty || bytes[0] is not (Version or WithStateVersion))
         {
-            throw new FormatException(bytes.IsEmpty ? "A configuration has no bytes." : $"Configurations of version {bytes[0]} are not known.");
+            throw new FormatException(
+                bytes.IsEmpty ? "The configuration data is empty." : $"Configurations of version {bytes[0]} are not known.");
         }
 
         int stateVersion = ReadStateVersion(ref bytes);
@@ -63,7 +64,7 @@ public static class ConfigurationCodec
         Dictionary<NodeId, string> addresses = ReadAddresses(ref bytes);
         if (!bytes.IsEmpty)
         {
-            throw new FormatException("Bytes follow a configuration.");
+            throw new FormatException("Unexpected bytes follow the configuration.");
         }
 
         if (voters.Length + outgoing.Length + learners.Length + learnersNext.Length + witnesses.Length + addresses.Count == 0)

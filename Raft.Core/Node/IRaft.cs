@@ -122,5 +122,5 @@ public interface IRaft
     /// <inheritdoc cref="RaftNode.TakeSnapshotAsync"/>
     /// <remarks>An <see cref="IRaft"/> that does not implement this fails with <see cref="NotSupportedException"/>.</remarks>
     Task<SnapshotMetadata> TakeSnapshotAsync(CancellationToken cancellationToken = default)
-        => Task.FromException<SnapshotMetadata>(new NotSupportedException($"{GetType().Name} takes no snapshots on request."));
+        => Task.FromException<SnapshotMetadata>(new NotSupportedException($"{GetType().Name} does not support snapshots on request."));
 }

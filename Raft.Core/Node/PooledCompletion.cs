@@ -88,7 +88,7 @@ internal sealed class PooledCompletion<TResult>(CompletionPool<TResult> pool) : 
     {
         if (_source.GetStatus(token) == ValueTaskSourceStatus.Pending)
         {
-            throw new InvalidOperationException("The call has not ended; await it.");
+            throw new InvalidOperationException("The call has not completed; await it.");
         }
 
         // Waits for a cancellation that is being carried out: it must not reach the next call.

@@ -79,27 +79,28 @@ public sealed partial class RaftNode
         int bytes = ConfigurationCodec.Encode(configuration).Length;
         return bytes <= most ? null
             : $"The configuration is too large: its {configuration.Members.Count} members and their addresses take {bytes} bytes, and at most {most} can be "
-                + "kept and sent. Use shorter addresses or fewer members, or a storage with larger pages.";
+                + "stored and sent. Use shorter addresses or fewer members, or a storage with larger pages.";
     }
 
     private ProposalDroppedException TooLarge(ReadOnlyMemory<byte> command) => new(
         ProposalStatus.TooLarge,
-        $"The command is too large: it has {command.Length} bytes, and this node takes at most {MaxCommandBytes}, by "
+        $"The command is too large: it has {command.Length} bytes, and this node accepts at most {MaxCommandBytes}, limited by "
         + (MaxCommandBytes == _options.Raft.MaxEntryBytes ? "RaftOptions.MaxEntryBytes."
-            : _storage.MaxPayloadBytes == MaxCommandBytes ? "what its storage can keep (FasterStorageOptions.PageBytes when the directory was created)."
-            : "what its transport can send (GrpcTransportOptions.MaxFrameBytes)."));
+            : _storage.MaxPayloadBytes == MaxCommandBytes ? "its storage (FasterStorageOptions.PageBytes when the directory was created)."
+            : "its transport (GrpcTransportOptions.MaxFrameBytes)."));
 
     [LoggerMessage(
         Level = LogLevel.Warning,
-        Message = "RaftOptions.MaxEntryBytes is {Asked}, but the storage keeps payloads of at most {Storage} bytes and the transport sends {Transport} bytes of "
-            + "entries at once: commands of more than {Most} bytes are refused. Lower MaxEntryBytes to that on all nodes; or give the storage larger pages, which only "
-            + "a new directory takes (FasterStorageOptions.PageBytes), and the transport larger frames (GrpcTransportOptions.MaxFrameBytes)")]
+        Message = "RaftOptions.MaxEntryBytes is {Asked}, but the storage accepts payloads of at most {Storage} bytes and the transport "
+            + "sends at most {Transport} bytes of entries per message: commands of more than {Most} bytes are refused. "
+            + "Lower MaxEntryBytes to that on all nodes, or raise FasterStorageOptions.PageBytes (new directories only) "
+            + "and GrpcTransportOptions.MaxFrameBytes")]
     private partial void LogSmallerParts(int asked, int storage, long transport, int most);
 
     [LoggerMessage(
         Level = LogLevel.Error,
-        Message = "Node {From} sends entry {Entry} with {Bytes} bytes, and the storage here keeps at most {Most}: this node can't follow beyond it until a snapshot "
-            + "takes its place. Lower RaftOptions.MaxEntryBytes on all nodes to what the smallest storage keeps, or replace this node by one with larger pages "
-            + "(FasterStorageOptions.PageBytes)")]
+        Message = "Node {From} sent entry {Entry} with {Bytes} bytes, but this node's storage accepts at most {Most}. Replication to "
+            + "this node is blocked until a snapshot covers the entry. Lower RaftOptions.MaxEntryBytes on all nodes to the smallest "
+            + "storage's limit, or replace this node with one that has larger pages (FasterStorageOptions.PageBytes)")]
     private partial void LogUnstorable(NodeId from, LogId entry, int bytes, int most);
 }

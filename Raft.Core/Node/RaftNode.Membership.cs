@@ -130,7 +130,7 @@ public sealed partial class RaftNode
     private string ReasonFor(ConfigurationStatus status, MembershipCall call) => status switch
     {
         ConfigurationStatus.LeadershipTransfer => "Leadership is being transferred; retry on the next leader.",
-        ConfigurationStatus.ChangeInFlight => "Another change of the membership is not finished yet.",
+        ConfigurationStatus.ChangeInFlight => "Another membership change is in progress.",
         ConfigurationStatus.IndexMismatch
             => $"The configuration in force is that of entry {_core.ConfigurationIndex}, not that of {call.ExpectedIndex}: it was changed concurrently.",
         ConfigurationStatus.NoWorkingMajority => WhyNoWorkingMajority(call),

@@ -166,7 +166,7 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
     {
         if (Interlocked.Exchange(ref _started, 1) != 0)
         {
-            throw new InvalidOperationException("A node is started once.");
+            throw new InvalidOperationException("The node has already been started.");
         }
 
         CompareFounders();

@@ -15,7 +15,7 @@ internal sealed class Inflights(int maxMessages, long maxBytes)
 
     public void Add(ulong lastIndex, long bytes)
     {
-        RaftInvariantException.Require(!IsFull, "no more messages are under way than allowed");
+        RaftInvariantException.Require(!IsFull, "the number of messages in flight is within the limit");
         if (Count == _ring.Length)
         {
             Grow();

@@ -35,7 +35,7 @@ public sealed record RaftSessionOptions
 
         if (KeepAlive is { } interval && interval != Timeout.InfiniteTimeSpan && (interval < TimeSpan.FromMilliseconds(1) || interval > MaxKeepAlive))
         {
-            throw new ValidationException($"{nameof(KeepAlive)} must be a millisecond to a day, or never.");
+            throw new ValidationException($"{nameof(KeepAlive)} must be between a millisecond and a day, or infinite.");
         }
     }
 }

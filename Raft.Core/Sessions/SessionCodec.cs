@@ -107,7 +107,7 @@ public static class SessionCodec
             throw new FormatException("The reply to the opening of a session is cut off.");
         }
 
-        return rest.IsEmpty ? reply : throw new FormatException("Bytes follow the reply of a session.");
+        return rest.IsEmpty ? reply : throw new FormatException("Unexpected bytes follow a session reply.");
     }
 
     /// <summary>The reply to a command that was carried out.</summary>

@@ -13,7 +13,7 @@ internal sealed class MemorySnapshotWriter(MemorySnapshots snapshots) : ISnapsho
         ArgumentNullException.ThrowIfNull(describe);
         if (_ended)
         {
-            throw new InvalidOperationException("The snapshot was sealed or abandoned before.");
+            throw new InvalidOperationException("The snapshot has already been sealed or abandoned.");
         }
 
         Dispose();
@@ -41,6 +41,7 @@ internal sealed class MemorySnapshotWriter(MemorySnapshots snapshots) : ISnapsho
 
         public override bool CanSeek => false;
 
-        public override long Seek(long offset, SeekOrigin loc) => throw new NotSupportedException("A snapshot is written in order.");
+        public override long Seek(long offset, SeekOrigin loc)
+            => throw new NotSupportedException("A snapshot must be written sequentially.");
     }
 }

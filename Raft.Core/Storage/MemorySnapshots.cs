@@ -39,7 +39,7 @@ internal sealed class MemorySnapshots
         {
             return _sealed.TryGetValue(snapshot, out byte[]? content)
                 ? new MemoryStream(content, writable: false)
-                : throw new FileNotFoundException($"Snapshot {snapshot.Id} is not there, or a newer one has replaced it.");
+                : throw new FileNotFoundException($"Snapshot {snapshot.Id} does not exist, or a newer one has replaced it.");
         }
     }
 

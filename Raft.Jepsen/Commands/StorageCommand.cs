@@ -79,7 +79,7 @@ internal static class StorageCommand
         }
         catch (UnauthorizedAccessException e)
         {
-            return Refuse(errors, $"{e.Message} Ask as the user that the node runs as.", UsageError);
+            return Refuse(errors, $"{e.Message} Run as the same user as the node.", UsageError);
         }
         catch (IOException e)
         {

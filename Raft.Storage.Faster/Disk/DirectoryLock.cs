@@ -70,7 +70,7 @@ internal static class DirectoryLock
         file.Dispose();
         throw new StorageOpenException(
             $"Cannot lock {path}: file locks have no effect, so two nodes could write to one directory. "
-            + "Name a directory on a local disk, and unset DOTNET_SYSTEM_IO_DISABLEFILELOCKING.");
+            + "Use a directory on a local disk, and unset DOTNET_SYSTEM_IO_DISABLEFILELOCKING.");
     }
 
     /// <summary>Shares the lock, so that no node starts meanwhile; <c>null</c> when there is no file, which is not created.</summary>
@@ -90,7 +90,7 @@ internal static class DirectoryLock
         }
         catch (UnauthorizedAccessException e)
         {
-            throw new StorageOpenException($"No permission to read {path}. Ask as the user that the node runs as.", e);
+            throw new StorageOpenException($"No permission to read {path}. Run as the same user as the node.", e);
         }
         catch (IOException e) when (e is not StorageOpenException)
         {
@@ -105,7 +105,7 @@ internal static class DirectoryLock
         => $"Cannot lock the storage directory {directory}: {(FindHolder(path) is string holder ? $"{holder} has it open." : otherwise)}";
 
     private static string InUse(string directory, string path)
-        => $"{directory} is in use by {FindHolder(path) ?? "another process"}: stop the node, then ask again.";
+        => $"{directory} is in use by {FindHolder(path) ?? "another process"}: stop the node, then try again.";
 
     /// <summary>Names a process that has a file open; <c>null</c> when none can be seen, as with those of other users.</summary>
     private static string? FindHolder(string path)

@@ -40,7 +40,7 @@ internal static partial class FileLock
             ? error == 0
             : throw new StorageOpenException(
                 $"Cannot lock {path}: {Marshal.GetPInvokeErrorMessage(error)}. Without locks two nodes could write to one directory. "
-                + "Name a directory on a local disk, or mount this file system with locks (flock).");
+                + "Use a directory on a local disk, or mount this file system with locks (flock).");
     }
 
     [LibraryImport("libc", EntryPoint = "flock", SetLastError = true)]

@@ -25,7 +25,7 @@ internal sealed class LocalDisk : IDisk
         string directory = Path.GetFullPath(path);
         if (File.Exists(directory))
         {
-            throw new StorageOpenException($"Cannot use {directory} as storage: it is a file, not a directory. Name another path.");
+            throw new StorageOpenException($"Cannot use {directory} as storage: it is a file, not a directory. Use another path.");
         }
 
         try

@@ -43,7 +43,7 @@ internal sealed class LocalFile : IDiskFile
         catch (NotSupportedException e)
         {
             handle.Dispose();
-            throw new IOException($"Opening {path} failed: the disk gives no access to its content. Check the disk, then restart the node.", e);
+            throw new IOException($"Opening {path} failed: its content is not accessible. Check the disk, then restart the node.", e);
         }
         catch
         {

@@ -39,7 +39,7 @@ internal sealed class PortableDisk : IDisk
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new StorageOpenException($"Cannot create the storage directory {directory}: {e.Message} Name another path.", e);
+            throw new StorageOpenException($"Cannot create the storage directory {directory}: {e.Message} Use another path.", e);
         }
 
         return new PortableDisk(files, directory, DirectoryLock.TakePortably(files, directory), logger);

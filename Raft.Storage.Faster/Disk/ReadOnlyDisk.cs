@@ -22,7 +22,7 @@ internal sealed class ReadOnlyDisk : IDisk
         if (!Directory.Exists(directory))
         {
             string what = File.Exists(directory) ? "is a file, not a directory" : "does not exist";
-            throw new StorageOpenException($"{directory} {what}. Name the data directory of a stopped node.");
+            throw new StorageOpenException($"{directory} {what}. Specify the data directory of a stopped node.");
         }
 
         return new ReadOnlyDisk(directory, DirectoryLock.Share(directory));

@@ -68,7 +68,7 @@ public sealed class FasterStorageInspection : IDisposable
         if (!_disk.List().Contains(MarkerFile.Name))
         {
             _findings.Add(DirectoryReading.FindDataWithoutMarker(_disk) ?? throw new StorageOpenException(
-                $"{_disk.PathOf("")} holds no data of a node. Name the data directory of a stopped node."));
+                $"{_disk.PathOf("")} holds no data of a node. Specify the data directory of a stopped node."));
             return;
         }
 
@@ -91,7 +91,7 @@ public sealed class FasterStorageInspection : IDisposable
                     StorageFindingKind.InvalidMarker,
                     file.Path,
                     offset,
-                    $"One of the two markers in {file.Path} is not valid; a crash while it was written leaves it so. The other one counts."));
+                    $"One of the two markers in {file.Path} is invalid, as after a crash during its write. The other one is used."));
             }
 
             return file.Current;
@@ -115,7 +115,7 @@ public sealed class FasterStorageInspection : IDisposable
                 segments.PathOf(end),
                 segments.OffsetOf(end),
                 $"A crash interrupted a commit that was never acknowledged: {read.InterruptedBytes} bytes at {segments.Describe(end)}, "
-                + $"behind index {read.Known.LastIndex}."));
+                + $"after index {read.Known.LastIndex}."));
         }
 
         VerifyIdentity();

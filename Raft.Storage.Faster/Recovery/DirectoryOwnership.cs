@@ -64,7 +64,7 @@ internal static class DirectoryOwnership
             : $"give the identity \"{owner}\"";
         throw new StorageOpenException(
             $"The storage directory of {disk.PathOf(MarkerFile.Name)} belongs to \"{owner}\", not to \"{self}\". "
-            + $"Name this node's own directory, or an empty one. If this is its own, {otherwise}.");
+            + $"Use this node's own directory, or an empty one. If this is its own, {otherwise}.");
     }
 
     private static void CreateFirstFiles(IDisk disk, string identity, LogGeometry geometry)

@@ -55,7 +55,9 @@ internal sealed class DirectoryReading
         string? data = SegmentFiles.Find(disk).Select(SegmentFiles.NameOf).FirstOrDefault(name => HoldsData(disk, name))
             ?? disk.List().FirstOrDefault(SnapshotName.IsFile);
         string marker = disk.PathOf(MarkerFile.Name);
-        return data is null ? null : StorageFinding.Damage(marker, null, $"{marker} is missing, although {data} beside it has data.");
+        return data is null
+            ? null
+            : StorageFinding.Damage(marker, null, $"{marker} is missing, although {data} in the same directory has data.");
     }
 
     private void InspectTail(SegmentFiles files, uint salt)
@@ -91,7 +93,7 @@ internal sealed class DirectoryReading
         {
             string directory = disk.PathOf("");
             _damage.Add(StorageFinding.Damage(
-                directory, null, $"The log in {directory} begins behind {Known.Base}, and its newest snapshot is of {Known.Snapshot.Id}."));
+                directory, null, $"The log in {directory} begins after {Known.Base}, and its newest snapshot is of {Known.Snapshot.Id}."));
         }
     }
 

@@ -33,7 +33,7 @@ internal static class OwnerFile
         return owner.Length > 0 && content.AsSpan().SequenceEqual(Encode(owner))
             ? owner
             : throw new StorageCorruptedException(
-                $"{file.Path} is damaged: it does not say whose directory this is. If it is this node's, delete that file, and the node takes it again.");
+                $"{file.Path} is damaged: the directory's owner is unknown. If this node owns it, delete that file and restart.");
     }
 
     /// <summary>Names the owner, durably.</summary>

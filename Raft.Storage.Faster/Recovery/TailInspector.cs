@@ -51,7 +51,7 @@ internal sealed class TailInspector
         }
         else if (!sectorMissing && inspector.EndsWhole(end))
         {
-            damage = inspector.Damaged($"the commit behind it is complete up to {files.Describe(end)}");
+            damage = inspector.Damaged($"the commit after it is complete up to {files.Describe(end)}");
         }
 
         inspector._pages.Release();
@@ -61,7 +61,7 @@ internal sealed class TailInspector
     private StorageFinding Damaged(string evidence) => StorageFinding.Damage(
         _files.PathOf(_last.Until),
         _files.OffsetOf(_last.Until),
-        $"The log is damaged after index {_last.LastIndex}: a record at or behind {_files.Describe(_last.Until)} is not what was written, "
+        $"The log is damaged after index {_last.LastIndex}: a record at or after {_files.Describe(_last.Until)} is not what was written, "
         + $"and {evidence}.");
 
     /// <summary>The address after the last nonzero byte, and whether a sector before it is all zeros.</summary>

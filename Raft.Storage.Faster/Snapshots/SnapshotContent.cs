@@ -90,7 +90,7 @@ internal sealed class SnapshotContent(IDiskFile file) : Stream
         base.Dispose(disposing);
     }
 
-    private static NotSupportedException NotInOrder() => new("A snapshot is written in order.");
+    private static NotSupportedException NotInOrder() => new("A snapshot must be written sequentially.");
 
     private void ThrowIfFailed()
     {

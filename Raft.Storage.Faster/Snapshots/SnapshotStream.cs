@@ -84,9 +84,9 @@ internal sealed class SnapshotStream : Stream
     {
     }
 
-    public override void SetLength(long value) => throw new NotSupportedException("A sealed snapshot does not change.");
+    public override void SetLength(long value) => throw new NotSupportedException("A sealed snapshot is read-only.");
 
-    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException("A sealed snapshot does not change.");
+    public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException("A sealed snapshot is read-only.");
 
     protected override void Dispose(bool disposing)
     {

@@ -43,7 +43,7 @@ internal sealed class SnapshotWriter : ISnapshotWriter
         ArgumentNullException.ThrowIfNull(describe);
         if (_ended)
         {
-            throw new InvalidOperationException("The snapshot was sealed or abandoned before.");
+            throw new InvalidOperationException("The snapshot has already been sealed or abandoned.");
         }
 
         bool kept = false;

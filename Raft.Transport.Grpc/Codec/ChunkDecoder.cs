@@ -37,7 +37,7 @@ internal static class ChunkDecoder
 
         return data.Length <= maxDataBytes
             ? new SnapshotChunk(ReadSnapshot(snapshot), ToLong(offset, "offset"), data.ToArray())
-            : throw new WireFormatException($"A piece of a snapshot has {data.Length} bytes; the limit is {maxDataBytes}.");
+            : throw new WireFormatException($"A snapshot chunk has {data.Length} bytes; the limit is {maxDataBytes}.");
     }
 
     private static SnapshotMetadata ReadSnapshot(ReadOnlySpan<byte> block)

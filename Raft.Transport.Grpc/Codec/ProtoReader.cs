@@ -86,11 +86,14 @@ internal ref struct ProtoReader(ReadOnlySpan<byte> source)
     // Messages are put together apart: a method that does so itself sets up room for it at every call.
     private static WireFormatException NoTag(ulong tag) => new($"{tag} is not the tag of a field.");
 
-    private static WireFormatException UnknownLayout(int field, WireType type) => new($"Field {field} has the unknown layout {(int)type}.");
+    private static WireFormatException UnknownLayout(int field, WireType type)
+        => new($"Field {field} has the unknown wire type {(int)type}.");
 
-    private static WireFormatException WrongLayout(int field, WireType type, WireType expected) => new($"Field {field} has the layout {(int)type} where {(int)expected} belongs.");
+    private static WireFormatException WrongLayout(int field, WireType type, WireType expected)
+        => new($"Field {field} has the wire type {(int)type} instead of {(int)expected}.");
 
-    private static WireFormatException CutOff(int field, ulong announced, int there) => new($"Field {field} is cut off: {announced} bytes are announced, {there} are there.");
+    private static WireFormatException CutOff(int field, ulong announced, int there)
+        => new($"Field {field} is cut off: expected {announced} bytes, found {there}.");
 
     [MethodImpl(MethodImplOptions.AggressiveInlining)]
     private readonly void Require(WireType expected)

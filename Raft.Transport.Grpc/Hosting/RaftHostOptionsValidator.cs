@@ -36,7 +36,7 @@ internal sealed class RaftHostOptionsValidator(string section) : IValidateOption
         if (options.NodeId == 0)
         {
             yield return $"{section}:NodeId is missing: set it to the number of this node"
-                + (options.Join ? ", which the cluster has never had." : $", one of the keys of {section}:Peers.");
+                + (options.Join ? ", which must be new to the cluster." : $", one of the keys of {section}:Peers.");
         }
     }
 
@@ -52,7 +52,7 @@ internal sealed class RaftHostOptionsValidator(string section) : IValidateOption
         if (options.Restore is not null && (options.Join || !File.Exists(options.Restore)))
         {
             yield return options.Join ? $"{section}:Restore cannot be combined with Join: a joining node gets the leader's state. Remove one."
-                : $"{section}:Restore '{options.Restore}' is not there: name the file of a backup, or remove the key.";
+                : $"{section}:Restore '{options.Restore}' does not exist: set it to a backup file, or remove the key.";
         }
 
         foreach ((string id, string address) in options.Peers)

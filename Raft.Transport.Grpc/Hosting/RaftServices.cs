@@ -17,7 +17,7 @@ namespace Raft.Transport.Grpc.Hosting;
 public static class RaftServices
 {
     private const string DefaultSection = "Raft";
-    private const string NotAheadOfTime = "The section is read by reflection. In a program that is compiled ahead of time, describe the node by code.";
+    private const string NotAheadOfTime = "The section is read by reflection. With Native AOT, configure the node in code.";
 
     /// <summary>
     /// Adds a node that starts and stops with the application. The section's keys are the properties of <see cref="RaftHostOptions"/>. If
@@ -110,7 +110,8 @@ public static class RaftServices
         IRaftStorage storage = Require<IRaftStorage>(provider, "storage, such as UseFasterStorage");
         if (options.Restore is not null && storage.Recovered.IsEmpty)
         {
-            throw new InvalidOperationException($"{storage.GetType().Name} does not look for {nameof(HostedNode)}.{nameof(HostedNode.Beginning)}, so nothing was restored.");
+            throw new InvalidOperationException(
+                $"{storage.GetType().Name} does not support {nameof(HostedNode)}.{nameof(HostedNode.Beginning)}, so nothing was restored.");
         }
 
         if (provider.GetService<AsyncNodeFactory>() is { } create)

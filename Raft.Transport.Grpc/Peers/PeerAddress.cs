@@ -18,7 +18,8 @@ internal static class PeerAddress
         }
 
         return !address.IsLoopback ? $"'{address}' would be reached without TLS: use https"
-            : !allowPlaintextOnLoopback ? $"'{address}' would be reached without TLS: use https, or set AllowPlaintextOnLoopback for a trial"
+            : !allowPlaintextOnLoopback
+                ? $"'{address}' would be reached without TLS: use https, or set AllowPlaintextOnLoopback for local testing"
             : null;
     }
 

@@ -25,19 +25,24 @@ internal static partial class PeerLog
     [LoggerMessage(Level = LogLevel.Error, Message = "A message of type {Type} to node {Peer} is larger than the limit of {Limit} bytes and was dropped; raise MaxFrameBytes on all nodes")]
     public static partial void TooLarge(this ILogger logger, MessageType type, NodeId peer, int limit);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "A call of node {Peer} for {What} failed with an internal error; retrying")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "A call to node {Peer} for {What} failed with an internal error; retrying")]
     public static partial void CallFailed(this ILogger logger, NodeId peer, string what, Exception error);
 
     [LoggerMessage(Level = LogLevel.Error, Message = "Sending {What} to node {Peer} stopped permanently after an internal error")]
     public static partial void SenderFailed(this ILogger logger, NodeId peer, string what, Exception error);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "The address of node {Peer} in the cluster's configuration can't be used: {Problem}. Correct it by a change of membership")]
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "The address of node {Peer} in the cluster's configuration can't be used: {Problem}. "
+            + "Correct it with a membership change")]
     public static partial void UnusableAddress(this ILogger logger, NodeId peer, string problem);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Node {Peer} is reached at {Address}, the address that it announced")]
     public static partial void Learnt(this ILogger logger, NodeId peer, Uri address);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "Node {Peer} calls and is not answered, because no more than {Limit} addresses are learnt from callers; add it to the peers")]
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "Node {Peer} connected but gets no responses: at most {Limit} addresses are learned from callers. Add it to the peers")]
     public static partial void TooManyLearnt(this ILogger logger, NodeId peer, int limit);
 
     [LoggerMessage(Level = LogLevel.Information, Message = "Node {Peer} at {Address} is not a member; closing its idle connection")]

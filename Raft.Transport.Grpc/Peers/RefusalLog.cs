@@ -88,6 +88,8 @@ internal sealed partial class RefusalLog(ILogger logger, TimeProvider time)
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Who} was refused: {Why}. Repetitions are reported once a minute.")]
     private static partial void LogRefused(ILogger logger, string who, string why);
 
-    [LoggerMessage(Level = LogLevel.Warning, Message = "More callers were refused in a minute than the {Limit} that are reported; the rest are not")]
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "More than {Limit} callers were refused within a minute; further refusals are not logged")]
     private static partial void LogTooMany(ILogger logger, int limit);
 }

@@ -133,7 +133,8 @@ public sealed class ClusterCertificateAuthority : IDisposable
         return SignedContent.Read(certificate.RawDataMemory).IsSignedBy(Certificate.PublicKey)
             ? RevocationList.Create(Certificate, certificate)
             : throw new CertificateException(
-                $"The certificate {certificate.Subject} was issued by another authority than this one of cluster {ClusterId}: only that one can revoke it.");
+                $"The certificate {certificate.Subject} was issued by another authority, not by this one of cluster {ClusterId}: "
+                + "only its issuer can revoke it.");
     }
 
     /// <summary>Writes PEM files that must not exist yet; on Unix only the owner may read the key (mode 0600).</summary>
@@ -142,7 +143,7 @@ public sealed class ClusterCertificateAuthority : IDisposable
     public void Save(string certificatePath, string keyPath)
     {
         using ECDsa key = Certificate.GetECDsaPrivateKey()
-            ?? throw new InvalidOperationException("Only keys on elliptic curves can be saved.");
+            ?? throw new InvalidOperationException("Only elliptic-curve keys can be saved.");
         PemFile.WriteKey(keyPath, key);
         PemFile.WriteCertificate(certificatePath, Certificate);
     }

@@ -130,7 +130,7 @@ internal sealed class Credentials : IDisposable
     {
         if (certificate is not X509Certificate2 shown)
         {
-            return (null, "it showed no certificate");
+            return (null, "it presented no certificate");
         }
 
         // Nodes are known by their ids: the host name does not matter.
@@ -161,7 +161,7 @@ internal sealed class Credentials : IDisposable
 
         return (problems & X509ChainStatusFlags.NotTimeValid) != 0
             ? $"its certificate ({certificate.Subject}) is valid from {certificate.NotBefore.ToUniversalTime():u} to "
-                + $"{certificate.NotAfter.ToUniversalTime():u}, which is not now"
+                + $"{certificate.NotAfter.ToUniversalTime():u}, so it has expired or is not yet valid"
             : $"its certificate ({certificate.Subject}) is not valid: {problems}";
     }
 

@@ -13,7 +13,7 @@ public sealed class NodeCertificate : IDisposable
         ArgumentNullException.ThrowIfNull(certificate);
         if (!certificate.HasPrivateKey)
         {
-            throw new CertificateException($"The certificate {certificate.Subject} comes without its private key.");
+            throw new CertificateException($"The certificate {certificate.Subject} has no private key.");
         }
 
         if (!NodeIdentity.TryRead(certificate, out NodeIdentity? identity))
@@ -42,7 +42,7 @@ public sealed class NodeCertificate : IDisposable
     public void Save(string certificatePath, string keyPath)
     {
         using ECDsa key = Certificate.GetECDsaPrivateKey()
-            ?? throw new InvalidOperationException("Only keys on elliptic curves can be saved.");
+            ?? throw new InvalidOperationException("Only elliptic-curve keys can be saved.");
         PemFile.WriteKey(keyPath, key);
         PemFile.WriteCertificate(certificatePath, Certificate);
     }

@@ -60,7 +60,7 @@ public sealed class RevokedCertificates
         RequireText(rest, number);
         return number > 0 || rest.IsWhiteSpace()
             ? new RevokedCertificates(revoked, ignored)
-            : throw new CertificateException("There is text, but no revocation list in PEM form.");
+            : throw new CertificateException("The text contains no revocation list in PEM format.");
     }
 
     /// <summary>True when the authority that has issued the certificate has revoked it.</summary>
@@ -107,7 +107,7 @@ public sealed class RevokedCertificates
             X509Certificate2? signer = authorities.FirstOrDefault(authority => list.IsSignedBy(authority.PublicKey));
             if (signer is null)
             {
-                return "none of the authorities that are trusted has signed it";
+                return "no trusted authority has signed it";
             }
 
             string key = Convert.ToHexString(signer.PublicKey.ExportSubjectPublicKeyInfo());

@@ -30,7 +30,9 @@ internal sealed class LimitTests
         var refusal = await Assert.ThrowsAsync<ProposalDroppedException>(() => leader.ProposeAsync(new byte[2_500_000]).AsTask());
 
         Assert.That(refusal!.Reason, Is.EqualTo(ProposalStatus.TooLarge));
-        Assert.That(refusal.Message, Does.Contain("too large: it has 2500000 bytes, and this node takes at most 2097044").And.Contain("PageBytes"));
+        Assert.That(
+            refusal.Message,
+            Does.Contain("too large: it has 2500000 bytes, and this node accepts at most 2097044").And.Contain("PageBytes"));
         Assert.That(leader.TryForward(new byte[2_500_000]), Is.False);
         await leader.ProposeAsync(new byte[2_097_044]).AsTask().WaitAsync(Eventually.Limit);
     }
@@ -44,7 +46,7 @@ internal sealed class LimitTests
         var refusal = await Assert.ThrowsAsync<ProposalDroppedException>(() => leader.ProposeAsync(new byte[2 << 20]).AsTask());
 
         Assert.That(refusal!.Reason, Is.EqualTo(ProposalStatus.TooLarge));
-        Assert.That(refusal.Message, Does.Contain("this node takes at most 1048576, by RaftOptions.MaxEntryBytes."));
+        Assert.That(refusal.Message, Does.Contain("this node accepts at most 1048576, limited by RaftOptions.MaxEntryBytes."));
     }
 
     [Test]

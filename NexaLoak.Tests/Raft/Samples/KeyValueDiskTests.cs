@@ -51,7 +51,7 @@ public sealed class KeyValueDiskTests
         await acknowledged.CheckKept(again);
     }
 
-    [TestCase("lseek", "Opening {0}/log.0 failed: the disk gives no access to its content. Check the disk")]
+    [TestCase("lseek", "Opening {0}/log.0 failed: its content is not accessible. Check the disk")]
     [TestCase("pread64", "Reading {0}/log.0 failed at offset 0: Input/output error")]
     public async Task A_node_that_can_t_read_its_disk_says_which_file_it_is_and_harms_nothing(string call, string message)
     {

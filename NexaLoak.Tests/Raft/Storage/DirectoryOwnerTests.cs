@@ -38,7 +38,7 @@ public sealed class DirectoryOwnerTests
         await HostAsync("shop", 1);
 
         Refused("shop", 2, "belongs to \"shop/1\", not to \"shop/2\"");
-        Refused("store", 1, $"belongs to \"shop/1\", not to \"store/1\". Name this node's own directory, or an empty one. "
+        Refused("store", 1, $"belongs to \"shop/1\", not to \"store/1\". Use this node's own directory, or an empty one. "
             + $"If this is its own, and only the name has changed, delete {OwnerFile}.");
         await HostAsync("shop", 1);
         Assert.That(OwnerSeen(), Is.EqualTo("shop/1"));
@@ -86,7 +86,8 @@ public sealed class DirectoryOwnerTests
     public async Task A_folder_without_an_identity_is_refused_to_one_that_is_given()
     {
         await WriteAsync("");
-        Refused("shop", 1, "belongs to \"\", not to \"till\". Name this node's own directory, or an empty one. If this is its own, give no identity", "till");
+        Refused("shop", 1, "belongs to \"\", not to \"till\". Use this node's own directory, or an empty one. "
+            + "If this is its own, give no identity", "till");
         Assert.That(File.Exists(OwnerFile), Is.False);
     }
 

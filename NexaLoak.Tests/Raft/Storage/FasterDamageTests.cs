@@ -142,7 +142,8 @@ public sealed class FasterDamageTests
         damaged.Files["log.0"].Content[end + 60] ^= 4;
         Assert.That(
             () => FasterRaftStorage.OpenOn(damaged, Options, NullLogger.Instance),
-            Throws.TypeOf<StorageCorruptedException>().With.Message.Contains($"after index 4: a record at or behind /simulated/log.0 at offset {end}"));
+            Throws.TypeOf<StorageCorruptedException>()
+                .With.Message.Contains($"after index 4: a record at or after /simulated/log.0 at offset {end}"));
     }
 
     [TestCase("log.0")]

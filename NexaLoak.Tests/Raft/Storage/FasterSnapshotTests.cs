@@ -255,7 +255,8 @@ public sealed class FasterSnapshotTests
         string before = string.Join(' ', disk.List());
         Assert.That(
             () => Open(disk),
-            Throws.TypeOf<StorageCorruptedException>().With.Message.Contains($"/simulated/{name}").And.Message.Contains("Replace this node by a new one"));
+            Throws.TypeOf<StorageCorruptedException>().With.Message.Contains($"/simulated/{name}")
+                .And.Message.Contains("Replace this node with a new one"));
         Assert.That(string.Join(' ', disk.List()), Is.EqualTo(before), "nothing was changed");
     }
 

@@ -240,7 +240,7 @@ public sealed class CredentialRotationTests
                     Write(folder, past.IssueNode(_one), past);
                 }
 
-                return "which is not now";
+                return "so it has expired or is not yet valid";
             default:
                 using (var other = ClusterCertificateAuthority.Create("other"))
                 {

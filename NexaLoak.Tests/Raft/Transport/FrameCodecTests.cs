@@ -143,8 +143,8 @@ public sealed class FrameCodecTests
         TestCaseData Case(string name, ChunkFields chunk, string reason) => new TestCaseData(chunk, reason).SetArgDisplayNames(name);
         return
         [
-            Case("no snapshot", new ChunkFields { Data = ByteString.CopyFrom(1) }, "no bytes"),
-            Case("no configuration", new ChunkFields { Snapshot = new MetadataFields { Term = 1, Index = 1 } }, "no bytes"),
+            Case("no snapshot", new ChunkFields { Data = ByteString.CopyFrom(1) }, "data is empty"),
+            Case("no configuration", new ChunkFields { Snapshot = new MetadataFields { Term = 1, Index = 1 } }, "data is empty"),
             Case("garbage", new ChunkFields { Snapshot = Metadata(configuration: [1, 200]) }, "cut off"),
             Case("a newer version", new ChunkFields { Snapshot = Metadata(configuration: [9]) }, "version 9"),
             Case("a learner that votes", new ChunkFields { Snapshot = Metadata(configuration: [1, 1, 1, 0, 1, 1, 0, 0, 0]) }, "contradicts itself"),

@@ -234,7 +234,7 @@ public sealed class GrpcRaftTransportTests
         TransportNode two = await cluster.StartAsync(2);
         TransportNode one = await cluster.StartAsync(1, time: new ClockThatFailsOnce());
         await SendUntil(one, TransportCluster.Heartbeat(1, 2), () => one.Log.Failures.Any());
-        Assert.That(one.Log.Failures, Has.Some.StartsWith("A call of node 2 for messages failed with an internal error"));
+        Assert.That(one.Log.Failures, Has.Some.StartsWith("A call to node 2 for messages failed with an internal error"));
         int before = two.Listener.Messages.Count;
         await SendUntil(one, TransportCluster.Heartbeat(1, 2, term: 2), () => two.Listener.Messages.Skip(before).Any(static m => m.Term == 2));
     }

@@ -31,7 +31,7 @@ public sealed class HostedSettingsTests
     [TestCase("Raft:NodeId", "one", "Raft:NodeId 'one' can't be read: write a whole number of 0 to 18446744073709551615.")]
     [TestCase("Raft:MailboxCapacity", "99999999999", "write a whole number of -2147483648 to 2147483647.")]
     [TestCase("Raft:Join", "yes", "Raft:Join 'yes' can't be read: write true or false.")]
-    [TestCase("Raft:Restore", "nowhere.backup", "Raft:Restore 'nowhere.backup' is not there")]
+    [TestCase("Raft:Restore", "nowhere.backup", "Raft:Restore 'nowhere.backup' does not exist")]
     public void A_key_or_value_that_means_nothing_is_refused_with_what_was_meant(string key, string value, string message)
     {
         var settings = new Dictionary<string, string?>(Plaintext(LoopbackPort.Reserve())) { [key] = value };

@@ -134,7 +134,7 @@ public sealed class HostilePeersTests
             case "no certificate":
                 var nobody = new SslClientAuthenticationOptions { RemoteCertificateValidationCallback = PeerAuthenticationTests.Anyone };
                 Assert.That(await PeerAuthenticationTests.CanCall(target, nobody), Is.False);
-                return "it showed no certificate";
+                return "it presented no certificate";
             case "another cluster":
                 using (var other = ClusterCertificateAuthority.Create("other"))
                 {
@@ -148,7 +148,7 @@ public sealed class HostilePeersTests
                     Assert.That(await PeerAuthenticationTests.CanCall(target, PeerAuthenticationTests.WithCertificate(expired)), Is.False);
                 }
 
-                return "which is not now";
+                return "so it has expired or is not yet valid";
             case "another node's id":
                 Assert.That((await CallAs(cluster, node, certified: 8, claimed: 9)).StatusCode, Is.EqualTo(StatusCode.PermissionDenied));
                 return "which is node 8 by its certificate, was refused: The certificate is that of nexaloak://hosted/8, but";

@@ -26,7 +26,7 @@ public sealed class PeerAuthenticationTests
         TransportNode two = await cluster.StartAsync(2);
 
         Assert.That(await CanCall(cluster.EndPoints[new NodeId(2)], new SslClientAuthenticationOptions { RemoteCertificateValidationCallback = Anyone }), Is.False);
-        await ExpectRefusal(two, "it showed no certificate");
+        await ExpectRefusal(two, "it presented no certificate");
     }
 
     [Test]
@@ -64,7 +64,7 @@ public sealed class PeerAuthenticationTests
             TransportCluster.Identity(2), cluster.EndPoints[new NodeId(2)], cluster.Addresses, cluster.Credentials(2, today));
 
         Assert.That(await CanCall(cluster.EndPoints[new NodeId(2)], AsNode(authority, 1)), Is.False);
-        await ExpectRefusal(two, "which is not now");
+        await ExpectRefusal(two, "so it has expired or is not yet valid");
         Assert.That(await CanCall(cluster.EndPoints[new NodeId(2)], AsNode(today, 1)), "with a new one of the same authority it is let in");
     }
 
@@ -120,7 +120,7 @@ public sealed class PeerAuthenticationTests
 
         Assert.That(status.StatusCode, Is.EqualTo(StatusCode.PermissionDenied));
         Assert.That(two.Listener.Messages.Select(static m => m.Term), Is.EqualTo(new[] { 1ul }));
-        await ExpectRefusal(two, $"as if from node {from} to node {to}");
+        await ExpectRefusal(two, $"marked as from node {from} to node {to}");
     }
 
     [Test]
@@ -220,7 +220,7 @@ public sealed class PeerAuthenticationTests
             await CanCall(cluster.EndPoints[new NodeId(2)], new SslClientAuthenticationOptions { RemoteCertificateValidationCallback = Anyone });
         }
 
-        await ExpectRefusal(two, "it showed no certificate");
+        await ExpectRefusal(two, "it presented no certificate");
         Assert.That(two.Log.Warnings.Count(), Is.EqualTo(1));
     }
 
@@ -253,7 +253,8 @@ public sealed class PeerAuthenticationTests
         {
             Assert.That(
                 () => PeerAuthentication.Load(folder.File("node.crt"), folder.File("node.key"), folder.File("ca.crt")),
-                Throws.TypeOf<CertificateException>().With.Message.Contains("which is not now").And.Message.Contains(folder.File("node.crt")));
+                Throws.TypeOf<CertificateException>().With.Message.Contains("so it has expired or is not yet valid")
+                    .And.Message.Contains(folder.File("node.crt")));
             Assert.That(
                 () => PeerAuthentication.Load(folder.File("node.crt"), folder.File("node.key"), folder.File("other.crt")),
                 Throws.TypeOf<CertificateException>().With.Message.Contains("authority of cluster 'other'"));

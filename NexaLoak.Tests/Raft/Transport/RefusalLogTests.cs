@@ -20,7 +20,7 @@ public sealed class RefusalLogTests
         }
 
         Assert.That(_log.Warnings.Count(), Is.EqualTo(257));
-        Assert.That(_log.Warnings.Last(), Does.StartWith("More callers were refused in a minute"));
+        Assert.That(_log.Warnings.Last(), Does.Match(@"^More than \d+ callers were refused within a minute"));
 
         _time.Advance(TimeSpan.FromMinutes(1));
         refusals.Refused("A connection from 10.0.0.1", "it does not speak TLS");

@@ -128,7 +128,7 @@ public sealed class RevocationTests
         using NodeCertificate lost = next.IssueNode(_two);
         watcher.Write(next.Revoke(lost.Certificate));
         await using TransportNode one = await watcher.StartAsync();
-        Assert.That(watcher.Log.Warnings.Single(), Does.Contain("none of the authorities that are trusted has signed it"));
+        Assert.That(watcher.Log.Warnings.Single(), Does.Contain("no trusted authority has signed it"));
 
         watcher.Trust(cluster.Authority, next);
 

@@ -69,7 +69,7 @@ public sealed class RevokedCertificatesTests
             Assert.That(revoked.Contains(sound.Certificate), Is.False);
             Assert.That(revoked.Contains(lost.Certificate));
             Assert.That(revoked.Ignored, Has.Count.EqualTo(3));
-            Assert.That(revoked.Ignored[0], Does.StartWith("Part 1 ").And.Contain("none of the authorities"));
+            Assert.That(revoked.Ignored[0], Does.StartWith("Part 1 ").And.Contain("no trusted authority"));
             Assert.That(revoked.Ignored[1], Does.StartWith("Part 3 ").And.Contain("malformed"));
             Assert.That(revoked.Ignored[2], Does.StartWith("Part 4 ").And.Contain("it is a CERTIFICATE"));
         }

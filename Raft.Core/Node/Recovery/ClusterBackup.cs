@@ -66,7 +66,9 @@ public static class ClusterBackup
             if (written != size || actual != checksum)
             {
                 throw new InvalidDataException(
-                    written < size ? $"The backup is cut off: {written} of {size} bytes of its state are there." : "The backup is damaged: its state is not what was written.");
+                    written < size
+                        ? $"The backup is cut off: it has only {written} of the {size} bytes of its state."
+                        : "The backup is damaged: its state is not what was written.");
             }
         }).ConfigureAwait(false);
     }

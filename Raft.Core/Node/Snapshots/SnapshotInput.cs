@@ -67,5 +67,5 @@ internal sealed class SnapshotInput(Stream content) : Stream
 
     public override void Write(byte[] buffer, int offset, int count) => throw Sealed();
 
-    private static NotSupportedException Sealed() => new("A sealed snapshot does not change.");
+    private static NotSupportedException Sealed() => new("A sealed snapshot is read-only.");
 }

@@ -41,5 +41,5 @@ internal sealed class SnapshotOutput(Stream content, Action onWritten, Cancellat
 
     public override void SetLength(long value) => throw NotInOrder();
 
-    private static NotSupportedException NotInOrder() => new("A snapshot is written in order.");
+    private static NotSupportedException NotInOrder() => new("A snapshot must be written sequentially.");
 }

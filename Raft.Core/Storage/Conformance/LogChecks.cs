@@ -90,7 +90,7 @@ internal static class LogChecks
         var refused = new HardState(9, new NodeId(2), 1);
         StorageSession session = trial.Start();
         await session.PersistAsync(session.Enqueue(kept, Entry(2, 1))).ConfigureAwait(false);
-        Refuse("an entry behind a gap", Entry(2, 3));
+        Refuse("an entry after a gap", Entry(2, 3));
         Refuse("an entry of index 0", Entry(2, 0));
         Refuse("entries with a gap between them", Entry(2, 2), Entry(2, 4));
         Refuse("an entry whose term is below that of the one before it", Entry(1, 2));

@@ -72,7 +72,7 @@ internal static class SnapshotChecks
             "opening the snapshot before the newest", () => session.Storage.OpenSnapshot(old).Dispose());
         int rest = reading.ReadAtLeast(content.AsSpan(1000), content.Length - 1000, throwOnEndOfStream: false);
         StorageRules.Superseding.RequireSameBytes("the old snapshot", Content(old.Id, 300_000), content.AsSpan(0, 1000 + rest));
-        StorageRules.Superseding.RequireEqual("what is behind its end", -1, reading.ReadByte());
+        StorageRules.Superseding.RequireEqual("the data past its end", -1, reading.ReadByte());
         CheckContent(session, newer);
     }
 

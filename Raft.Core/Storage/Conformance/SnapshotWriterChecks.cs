@@ -50,7 +50,7 @@ internal static class SnapshotWriterChecks
         StorageRules.ReadingContent.RequireEqual("the size", 9L, snapshot.Size);
         StorageRules.Checksum.RequireEqual("the checksum of \"123456789\"", 0xE3069283u, snapshot.Checksum);
         StorageRules.Abandoning.RequireRefusal<InvalidOperationException>("sealing again", () => writer.Seal((_, _) => snapshot));
-        StorageRules.WritingContent.RequireRefusal<ObjectDisposedException>("writing behind the end", () => writer.Content.WriteByte(1));
+        StorageRules.WritingContent.RequireRefusal<ObjectDisposedException>("writing past the end", () => writer.Content.WriteByte(1));
         StorageRules.ReadingContent.RequireSameBytes("the snapshot", "123456789"u8, session.ReadSnapshot(snapshot));
         return Task.CompletedTask;
     }

@@ -13,7 +13,7 @@ internal static class StorageRules
 
     public static readonly StorageRule Crashing = new(
         nameof(IRaftStorage),
-        "After a crash there is the effect of a prefix of the writes, at least up to the last one that was reported durable.");
+        "After a crash, the storage has the effect of a prefix of the writes, at least up to the last one that was reported durable.");
 
     public static readonly StorageRule HardState = new(
         $"{nameof(StorageWrite)}.{nameof(StorageWrite.HardState)}",
@@ -25,15 +25,15 @@ internal static class StorageRules
 
     public static readonly StorageRule TermRuns = new(
         $"{nameof(RecoveredState)}.{nameof(RecoveredState.TermRuns)}",
-        "The terms of the entries behind the base are told as runs, ascending by index and by term.");
+        "The terms of the entries after the base are recovered as runs, ascending by index and by term.");
 
     public static readonly StorageRule Configurations = new(
         $"{nameof(RecoveredState)}.{nameof(RecoveredState.Configurations)}",
-        "All entries behind the base that are configurations are found at opening, ascending, and none that was replaced or given up.");
+        "Opening recovers all configuration entries after the base in ascending order, and none that was replaced or compacted.");
 
     public static readonly StorageRule Starting = new(
         $"{nameof(IRaftStorage)}.{nameof(IRaftStorage.Start)}",
-        "A listener is named before the first write.");
+        "A listener is set before the first write.");
 
     public static readonly StorageRule Closing = new(
         nameof(IRaftStorage),
@@ -53,11 +53,11 @@ internal static class StorageRules
 
     public static readonly StorageRule Replacing = new(
         $"{nameof(IRaftStorage)}.{nameof(IRaftStorage.Enqueue)}",
-        "An entry at or below the last index replaces the one there and removes everything behind it.");
+        "An entry at or below the last index replaces the one there and removes everything after it.");
 
     public static readonly StorageRule Refusing = new(
         $"{nameof(IRaftStorage)}.{nameof(IRaftStorage.Enqueue)}",
-        "A write that does not continue the log, the snapshots or the sequence is refused, and nothing has changed then.");
+        "A write that does not continue the log, the snapshots or the sequence is refused and changes nothing.");
 
     public static readonly StorageRule Slices = new(
         $"{nameof(StorageWrite)}.{nameof(StorageWrite.Entries)}",
@@ -73,11 +73,11 @@ internal static class StorageRules
 
     public static readonly StorageRule ReadBesideWrites = new(
         $"{nameof(IRaftLogReader)}.{nameof(IRaftLogReader.Read)}",
-        "Reading is safe from any thread, beside writes.");
+        "Reading is safe from any thread, concurrently with writes.");
 
     public static readonly StorageRule Base = new(
         $"{nameof(StorageWrite)}.{nameof(StorageWrite.Base)}",
-        "Where the log holds the new base, what is behind it stays; otherwise the whole log is given up. Entries continue from there.");
+        "If the log holds the new base, later entries are kept; otherwise the whole log is discarded. New entries continue from there.");
 
     public static readonly StorageRule NewestSnapshot = new(
         $"{nameof(StorageWrite)}.{nameof(StorageWrite.Snapshot)}",
@@ -97,11 +97,11 @@ internal static class StorageRules
 
     public static readonly StorageRule ReadingContent = new(
         $"{nameof(IRaftStorage)}.{nameof(IRaftStorage.OpenSnapshot)}",
-        "A snapshot is read as it was written, whole or from any place in it.");
+        "A snapshot is read as it was written, whole or from any offset.");
 
     public static readonly StorageRule Superseding = new(
         $"{nameof(IRaftStorage)}.{nameof(IRaftStorage.OpenSnapshot)}",
-        "A snapshot whose place a newer one has taken is not opened any more; where it is open, it is read to its end.");
+        "A snapshot that a newer one has replaced can no longer be opened; if it is already open, it can be read to its end.");
 
     public static readonly StorageRule Checksum = new(
         $"{nameof(SnapshotMetadata)}.{nameof(SnapshotMetadata.Checksum)}",

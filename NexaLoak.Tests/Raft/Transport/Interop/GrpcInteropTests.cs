@@ -52,7 +52,7 @@ public sealed class GrpcInteropTests
         using (Assert.EnterMultipleScope())
         {
             Assert.That(lie.GetProperty("code").GetInt32(), Is.EqualTo((int)StatusCode.PermissionDenied));
-            Assert.That(lie.GetProperty("details").GetString(), Does.Contain("as if from node 7"));
+            Assert.That(lie.GetProperty("details").GetString(), Does.Contain("marked as from node 7"));
             Assert.That(oversized.GetProperty("code").GetInt32(), Is.EqualTo((int)StatusCode.ResourceExhausted));
             Assert.That(unknown.GetProperty("code").GetInt32(), Is.EqualTo((int)StatusCode.Unimplemented));
             Assert.That(two.Listener.Messages, Is.Empty);
