@@ -15,7 +15,6 @@ internal sealed class ReleasedAnswersTests(string version) : SandboxedFleetTests
     {
         ["users list"] = IsStableForUser,
         ["users show anna"] = key => key is not ("qr" or "links") && IsStableForUser(key),
-        ["tokens list"] = _ => true,
         ["secrets list"] = _ => true,
         ["audit"] = _ => true,
         ["vpn show --operator"] = _ => true,
@@ -36,6 +35,7 @@ internal sealed class ReleasedAnswersTests(string version) : SandboxedFleetTests
             await AnswersAsync("n1", command, isStable);
         }
 
+        await AssertTokensAsync();
         Assert.That(JsonCompatibility.Losses(Stored("api incidents"), await GetAsync("n3", "incidents"), _ => true), Is.Empty);
         await AssertCredentialsAsync(JsonNode.Parse(await File.ReadAllTextAsync(Files.PathOf("given-out.json")))!);
 
@@ -74,9 +74,9 @@ internal sealed class ReleasedAnswersTests(string version) : SandboxedFleetTests
         }
     }
 
-    // The first quota reset or expiry of a stored user is due in December 2036.
+    // The first expiry of a stored user is due in March 2030.
     private static bool IsStableForUser(string key) =>
-        DateTime.UtcNow.Year < 2036 || key is not ("state" or "sentBytes" or "receivedBytes");
+        DateTime.UtcNow.Year < 2030 || key is not ("state" or "sentBytes" or "receivedBytes");
 
     private JsonNode Stored(string command) =>
         ReleasedVersions.JsonOf(Version, $"answers/{command.Replace("--", "", StringComparison.Ordinal).Replace(' ', '-')}.json");
@@ -94,6 +94,16 @@ internal sealed class ReleasedAnswersTests(string version) : SandboxedFleetTests
             ? JsonCompatibility.Losses(Stored(command), JsonNode.Parse(string.Join('\n', answer.Output)), isStable)
             : [$"exit code {answer.ExitCode}", .. answer.Errors];
     });
+
+    // Every release lists only the tokens that have not expired, and a stored login link was valid for ten minutes.
+    private async Task AssertTokensAsync()
+    {
+        JsonArray valid = Stored("tokens list").AsArray();
+        valid.RemoveAll(token => (DateTimeOffset?)token!["expires"] <= DateTimeOffset.UtcNow);
+        JsonArray listed = JsonNode.Parse(await RunAsync("n1", "tokens list --json"))!.AsArray();
+        Assert.That(JsonCompatibility.Losses(valid, listed, _ => true), Is.Empty);
+        Assert.That(listed, Has.Count.EqualTo(valid.Count));
+    }
 
     private async Task AssertCredentialsAsync(JsonNode given)
     {
