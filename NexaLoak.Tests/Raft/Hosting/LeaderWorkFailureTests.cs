@@ -3,6 +3,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using NexaLoak.Tests.Node;
 using NUnit.Framework;
+using Raft.Core.Consensus;
 using Raft.Core.Node;
 using Raft.Core.Node.Leading;
 using Raft.Transport.Grpc.Hosting;
@@ -11,8 +12,15 @@ namespace NexaLoak.Tests.Hosting;
 
 internal sealed class LeaderWorkFailureTests
 {
-    // A dependency is down, one times out, and another Raft group has stopped.
-    private static Exception[] Failures => [new HttpRequestException("down"), new TaskCanceledException(), new RaftStoppedException(null)];
+    // A dependency is down, one times out, another Raft group has stopped, and the cluster keeps refusing the work's command.
+    private static Exception[] Failures =>
+        [
+            new HttpRequestException("down"),
+            new TaskCanceledException(),
+            new RaftStoppedException(null),
+            new ProposalDroppedException(ProposalStatus.TooLarge),
+            new ProposalDroppedException(ProposalStatus.UnsupportedVersion),
+        ];
 
     [TestCaseSource(nameof(Failures))]
     public async Task A_failure_is_logged_reported_and_retried_with_backoff(Exception failure)

@@ -1,3 +1,5 @@
+using Raft.Core.Consensus;
+
 namespace Raft.Core.Node.Leading;
 
 /// <summary>
@@ -60,9 +62,13 @@ public abstract class LeaderWork(IRaft raft, TimeProvider? time = null)
     /// <param name="lost">Cancelled when this node loses leadership or begins to stop. The work should end promptly.</param>
     protected abstract Task LeadAsync(ulong term, CancellationToken lost);
 
-    /// <summary>Whether an exception is expected. The work then restarts after <see cref="Rest"/>, and no failure is reported.</summary>
+    /// <summary>
+    /// Whether an exception is expected. The work then restarts after <see cref="Rest"/>, and no failure is reported. By default, these
+    /// are a change of leader, an overload and an unknown outcome.
+    /// </summary>
     protected virtual bool IsInterruption(Exception exception)
-        => exception is NotLeaderException or ProposalDroppedException or OutcomeUnknownException;
+        => exception is NotLeaderException or OutcomeUnknownException
+            or ProposalDroppedException { Reason: not (ProposalStatus.TooLarge or ProposalStatus.UnsupportedVersion) };
 
     /// <summary>
     /// Whether a failure ends <see cref="RunAsync"/>, which stops a host with exit code 1; false by default. The next leader runs the
