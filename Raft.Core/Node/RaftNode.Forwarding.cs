@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using Microsoft.Extensions.Logging;
 using Raft.Core.Consensus;
 using Raft.Core.Log;
 using Raft.Core.Membership;
@@ -10,7 +11,7 @@ namespace Raft.Core.Node;
 // Commands that one node passes on to another, and whose reply comes back. The core knows only those that nobody waits for.
 public sealed partial class RaftNode
 {
-    /// <summary>Election timeouts in which a command may look for a leader, and in which that one has to answer.</summary>
+    /// <summary>How long a command waits for a leader, and then for its response, in election timeouts.</summary>
     private const int ForwardPatience = 5;
 
     private readonly ForwardQueue _unsent;
@@ -49,7 +50,7 @@ public sealed partial class RaftNode
 
     private long ForwardTicks => (long)_options.Raft.ElectionTicks * ForwardPatience;
 
-    /// <summary>The command was certainly not carried out, and the next leader may take it.</summary>
+    /// <summary>Whether the command was certainly not applied, and the next leader may accept it.</summary>
     private static bool IsPassing(Exception refusal)
         => refusal is NotLeaderException or ProposalDroppedException { Reason: ProposalStatus.LeadershipTransfer };
 
@@ -61,7 +62,7 @@ public sealed partial class RaftNode
         }
     }
 
-    /// <summary>Sends what has gathered in this turn, as far as the window allows.</summary>
+    /// <summary>Sends the commands queued in this iteration of the loop, as far as the window allows.</summary>
     private void SendForwarded()
     {
         while (_unsent.Count > 0 && (_core.Leader.IsNone || _core.Leader == Id))
@@ -90,7 +91,7 @@ public sealed partial class RaftNode
         _forwarded.GiveUpOlderThan(_ticksSeen - ForwardTicks);
     }
 
-    /// <summary>Takes a message that is between nodes and not between cores. Returns false for all others.</summary>
+    /// <summary>Handles a forwarded proposal or its response. Returns false for any other message.</summary>
     private bool TakeForwarded(in Message message)
     {
         _forwarded.OnContact(message.From, _ticksSeen);
@@ -117,7 +118,7 @@ public sealed partial class RaftNode
         Entry entry = message.Entries.Span[position];
         if (message.ReadContext == 0)
         {
-            if (entry.Type == EntryType.Command && _core.Role == Role.Leader)
+            if (entry.Type == EntryType.Command && _core.Role == Role.Leader && IsSupported(entry.Payload))
             {
                 Propose(entry.Payload, proposer: null, mayBeForwarded: false);
             }
@@ -136,13 +137,31 @@ public sealed partial class RaftNode
         _owedAnswers++;
         ValueTask<ProposalResult> outcome = proposer.WaitAsync(CancellationToken.None);
         _ = AnswerAsync(message.From, number, parent == default ? outcome : TraceForwarded(message.From, parent, outcome.AsTask()));
-        if (message.LogTerm == 0 || message.LogTerm == _core.Term)
+        if (message.LogTerm != 0 && message.LogTerm != _core.Term)
         {
-            Propose(entry.Payload, proposer, mayBeForwarded: false);
+            Refuse(proposer, ProposalOutcome.NotLeader, new NotLeaderException(_core.Leader));
+        }
+        else if (_core.Role == Role.Leader && !IsSupported(entry.Payload))
+        {
+            Refuse(proposer, ProposalOutcome.Dropped, new ProposalDroppedException(ProposalStatus.UnsupportedVersion));
         }
         else
         {
-            Refuse(proposer, ProposalOutcome.NotLeader, new NotLeaderException(_core.Leader));
+            Propose(entry.Payload, proposer, mayBeForwarded: false);
+        }
+    }
+
+    /// <summary>The application's code runs in the node's loop here, so its exception must not stop the node.</summary>
+    private bool IsSupported(ReadOnlyMemory<byte> forwarded)
+    {
+        try
+        {
+            return _versions.Admits(forwarded, _core.Configuration);
+        }
+        catch (Exception error)
+        {
+            LogVersionCheckFailed(error);
+            return false;
         }
     }
 
@@ -185,4 +204,7 @@ public sealed partial class RaftNode
             Send(answer);
         });
     }
+
+    [LoggerMessage(Level = LogLevel.Error, Message = "GetRequiredVersion threw on a forwarded command, so the command is refused")]
+    private partial void LogVersionCheckFailed(Exception error);
 }

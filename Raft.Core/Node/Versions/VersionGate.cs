@@ -48,7 +48,7 @@ internal sealed class VersionGate
     }
 
     /// <summary>
-    /// Why a command is refused; <c>null</c> if it is not. The proposer's node decides, because an older leader cannot. Thread-safe.
+    /// Why a command is refused; <c>null</c> if it is not. The proposer's node checks, because an older leader cannot. Thread-safe.
     /// </summary>
     public ProposalDroppedException? Check(ReadOnlyMemory<byte> command) =>
         RequiredBy(command) switch
@@ -61,6 +61,13 @@ internal sealed class VersionGate
             ),
             _ => new(ProposalStatus.UnsupportedVersion, $"The command is malformed, or too new for state machine version {Supported}."),
         };
+
+    /// <summary>
+    /// The leader's second check, for a command from a follower whose state machine may have no versions. An activation that is not
+    /// committed yet counts, because the command follows it in the log.
+    /// </summary>
+    public bool Admits(ReadOnlyMemory<byte> forwarded, ClusterConfiguration newest) =>
+        newest.StateVersion == Supported || RequiredBy(forwarded) <= newest.StateVersion;
 
     private int RequiredBy(ReadOnlyMemory<byte> command) =>
         Machine is null ? 1

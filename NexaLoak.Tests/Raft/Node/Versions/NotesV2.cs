@@ -23,6 +23,7 @@ internal sealed class NotesV2(NotesV2.Mistake mistake = NotesV2.Mistake.None) : 
     public int GetRequiredVersion(ReadOnlySpan<byte> command) =>
         command.SequenceEqual("a"u8) || mistake == Mistake.CommandNotDeclared ? 1
         : command.SequenceEqual("b"u8) ? 2
+        : command.SequenceEqual("!"u8) ? throw new FormatException("The command cannot be parsed.")
         : int.MaxValue;
 
     public void UseVersion(int version) => _active = version;

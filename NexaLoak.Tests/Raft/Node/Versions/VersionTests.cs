@@ -51,6 +51,22 @@ internal sealed class VersionTests
     }
 
     [Test]
+    public void An_updated_leader_refuses_what_a_node_without_versions_forwards([Values("b", "?", "!")] string command)
+    {
+        using var rollout = new Rollout(version: 2);
+        DurableCluster cluster = rollout.Cluster;
+        DurableHost old = cluster.Follower;
+        rollout.Deploy(old, 1);
+        rollout.Write(old, "a");
+
+        Assert.That(old.Node.TryForward(NodeCluster.Command(command)));
+        ProposalDroppedException refusal = Assert.Throws<ProposalDroppedException>(() => rollout.Write(old, command))!;
+        Assert.That(refusal.Reason, Is.EqualTo(ProposalStatus.UnsupportedVersion));
+        rollout.Write(old, "a");
+        rollout.RequireText("aa");
+    }
+
+    [Test]
     public void Activation_needs_every_member_and_is_final()
     {
         using var rollout = new Rollout(version: 2);
