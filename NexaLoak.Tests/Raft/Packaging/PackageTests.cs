@@ -55,7 +55,7 @@ public sealed class PackageTests
     /// <summary>What tests and builds need stays at home, and so does what only comes with another package.</summary>
     [TestCase("Raft.Core", "Microsoft.Extensions.Logging.Abstractions")]
     [TestCase("Raft.Storage.Faster", "Microsoft.Extensions.Logging.Abstractions", "Microsoft.FASTER.Core", "NexaLoak.Raft.Core")]
-    [TestCase("Raft.Transport.Grpc", "Google.Protobuf", "Grpc.AspNetCore", "Grpc.Net.Client", "NexaLoak.Raft.Core")]
+    [TestCase("Raft.Transport.Grpc", "Google.Protobuf", "Grpc.AspNetCore.Server.ClientFactory", "Grpc.Net.Client", "NexaLoak.Raft.Core")]
     [TestCase(Testing, "Microsoft.Extensions.Logging.Abstractions", "NexaLoak.Raft.Core")]
     public void A_package_depends_on_what_it_uses_and_nothing_else(string assembly, params string[] dependencies)
     {
@@ -100,6 +100,17 @@ public sealed class PackageTests
         string program = await BuildAsync("worker", sources);
         using var node = new SampleProcess(program, 1, [LoopbackPort.Reserve()], LoopbackPort.Reserve(), sources);
         await Eventually.Holds(() => node.Output.Contains("Leading in term", StringComparison.Ordinal), "the work runs");
+    }
+
+    [TestCase("webapi", "weatherforecast")]
+    [TestCase("mvc", "Home/Privacy")]
+    [TestCase("grpc", "")]
+    [TestCase("worker", null)]
+    public async Task A_template_of_the_SDK_forms_a_cluster_and_keeps_its_own_page(string template, string? page)
+    {
+        var scenario = new TemplateScenario(_folder.CreateSubdirectory($"template-{template}"));
+        await scenario.BuildAsync(template, Feeds(withConfiguredSources: true), Assemblies.Select(name => $"NexaLoak.{name}"), Version);
+        await scenario.RunAsync(page, usesHttp2: template == "grpc");
     }
 
     [Test]
@@ -200,14 +211,14 @@ public sealed class PackageTests
     }
 
     /// <summary>Our packages come from the folder, those of others from what this machine has got already.</summary>
-    private string Feeds()
+    private string Feeds(bool withConfiguredSources = false)
     {
         string others = Environment.GetEnvironmentVariable("NUGET_PACKAGES")
             ?? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget", "packages");
         return $"""
             <configuration>
               <config><add key="globalPackagesFolder" value="{Path.Combine(_folder.FullName, "installed")}" /></config>
-              <packageSources><clear /><add key="folder" value="{_feed}" /></packageSources>
+              <packageSources>{(withConfiguredSources ? "" : "<clear />")}<add key="folder" value="{_feed}" /></packageSources>
               <fallbackPackageFolders><clear /><add key="machine" value="{others}" /></fallbackPackageFolders>
             </configuration>
             """;
