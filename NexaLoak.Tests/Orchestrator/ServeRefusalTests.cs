@@ -75,6 +75,7 @@ public sealed class ServeRefusalTests
     }
 
     [Test]
+    [Long]
     public async Task A_token_that_Cloudflare_refuses()
     {
         string wrong = new('w', 40);

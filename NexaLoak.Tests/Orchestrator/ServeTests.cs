@@ -13,6 +13,7 @@ namespace NexaLoak.Tests.Orchestrator;
 public sealed class ServeTests
 {
     [Test]
+    [Long]
     public async Task A_node_tells_its_status_over_HTTP_and_to_the_status_command()
     {
         await using CloudflareEmulator cloud = await CloudflareEmulator.StartAsync(

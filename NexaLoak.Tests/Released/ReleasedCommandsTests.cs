@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.RegularExpressions;
 using NexaLoak.Tests.Orchestrator.Commands;
 using NUnit.Framework;
@@ -7,6 +8,9 @@ namespace NexaLoak.Tests.Released;
 /// <summary>Scripts that call the commands of a released version still can.</summary>
 public sealed partial class ReleasedCommandsTests
 {
+    /// <summary>Most commands are in several releases, and each page takes a process.</summary>
+    private static readonly ConcurrentDictionary<string, ProgramResult> HelpPages = new();
+
     private static IEnumerable<TestCaseData> Commands => ReleasedVersions.All.SelectMany(
         version => File.ReadAllText(ReleasedVersions.PathOf(version, "commands.txt")).Split("\n\n"),
         (version, command) =>
@@ -47,14 +51,20 @@ public sealed partial class ReleasedCommandsTests
 
     private static async Task<ProgramResult> HelpAsync(string program, string[] command)
     {
-        if (program != "nexaloak")
+        // In this process: starting one for each of a hundred commands takes half a minute.
+        if (program == "nexaloak")
         {
-            using ProgramRun run = ProgramRun.StartFile($"{program}.dll", [.. command, "--help"]);
-            return await run.WaitAsync(Eventually.Limit);
+            return InProcessCli.Help(command);
         }
 
-        // In this process: starting one for each of a hundred commands takes half a minute.
-        return InProcessCli.Help(command);
+        string key = string.Join(' ', command.Prepend(program));
+        if (!HelpPages.TryGetValue(key, out ProgramResult? help))
+        {
+            using ProgramRun run = ProgramRun.StartFile($"{program}.dll", [.. command, "--help"]);
+            HelpPages[key] = help = await run.WaitAsync(Eventually.Limit);
+        }
+
+        return help;
     }
 
     [GeneratedRegex(@"^  (-\w, )*((?<name>--[\w-]+), )*(?<name>--[\w-]+)( (?<value><.+?>))?(?<required> \(REQUIRED\))?(  |$)")]

@@ -11,7 +11,7 @@ namespace NexaLoak.Tests.Orchestrator.Access;
 /// <summary>A dry run changes nothing on a real node. Every change that a request makes is in the audit log.</summary>
 [Platform("Linux")]
 [Parallelizable]
-[Slow]
+[Long]
 public sealed partial class DryRunTests
 {
     private const string Previewing = "servers/n1/drain";

@@ -7,7 +7,7 @@ namespace NexaLoak.Tests.Orchestrator.Access;
 /// <summary>The OpenAPI document as the real program serves it.</summary>
 [Platform("Linux")]
 [Parallelizable]
-[Slow]
+[Long]
 public sealed class OpenApiTests
 {
     private ApiNode _node = null!;

@@ -7,7 +7,7 @@ namespace NexaLoak.Tests.Orchestrator.Access;
 
 /// <summary>API v1 refuses ignored input that would leave a limit unset, and names other ignored input.</summary>
 [Parallelizable]
-[Slow]
+[Long]
 public sealed class StrictParameterTests
 {
     [Test]

@@ -7,7 +7,7 @@ namespace NexaLoak.Tests.Orchestrator.Alerts;
 /// <summary>A real node, and an operator who talks to it.</summary>
 [Platform("Linux")]
 [Parallelizable]
-[Slow]
+[Long]
 public sealed class ChatNodeTests
 {
     [Test]

@@ -14,7 +14,7 @@ namespace NexaLoak.Tests.Orchestrator.Subscriptions;
 
 /// <summary>Subscriptions at the port of a real V2Ray, where everybody else sees the operator's website.</summary>
 [Parallelizable]
-[Slow]
+[Long]
 internal sealed class SubscriptionTests : VpnNodeTests
 {
     [Test]

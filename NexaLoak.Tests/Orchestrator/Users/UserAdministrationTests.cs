@@ -96,6 +96,7 @@ public sealed class UserAdministrationTests
     }
 
     [Test]
+    [Long]
     public async Task The_command_line_takes_input_as_people_type_it()
     {
         Assert.That(

@@ -13,6 +13,7 @@ namespace NexaLoak.Tests.Orchestrator.Users;
 internal sealed class UserCommandTests : VpnNodeTests
 {
     [Test]
+    [Long]
     public async Task A_user_is_let_in_and_loses_the_open_connection_when_removed_and_nobody_else_does()
     {
         using ProgramRun node = await ServeAsync();

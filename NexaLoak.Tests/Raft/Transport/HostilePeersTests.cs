@@ -30,7 +30,7 @@ public sealed class HostilePeersTests
         await writer.GoesOnAsync();
 
         string reason = string.Empty;
-        for (int round = 0; round < Rounds; round++)
+        for (int round = 0; round < SeedCount.Of(Rounds); round++)
         {
             foreach (int id in cluster.Ids)
             {

@@ -38,7 +38,7 @@ public sealed class PanelFileTests
 
     /// <summary>Python's SQLite writes the database, with clients enough for several pages and chains of them.</summary>
     [TestCase(512, 1)]
-    [TestCase(4_096, 300)]
+    [TestCase(4_096, 300, Category = "Long")]
     [TestCase(65_536, 3)]
     public async Task The_database_of_3x_ui_is_read(int pageBytes, int inbounds)
     {
