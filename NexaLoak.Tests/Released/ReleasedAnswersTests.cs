@@ -88,12 +88,12 @@ internal sealed class ReleasedAnswersTests(string version) : SandboxedFleetTests
         select $"{method.Key} {path.Key} {parameter.ToUpperInvariant()}";
 
     private Task AnswersAsync(string node, string command, Func<string, bool> isStable) => SettlesAsync(command, async () =>
-    {
-        ProgramResult answer = await Sandbox.RunAsync(CommandAt(node, $"{command} --json"));
-        return answer.ExitCode == 0
-            ? JsonCompatibility.Losses(Stored(command), JsonNode.Parse(string.Join('\n', answer.Output)), isStable)
-            : [$"exit code {answer.ExitCode}", .. answer.Errors];
-    });
+        {
+            ProgramResult answer = await Sandbox.RunAsync(CommandAt(node, $"{command} --json"));
+            return answer.ExitCode == 0
+                ? JsonCompatibility.Losses(Stored(command), JsonNode.Parse(string.Join('\n', answer.Output)), isStable)
+                : [$"exit code {answer.ExitCode}", .. answer.Errors];
+        });
 
     // Every release lists only the tokens that have not expired, and a stored login link was valid for ten minutes.
     private async Task AssertTokensAsync()

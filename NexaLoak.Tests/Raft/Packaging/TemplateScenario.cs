@@ -57,7 +57,9 @@ internal sealed partial class TemplateScenario(DirectoryInfo project)
             $"--contentRoot={project.FullName}",
             .. Enumerable.Range(1, 3).Select(static node => $"--Raft:Peers:{node}=http://{LoopbackPort.Reserve()}"),
         ];
-        using SampleProcess first = Start(1, settings), second = Start(2, settings), third = Start(3, settings);
+        using SampleProcess first = Start(1, settings),
+            second = Start(2, settings),
+            third = Start(3, settings);
         SampleProcess[] nodes = [first, second, third];
         await Eventually.Holds(() => nodes.All(static node => HasPrinted(node, "Application started")), "all nodes have started");
         await Eventually.Holds(() => nodes.Any(HasLed), "a leader runs the job");
