@@ -42,7 +42,7 @@ public sealed partial class RaftNode
                     && view is { IsStateMachineStalled: false, IsStorageStalled: false, IsReplicationStalled: false }
                     && view is { IsRemoved: false, IsRejoining: false, IsStateDiverged: false, AwaitsComparison: false },
                 AwaitedFounders = _identity?.Poll.Awaited ?? [],
-                LeaderWorkFailure = view.Role == Role.Leader ? _workMonitor.Summary : null,
+                LeaderWorkFailure = _workMonitor.Summarize(leads: view.Role == Role.Leader),
                 Failure = _failure,
                 ActiveVersion = _versions.Active,
                 IsStopping = _isStopAnnounced,

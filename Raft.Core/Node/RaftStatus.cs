@@ -89,7 +89,9 @@ public sealed record RaftStatus
     /// <summary>The newest <see cref="StateMachine.IVersionedStateMachine"/> version that this node knows to be activated.</summary>
     public int ActiveVersion { get; init; } = 1;
 
-    /// <summary>Names each <see cref="Leading.LeaderWork"/> that is failing on this leader, and why; <c>null</c> if none is.</summary>
+    /// <summary>
+    /// Names each <see cref="Leading.LeaderWork"/> that is failing on this leader, or has outlived its leadership; <c>null</c> if none has.
+    /// </summary>
     public string? LeaderWorkFailure { get; init; }
 
     /// <summary>Where leader work reports its failures. The status carries it through any wrapper of <see cref="IRaft"/>.</summary>

@@ -65,6 +65,29 @@ internal sealed class LeaderWorkFailureTests
         bool IsReported() => RaftHealth.Evaluate(leader.Status).Reason.Contains("Job", StringComparison.Ordinal);
     }
 
+    [Test]
+    public async Task Work_that_outlives_its_leadership_is_reported_until_it_ends()
+    {
+        await using var cluster = new NodeCluster(2, configure: NodeCluster.Steady);
+        RaftNode leader = await cluster.SettledLeaderAsync();
+        var script = new Script { IgnoresLoss = true };
+        Task running = new Job(leader, script).RunAsync(CancellationToken.None);
+        await script.Started.Task.WaitAsync(Eventually.Limit);
+        script.Time.Advance(TimeSpan.FromMinutes(1));
+        Assert.That(leader.Status.LeaderWorkFailure, Is.Null);
+
+        await leader.TransferLeadershipAsync();
+        await script.AdvanceUntilAsync(
+            () => RaftHealth.Evaluate(leader.Status).Reason.Contains("Job still runs", StringComparison.Ordinal),
+            "the work is reported"
+        );
+        script.Running.SetResult();
+        await Eventually.Holds(() => IsHealthy(leader), "the report ends");
+
+        await cluster.StopAsync(leader.Id);
+        await running.WaitAsync(Eventually.Limit);
+    }
+
     /// <summary>The exit code belongs to the whole test process.</summary>
     [Test]
     [NonParallelizable]
@@ -94,7 +117,11 @@ internal sealed class LeaderWorkFailureTests
 
         public TaskCompletionSource Running { get; } = new();
 
+        public TaskCompletionSource Started { get; } = new();
+
         public Exception? Failure { get; set; }
+
+        public bool IgnoresLoss { get; init; }
 
         public Task AdvanceUntilAsync(Func<bool> condition, string what) =>
             Eventually.Holds(
@@ -109,8 +136,11 @@ internal sealed class LeaderWorkFailureTests
 
     private sealed class Job(IRaft raft, Script script) : LeaderWork(raft, script.Time)
     {
-        protected override Task LeadAsync(ulong term, CancellationToken lost) =>
-            script.Failure is { } failure ? throw failure : script.Running.Task.WaitAsync(lost);
+        protected override Task LeadAsync(ulong term, CancellationToken lost)
+        {
+            script.Started.TrySetResult();
+            return script.Failure is { } failure ? throw failure : script.Running.Task.WaitAsync(script.IgnoresLoss ? default : lost);
+        }
 
         protected override bool IsFatal(Exception exception) => exception is NotSupportedException;
 

@@ -18,6 +18,8 @@ public abstract class LeaderWork(IRaft raft, TimeProvider? time = null)
 
     private static readonly TimeSpan RecoveryPeriod = TimeSpan.FromSeconds(10);
 
+    private static readonly TimeSpan EndTimeout = TimeSpan.FromSeconds(10);
+
     /// <summary>The last backoff; 0 while the work is healthy.</summary>
     private int _retrySeconds;
     private LeaderWorkMonitor? _monitor;
@@ -59,7 +61,8 @@ public abstract class LeaderWork(IRaft raft, TimeProvider? time = null)
 
     /// <summary>Does the work. After it returns normally, it is not called again in this term.</summary>
     /// <param name="term">The term in which this node leads.</param>
-    /// <param name="lost">Cancelled when this node loses leadership or begins to stop. The work should end promptly.</param>
+    /// <param name="lost">Cancelled when this node loses leadership or begins to stop. If the work still runs 10 s after
+    /// a loss, the node is degraded. The work is not called again until it has ended.</param>
     protected abstract Task LeadAsync(ulong term, CancellationToken lost);
 
     /// <summary>
@@ -96,6 +99,10 @@ public abstract class LeaderWork(IRaft raft, TimeProvider? time = null)
         using var either = CancellationTokenSource.CreateLinkedTokenSource(leadership.Lost, stoppingToken);
         try
         {
+            TimeSpan never = Timeout.InfiniteTimeSpan;
+            ITimer overdue = Time.CreateTimer(_ => _monitor?.OnOverdue(this), state: null, never, never);
+            await using var timer = overdue.ConfigureAwait(false);
+            using CancellationTokenRegistration watch = leadership.Lost.Register(() => overdue.Change(EndTimeout, never));
             TimeSpan delay = await SuperviseAsync(leadership.Term, either.Token).ConfigureAwait(false);
             await Task.Delay(delay, Time, either.Token).ConfigureAwait(false);
         }
