@@ -47,7 +47,9 @@ public static class LeaderRedirectExtensions
         if (error is NotLeaderException refusal && AddressOf(context.RequestServices, refusal.Leader) is { } leader)
         {
             context.Response.StatusCode = StatusCodes.Status307TemporaryRedirect;
-            context.Response.Headers.Location = $"{leader}{context.Request.PathBase}{context.Request.Path}{context.Request.QueryString}";
+            PathString pathBase = context.Request.PathBase;
+            bool hasPathBase = leader.EndsWith(pathBase.ToUriComponent(), StringComparison.OrdinalIgnoreCase);
+            context.Response.Headers.Location = $"{leader}{(hasPathBase ? PathString.Empty : pathBase)}{context.Request.Path}{context.Request.QueryString}";
             return;
         }
 
@@ -58,11 +60,17 @@ public static class LeaderRedirectExtensions
         }
 
         context.Response.ContentType = "text/plain; charset=utf-8";
-        await context.Response.WriteAsync(error.Message, context.RequestAborted).ConfigureAwait(false);
+        string advice = error is NotLeaderException other && IsAnotherNode(context.RequestServices, other.Leader)
+            ? " To redirect clients, set Raft:Transport:Advertise there to an http or https URL."
+            : "";
+        await context.Response.WriteAsync(error.Message + advice, context.RequestAborted).ConfigureAwait(false);
     }
 
+    private static bool IsAnotherNode(IServiceProvider services, NodeId leader)
+        => !leader.IsNone && leader != services.GetRequiredService<IRaft>().Id;
+
     private static string? AddressOf(IServiceProvider services, NodeId leader)
-        => !leader.IsNone && leader != services.GetRequiredService<IRaft>().Id
+        => IsAnotherNode(services, leader)
             && Uri.TryCreate(services.GetService<GrpcRaftTransport>()?.AdvertisedBy(leader), UriKind.Absolute, out Uri? address)
             && (address.Scheme == Uri.UriSchemeHttps || address.Scheme == Uri.UriSchemeHttp)
                 ? address.GetLeftPart(UriPartial.Path).TrimEnd('/')
