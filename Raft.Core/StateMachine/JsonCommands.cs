@@ -26,12 +26,13 @@ public sealed class JsonCommands<TCommand, TReply>
         : this(JsonSerializerOptions.Default) { }
 
     /// <summary>Serializes with the same options as the state machine.</summary>
-    /// <exception cref="NotSupportedException">The options have no metadata for one of the types.</exception>
+    /// <exception cref="NotSupportedException">The options have no metadata for a type, or JSON would lose a part of it.</exception>
     public JsonCommands(JsonSerializerOptions json)
     {
         ArgumentNullException.ThrowIfNull(json);
-        _command = (JsonTypeInfo<TCommand>)json.GetTypeInfo(typeof(TCommand));
-        _reply = (JsonTypeInfo<TReply>)json.GetTypeInfo(typeof(TReply));
+        JsonSerializerOptions hardened = JsonContract.Harden(json);
+        _command = (JsonTypeInfo<TCommand>)hardened.GetTypeInfo(typeof(TCommand));
+        _reply = (JsonTypeInfo<TReply>)hardened.GetTypeInfo(typeof(TReply));
     }
 
     /// <summary>The bytes to propose.</summary>

@@ -14,11 +14,16 @@ namespace Raft.Core.StateMachine;
 /// <typeparam name="TState">The whole state. It must be deeply immutable, and survive a round trip through JSON.</typeparam>
 /// <typeparam name="TCommand">The command, or a base type with a <see cref="JsonDerivedTypeAttribute"/> for each command.</typeparam>
 /// <typeparam name="TReply">The reply.</typeparam>
-public abstract class JsonStateMachine<TState, TCommand, TReply> : ISnapshotStateMachine, IVersionedStateMachine, IImmutableState
+public abstract class JsonStateMachine<TState, TCommand, TReply>
+    : ISnapshotStateMachine,
+        IVersionedStateMachine,
+        IImmutableState,
+        ILenientVersions
     where TState : class
 {
     private readonly JsonTypeInfo<TState> _stateType;
-    private readonly JsonCommands<TCommand, TReply> _strict;
+    private readonly JsonTypeInfo<TCommand> _strictCommand;
+    private readonly JsonTypeInfo<TCommand> _lenientCommand;
     private volatile TState _state;
     private TaskCompletionSource? _changed;
 
@@ -32,13 +37,17 @@ public abstract class JsonStateMachine<TState, TCommand, TReply> : ISnapshotStat
     /// <summary>Serializes with the given options.</summary>
     /// <param name="initial">The state before the first command.</param>
     /// <param name="json">Has a resolver for the three types. For Native AOT, pass <see cref="JsonSerializerContext.Options"/>.</param>
-    /// <exception cref="NotSupportedException">The options have no metadata for one of the types.</exception>
+    /// <exception cref="NotSupportedException">The options have no metadata for a type, or JSON would lose a part of it.</exception>
     protected JsonStateMachine(TState initial, JsonSerializerOptions json)
     {
         ArgumentNullException.ThrowIfNull(initial);
         (_state, Commands) = (initial, new(json));
-        _stateType = (JsonTypeInfo<TState>)json.GetTypeInfo(typeof(TState));
-        _strict = new(new JsonSerializerOptions(json) { UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow });
+        JsonSerializerOptions lenient = JsonContract.Harden(json);
+        var strict = new JsonSerializerOptions(lenient) { UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow };
+        strict.MakeReadOnly();
+        _stateType = (JsonTypeInfo<TState>)lenient.GetTypeInfo(typeof(TState));
+        _lenientCommand = (JsonTypeInfo<TCommand>)lenient.GetTypeInfo(typeof(TCommand));
+        _strictCommand = (JsonTypeInfo<TCommand>)strict.GetTypeInfo(typeof(TCommand));
     }
 
     /// <summary>The state that this node has applied. It may be stale: see <see cref="ReadAsync"/>.</summary>
@@ -49,6 +58,15 @@ public abstract class JsonStateMachine<TState, TCommand, TReply> : ISnapshotStat
 
     /// <inheritdoc/>
     public virtual int Version => 1;
+
+    /// <inheritdoc/>
+    int IVersionedStateMachine.Version =>
+        Version > 1 && new Func<TCommand, int>(VersionOf).Method.DeclaringType == typeof(JsonStateMachine<TState, TCommand, TReply>)
+            ? throw new InvalidOperationException(
+                $"{GetType().Name} has version {Version}, so it must override VersionOf. Return the version that introduced the command, "
+                    + "which is 1 for the old ones."
+            )
+            : Version;
 
     /// <summary>The version that is active for the command being applied.</summary>
     protected int ActiveVersion { get; private set; } = 1;
@@ -114,17 +132,10 @@ public abstract class JsonStateMachine<TState, TCommand, TReply> : ISnapshotStat
     public ValueTask<ulong> ComputeChecksumAsync(CancellationToken cancellationToken) => new(ChecksumOf(_state, cancellationToken));
 
     /// <inheritdoc/>
-    public int GetRequiredVersion(ReadOnlySpan<byte> command)
-    {
-        try
-        {
-            return VersionOf(_strict.DecodeCommand(command));
-        }
-        catch (Exception error) when (error is JsonException or NotSupportedException)
-        {
-            return int.MaxValue;
-        }
-    }
+    public int GetRequiredVersion(ReadOnlySpan<byte> command) => ReadVersion(command, _strictCommand);
+
+    /// <inheritdoc/>
+    int ILenientVersions.GetVersionToApply(ReadOnlySpan<byte> command) => ReadVersion(command, _lenientCommand);
 
     /// <inheritdoc/>
     public void UseVersion(int version) => ActiveVersion = version;
@@ -142,7 +153,10 @@ public abstract class JsonStateMachine<TState, TCommand, TReply> : ISnapshotStat
     /// </summary>
     protected abstract (TState State, TReply Reply) Apply(TState state, TCommand command);
 
-    /// <summary>The version that introduced a command's type, or the newest field that it uses. Must not use the state.</summary>
+    /// <summary>
+    /// The version that introduced a command's type, or the newest field that it uses. Must not use the state. A node does not start if
+    /// <see cref="Version"/> is above 1 and this method is not overridden.
+    /// </summary>
     protected virtual int VersionOf(TCommand command) => 1;
 
     private static bool IsLocal(Exception error) =>
@@ -158,6 +172,18 @@ public abstract class JsonStateMachine<TState, TCommand, TReply> : ISnapshotStat
                 or MemberAccessException
                 or BadImageFormatException
         || (error.InnerException is { } cause && IsLocal(cause));
+
+    private int ReadVersion(ReadOnlySpan<byte> command, JsonTypeInfo<TCommand> type)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(command, type) is { } decoded ? VersionOf(decoded) : int.MaxValue;
+        }
+        catch (Exception error) when (error is JsonException or NotSupportedException)
+        {
+            return int.MaxValue;
+        }
+    }
 
     private ulong ChecksumOf(TState state, CancellationToken cancellationToken)
     {

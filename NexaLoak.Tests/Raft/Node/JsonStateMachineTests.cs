@@ -5,6 +5,7 @@ using System.Text.Json.Serialization;
 using NexaLoak.Tests.Node.Durable;
 using NUnit.Framework;
 using Raft.Core.Log;
+using Raft.Core.Node;
 using Raft.Core.StateMachine;
 using Raft.Testing;
 
@@ -84,6 +85,33 @@ internal sealed partial class JsonStateMachineTests
     }
 
     [Test]
+    public void A_leader_refuses_a_forwarded_command_only_if_it_cannot_apply_it()
+    {
+        using var cluster = new DurableCluster(3);
+        cluster.Hosts.ForEach(static host => host.Substitute = _ => new Unchecked());
+        cluster.Hosts[0].Substitute = _ => new Tags();
+        DurableHost leader = cluster.Hosts[0];
+        if (cluster.Start().Leader != leader)
+        {
+            cluster.Await(cluster.Leader.Node.TransferLeadershipAsync(leader.Id).AsTask());
+        }
+
+        Assert.That(() => Forward("""{"$type":"rename"}"""), Throws.TypeOf<ProposalDroppedException>());
+        Assert.That(() => Forward("""{"$type":"clear"}"""), Throws.TypeOf<ProposalDroppedException>());
+        Assert.That(Forward("""{"$type":"add","Tag":"a","Colour":null}""").Reply.ToArray(), Is.EqualTo("1"u8.ToArray()));
+
+        ProposalResult Forward(string json) => cluster.Await(cluster.Hosts[1].Node.ForwardAsync(NodeCluster.Command(json)).AsTask());
+    }
+
+    [Test]
+    public void A_new_version_must_declare_the_versions_of_its_commands()
+    {
+        using var cluster = new DurableCluster(1);
+        cluster.Hosts[0].Substitute = _ => new Undeclared();
+        Assert.That(cluster.Hosts[0].Start, Throws.InvalidOperationException.With.Message.Contains("override VersionOf"));
+    }
+
+    [Test]
     [Long]
     public void A_hash_set_has_the_same_checksum_in_other_processes_and_after_snapshots()
     {
@@ -118,6 +146,18 @@ internal sealed partial class JsonStateMachineTests
     [JsonSerializable(typeof(Change))]
     [JsonSerializable(typeof(int))]
     private sealed partial class TagsJson : JsonSerializerContext;
+
+    private sealed class Unchecked : IStateMachine
+    {
+        public ReadOnlyMemory<byte> Apply(in Entry entry) => default;
+    }
+
+    private sealed class Undeclared() : JsonStateMachine<string, int, int>("")
+    {
+        public override int Version => 2;
+
+        protected override (string, int) Apply(string state, int command) => (state, command);
+    }
 
     private sealed class Tags() : JsonStateMachine<ImmutableHashSet<string>, Change, int>([], TagsJson.Default.Options)
     {

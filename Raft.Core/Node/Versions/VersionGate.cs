@@ -63,16 +63,28 @@ internal sealed class VersionGate
         };
 
     /// <summary>
-    /// The leader's second check, for a command from a follower whose state machine may have no versions. An activation that is not
+    /// The leader's second check, for a command from a follower that has no versions or declares a wrong one. An activation that is not
     /// committed yet counts, because the command follows it in the log.
     /// </summary>
-    public bool Admits(ReadOnlyMemory<byte> forwarded, ClusterConfiguration newest) =>
-        newest.StateVersion == Supported || RequiredBy(forwarded) <= newest.StateVersion;
+    public bool Admits(ReadOnlyMemory<byte> forwarded, ClusterConfiguration newest)
+    {
+        if (Machine is ILenientVersions lenient)
+        {
+            return Unwrap(forwarded) is not { } command || lenient.GetVersionToApply(command.Span) <= newest.StateVersion;
+        }
+
+        // Any other state machine may not understand how a newer node encodes an old command.
+        return newest.StateVersion == Supported
+            || (RequiredBy(forwarded) is var required && (required <= newest.StateVersion || required > Supported));
+    }
 
     private int RequiredBy(ReadOnlyMemory<byte> command) =>
-        Machine is null ? 1
-        : !_hasSessions ? Machine.GetRequiredVersion(command.Span)
+        Machine is not null && Unwrap(command) is { } inner ? Machine.GetRequiredVersion(inner.Span) : 1;
+
+    /// <summary>The application's command; <c>null</c> for one that only concerns sessions.</summary>
+    private ReadOnlyMemory<byte>? Unwrap(ReadOnlyMemory<byte> command) =>
+        !_hasSessions ? command
         : SessionCodec.TryDecode(command, out SessionCommand inner) && inner.Kind is SessionCommandKind.Plain or SessionCommandKind.Propose
-            ? Machine.GetRequiredVersion(inner.Payload.Span)
-        : 1;
+            ? inner.Payload
+        : default(ReadOnlyMemory<byte>?);
 }

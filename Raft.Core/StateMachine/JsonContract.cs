@@ -1,0 +1,118 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Reflection;
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Raft.Core.StateMachine;
+
+/// <summary>
+/// Refuses types that JSON would change without an error. Every replica loses the same data in a snapshot, so no checksum would notice.
+/// </summary>
+internal static class JsonContract
+{
+    private const BindingFlags Declared = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.DeclaredOnly;
+
+    /// <summary>Each copy builds its own metadata, which is slow.</summary>
+    private static readonly ConditionalWeakTable<JsonSerializerOptions, JsonSerializerOptions> Copies = [];
+
+    /// <summary>Copies the options, so that they include public fields, such as those of a tuple, and check each type.</summary>
+    public static JsonSerializerOptions Harden(JsonSerializerOptions json) => Copies.GetValue(json, Copy);
+
+    private static JsonSerializerOptions Copy(JsonSerializerOptions json)
+    {
+        IJsonTypeInfoResolver resolver = json.TypeInfoResolver
+            ?? throw new NotSupportedException("The JSON options have no TypeInfoResolver. Start from JsonSerializerOptions.Default.");
+        var copy = new JsonSerializerOptions(json) { IncludeFields = true, TypeInfoResolver = resolver.WithAddedModifier(Check) };
+
+        // Only read-only options resolve the types of a type's members at once.
+        copy.MakeReadOnly();
+        return copy;
+    }
+
+    private static void Check(JsonTypeInfo info)
+    {
+        Type type = info.Type;
+        if (info.Kind == JsonTypeInfoKind.Enumerable && IsStack(type))
+        {
+            throw new NotSupportedException($"JSON reverses the order of {type}. Use a list instead.");
+        }
+
+        if (info.ElementType == typeof(object))
+        {
+            throw new NotSupportedException($"JSON would not restore the items of {type} with their types. Declare their type.");
+        }
+
+        if (info.Kind != JsonTypeInfoKind.Object || Nullable.GetUnderlyingType(type) is not null)
+        {
+            return;
+        }
+
+        if (info.Properties.FirstOrDefault(IsUntyped) is { } untyped)
+        {
+            throw new NotSupportedException($"JSON would not restore {type.Name}.{untyped.Name} with its type. Declare that type.");
+        }
+
+        if (FindLostMember(info) is { } member)
+        {
+            throw new NotSupportedException(
+                $"JSON would not restore {type.Name}.{member}. Make it a public property with a public init accessor or a constructor "
+                    + "parameter, or mark it [JsonInclude]. If it is computed from other members, mark it [JsonIgnore]."
+            );
+        }
+
+        if (!type.IsSealed)
+        {
+            info.OnSerializing += value => RequireDeclared(value.GetType(), type);
+        }
+    }
+
+    private static bool IsStack(Type type) => type.Name is "ImmutableStack`1" or "IImmutableStack`1" or "Stack`1" or "ConcurrentStack`1";
+
+    private static bool IsUntyped(JsonPropertyInfo property) =>
+        property is { Get: not null, CustomConverter: null } && property.PropertyType == typeof(object);
+
+    private static void RequireDeclared(Type actual, Type declared)
+    {
+        if (actual != declared)
+        {
+            throw new NotSupportedException($"JSON would store {actual.Name} as {declared.Name}. List it there with [JsonDerivedType].");
+        }
+    }
+
+    /// <summary>Each field must belong to a member that JSON restores, or to one that is marked as ignored.</summary>
+    [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "A field that trimming hides is only left unchecked.")]
+    private static string? FindLostMember(JsonTypeInfo info)
+    {
+        var restored = info
+            .Properties.Where(static property => property.Set is not null || property.AssociatedParameter is not null)
+            .Select(static property => MemberOf((property.AttributeProvider as MemberInfo)?.Name ?? property.Name))
+            .ToHashSet(StringComparer.OrdinalIgnoreCase);
+        for (Type? type = info.Type; type is not null; type = type.BaseType)
+        {
+            foreach (FieldInfo field in type.GetFields(Declared))
+            {
+                string member = MemberOf(field.Name);
+                if (!restored.Contains(member) && !IsIgnored(field) && !IsIgnored(type.GetProperty(member, Declared)))
+                {
+                    return member;
+                }
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>The name without what the compiler or a naming convention adds to a field's.</summary>
+    private static string MemberOf(string field) =>
+        field switch
+        {
+            ['<', ..] => field[1..field.IndexOf('>', StringComparison.Ordinal)],
+            ['m', '_', .. var name] => name,
+            _ => field.TrimStart('_'),
+        };
+
+    private static bool IsIgnored(MemberInfo? member) =>
+        member?.GetCustomAttribute<JsonIgnoreAttribute>() is { Condition: JsonIgnoreCondition.Always };
+}
