@@ -32,7 +32,8 @@ public sealed class RaftClient : IAsyncDisposable
     public static RaftClient Connect(CommandSender send, RaftSessionOptions? options = null, TimeProvider? time = null)
         => new(new SessionSender(send, options, time));
 
-    /// <summary>Creates a client outside the cluster that uses HTTP. After an error or a 10 s timeout, it tries the next node.</summary>
+    /// <summary>Creates a client outside the cluster that uses HTTP. It retries at the next node after a connection error, a
+    /// server error or 10 s. A status such as 401 or 404 ends the call.</summary>
     /// <param name="http">Carries the credentials. The caller disposes it.</param>
     /// <param name="endpoints">The URLs of <c>MapRaftCommands</c> on the nodes; at least one.</param>
     /// <param name="options">How long to retry.</param>

@@ -77,7 +77,7 @@ internal sealed class SessionTableImage
     private static SessionTable ReadTable(BinaryReader reader)
     {
         byte version = reader.ReadByte();
-        Require(version == Version, $"is of version {version}, which is not known");
+        Require(version == Version, "is missing or too new. If the data was written without sessions, start the node without them");
         ulong logTime = Read(reader);
         SessionLimits? limits = SessionCodec.LimitsOf(Read(reader), Read(reader), Read(reader), Read(reader));
         Require(limits is not null && logTime <= SessionCommand.MaxTime, "has limits out of their bounds");

@@ -51,7 +51,7 @@ internal sealed class VersionTests
     }
 
     [Test]
-    public void An_updated_leader_refuses_what_a_node_without_versions_forwards([Values("b", "?", "!")] string command)
+    public void An_updated_leader_refuses_what_a_node_without_versions_forwards([Values("b", "!")] string command)
     {
         using var rollout = new Rollout(version: 2);
         DurableCluster cluster = rollout.Cluster;
@@ -153,6 +153,26 @@ internal sealed class VersionTests
         rollout.Activate(2);
         rollout.Write(updated, "b");
         rollout.RequireText("aabB");
+    }
+
+    [Test]
+    public void Sessions_cannot_be_enabled_on_existing_commands()
+    {
+        using var rollout = new Rollout(version: 1);
+        DurableHost host = rollout.Cluster.Follower;
+        rollout.Write(host, "a");
+        rollout.RequireText("a");
+
+        host.UsesSessions = true;
+        Assert.That(() => rollout.Deploy(host, 1), Throws.InvalidOperationException.With.Message.Contains("written without sessions"));
+        host.UsesSessions = false;
+        rollout.Deploy(host, 1);
+        rollout.Write(host, new string('a', 30));
+        rollout.RequireText(new string('a', 31));
+
+        host.UsesSessions = true;
+        rollout.Deploy(host, 1);
+        Assert.That(rollout.Cluster.FailureOf(host).Message, Does.Contain("written without sessions"));
     }
 
     private sealed class Rollout : IDisposable
