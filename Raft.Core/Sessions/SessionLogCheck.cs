@@ -15,9 +15,10 @@ internal static class SessionLogCheck
     public static void Verify(IRaftStorage storage)
     {
         RecoveredState log = storage.Recovered;
+        bool isWhole = log.Snapshot is null && log.Base.Index == 0;
         bool hasCommands = false;
         List<Entry> entries = [];
-        for (ulong next = 1; log.Snapshot is null && next <= log.LastIndex; next += (ulong)entries.Count)
+        for (ulong next = 1; isWhole && next <= log.LastIndex; next += (ulong)entries.Count)
         {
             entries.Clear();
             storage.Read(next, log.LastIndex, ReadBytes, entries);
