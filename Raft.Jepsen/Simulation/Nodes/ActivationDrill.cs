@@ -1,6 +1,5 @@
 using Raft.Core.Consensus;
 using Raft.Core.Node;
-using Raft.Core.Node.Versions;
 
 namespace Raft.Jepsen.Simulation.Nodes;
 

@@ -2,7 +2,6 @@ using Raft.Core.Consensus;
 using Raft.Core.Membership;
 using Raft.Core.Node;
 using Raft.Core.Node.Snapshots;
-using Raft.Core.Node.Versions;
 using Raft.Jepsen.Simulation;
 using Raft.Jepsen.Simulation.Nodes;
 using Raft.Testing.Replicas;

@@ -4,7 +4,6 @@ using Raft.Core.Consensus;
 using Raft.Core.Membership;
 using Raft.Core.Node;
 using Raft.Core.Node.Recovery;
-using Raft.Core.Node.Versions;
 
 namespace NexaLoak.Tests.Node.Versions;
 

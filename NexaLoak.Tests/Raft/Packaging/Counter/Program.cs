@@ -1,6 +1,5 @@
 using System.Text.Json.Serialization;
 using Raft.Core.Node;
-using Raft.Core.Node.Versions;
 using Raft.Core.Sessions;
 using Raft.Core.StateMachine;
 using Raft.Storage.Faster;

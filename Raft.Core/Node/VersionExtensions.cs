@@ -1,6 +1,6 @@
 using Raft.Core.Membership;
 
-namespace Raft.Core.Node.Versions;
+namespace Raft.Core.Node;
 
 /// <summary>Finishes the rolling update of an <see cref="StateMachine.IVersionedStateMachine"/>.</summary>
 public static class VersionExtensions
