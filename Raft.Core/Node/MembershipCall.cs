@@ -25,8 +25,8 @@ internal sealed class MembershipCall(
     /// <summary>For each member that the change gives another address: why it does not answer there, or <c>null</c> if it does.</summary>
     public Dictionary<NodeId, Task<string?>> Probes { get; } = [];
 
-    /// <summary>For an activation: the tick at which the leader took the call.</summary>
-    public long? FirstTick { get; set; }
+    /// <summary>The tick at which the leader took the call.</summary>
+    public long FirstTick { get; set; }
 
     public bool IsWaiting => Id == default;
 

@@ -31,14 +31,12 @@ public sealed partial class RaftNode
             return false;
         }
 
-        // A member may have been rolled back since an announcement that is older than the call.
-        long began = call.FirstTick ??= _ticksSeen;
-        NodeId[] silent = [.. _core.Configuration.Members.Where(member => VersionOf(member) is null)];
-        NodeId[] old = [.. _core.Configuration.Members.Where(member => VersionOf(member) < (ulong)version)];
+        NodeId[] silent = [.. _core.Configuration.Members.Where(member => VersionOf(member, call) is null)];
+        string old = NameOlderThan(version, _core.Configuration.Members, call);
         string? problem =
             version < _core.Configuration.StateVersion ? $"version {_core.Configuration.StateVersion} is active already"
-            : old.Length > 0 ? $"update {Names(old)} first"
-            : silent.Length > 0 && _ticksSeen - began > ForwardTicks ? $"start or remove {Names(silent)} first"
+            : old.Length > 0 ? $"update {old} first"
+            : silent.Length > 0 && _ticksSeen - call.FirstTick > ForwardTicks ? $"start or remove {Names(silent)} first"
             : null;
         if (problem is not null)
         {
@@ -48,11 +46,49 @@ public sealed partial class RaftNode
 
         return silent.Length > 0 || ProposeStep(call);
 
-        ulong? VersionOf(NodeId member) =>
-            member == Id ? (ulong)_versions.Supported
-            : _announced.TryGetValue(member, out (ulong Version, long Tick) last) && last.Tick > began ? last.Version
-            : null;
-
         static string Names(NodeId[] members) => string.Join(", ", members.Select(static member => $"node {member}"));
     }
+
+    /// <summary>
+    /// Promotes learners only once they have announced the active version. One that is too old may catch up with an earlier snapshot,
+    /// and would then stop as a voter. Returns false when the call has ended.
+    /// </summary>
+    private bool ProposeIfSupported(MembershipCall call)
+    {
+        ClusterConfiguration now = _core.Configuration;
+        if (now.StateVersion == 1 || _core.Role != Role.Leader)
+        {
+            return ProposeStep(call);
+        }
+
+        NodeId[] promoted =
+        [
+            .. call
+                .Step.Operations.Where(static step => step.Kind == ConfigurationOperationKind.AddVoter)
+                .Select(static step => step.Id)
+                .Intersect(now.Learners),
+        ];
+        if (NameOlderThan(now.StateVersion, promoted, call) is { Length: > 0 } old)
+        {
+            string reason = $"State machine version {now.StateVersion} is active: update {old} first. Until then, it stays a learner.";
+            call.Fail(new MembershipChangeException(ConfigurationStatus.Refused, reason));
+            return false;
+        }
+
+        return promoted.Any(learner => VersionOf(learner, call) is null) || ProposeStep(call);
+    }
+
+    /// <summary>Ignores an announcement that is older than the call, because the member may have been replaced since.</summary>
+    private ulong? VersionOf(NodeId member, MembershipCall call) =>
+        member == Id ? (ulong)_versions.Supported
+        : _announced.TryGetValue(member, out (ulong Version, long Tick) last) && last.Tick > call.FirstTick ? last.Version
+        : null;
+
+    private string NameOlderThan(int version, IEnumerable<NodeId> members, MembershipCall call) =>
+        string.Join(
+            ", ",
+            from member in members
+            where VersionOf(member, call) < (ulong)version
+            select $"node {member} (version {VersionOf(member, call)})"
+        );
 }

@@ -48,6 +48,7 @@ public sealed partial class RaftNode
             ProbeNewAddresses(call, next);
         }
 
+        call.FirstTick = _ticksSeen;
         if (Propose(call))
         {
             _changes.Add(call);
@@ -92,7 +93,8 @@ public sealed partial class RaftNode
     }
 
     /// <summary>Proposes the call's step. Returns false when that ended the call.</summary>
-    private bool Propose(MembershipCall call) => call.Change.StateVersion is { } version ? Activate(call, version) : ProposeStep(call);
+    private bool Propose(MembershipCall call)
+        => call.Change.StateVersion is { } version ? Activate(call, version) : ProposeIfSupported(call);
 
     private bool ProposeStep(MembershipCall call)
     {

@@ -104,6 +104,29 @@ internal sealed class VersionTests
     }
 
     [Test]
+    public void A_node_that_is_too_old_does_not_become_a_voter()
+    {
+        using var rollout = new Rollout(version: 2);
+        DurableCluster cluster = rollout.Cluster;
+        rollout.Write(cluster.Leader, "aaaaaa");
+        cluster.Await(cluster.Leader.Node.TakeSnapshotAsync());
+        rollout.Activate(2);
+        DurableHost joiner = cluster.Add(ClusterConfiguration.Empty);
+        rollout.Deploy(joiner, 1);
+
+        Task refused = AddVoter();
+        cluster.Pass(seconds: 5);
+        Assert.That(cluster.Leader.Node.Status.Configuration.IsVoter(joiner.Id), Is.False);
+        Assert.That(refused.Exception?.Message, Does.Contain($"update node {joiner.Id} (version 1)"));
+
+        rollout.Deploy(joiner, 2);
+        cluster.Await(AddVoter());
+        rollout.RequireText("aaaaaa");
+
+        Task AddVoter() => cluster.Leader.Node.ChangeMembershipAsync(ConfigurationChange.Empty.AddVoter(joiner.Id)).AsTask();
+    }
+
+    [Test]
     public void The_version_survives_a_membership_change_and_a_recovery([Values] bool fromBackup)
     {
         using var rollout = new Rollout(version: 2);
@@ -163,7 +186,8 @@ internal sealed class VersionTests
         rollout.RequireText("a");
 
         host.UsesSessions = true;
-        Assert.That(() => rollout.Deploy(host, 1), Throws.InvalidOperationException.With.Message.Contains("written without sessions"));
+        rollout.Deploy(host, 1);
+        Assert.That(rollout.Cluster.FailureOf(host).Message, Does.Contain("written without sessions"));
         host.UsesSessions = false;
         rollout.Deploy(host, 1);
         rollout.Write(host, new string('a', 30));
