@@ -28,9 +28,7 @@ public sealed partial class RaftNode
     /// <param name="time">The source of ticks and of real time; <see cref="BootTimeProvider"/> by default.</param>
     /// <param name="logger">Logs elections and failures.</param>
     /// <exception cref="System.ComponentModel.DataAnnotations.ValidationException">An option is out of its bounds.</exception>
-    /// <exception cref="InvalidOperationException">
-    /// The state machine is older than the version that the log has activated, or has sessions although the log has none.
-    /// </exception>
+    /// <exception cref="InvalidOperationException">The state machine is older than the version that the log has activated.</exception>
     public RaftNode(
         RaftNodeOptions options,
         IRaftStorage storage,

@@ -31,6 +31,11 @@ public sealed partial class RaftNode
             GuardAsync(NodeWork.Snapshot, _snapshotReceiver.RunAsync));
         try
         {
+            if (_versions.HasSessions)
+            {
+                Sessions.SessionLogCheck.Verify(_storage);
+            }
+
             // A wait that can be cancelled by itself would cost an object each turn.
             using CancellationTokenRegistration stop = _stop.Token.UnsafeRegister(static mailbox => ((Mailbox)mailbox!).Wake(), _mailbox);
             while (!_stop.IsCancellationRequested)

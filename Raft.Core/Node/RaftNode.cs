@@ -58,9 +58,7 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
     /// </param>
     /// <param name="logger">Logs elections and failures.</param>
     /// <exception cref="System.ComponentModel.DataAnnotations.ValidationException">An option is out of its bounds.</exception>
-    /// <exception cref="InvalidOperationException">
-    /// The state machine is older than the version that the log has activated, or has sessions although the log has none.
-    /// </exception>
+    /// <exception cref="InvalidOperationException">The state machine is older than the version that the log has activated.</exception>
     public RaftNode(
         RaftNodeOptions options,
         IRaftStorage storage,
@@ -102,11 +100,6 @@ public sealed partial class RaftNode : IRaft, IAsyncDisposable
         options.Validate();
         _options = options;
         _versions = new VersionGate(stateMachine);
-        if (stateMachine is ITimedStateMachine)
-        {
-            Sessions.SessionLogCheck.Verify(storage);
-        }
-
         Scheduler = scheduler;
         _completion = new TaskCompletionSource(scheduler.CompletionOptions);
         _released = new TaskCompletionSource(scheduler.CompletionOptions);

@@ -81,12 +81,14 @@ internal sealed partial class StateMachineHost(IStateMachine machine, IRaftStora
     [LoggerMessage(
         Level = LogLevel.Critical,
         Message = "The state machine threw on the command at index {Index} of term {Term} ({Reason}). The node stops, and does so at each start until the state machine"
-            + " handles that command. Fix it in the same way on all nodes, and restart them")]
+            + " handles that command. If the data was written with sessions, enable them again. If the command is from a newer version,"
+            + " start that version. Otherwise, fix the state machine in the same way on all nodes, and restart them")]
     private partial void LogCommandFailed(ulong index, ulong term, string reason);
 
     [LoggerMessage(
         Level = LogLevel.Critical,
         Message = "The state machine could not be restored from the snapshot at index {Index} of term {Term}, of {Size} bytes ({Reason}). The node stops. If the snapshot"
-            + " is damaged, rebuild this node from the leader. Otherwise, start a version that can read it")]
+            + " is damaged, rebuild this node from the leader. Otherwise, start a version that can read it, with sessions if it was"
+            + " written with them")]
     internal static partial void LogRestoreFailed(ILogger logger, ulong index, ulong term, long size, string reason);
 }

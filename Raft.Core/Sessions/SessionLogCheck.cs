@@ -10,7 +10,7 @@ internal static class SessionLogCheck
 {
     private const long ReadBytes = 64 << 10;
 
-    /// <summary>Reads the log up to its first session command. A snapshot is checked when it is restored.</summary>
+    /// <summary>Reads a started storage up to its first session command. A snapshot is checked when it is restored.</summary>
     /// <exception cref="InvalidOperationException">The log has commands, and none is a session command.</exception>
     public static void Verify(IRaftStorage storage)
     {

@@ -8,13 +8,12 @@ namespace Raft.Core.Node.Versions;
 /// <summary>Keeps commands out of the log until their version is active, and a node out of a cluster that it is too old for.</summary>
 internal sealed class VersionGate
 {
-    private readonly bool _hasSessions;
     private volatile int _active = 1;
 
     public VersionGate(object stateMachine)
     {
         Machine = IStateMachineWrapper.Find<IVersionedStateMachine>(stateMachine);
-        _hasSessions = IStateMachineWrapper.Find<ITimedStateMachine>(stateMachine) is not null;
+        HasSessions = IStateMachineWrapper.Find<ITimedStateMachine>(stateMachine) is not null;
         Supported = Machine?.Version ?? 1;
         if (Supported is < 1 or > ClusterConfiguration.MaxStateVersion)
         {
@@ -28,6 +27,8 @@ internal sealed class VersionGate
     public IVersionedStateMachine? Machine { get; }
 
     public int Supported { get; }
+
+    public bool HasSessions { get; }
 
     /// <summary>The newest committed version that this node knows of. Thread-safe.</summary>
     public int Active => _active;
@@ -83,7 +84,7 @@ internal sealed class VersionGate
 
     /// <summary>The application's command; <c>null</c> for one that only concerns sessions.</summary>
     private ReadOnlyMemory<byte>? Unwrap(ReadOnlyMemory<byte> command) =>
-        !_hasSessions ? command
+        !HasSessions ? command
         : SessionCodec.TryDecode(command, out SessionCommand inner) && inner.Kind is SessionCommandKind.Plain or SessionCommandKind.Propose
             ? inner.Payload
         : default(ReadOnlyMemory<byte>?);
