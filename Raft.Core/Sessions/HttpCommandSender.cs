@@ -7,6 +7,8 @@ namespace Raft.Core.Sessions;
 /// <summary>Posts commands to the endpoints of <c>MapRaftCommands</c>, and moves to the next node after a failure. Thread-safe.</summary>
 internal sealed class HttpCommandSender(HttpClient http, Uri[] endpoints)
 {
+    private const string MediaType = "application/octet-stream";
+
     /// <summary>The default timeout of an <see cref="HttpClient"/> would spend a call's whole retry time on one frozen node.</summary>
     private static readonly TimeSpan AttemptTimeout = TimeSpan.FromSeconds(10);
 
@@ -19,15 +21,18 @@ internal sealed class HttpCommandSender(HttpClient http, Uri[] endpoints)
         timeout.CancelAfter(AttemptTimeout);
         try
         {
-            using var content = new ReadOnlyMemoryContent(command) { Headers = { ContentType = new("application/octet-stream") } };
+            using var content = new ReadOnlyMemoryContent(command) { Headers = { ContentType = new(MediaType) } };
             using HttpResponseMessage response = await http.PostAsync(endpoints[node], content, timeout.Token).ConfigureAwait(false);
-            return response.IsSuccessStatusCode
+            if (!response.IsSuccessStatusCode)
+            {
+                string body = await response.Content.ReadAsStringAsync(timeout.Token).ConfigureAwait(false);
+                throw ErrorOf(endpoints[node], response.StatusCode, body);
+            }
+
+            // A fallback route or a login page answers 200 too.
+            return response.Content.Headers.ContentType?.MediaType == MediaType
                 ? await response.Content.ReadAsByteArrayAsync(timeout.Token).ConfigureAwait(false)
-                : throw ErrorOf(
-                    endpoints[node],
-                    response.StatusCode,
-                    await response.Content.ReadAsStringAsync(timeout.Token).ConfigureAwait(false)
-                );
+                : throw ErrorOf(endpoints[node], response.StatusCode, "The response is not from MapRaftCommands.");
         }
         catch (Exception error) when (error is not ProposalDroppedException)
         {

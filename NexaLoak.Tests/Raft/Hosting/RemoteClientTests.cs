@@ -46,10 +46,11 @@ internal sealed class RemoteClientTests
         WebApplication app = applications.AddWeb();
         app.MapRaftCommands("/commands");
         app.MapPost("/busy", static () => Results.StatusCode(StatusCodes.Status503ServiceUnavailable));
+        app.MapPost("/page", static () => "Welcome");
         await applications.StartAsync();
         using var http = new HttpClient();
         await using RaftClient client = RaftClient.Connect(http, [new($"http://{LoopbackPort.Reserve()}"), At("busy"), At("commands")]);
-        await using RaftClient misdirected = RaftClient.Connect(http, [At("typo")]);
+        await using RaftClient misdirected = RaftClient.Connect(http, [At("typo"), At("page")]);
 
         await client.ProposeAsync(NodeCluster.Command("a"));
         await RequireRefusalAsync(NodeCluster.Command("b"), ProposalStatus.UnsupportedVersion);
@@ -57,6 +58,10 @@ internal sealed class RemoteClientTests
         await Assert.ThatAsync(
             () => misdirected.ProposeAsync(NodeCluster.Command("a")).AsTask(),
             Throws.InvalidOperationException.With.Message.Contains("404")
+        );
+        await Assert.ThatAsync(
+            () => misdirected.ProposeAsync(NodeCluster.Command("a")).AsTask(),
+            Throws.InvalidOperationException.With.Message.Contains($"{At("page")} answered 200")
         );
         foreach (byte[] body in new[] { [], SessionCodec.Encode(SessionCommand.Configure(DateTimeOffset.UnixEpoch, new SessionLimits())) })
         {
