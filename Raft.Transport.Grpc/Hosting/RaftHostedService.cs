@@ -19,6 +19,8 @@ internal sealed partial class RaftHostedService(
     IOptions<RaftHostOptions> options,
     ILogger<RaftHostedService> logger) : IHostedLifecycleService
 {
+    private static readonly TimeSpan StartupGrace = TimeSpan.FromSeconds(5);
+
     // Resolved before the node, so that it is disposed after it. There is none with a custom transport.
     private readonly RaftServer? _server = servers.LastOrDefault();
     private Task? _stopped;
@@ -115,7 +117,10 @@ internal sealed partial class RaftHostedService(
 
         // A supervisor restarts only a process that reports a failure.
         Environment.ExitCode = 1;
-        lifetime.StopApplication();
+
+        // A stop during startup ends in an unhandled cancellation, which hides the cause.
+        _ = Task.Delay(StartupGrace, lifetime.ApplicationStarted).ContinueWith(
+            _ => lifetime.StopApplication(), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "Leader work did not end in time, and may overlap with the next leader's")]

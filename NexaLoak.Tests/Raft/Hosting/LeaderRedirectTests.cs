@@ -19,6 +19,7 @@ internal sealed class LeaderRedirectTests
         WebApplication follower = applications.AddWeb();
         follower
             .UsePathBase("/api")
+            .UseExceptionHandler("/error")
             .UseLeaderRedirect()
             .Run(_ => follower.Services.GetRequiredService<IRaft>().TransferLeadershipAsync().AsTask());
         await applications.StartAsync();
