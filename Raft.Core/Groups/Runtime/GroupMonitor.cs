@@ -8,6 +8,8 @@ namespace Raft.Core.Groups.Runtime;
 /// <summary>Sums up the groups for health checks and metrics. The size of the result does not depend on the number of groups.</summary>
 internal sealed class GroupMonitor(GroupEnvironment shared, GroupSupervisor supervisor)
 {
+    private const string NotAdopted = "The group has not adopted the cluster's members yet.";
+
     public const string FoundersLeft =
         "The group cannot be created, because too many of its first voters have left the cluster. Remove it, and create it again.";
 
@@ -78,11 +80,12 @@ internal sealed class GroupMonitor(GroupEnvironment shared, GroupSupervisor supe
         {
             { State: not RaftHealthState.Healthy } health => health with { Reason = health.Reason + Advice(id, status, cluster) },
             _ when !status.IsReady => Degraded("The replica is catching up."),
-            _ when !GroupMembers.Match(status.Configuration, cluster) || status.ConfigurationIndex > status.CommitIndex => Degraded(
-                "The group has not adopted the cluster's members yet."
-            ),
+            _ when !HasAdopted(status, cluster) => Degraded(NotAdopted),
             var health => health,
         };
+
+    private static bool HasAdopted(RaftStatus status, ClusterConfiguration cluster) =>
+        GroupMembers.Match(status.Configuration, cluster) && status.ConfigurationIndex <= status.CommitIndex;
 
     private static string Advice(GroupId id, RaftStatus status, ClusterConfiguration cluster)
     {
@@ -91,6 +94,7 @@ internal sealed class GroupMonitor(GroupEnvironment shared, GroupSupervisor supe
             : status.Leader.IsNone && removed.Length > 0
                 ? $" The group still counts voters that the cluster has removed: {string.Join(", ", removed)}. "
                     + "If they are lost, run GroupRecovery."
+            : status.Leader == status.Id && !HasAdopted(status, cluster) ? $" {NotAdopted}"
             : "";
     }
 
