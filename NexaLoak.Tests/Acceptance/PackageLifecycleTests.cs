@@ -50,6 +50,9 @@ public sealed class PackageLifecycleTests
             Assert.That(await server.RunAsync("grep nexaloak /var/log/dpkg.log"), Does.Not.Contain("0.3.0"), "only the exit tries it");
         }
 
+        await voter.RunAsync("apt-get remove nexaloak && apt-get install ./nexaloak_0.2.0_amd64.deb");
+        await voter.WaitAsync("systemctl is-active nexaloak");
+
         await RemoveAndPurgeAsync(voter);
         await RemoveAndPurgeAsync(exit);
     }
@@ -70,7 +73,7 @@ public sealed class PackageLifecycleTests
         Assert.That((await server.TryAsync("pgrep -a -u nexaloak")).Text, Is.Empty, "processes after removal");
         Assert.That(await server.RunAsync(Leftovers), Is.EqualTo("/etc/nexaloak\n/var/lib/nexaloak\n"));
 
-        await server.RunAsync("apt-get purge nexaloak");
+        await server.RunAsync("touch /etc/sysctl.d/90-nexaloak.conf && apt-get purge nexaloak");
         Assert.That(await server.RunAsync(Leftovers), Is.Empty);
         Assert.That(await server.RunAsync("getent passwd"), Does.Not.Contain("nexaloak"));
     }
