@@ -1,5 +1,6 @@
 using System.Buffers.Text;
 using System.Net;
+using System.Security.Authentication;
 using System.Text;
 
 namespace NexaLoak.Orchestrator.Up.Stages;
@@ -8,12 +9,19 @@ namespace NexaLoak.Orchestrator.Up.Stages;
 internal static class SubscriptionCheck
 {
     private const int MaxBytes = 4 << 20;
+    private const string CertificateRemedy =
+        "Check this machine's clock, and that it trusts the authority that issued the fleet's certificate. Users' apps must trust it too.";
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>Why the subscription can't be used; <c>null</c> if it has links.</summary>
+    /// <summary>Why the subscription can't be used, and what to do; <c>null</c> if it has links.</summary>
     /// <remarks>It does not resolve the domain: a resolver would cache that the new name does not exist yet.</remarks>
-    public static async Task<string?> ProblemOfAsync(Uri subscription, IPAddress server, CancellationToken cancellationToken)
+    public static async Task<string?> ProblemOfAsync(
+        Uri subscription,
+        IPAddress server,
+        string networkRemedy,
+        CancellationToken cancellationToken
+    )
     {
         using var handler = new SocketsHttpHandler
         {
@@ -26,15 +34,18 @@ internal static class SubscriptionCheck
         using var http = new HttpClient(handler) { Timeout = Timeout, MaxResponseContentBufferSize = MaxBytes };
         try
         {
-            return HasLinks(await http.GetByteArrayAsync(subscription, cancellationToken)) ? null : "the answer has no links";
+            return HasLinks(await http.GetByteArrayAsync(subscription, cancellationToken))
+                ? null
+                : $"the answer has no links. {networkRemedy}";
         }
         catch (HttpRequestException error)
         {
-            return error.GetBaseException().Message.TrimEnd('.');
+            Exception cause = error.GetBaseException();
+            return $"{cause.Message.TrimEnd('.')}. {(cause is AuthenticationException ? CertificateRemedy : networkRemedy)}";
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return $"no answer within {Timeout.TotalSeconds:0} s";
+            return $"no answer within {Timeout.TotalSeconds:0} s. {networkRemedy}";
         }
     }
 

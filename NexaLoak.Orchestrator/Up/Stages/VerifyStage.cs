@@ -83,8 +83,9 @@ internal sealed class VerifyStage(UpPlan plan, ServerConnection voter, UpProgres
         if (isFetched)
         {
             PlannedServer planned = plan.Servers.First(one => one.Name == server.Id);
+            string remedy = $"{FirewallRemedy} Check that this machine's network does not block the server.";
             string? problem = await Polling.UntilAsync(
-                () => SubscriptionCheck.ProblemOfAsync(subscription!, planned.Address, cancellationToken),
+                () => SubscriptionCheck.ProblemOfAsync(subscription!, planned.Address, remedy, cancellationToken),
                 problem => problem is null,
                 SettlingTimeout,
                 cancellationToken
@@ -92,8 +93,7 @@ internal sealed class VerifyStage(UpPlan plan, ServerConnection voter, UpProgres
             if (problem is not null)
             {
                 throw new OperatorException(
-                    $"This machine can't fetch the subscription from {server.Id} at {planned.Address}:{subscription!.Port}: {problem}. "
-                        + $"{FirewallRemedy} Check that this machine's network does not block the server."
+                    $"This machine can't fetch the subscription from {server.Id} at {planned.Address}:{subscription!.Port}: {problem}"
                 );
             }
         }

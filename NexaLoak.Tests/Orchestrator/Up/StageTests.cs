@@ -1,4 +1,9 @@
+using System.Net;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Protos;
@@ -53,6 +58,33 @@ public sealed class StageTests
     [TestCase("", false)]
     public void Only_links_count_as_a_subscription(string body, bool hasLinks) =>
         Assert.That(SubscriptionCheck.HasLinks(Encoding.UTF8.GetBytes(body)), Is.EqualTo(hasLinks));
+
+    [Test]
+    public async Task An_untrusted_certificate_is_not_blamed_on_the_firewall()
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        using X509Certificate2 certificate = new CertificateRequest("CN=vpn.example.com", key, HashAlgorithmName.SHA256).CreateSelfSigned(
+            DateTimeOffset.UnixEpoch,
+            DateTimeOffset.UnixEpoch.AddYears(99)
+        );
+        IPEndPoint server = LoopbackPort.Reserve();
+        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new());
+        builder.WebHost.UseKestrel(kestrel => kestrel.Listen(server, listen => listen.UseHttps(certificate)));
+        await using WebApplication site = builder.Build();
+        Assert.That(await ProblemAsync(), Does.EndWith("Open the firewall."));
+
+        // An attempt can time out on a loaded machine, so this waits for an answer, as the stage does.
+        await site.StartAsync();
+        string? problem = null;
+        await Eventually.HoldsAsync(
+            async () => (problem = await ProblemAsync())?.StartsWith("no answer", StringComparison.Ordinal) != true,
+            "the server answers"
+        );
+        Assert.That(problem, Does.Contain("trusts the authority").And.Not.Contain("firewall"));
+
+        Task<string?> ProblemAsync() =>
+            SubscriptionCheck.ProblemOfAsync(new($"https://vpn.example.com:{server.Port}/"), server.Address, "Open the firewall.", default);
+    }
 
     [Test]
     public void The_end_to_end_check_passes_when_each_inbound_reaches_a_target()
