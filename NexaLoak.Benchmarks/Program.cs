@@ -7,6 +7,7 @@ using NexaLoak.Benchmarks.Engines;
 using NexaLoak.Benchmarks.Fleet;
 using NexaLoak.Benchmarks.Fleet.Scale;
 using NexaLoak.Benchmarks.Groups;
+using NexaLoak.Benchmarks.Growth;
 using NexaLoak.Benchmarks.Links;
 using NexaLoak.Benchmarks.Minority;
 using NexaLoak.Benchmarks.Storage;
@@ -100,6 +101,11 @@ if (args is ["reopen", ..])
 if (args is ["snapshot-transfer", ..])
 {
     return await TransferFigures.RunAsync(args[1..]);
+}
+
+if (args is ["state-growth", ..])
+{
+    return await StateGrowth.RunAsync(args[1..]);
 }
 
 if (args is ["links"])
