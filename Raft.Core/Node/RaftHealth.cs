@@ -73,6 +73,8 @@ public sealed record RaftHealth(RaftHealthState State, string Reason)
             { SnapshotFailures: > 0 and int failures } => new(
                 RaftHealthState.Degraded,
                 $"Snapshots are failing ({failures} in a row), so the log grows: {status.SnapshotFailure?.Message}"),
+            { IsApplyDelayed: true } when committed > status.LastIndex + (lag / 2) => new(
+                RaftHealthState.Degraded, $"Replication is slow, and this node is {lag} entries behind. Check its disk and its link."),
             { IsApplyDelayed: true } => new(
                 RaftHealthState.Degraded,
                 lag > 0

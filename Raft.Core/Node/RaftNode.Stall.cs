@@ -29,7 +29,7 @@ public sealed partial class RaftNode
 
     private bool IsStateMachineStalled => _turnsTicked - _stepSeenAt > _options.MaxApplyStallTicks;
 
-    /// <summary>A log entry has waited too long to be committed or applied, even if no single call has stalled.</summary>
+    /// <summary>A log entry has waited too long to be received, committed or applied, even if no single call has stalled.</summary>
     private bool IsApplyDelayed => _turnsTicked - _awaitedEntry.Tick > Math.Max(ForwardTicks, _options.MaxApplyStallTicks / 2);
 
     private string WhyNobodyTookOver
@@ -84,9 +84,10 @@ public sealed partial class RaftNode
     private void WatchStateMachine()
     {
         _core.OnApplied(_apply.Applied);
-        if (_apply.Applied >= Math.Min(_awaitedEntry.Index, _core.LastLogId.Index))
+        ulong newest = Math.Max(_core.LastLogId.Index, _core.LeaderCommitIndex);
+        if (_apply.Applied >= Math.Min(_awaitedEntry.Index, newest))
         {
-            _awaitedEntry = (_core.LastLogId.Index, _turnsTicked);
+            _awaitedEntry = (newest, _turnsTicked);
         }
 
         long steps = _apply.Steps;

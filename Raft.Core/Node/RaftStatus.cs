@@ -103,7 +103,7 @@ public sealed record RaftStatus
     /// <summary>The <see cref="IdentityConflict"/> is with the leader that this node follows.</summary>
     internal bool HasDiverged { get; init; }
 
-    /// <summary>An entry of its log has waited for several election timeouts to be committed or applied.</summary>
+    /// <summary>An entry has waited for several election timeouts to be received, committed or applied.</summary>
     internal bool IsApplyDelayed { get; init; }
 
     /// <summary>The index of the last entry in this node's log.</summary>
