@@ -31,6 +31,8 @@ public sealed partial class RaftNode
 
     private void Change(MembershipCall call)
     {
+        // A change that was committed in this iteration must end with its own configuration, and not wait for the next one.
+        EndChanges();
         if (RefuseTooLarge(call) || RefuseUnusableAddress(call))
         {
             return;
@@ -88,6 +90,7 @@ public sealed partial class RaftNode
     {
         if (_changes.Count > 0)
         {
+            EndChanges();
             _changes.RemoveAll(call => call.IsWaiting && (call.IsCancelled || !Propose(call)));
         }
     }

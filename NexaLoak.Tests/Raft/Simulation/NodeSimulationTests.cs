@@ -32,6 +32,11 @@ internal sealed class NodeSimulationTests
     public void Slow_snapshots_do_not_prolong_a_call_that_waits_for_the_disk() =>
         Assert.That(new NodeRun(8_002_387, NodeMutant.None).Run(Duration).Failure, Is.Null);
 
+    [Test]
+    [Slow]
+    public void A_committed_change_ends_before_the_next_one_is_appended() =>
+        Assert.That(new NodeRun(9_200_451, NodeMutant.None).Run(Duration).Failure, Is.Null);
+
     private static IEnumerable<int> ReplayedSeeds => Enumerable.Range(0, SeedCount.Of(4));
 
     [TestCaseSource(nameof(ReplayedSeeds))]
