@@ -26,7 +26,7 @@ internal static class BanRepairs
         || fleet.Nodes.Values.Any(node =>
             node != except
             && node.Name != fleet.Containment.QuarantineServer
-            && NodeConditions.IsWell(fleet, node)
+            && fleet.Server(node).Works
             && fleet.Bans.Of(node) is { State: BanState.Standing } ban
             && Remedy.For(ban.Cause).Replaces
             && !ReplacedServers.HasSuccessor(fleet, node)

@@ -41,7 +41,7 @@ internal static class Diagnosis
 
     /// <summary>Whether observers test a server. One that the fleet itself cannot reach is down, not banned.</summary>
     public static bool IsTested(FleetData fleet, FleetNode node) =>
-        !node.IsBehindNat && NodeConditions.Of(fleet, node) is NodeCondition.Healthy or NodeCondition.Banned;
+        !node.IsBehindNat && fleet.Server(node).Condition is NodeCondition.Healthy or NodeCondition.Banned;
 
     // Globalping picks other networks from round to round, so one that is silent may never be asked again.
     private static bool IsSuperseded(FleetData fleet, Observer observer, long nowUnixMs) =>
@@ -76,7 +76,7 @@ internal static class Diagnosis
         NetworkDiagnosis.Result[] working =
         [
             .. servers
-                .Where(one => fleet.Nodes[one.Key] is var node && NodeConditions.IsWell(fleet, node) && IsTested(fleet, node))
+                .Where(one => fleet.Nodes[one.Key] is var node && fleet.Server(node).Works && IsTested(fleet, node))
                 .Select(one => one.Value),
         ];
         return new NetworkDiagnosis(all[0].Network, fresh, outage, servers)

@@ -94,7 +94,7 @@ internal static class ProbeCommands
         // A probe tests every server that it has ever heard of, and one that is down is not blocked.
         reach.Sights.Clear();
         reach.Sights.AddRange(round.Sights.Where(sight => fleet.Nodes.GetValueOrDefault(sight.Node) is not { } node
-            || NodeConditions.Of(fleet, node) is not (NodeCondition.Crashed or NodeCondition.ServiceDown)));
+            || fleet.Server(node).Condition is not (NodeCondition.Crashed or NodeCondition.ServiceDown)));
         return BanCommands.Report(fleet, OutsideCheck.Complete(fleet, reach, reach.Sights, round.Control), origin);
     }
 

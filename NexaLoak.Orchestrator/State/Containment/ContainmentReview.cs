@@ -22,7 +22,7 @@ internal static class ContainmentReview
     /// <summary>The servers that are private while the mode is on, without those that are leaving or replaced.</summary>
     public static IEnumerable<FleetNode> PrivateServers(FleetData fleet) =>
         fleet
-            .Nodes.Values.Where(node => Disclosure.CanBePrivate(fleet, node) && node.DrainedUnixMs == 0)
+            .Nodes.Values.Where(node => Disclosure.CanBePrivate(fleet, node) && !fleet.Server(node).IsDrained)
             .Where(node => !ReplacedServers.HasSuccessor(fleet, node));
 
     /// <summary>How many private servers the mode needs.</summary>
@@ -81,8 +81,7 @@ internal static class ContainmentReview
 
     /// <summary>Whether a user has no private server that works.</summary>
     public static bool IsWaiting(FleetData fleet, ulong user) =>
-        fleet.Containment.IsOn
-        && !Disclosure.ToUser(fleet, user).Nodes.Values.Any(node => !node.IsEntry && NodeConditions.Serves(fleet, node));
+        fleet.Containment.IsOn && !Disclosure.ToUser(fleet, user).Nodes.Values.Any(node => fleet.Server(node).Serves);
 
     /// <summary>Whether bans of private servers would go unnoticed. It does not keep the mode off: an observer may follow.</summary>
     public static IEnumerable<Verdict> Unobserved(FleetData fleet)

@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Fleet.Bans;
+using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Relays;
 
@@ -15,9 +16,7 @@ internal static class Disclosure
 
     /// <summary>Whether a server is private as soon as the mode is on.</summary>
     public static bool CanBePrivate(FleetData fleet, FleetNode node) =>
-        !fleet.Membership.Votes(node)
-        && node is { IsBehindNat: false, IsEntry: false }
-        && !fleet.Containment.PublicServers.Contains(node.Name);
+        fleet.Server(node) is { Role: ServerRole.Exit, HasPublicAddress: true } && !fleet.Containment.PublicServers.Contains(node.Name);
 
     /// <summary>The view for DNS and for edge proxies.</summary>
     public static FleetData ToAnyone(FleetData fleet) => fleet.Containment.IsOn ? Only(fleet, node => !IsPrivate(fleet, node)) : fleet;
@@ -35,7 +34,11 @@ internal static class Disclosure
         }
 
         bool isQuarantined = containment.Rulings.GetValueOrDefault(user).IsQuarantine;
-        return Only(fleet, node => node.IsEntry || IsGiven(node)) with { Ipv6 = FleetData.Empty.Ipv6, Relays = FleetRelays.None };
+        return Only(fleet, node => fleet.Server(node).Role == ServerRole.Entry || IsGiven(node)) with
+        {
+            Ipv6 = FleetData.Empty.Ipv6,
+            Relays = FleetRelays.None,
+        };
 
         bool IsGiven(FleetNode node) =>
             containment.At(node.Address).GivenTo(user) is not null

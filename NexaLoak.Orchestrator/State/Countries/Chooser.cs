@@ -53,7 +53,7 @@ internal static class Chooser
 
     /// <summary>Who in a country gets the next user that comes from anywhere; <c>null</c> for nobody.</summary>
     public static FleetNode? Next(FleetData fleet, string country, long nowUnixMs) =>
-        Rank(fleet, fleet.Nodes.Values.Where(node => FleetPools.IsIn(node, country) && NodeConditions.TakesNewUsers(fleet, node)),
+        Rank(fleet, fleet.Nodes.Values.Where(node => FleetPools.IsIn(fleet, node, country) && fleet.Server(node).TakesNewUsers),
             ForUsers(fleet, country), draw: 0, nowUnixMs) is [var first, ..] ? first : null;
 
     /// <summary>By what a server is chosen for one user: without a word for it, where the fewest are.</summary>

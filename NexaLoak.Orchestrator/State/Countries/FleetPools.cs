@@ -52,11 +52,12 @@ internal sealed record FleetPools
     };
 
     /// <summary>The servers that a country's name is to show as long as they serve.</summary>
-    public static IEnumerable<FleetNode> ServersOf(FleetData fleet, Pool pool) => fleet.Nodes.Values.Where(node => pool.IsForUsers ? IsReached(fleet, node, pool.Country) : IsIn(node, pool.Country));
+    public static IEnumerable<FleetNode> ServersOf(FleetData fleet, Pool pool) =>
+        fleet.Nodes.Values.Where(node => pool.IsForUsers ? IsReached(fleet, node, pool.Country) : IsIn(fleet, node, pool.Country));
 
     /// <summary>Whether a server is an exit in a country; all are in the one without a code.</summary>
-    public static bool IsIn(FleetNode node, string country) =>
-        !node.IsEntry && (country.Length == 0 || CountryCodes.Of(node.Profile.Country) == country);
+    public static bool IsIn(FleetData fleet, FleetNode node, string country) =>
+        fleet.Server(node).RunsEngine && (country.Length == 0 || CountryCodes.Of(node.Profile.Country) == country);
 
     // As far as anybody there has looked. What an operator says himself counts everywhere.
     private static bool IsReached(FleetData fleet, FleetNode node, string country) => fleet.Bans.Between("", country.ToUpperInvariant(), node) switch

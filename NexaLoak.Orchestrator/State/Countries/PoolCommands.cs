@@ -45,7 +45,7 @@ internal static class PoolCommands
     {
         FleetData shown = Disclosure.ToUser(fleet, assign.User);
         FleetNode[] candidates =
-            [.. shown.Nodes.Values.Where(node => FleetPools.IsIn(node, assign.Country) && IsOpen(fleet, node, assign))];
+            [.. shown.Nodes.Values.Where(node => FleetPools.IsIn(fleet, node, assign.Country) && IsOpen(fleet, node, assign))];
         if (candidates.Length == 0)
         {
             return Transition.Refused(fleet, assign.Country.Length == 0
@@ -61,7 +61,7 @@ internal static class PoolCommands
 
     // Banned in one country is not banned in the next, and the other way round. Versions without the kind of command named here choose nobody who is only reached through others.
     private static bool IsOpen(FleetData fleet, FleetNode node, AssignServer assign) =>
-        NodeConditions.IsWell(fleet, node) && fleet.Bans.Between(assign.Network, assign.NetworkCountry, node) is var obstacle
+        fleet.Server(node).Works && fleet.Bans.Between(assign.Network, assign.NetworkCountry, node) is var obstacle
         && (obstacle == ReachClass.Ok || (!fleet.Bans.IsStanding(node) && obstacle == ReachClass.Unknown)
             || (CommandKinds.IsAgreed(fleet, Command.KindOneofCase.ReachDirectly) && fleet.Relays.OpenTo(node).Any()));
 

@@ -25,9 +25,8 @@ internal sealed partial record FleetData
     /// </summary>
     public FleetData BehindAdminName()
     {
-        FleetNode[] voters = [.. Nodes.Values.Where(node => Membership.Votes(node) && node.Control != ControlState.Unreachable)];
-        bool avoidsBans =
-            Access.Dashboard != DashboardMode.Off && voters.Any(node => NodeConditions.Of(this, node) == NodeCondition.Healthy);
+        FleetNode[] voters = [.. Nodes.Values.Where(node => Membership.Votes(node) && !Server(node).IsDisconnected)];
+        bool avoidsBans = Access.Dashboard != DashboardMode.Off && voters.Any(node => Server(node).Condition == NodeCondition.Healthy);
         IEnumerable<FleetNode> listed = voters.Where(node => !avoidsBans || !Bans.IsStanding(node));
         return this with
         {

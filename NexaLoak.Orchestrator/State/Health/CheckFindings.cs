@@ -22,7 +22,7 @@ internal static class CheckFindings
             server.IsPublished
                 ? Message.Of("fault_in_dns", $"On {server.Name:server}, {fault.Detail:error}. It is still in DNS.")
                 : Message.Of("fault_out_of_dns", $"On {server.Name:server}, {fault.Detail:error}. It is out of DNS."),
-            fleet.Nodes[server.Name].IsEntry && fault.Stage is CheckStage.Engine
+            fleet.Server(fleet.Nodes[server.Name]).Role == ServerRole.Entry && fault.Stage is CheckStage.Engine
                 ? Message.Of(
                     "install_haproxy",
                     $"Install HAProxy on {server.Name:server} with 'apt-get install haproxy', or see 'nexaloak logs {server.Name:server}'."
@@ -36,7 +36,7 @@ internal static class CheckFindings
         List<string> checking =
         [
             .. servers
-                .Where(server => server.State == ServerState.Healthy && !fleet.Nodes[server.Name].IsEntry)
+                .Where(server => server.State == ServerState.Healthy && fleet.Server(fleet.Nodes[server.Name]).RunsEngine)
                 .Select(server => server.Name)
                 .Where(name => !fleet.ChecksOf(name).Results.IsEmpty),
         ];

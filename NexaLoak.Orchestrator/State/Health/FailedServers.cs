@@ -16,6 +16,6 @@ internal static class FailedServers
 
     // A fault that most servers have comes from the fleet's settings, and a new server would have it too.
     private static bool IsException(FleetData fleet) =>
-        fleet.Nodes.Values.Count(node => NodeConditions.IsWell(fleet, node))
-        >= fleet.Nodes.Values.Count(node => node.Health != NodeHealth.Crashed && fleet.ChecksOf(node.Name).Fault is not null);
+        fleet.Nodes.Values.Count(node => fleet.Server(node).Works)
+        >= fleet.Nodes.Values.Count(node => !fleet.Server(node).HasCrashed && fleet.ChecksOf(node.Name).Fault is not null);
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 
 namespace NexaLoak.Orchestrator.Fleet;
 
@@ -17,6 +18,12 @@ internal sealed partial record FleetData
     /// <summary>The end-to-end checks of the servers that run their own engine, by node name.</summary>
     public ImmutableSortedDictionary<string, ServerChecks> Checks { get; init; } =
         ImmutableSortedDictionary.Create<string, ServerChecks>(StringComparer.Ordinal);
+
+    /// <summary>A server's role, condition and capabilities.</summary>
+    public ServerView Server(FleetNode node) => new(this, node);
+
+    /// <summary>The view of the server with a name; <c>null</c> if it is not a member.</summary>
+    public ServerView? FindServer(string name) => Nodes.TryGetValue(name, out FleetNode? node) ? Server(node) : null;
 
     /// <summary>The checks of one server.</summary>
     public ServerChecks ChecksOf(string server) => Checks.GetValueOrDefault(server, ServerChecks.None);

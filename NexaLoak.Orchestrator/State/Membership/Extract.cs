@@ -64,7 +64,7 @@ internal static class Extract
     // the entry servers, whose addresses are not those of users. Without a port it does not probe them.
     private static IEnumerable<FleetNode> Forwarding(FleetData fleet, FleetNode self) => self.IsEntry
         ? Disclosure.ToAnyone(fleet).Nodes.Values
-            .Where(node => !node.IsBehindNat && NodeConditions.IsWell(fleet, node) && !fleet.IsDrainedForRestart(node.Name))
+            .Where(node => fleet.Server(node).TakesForwardedUsers)
             .Select(node => Target(node) with { Health = NodeHealth.Healthy })
         : fleet.Nodes.Values.Where(node => node.IsEntry).Select(node => Target(node) with { ServicePort = 0 });
 

@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Protos;
@@ -16,15 +17,15 @@ internal static class Spares
 
     /// <summary>The admitted exit nodes that are not lost, and stay in the fleet.</summary>
     public static IEnumerable<FleetNode> Of(FleetData fleet) =>
-        fleet.Nodes.Values.Where(node => IsAvailable(fleet, node) && IsEligible(fleet, node));
+        fleet.Nodes.Values.Where(node => fleet.Server(node) is { Role: ServerRole.Exit, CanVote: true } && IsEligible(fleet, node));
 
     /// <summary>The exit nodes that <c>nexaloak admit</c> would turn into spares, the best first.</summary>
     public static IEnumerable<FleetNode> Candidates(FleetData fleet)
     {
         FleetNode[] voters = [.. fleet.Nodes.Values.Where(fleet.Membership.Votes)];
         return from node in fleet.Nodes.Values
-            where IsAvailable(fleet, node) && !IsEligible(fleet, node)
-            where !node.IsBehindNat && !ServerVersion.IsTooOldFor(node, fleet.AgreedKinds)
+            where fleet.Server(node) is { Role: ServerRole.Exit, CanVote: true } && !IsEligible(fleet, node)
+            where !ServerVersion.IsTooOldFor(node, fleet.AgreedKinds)
             where !fleet.Machines.IsTested(node.Name) && !fleet.Membership.Unconfirmed.Contains(node.Name)
             orderby fleet.Bans.IsStanding(node), voters.Count(voter => node.Profile.IsNeighbourOf(voter.Profile))
             select node;
@@ -33,12 +34,8 @@ internal static class Spares
     /// <summary>Whether a member may be removed automatically: a working voter stays until a spare is free to take its vote.</summary>
     public static bool CanDoWithout(FleetData fleet, FleetNode member) =>
         !fleet.Membership.Votes(member)
-        || member.Control != ControlState.Reachable
-        || Of(fleet).Count() > fleet.Nodes.Values.Count(node => fleet.Membership.Votes(node) && IsGoing(node));
+        || !fleet.Server(member).IsConnected
+        || Of(fleet).Count() > fleet.Nodes.Values.Count(node => fleet.Membership.Votes(node) && IsGoing(fleet.Server(node)));
 
-    private static bool IsGoing(FleetNode voter) => voter.RemovalDueUnixMs != 0 || voter.Control == ControlState.Unreachable;
-
-    private static bool IsAvailable(FleetData fleet, FleetNode node) =>
-        !fleet.Membership.Votes(node)
-        && node is { IsEntry: false, DrainedUnixMs: 0, Control: not ControlState.Unreachable, Health: not NodeHealth.Crashed };
+    private static bool IsGoing(ServerView voter) => voter.IsLeaving || voter.IsDisconnected;
 }

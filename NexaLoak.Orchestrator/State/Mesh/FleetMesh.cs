@@ -54,7 +54,8 @@ internal sealed record FleetMesh
     /// <summary>The servers that one has links to.</summary>
     public static ImmutableArray<MeshPeer> PeersOf(FleetData fleet, ulong raftId) => !fleet.Mesh.Peers.IsEmpty ? fleet.Mesh.Peers : !fleet.Mesh.IsOn ? [] :
     [
-        .. fleet.Nodes.Values.Where(node => node.RaftId != raftId && !node.IsEntry && !fleet.Membership.Unconfirmed.Contains(node.Name))
+        .. fleet.Nodes.Values.Where(node =>
+            node.RaftId != raftId && fleet.Server(node).RunsEngine && !fleet.Membership.Unconfirmed.Contains(node.Name))
             .OrderBy(node => node.RaftId)
             .Select(node => (Node: node, Member: fleet.Mesh.Members.GetValueOrDefault(node.RaftId, MeshMember.Unknown))).Where(one => !one.Member.Key.IsEmpty).Select(one => Peer(fleet, raftId, one.Node, one.Member)),
     ];
@@ -103,7 +104,8 @@ internal sealed record FleetMesh
     private bool IsEmpty => !IsOn && Settings == new MeshSettings() && Keys.Secret.IsEmpty && Members.IsEmpty && Costs.IsEmpty && Latencies.IsEmpty && Ways.Version == 0 && Peers.IsEmpty;
 
     // One voter may see a server by IPv4, and another one by IPv6. Who has only one of both can use only that.
-    private static string Seen(FleetData fleet, FleetNode node, bool byIpv6) => !node.IsBehindNat ? "" : fleet.Nodes.Values.Where(fleet.Membership.Votes)
+    private static string Seen(FleetData fleet, FleetNode node, bool byIpv6) =>
+        fleet.Server(node).HasPublicAddress ? "" : fleet.Nodes.Values.Where(fleet.Membership.Votes)
         .SelectMany(voter => fleet.Mesh.Members.GetValueOrDefault(voter.RaftId, MeshMember.Unknown).Links)
         .FirstOrDefault(link => link.To == node.RaftId && link.Endpoint.Length > 0 && link.Endpoint.StartsWith('[') == byIpv6)?.Endpoint ?? "";
 

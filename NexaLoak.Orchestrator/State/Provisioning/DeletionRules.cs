@@ -64,7 +64,8 @@ internal static class DeletionRules
         };
         return fleet.Machines.Machines.Values
             .Where(machine => !machine.IsStanding
-                || (machine.Stage != MachineStage.Deleting && MachineMembers.MemberOf(fleet, machine) is { RemovalDueUnixMs: 0 }))
+                || (machine.Stage != MachineStage.Deleting && MachineMembers.MemberOf(fleet, machine) is { } node
+                    && !fleet.Server(node).IsLeaving))
             .Aggregate(empty, (all, machine) => all.With(machine.IsRequested ? machine with { Removes = false } : machine));
     }
 }

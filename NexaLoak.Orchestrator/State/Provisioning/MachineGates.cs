@@ -20,7 +20,7 @@ internal static class MachineGates
             return "No cloud provider is configured. Add providers with 'nexaloak clouds FILE'.";
         }
 
-        if (fleet.Nodes.GetValueOrDefault(order.Replaces) is { IsEntry: true })
+        if (fleet.FindServer(order.Replaces) is { RunsEngine: false })
         {
             return $"{order.Replaces} is an entry server, and a provisioned one would be an exit. Use 'nexaloak join-token --entry'.";
         }

@@ -39,19 +39,19 @@ internal static class MachineMembers
         from machine in fleet.Machines.Machines.Values
         where machine.Removes && machine.ServedUnixMs != 0
         let replaced = ReplacedBy(fleet, machine)
-        where replaced is { RemovalDueUnixMs: 0 } && HasTakenOver(fleet, machine, mostPublished)
+        where replaced is not null && !fleet.Server(replaced).IsLeaving && HasTakenOver(fleet, machine, mostPublished)
             && (machine.IsRequested || IsLostSince(fleet, replaced, machine.OrderedUnixMs))
         select (replaced, machine);
 
     // A server that has recovered is in use again. A later outage has to get a successor of its own.
     private static bool IsLostSince(FleetData fleet, FleetNode node, long unixMs) =>
-        (node.Health == NodeHealth.Crashed && node.HealthSinceUnixMs <= unixMs)
+        fleet.Server(node).CrashedSince <= unixMs
         || (FailedServers.Since(fleet, node) is > 0 and var since && since <= unixMs)
         || (fleet.Bans.Of(node) is { State: BanState.Standing } ban && ban.SinceUnixMs <= unixMs);
 
     // While DNS is full, a successor stays in reserve. It may itself be gone by the time the replaced server can be deleted.
     private static bool HasTakenOver(FleetData fleet, Machine successor, int mostPublished) => MemberOf(fleet, successor) is { } member
-        ? NodeConditions.Serves(fleet, member)
+        ? fleet.Server(member).Serves
             && (fleet.Published.ContainsKey(member.Address) || fleet.Published.Count >= mostPublished
                 || Disclosure.IsPrivate(fleet, member))
         : !successor.IsRequested;

@@ -23,10 +23,7 @@ internal static class ReplacedServers
     /// </summary>
     public static ImmutableHashSet<string> Of(FleetData fleet)
     {
-        FleetNode[] lost =
-        [
-            .. fleet.Nodes.Values.Where(node => node is { DrainedUnixMs: 0, IsEntry: false } && LostSince(fleet, node) is not null),
-        ];
+        FleetNode[] lost = [.. fleet.Nodes.Values.Where(node => fleet.Server(node).CountsAsCapacity && LostSince(fleet, node) is not null)];
         if (lost.Length == 0)
         {
             return [];
@@ -65,13 +62,14 @@ internal static class ReplacedServers
     private static long? LostSince(FleetData fleet, FleetNode node) =>
         new[]
         {
-            node.Health == NodeHealth.Crashed ? node.HealthSinceUnixMs : (long?)null,
+            fleet.Server(node).CrashedSince,
             fleet.Services.GetValueOrDefault(node.Name) is { IsDown: true } service ? service.SinceUnixMs : null,
             fleet.Bans.Of(node) is { State: BanState.Standing } ban ? ban.SinceUnixMs : null,
         }.Min();
 
     // A server that joined to take users, and was not provisioned as the successor of a particular member.
     private static bool IsAddition(FleetData fleet, FleetNode node) =>
-        node is { RaftAddress.Length: > 0, Health: not NodeHealth.Unknown, DrainedUnixMs: 0, IsBehindNat: false, IsEntry: false }
+        node.RaftAddress.Length > 0
+        && fleet.Server(node) is { IsNew: false, CountsAsCapacity: true, HasPublicAddress: true }
         && fleet.Machines.Of(node.Name) is null or { Replaces.Length: 0, ServedUnixMs: not 0 };
 }

@@ -8,8 +8,9 @@ namespace NexaLoak.Orchestrator.Fleet.Relays;
 internal static class EntryChoice
 {
     /// <summary>Whether users reach a server only through others.</summary>
-    public static bool IsNeededFor(FleetData fleet, FleetNode exit) => exit is { RemovalDueUnixMs: 0, IsEntry: false }
-        && (exit.IsBehindNat || (fleet.Bans.Of(exit) is { State: BanState.Standing } ban && Remedy.For(ban.Cause).Replaces));
+    public static bool IsNeededFor(FleetData fleet, FleetNode exit) => fleet.Server(exit) is { IsLeaving: false, RunsEngine: true }
+        && (!fleet.Server(exit).HasPublicAddress
+            || (fleet.Bans.Of(exit) is { State: BanState.Standing } ban && Remedy.For(ban.Cause).Replaces));
 
     /// <summary>The servers that can lead a server's users on, the best first.</summary>
     public static IEnumerable<FleetNode> For(FleetData fleet, FleetNode exit)
@@ -18,7 +19,8 @@ internal static class EntryChoice
         string[] cut = [.. fleet.Bans.Of(exit)?.Networks ?? []];
         return from name in fleet.Relays.Entries
                let node = fleet.Nodes.GetValueOrDefault(name)
-               where node is not null && node != exit && Leads(fleet, node) && !cut.Any(network => IsCut(fleet.Bans.Between(network, "", node)))
+               where node is not null && node != exit && fleet.Server(node).CanRelay
+                   && !cut.Any(network => IsCut(fleet.Bans.Between(network, "", node)))
                orderby node.Address != through,
                    Diagnosis.ShareProvider(node.Address, exit.Address),
                    Countries.CountryCodes.Of(node.Profile.Country) != Countries.CountryCodes.Of(exit.Profile.Country),
@@ -32,13 +34,9 @@ internal static class EntryChoice
     public static IReadOnlyList<Relay> WaysTo(FleetData fleet, FleetNode exit)
     {
         Relay[] open = [.. fleet.Relays.OpenTo(exit)];
-        Relay[] led = [.. open.Where(relay => Leads(fleet, fleet.Nodes[relay.Entry]))];
+        Relay[] led = [.. open.Where(relay => fleet.Server(fleet.Nodes[relay.Entry]).CanRelay)];
         return led.Length > 0 ? led : open;
     }
-
-    /// <summary>Whether a server can lead others' users on now.</summary>
-    public static bool Leads(FleetData fleet, FleetNode node) =>
-        node is { IsBehindNat: false, DrainedUnixMs: 0, Health: not NodeHealth.Crashed, Control: not ControlState.Unreachable } && !fleet.Bans.IsStanding(node) && !fleet.Machines.IsTested(node.Name);
 
     private static bool IsCut(ReachClass reach) => reach is not (ReachClass.Ok or ReachClass.Unknown);
 }

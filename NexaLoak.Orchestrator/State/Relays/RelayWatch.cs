@@ -8,7 +8,8 @@ internal static class RelayWatch
     /// <summary>The server's name; <c>null</c> when nobody can tell.</summary>
     public static string? WatcherOf(FleetData fleet, Relay relay)
     {
-        string[] able = [.. fleet.Nodes.Values.Where(node => fleet.Membership.Votes(node) && node.Control != ControlState.Unreachable).Select(node => node.Name)];
+        string[] able = [.. fleet.Nodes.Values.Where(node => fleet.Membership.Votes(node) && !fleet.Server(node).IsDisconnected)
+            .Select(node => node.Name)];
         string[] third = [.. able.Where(name => name != relay.Entry && name != relay.Exit)];
 
         // Else the end whose own connection takes the whole way: the exit's goes out to the entry and comes back, and where the exit has joined, the entry's goes through it.

@@ -7,7 +7,7 @@ internal static class SeizedTraffic
 {
     /// <summary>Whether the server is such a one. An earlier server of the same name does not count.</summary>
     public static bool IsSeized(FleetData fleet, FleetNode node) =>
-        node.RemovalDueUnixMs != 0 && fleet.Membership.Seizures.GetValueOrDefault(node.Name)?.TimeUnixMs >= node.RegisteredUnixMs;
+        fleet.Server(node).IsLeaving && fleet.Membership.Seizures.GetValueOrDefault(node.Name)?.TimeUnixMs >= node.RegisteredUnixMs;
 
     /// <summary>Removes the server's history and its share of each user's usage, and lets in the users who have quota again.</summary>
     public static FleetData Undo(FleetData fleet, FleetNode node, long nowUnixMs)

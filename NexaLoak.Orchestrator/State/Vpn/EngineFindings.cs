@@ -37,7 +37,7 @@ internal static class EngineFindings
         fleet.Engine.Stocks.Where(stock =>
             stock.Value.Failed is { Length: > 0 } name
             && (name == fleet.Engine.Name || name == fleet.Engine.Requested)
-            && fleet.Nodes[stock.Key].Control == ControlState.Reachable
+            && fleet.Server(fleet.Nodes[stock.Key]).IsConnected
         );
 
     /// <summary>What the rollout of the requested version waits for.</summary>
@@ -56,7 +56,7 @@ internal static class EngineFindings
         [
             .. from server in fleet.DocumentUses.Keys
             let name = fleet.Engine.Requested
-            where fleet.Engine.Distributes(name) && fleet.Nodes[server].Control == ControlState.Reachable
+            where fleet.Engine.Distributes(name) && fleet.Server(fleet.Nodes[server]).IsConnected
             where !fleet.Engine.Has(server, name) && fleet.Engine.StockOf(server).Failed != name
             select server,
         ];

@@ -21,7 +21,7 @@ public sealed class BanVerdictTests
         Assert.That(fleet.Banned, Is.Empty);
         fleet.Round(Three, 2);
         Assert.That(fleet.Banned, Is.EqualTo([2]));
-        Assert.That(NodeConditions.WhyOut(fleet.Fleet, fleet.Fleet.Nodes["n2"]), Is.EqualTo(UnassignReason.Banned));
+        Assert.That(fleet.Fleet.Server(fleet.Fleet.Nodes["n2"]).OutOfServiceReason, Is.EqualTo(UnassignReason.Banned));
 
         for (int good = 1; good <= 4; good++)
         {

@@ -40,7 +40,11 @@ internal sealed class CheckDetectionTests
     private FleetData Fleet => _log.State.View.Fleet;
 
     private string[] Out =>
-        [.. Fleet.Nodes.Values.Where(node => NodeConditions.WhyOut(Fleet, node) != UnassignReason.Unspecified).Select(node => node.Name)];
+        [
+            .. Fleet
+                .Nodes.Values.Where(node => Fleet.Server(node).OutOfServiceReason != UnassignReason.Unspecified)
+                .Select(node => node.Name),
+        ];
 
     private NodeView View =>
         new()

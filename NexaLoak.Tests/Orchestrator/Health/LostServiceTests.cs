@@ -72,7 +72,7 @@ internal sealed class LostServiceTests
     private NodeCondition Condition(int node)
     {
         FleetData fleet = _log.State.View.Fleet;
-        return NodeConditions.Of(fleet, fleet.Nodes[$"n{node}"]);
+        return fleet.Server(fleet.Nodes[$"n{node}"]).Condition;
     }
 
     private string[] Plan(params int[] published)

@@ -84,8 +84,8 @@ internal sealed class ServiceDetectionTests
         await _time.AdvanceSlowlyAsync(TimeSpan.FromSeconds(10));
         FleetData fleet = _log.State.View.Fleet;
         Assert.That(_log.Entries, Has.Count.EqualTo(commands), "nothing is proposed that would be refused");
-        Assert.That(NodeConditions.Of(fleet, fleet.Nodes["n3"]), Is.EqualTo(NodeCondition.ServiceDown), "it is shown");
-        Assert.That(NodeConditions.WhyOut(fleet, fleet.Nodes["n3"]), Is.EqualTo(UnassignReason.Unspecified), "and keeps its record");
+        Assert.That(fleet.Server(fleet.Nodes["n3"]).Condition, Is.EqualTo(NodeCondition.ServiceDown), "it is shown");
+        Assert.That(fleet.Server(fleet.Nodes["n3"]).OutOfServiceReason, Is.EqualTo(UnassignReason.Unspecified), "and keeps its record");
     }
 
     private bool IsDown => _log.State.View.Fleet.Services.GetValueOrDefault("n3") is { IsDown: true };

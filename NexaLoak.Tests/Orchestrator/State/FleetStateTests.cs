@@ -197,6 +197,6 @@ internal sealed class FleetStateTests
         log.Send(FleetBuilder.See(4, ServiceState.Down), 1);
         FleetData fleet = log.State.View.Fleet;
         NodeCondition[] expected = [NodeCondition.Healthy, NodeCondition.ControlUnreachable, NodeCondition.Crashed, NodeCondition.ServiceDown, NodeCondition.Unknown];
-        Assert.That(fleet.Nodes.Values.Select(node => NodeConditions.Of(fleet, node)), Is.EqualTo(expected));
+        Assert.That(fleet.Nodes.Values.Select(node => fleet.Server(node).Condition), Is.EqualTo(expected));
     }
 }

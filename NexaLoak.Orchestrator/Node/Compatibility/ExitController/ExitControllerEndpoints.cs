@@ -98,7 +98,7 @@ internal static class ExitControllerEndpoints
         return new JsonObject
         {
             ["total_nodes"] = fleet.Nodes.Count,
-            ["active_nodes"] = fleet.Nodes.Values.Count(node => NodeConditions.Serves(fleet, node)),
+            ["active_nodes"] = fleet.Nodes.Values.Count(node => fleet.Server(node).Serves),
             ["total_traffic"] = figures.Month,
             ["connected_clients"] = figures.Online,
         };

@@ -26,15 +26,15 @@ internal static class ExitNode
             ["country"] = CountryCodes.Of(node.Profile.Country) is { Length: > 0 } country ? country : null,
             ["status"] = fleet.Services.GetValueOrDefault(node.Name) switch
             {
-                _ when node.Health == NodeHealth.Crashed => "error",
+                _ when fleet.Server(node).HasCrashed => "error",
                 { IsStopped: true } => "stopped",
                 { IsDown: true } => "error",
-                _ => node.Health == NodeHealth.Healthy ? "running" : "starting",
+                _ => fleet.Server(node).IsNew ? "starting" : "running",
             },
             ["vpn_server"] = node.Address,
             ["tailscale_ip"] = null,
             ["started_at"] = Moment(node.HealthSinceUnixMs),
-            ["health_status"] = node.Health == NodeHealth.Unknown ? "unknown" : NodeConditions.Serves(fleet, node) ? "healthy" : "unhealthy",
+            ["health_status"] = fleet.Server(node).IsNew ? "unknown" : fleet.Server(node).Serves ? "healthy" : "unhealthy",
             ["metrics"] = new JsonObject
             {
                 ["cpu_percent"] = figures.Vitals?.Processor / PerPercent,
@@ -43,7 +43,7 @@ internal static class ExitNode
                 ["network_rx"] = traffic?.AsOf(nowUnixMs).Up.Since(day),
                 ["network_tx"] = traffic?.AsOf(nowUnixMs).Down.Since(day),
                 ["connected_clients"] = (figures.Users ?? 0) + fleet.Pools.Reserved.At(node.Name, nowUnixMs),
-                ["vpn_connected"] = NodeConditions.Serves(fleet, node),
+                ["vpn_connected"] = fleet.Server(node).Serves,
                 ["last_health_check"] = Moment(fleet.Vitals.GetValueOrDefault(node.Name)?.SeenUnixMs ?? 0),
             },
         };

@@ -36,7 +36,7 @@ internal sealed class LostReadGuard(IRaft raft, TimeProvider time, ILogger<LostR
             request.ExpiresAt?.ToUnixTimeMilliseconds() < user.ExpiresUnixMs
             || (request.QuotaBytes > 0 && request.QuotaBytes < user.QuotaBytes);
         long failover = fleet
-            .Nodes.Values.Where(node => node.Control == ControlState.Unreachable && fleet.Membership.Votes(node))
+            .Nodes.Values.Where(node => fleet.Server(node).IsDisconnected && fleet.Membership.Votes(node))
             .Select(node => node.ControlSinceUnixMs)
             .Append(NoteLeader())
             .Max();

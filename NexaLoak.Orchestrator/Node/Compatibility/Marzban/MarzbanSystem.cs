@@ -56,7 +56,7 @@ internal static class MarzbanSystem
                 ["api_port"] = 0,
                 ["usage_coefficient"] = 1,
                 ["xray_version"] = fleet.Engine.On(node.Name).Split(' ')[^1].NullIfEmpty(),
-                ["status"] = NodeConditions.AcceptsUsers(fleet, node) ? "connected" : "error",
+                ["status"] = fleet.Server(node).AcceptsUsers ? "connected" : "error",
                 ["message"] = null,
             }),
         ]);

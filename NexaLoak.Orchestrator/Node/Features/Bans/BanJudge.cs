@@ -111,7 +111,7 @@ internal static class BanJudge
     // Where all servers are blocked, one gets a new address. A blocked address that is newer than the block shows that this does not help.
     private static bool MayTry(FleetData fleet, FleetNode node, NetworkDiagnosis[] cut, bool isWidespread) =>
         fleet.Machines.Limits is not null
-        && node is { DrainedUnixMs: 0, IsEntry: false }
+        && fleet.Server(node).CountsAsCapacity
         && fleet.Machines.Of(node.Name) is not { IsComing: true }
         && Diagnosis.IsTested(fleet, node)
         && cut.Any(network =>
@@ -122,7 +122,7 @@ internal static class BanJudge
         && !BanRepairs.IsUnderWay(fleet, node);
 
     private static IEnumerable<FleetNode> NewerThan(FleetData fleet, long unixMs) =>
-        fleet.Nodes.Values.Where(node => NodeConditions.IsWell(fleet, node) && BanRepairs.AddressSince(fleet, node) > unixMs);
+        fleet.Nodes.Values.Where(node => fleet.Server(node).Works && BanRepairs.AddressSince(fleet, node) > unixMs);
 
     private static string WhyHeld(FleetData fleet, FleetNode node, NetworkDiagnosis[] cut, long nowUnixMs)
     {
@@ -137,7 +137,7 @@ internal static class BanJudge
                 .Any(other => Reaches(network, other))
         );
         bool Reaches(NetworkDiagnosis network, FleetNode other) =>
-            NodeConditions.AcceptsUsers(fleet, other) && network.Servers.GetValueOrDefault(other.Name)?.Cause == BlockCause.None;
+            fleet.Server(other).AcceptsUsers && network.Servers.GetValueOrDefault(other.Name)?.Cause == BlockCause.None;
 
         // The guards keep servers in DNS, where a private one never is. Its new addresses have a daily budget.
         if (isProven || Disclosure.IsPrivate(fleet, node))
@@ -145,16 +145,17 @@ internal static class BanJudge
             return "";
         }
 
-        int left = fleet.Nodes.Values.Count(other => other != node && NodeConditions.Serves(fleet, other));
+        int left = fleet.Nodes.Values.Count(other => other != node && fleet.Server(other).Serves);
         if (left == 0 || current.All(network => network.IsCutOff))
         {
-            return fleet.Nodes.Values.FirstOrDefault(other => other.IsEntry && current.All(network => Reaches(network, other))) is { } entry
+            return fleet.Nodes.Values.FirstOrDefault(other =>
+                fleet.Server(other).Role == ServerRole.Entry && current.All(network => Reaches(network, other))) is { } entry
                 ? $"users there connect only through the entry server {entry.Name}."
                 : "no other server is available.";
         }
 
         int all = ReplacedServers.Remaining(fleet)
-            .Count(other => other.DrainedUnixMs == 0 && fleet.Machines.Of(other.Name) is not { IsComing: true });
+            .Count(other => !fleet.Server(other).IsDrained && fleet.Machines.Of(other.Name) is not { IsComing: true });
         if (left * 2 < all)
         {
             return $"less than half of the {all} servers would be left.";

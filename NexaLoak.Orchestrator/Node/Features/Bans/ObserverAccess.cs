@@ -20,7 +20,7 @@ internal sealed class ObserverAccess(ObservationPlanReader plan, FleetState stat
     {
         string first = _answered.GetValueOrDefault(source.Name, self.Name);
         IEnumerable<string> others = state
-            .View.Fleet.ReachableVoters.Where(voter => voter.Control == ControlState.Reachable)
+            .View.Fleet.ReachableVoters.Where(voter => state.View.Fleet.Server(voter).IsConnected)
             .Select(voter => voter.Name);
         ReachResult? own = null;
         foreach (string voter in others.Prepend(self.Name).Distinct().OrderBy(voter => voter != first))

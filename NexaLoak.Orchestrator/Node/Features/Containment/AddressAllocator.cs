@@ -44,7 +44,7 @@ internal sealed class AddressAllocator
         [
             .. from node in ContainmentReview.PrivateServers(fleet)
             where node.Name != containment.QuarantineServer && !fleet.Bans.IsStanding(node)
-            select new Server(node, containment.At(node.Address), NodeConditions.Serves(fleet, node)),
+            select new Server(node, containment.At(node.Address), fleet.Server(node).Serves),
         ];
         _servers = Array.FindAll(unbanned, server => !IsLost(server.Node));
         foreach (Cohort cohort in cohorts)
@@ -80,7 +80,7 @@ internal sealed class AddressAllocator
 
     private bool IsLost(FleetNode node) =>
         _fleet.Machines.IsTested(node.Name)
-        || (node.Health == NodeHealth.Crashed && _nowUnixMs - node.HealthSinceUnixMs >= OutageMs)
+        || _nowUnixMs - _fleet.Server(node).CrashedSince >= OutageMs
         || (_fleet.Services.GetValueOrDefault(node.Name) is { IsDown: true } service && _nowUnixMs - service.SinceUnixMs >= OutageMs);
 
     private void Count(Group group)

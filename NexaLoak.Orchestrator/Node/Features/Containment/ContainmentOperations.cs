@@ -115,7 +115,11 @@ internal static class ContainmentOperations
             containment.UsersPerServer == 0 ? null : (int)containment.UsersPerServer,
             containment.AllowsDomain,
             [.. ContainmentReview.PrivateServers(fleet).Select(node => node.Name)],
-            [.. fleet.Nodes.Values.Where(node => !node.IsBehindNat && !Disclosure.CanBePrivate(fleet, node)).Select(node => node.Name)],
+            [
+                .. fleet
+                    .Nodes.Values.Where(node => fleet.Server(node).HasPublicAddress && !Disclosure.CanBePrivate(fleet, node))
+                    .Select(node => node.Name),
+            ],
             ContainmentReview.NeededServers(fleet),
             containment.QuarantineServer.NullIfEmpty(),
             containment.QuarantinedUsers,

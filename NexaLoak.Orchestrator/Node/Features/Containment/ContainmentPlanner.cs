@@ -45,8 +45,8 @@ internal static class ContainmentPlanner
     // While few public servers work, the successor of one is public too. That is decided before it can be given to users.
     private static IEnumerable<string> PublicServers(FleetData fleet)
     {
-        FleetNode[] current = [.. Disclosure.ToAnyone(fleet).Nodes.Values.Where(node => !node.IsBehindNat)];
-        bool areFew = current.Count(node => NodeConditions.Serves(fleet, node)) < MinPublicServers;
+        FleetNode[] current = [.. Disclosure.ToAnyone(fleet).Nodes.Values.Where(node => fleet.Server(node).HasPublicAddress)];
+        bool areFew = current.Count(node => fleet.Server(node).Serves) < MinPublicServers;
         return from machine in fleet.Machines.Machines.Values
             where machine.IsStanding
             where
@@ -65,7 +65,7 @@ internal static class ContainmentPlanner
             (long ended, bool isEvidence) =
                 fleet.NodeByAddress(address) is not { } node || !Disclosure.IsPrivate(fleet, node) ? (end ?? nowUnixMs, given.IsEvidence)
                 : fleet.Bans.Of(node) is { State: BanState.Standing } ban ? (end ?? ban.SinceUnixMs, ban.Cause == BlockCause.Address)
-                : NodeConditions.Serves(fleet, node) ? (0, false)
+                : fleet.Server(node).Serves ? (0, false)
                 : (given.EndedUnixMs, given.IsEvidence);
             if ((ended, isEvidence) != (given.EndedUnixMs, given.IsEvidence))
             {
@@ -137,7 +137,7 @@ internal static class ContainmentPlanner
         FleetNode[] servers = [.. ContainmentReview.PrivateServers(fleet)];
         return Array.Find(servers, node => node.Name == known.QuarantineServer)
             ?? servers
-                .OrderBy(node => node.Health == NodeHealth.Crashed)
+                .OrderBy(node => fleet.Server(node).HasCrashed)
                 .ThenBy(node => fleet.Bans.IsStanding(node) ? 0 : Holders(known.At(node.Address)))
                 .FirstOrDefault();
 
@@ -147,7 +147,7 @@ internal static class ContainmentPlanner
     private static IEnumerable<GivenAddressRecord> QuarantineGrants(FleetData fleet, long nowUnixMs)
     {
         FleetContainment known = fleet.Containment;
-        return fleet.Nodes.GetValueOrDefault(known.QuarantineServer) is { } node && NodeConditions.Serves(fleet, node)
+        return fleet.Nodes.GetValueOrDefault(known.QuarantineServer) is { } node && fleet.Server(node).Serves
             ? from ruling in known.Rulings
             where ruling.Value.IsQuarantine && known.At(node.Address).GivenTo(ruling.Key) is null
             select (GivenAddress.Unused with { Grants = [new Grant(ruling.Key, ruling.Key + 1, nowUnixMs)] }).ToRecord(node.Address)

@@ -31,7 +31,7 @@ internal static class CountryMapping
             country.NullIfEmpty() ?? All,
             pool.Name.NullIfEmpty(),
             [.. servers.Select(node => node.Name)],
-            servers.Count(node => NodeConditions.Serves(fleet, node)),
+            servers.Count(node => fleet.Server(node).Serves),
             pool.Least,
             pool.Most == 0 ? null : pool.Most,
             pool.IsForUsers,

@@ -40,7 +40,7 @@ internal static class DomainNotes
         {
             if (fleet.NodeByAddress(record.Address) is { } node)
             {
-                notes.TryAdd(record.Address, FleetRules.ToText(Foreign(record, node, name)));
+                notes.TryAdd(record.Address, FleetRules.ToText(Foreign(fleet, record, node, name)));
             }
         }
 
@@ -59,9 +59,9 @@ internal static class DomainNotes
             : notes.AddRange(held.Where(record => !notes.ContainsKey(record.Address))
                 .Select(record => KeyValuePair.Create(record.Address, FleetRules.ToText(reason))));
 
-    private static string Foreign(DomainRecord record, FleetNode node, string name)
+    private static string Foreign(FleetData fleet, DomainRecord record, FleetNode node, string name)
     {
-        string state = node.Health == NodeHealth.Crashed
+        string state = fleet.Server(node).HasCrashed
             ? $"{node.Name} has crashed, but its address stays in {name}"
             : $"{name} has a manual record for {node.Name}";
         string proxied = record.IsProxied ? ". The record is proxied by the DNS provider, which blocks VPN traffic" : "";

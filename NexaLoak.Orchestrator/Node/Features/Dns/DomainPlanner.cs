@@ -37,7 +37,8 @@ internal static class DomainPlanner
 
     private static FleetData BehindCdn(FleetData fleet) => fleet with
     {
-        Nodes = fleet.Nodes.RemoveRange(fleet.Nodes.Values.Where(node => node.IsEntry).Select(node => node.Name)),
+        Nodes = fleet.Nodes.RemoveRange(fleet.Nodes.Values.Where(node => fleet.Server(node).Role == ServerRole.Entry)
+            .Select(node => node.Name)),
         Bans = fleet.Bans with { Bans = FleetBans.None.Bans },
     };
 
@@ -109,7 +110,8 @@ internal static class DomainPlanner
         }
 
         // Only servers that the domain could show: the minimum would otherwise be out of reach.
-        int judged = ReplacedServers.Remaining(fleet).Count(node => node is { Health: not NodeHealth.Unknown, DrainedUnixMs: 0, IsBehindNat: false }
+        int judged = ReplacedServers.Remaining(fleet).Count(node =>
+            fleet.Server(node) is { IsNew: false, IsDrained: false, HasPublicAddress: true }
             && fleet.Machines.Of(node.Name) is not { IsComing: true });
         int minimum = Math.Max(1, (int)Math.Ceiling(context.MinPublishedShare * Math.Min(judged, context.MostPublished)));
         int removable = Math.Clamp(kept.Length - stale.Count + assigned - minimum, 0, failed.Count);
@@ -135,10 +137,10 @@ internal static class DomainPlanner
     private static IEnumerable<DomainRecord> Held(FleetData fleet, ImmutableArray<DomainRecord> kept, IReadOnlyList<DomainChange> removed) =>
         kept.Where(record => WhyOut(fleet, record) != UnassignReason.Unspecified && removed.All(change => change.Record != record));
 
-    private static bool Serves(FleetData fleet, FleetNode node) => NodeConditions.AcceptsUsers(fleet, node);
+    private static bool Serves(FleetData fleet, FleetNode node) => fleet.Server(node).AcceptsUsers;
 
     private static UnassignReason WhyOut(FleetData fleet, DomainRecord record, UnassignReason withoutNode = UnassignReason.Unspecified) =>
-        fleet.NodeByAddress(record.Address) is { } node ? NodeConditions.WhyOut(fleet, node) : withoutNode;
+        fleet.NodeByAddress(record.Address) is { } node ? fleet.Server(node).OutOfServiceReason : withoutNode;
 
     private static bool CanAmend(FleetData fleet) => CommandKinds.IsAgreed(fleet, Command.KindOneofCase.AdoptRecords);
 

@@ -27,7 +27,7 @@ internal static class Ipv6Choice
 
     /// <summary>Servers that are well and that the domain names, and those whose other address is banned.</summary>
     public static ImmutableSortedDictionary<string, string> Wanted(FleetData fleet) => fleet.Ipv6
-        .Where(server => fleet.Nodes.TryGetValue(server.Key, out Fleet.Membership.Nodes.FleetNode? node) && NodeConditions.IsWell(fleet, node)
+        .Where(server => fleet.Nodes.TryGetValue(server.Key, out Fleet.Membership.Nodes.FleetNode? node) && fleet.Server(node).Works
             && (fleet.Published.ContainsKey(node.Address) || fleet.Bans.IsStanding(node)))
         .ToImmutableSortedDictionary(StringComparer.Ordinal);
 }

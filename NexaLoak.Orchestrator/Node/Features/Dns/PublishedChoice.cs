@@ -20,8 +20,9 @@ internal static class PublishedChoice
     {
         // Entry servers are outside the limit: when only they can be reached, the subscription URL must lead to one.
         List<FleetNode> added =
-            [.. fleet.Nodes.Values.Where(node => node.IsEntry && NodeConditions.AcceptsUsers(fleet, node) && !shown.Contains(node.Address))];
-        IEnumerable<FleetNode> known = fleet.Nodes.Values.Where(node => !node.IsBehindNat && NodeConditions.TakesNewUsers(fleet, node));
+            [.. fleet.Nodes.Values.Where(node =>
+                fleet.Server(node) is { Role: ServerRole.Entry, AcceptsUsers: true } && !shown.Contains(node.Address))];
+        IEnumerable<FleetNode> known = fleet.Nodes.Values.Where(node => fleet.Server(node).TakesDirectUsers);
         List<FleetNode> serving = [.. strategy == Strategy.Unspecified ? [.. known.OrderBy(node => node.HealthSinceUnixMs)] : Chooser.Rank(fleet, known, strategy, draw: 0, nowUnixMs)];
         List<FleetNode> chosen = serving.FindAll(node => shown.Contains(node.Address));
         List<FleetNode> waiting = [.. serving.Except(chosen)];

@@ -56,7 +56,7 @@ internal sealed record EdgeTable(ImmutableSortedDictionary<string, int> Names, I
     {
         string[] servers =
         [
-            .. fleet.Nodes.Values.Where(node => !node.IsBehindNat && NodeConditions.TakesNewUsers(fleet, node))
+            .. fleet.Nodes.Values.Where(node => fleet.Server(node).TakesDirectUsers)
                 .Select(node => string.Create(CultureInfo.InvariantCulture, $"{node.Address}:{node.ServicePort}")).Take(room),
         ];
         ImmutableSortedDictionary<(string, int), string> places = ImmutableSortedDictionary<(string, int), string>.Empty

@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Health;
 
 namespace NexaLoak.Orchestrator.Features.Edge;
 
@@ -22,9 +23,9 @@ internal sealed partial class EntryRoleController(
     /// <inheritdoc/>
     protected override Task ReconcileAsync(CancellationToken cancellationToken)
     {
-        if (state.View.Fleet.Nodes.GetValueOrDefault(self.Name) is { } node && node.IsEntry != self.IsEntry)
+        if (state.View.Fleet.FindServer(self.Name) is { Role: var role } && (role == ServerRole.Entry) != self.IsEntry)
         {
-            standing.SetEntry(node.IsEntry);
+            standing.SetEntry(role == ServerRole.Entry);
             LogRestarting(self.Name, standing.Role);
             Complete();
             lifetime.StopApplication();

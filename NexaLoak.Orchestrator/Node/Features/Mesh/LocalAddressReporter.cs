@@ -22,7 +22,8 @@ internal sealed class LocalAddressReporter(
     protected override Task ReconcileAsync(CancellationToken cancellationToken)
     {
         FleetData fleet = state.View.Fleet;
-        string now = fleet.NodeByRaftId(raft.Id.Value) is { IsBehindNat: true } && !site.Settings.SkipsLocalAddress
+        string now = fleet.NodeByRaftId(raft.Id.Value) is { } node && !fleet.Server(node).HasPublicAddress
+            && !site.Settings.SkipsLocalAddress
             && FleetMesh.PeersOf(fleet, raft.Id.Value).FirstOrDefault(peer => peer.Votes) is { } voter ? AddressTowards(voter) : "";
         if (raft.Status.IsReady && now != fleet.Mesh.LocalAddresses.GetValueOrDefault(raft.Id.Value, ""))
         {

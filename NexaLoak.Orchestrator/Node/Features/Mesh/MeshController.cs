@@ -105,7 +105,8 @@ internal sealed partial class MeshController(
 
     // Whoever is there, and was not seen yet, waits to hear where others are.
     private bool HasSeenAll(FleetData fleet) =>
-        FleetMesh.PeersOf(fleet, raft.Id.Value).All(peer => !peer.IsBehindNat || _seen.ContainsKey(peer.Key.ToBase64()) || fleet.NodeByRaftId(peer.RaftId) is not { Control: ControlState.Reachable });
+        FleetMesh.PeersOf(fleet, raft.Id.Value).All(peer => !peer.IsBehindNat || _seen.ContainsKey(peer.Key.ToBase64())
+            || fleet.NodeByRaftId(peer.RaftId) is not { } node || !fleet.Server(node).IsConnected);
 
     private ImmutableArray<MeshLink> Links(FleetData fleet)
     {

@@ -22,7 +22,7 @@ internal static class MeshPlan
     {
         var lines = new StringBuilder();
         lines.Append(CultureInfo.InvariantCulture, $"self {raftId} {key}\nports {Ports(site.OpenPorts)} {Ports(site.VoterPorts)}\n");
-        bool isBehindNat = fleet.NodeByRaftId(raftId) is { IsBehindNat: true };
+        bool isBehindNat = fleet.NodeByRaftId(raftId) is { } node && !fleet.Server(node).HasPublicAddress;
         foreach (MeshPeer peer in FleetMesh.PeersOf(fleet, raftId))
         {
             int keepAlive = isBehindNat ? KeepAliveSeconds : 0;

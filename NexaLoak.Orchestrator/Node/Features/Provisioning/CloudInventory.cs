@@ -52,7 +52,7 @@ internal sealed record CloudInventory(IReadOnlyList<ListedServer> Servers, IRead
             .Select(listed => fleet.NodeByAddress(listed.Server.Address))
             .OfType<FleetNode>()
             .Where(node => MachineMembers.IsProvisioned(fleet, node)
-                && (node.Control != ControlState.Reachable || fleet.Membership.Unconfirmed.Contains(node.Name)));
+                && (!fleet.Server(node).IsConnected || fleet.Membership.Unconfirmed.Contains(node.Name)));
 
     private bool MayBeInUse(FleetData fleet, ListedServer listed) =>
         fleet.NodeByAddress(listed.Server.Address) is not null || MayBeOrdered(fleet, listed);

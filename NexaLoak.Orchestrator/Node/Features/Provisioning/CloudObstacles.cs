@@ -16,7 +16,7 @@ internal static class CloudObstacles
             from voter in fleet.Nodes.Values
             from check in fleet.ProviderAccess.Of(voter)
             where check.IsFailure && check.Provider == ProviderCheck.Cloud(cloud.Name)
-            where fleet.Membership.Votes(voter) && voter.Control == ControlState.Reachable
+            where fleet.Membership.Votes(voter) && fleet.Server(voter).IsConnected
             select $"{voter.Name} cannot use {cloud.Name}: {check.Error}",
             .. from machine in fleet.Machines.Machines.Values
             where machine.Note.Length > 0 && machine.Stage is not (MachineStage.Serving or MachineStage.Gone)

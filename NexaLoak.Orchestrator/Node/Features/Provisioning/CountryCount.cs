@@ -10,7 +10,8 @@ internal static class CountryCount
 {
     /// <summary>How many servers a country has, or will soon. A lost one counts until its successor serves, so that it is not replaced twice.</summary>
     public static int Of(FleetData fleet, string country) =>
-        fleet.Nodes.Values.Count(node => FleetPools.IsIn(node, country) && node.DrainedUnixMs == 0 && !fleet.Machines.IsTested(node.Name)
+        fleet.Nodes.Values.Count(node =>
+            FleetPools.IsIn(fleet, node, country) && !fleet.Server(node).IsDrained && !fleet.Machines.IsTested(node.Name)
             && !ReplacedServers.HasSuccessor(fleet, node))
         + fleet.Machines.Machines.Values.Count(machine => machine.IsComing && machine.Replaces.Length == 0 && CountryCodes.Of(machine.Region) == country);
 

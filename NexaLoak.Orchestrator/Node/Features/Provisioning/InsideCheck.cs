@@ -19,7 +19,7 @@ internal sealed record InsideCheck(bool? IsFit, string Text)
     /// <summary>What is known as of now. Without anybody inside the other servers' word has to do.</summary>
     public static InsideCheck Of(FleetData fleet, FleetNode node, long nowUnixMs)
     {
-        if (node.Health != NodeHealth.Healthy)
+        if (fleet.Server(node) is { IsNew: true } or { HasCrashed: true })
         {
             return new InsideCheck(null, "its VPN service does not answer the other servers yet");
         }

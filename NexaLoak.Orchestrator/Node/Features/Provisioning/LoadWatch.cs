@@ -31,7 +31,7 @@ internal sealed class LoadWatch
         double[] loads =
         [
             .. from node in fleet.Nodes.Values
-               where NodeConditions.Serves(fleet, node)
+               where fleet.Server(node).Serves
                let load = fleet.Machines.Loads.GetValueOrDefault(node.Name)
                where load is not null && load.IsFresh(nowUnixMs)
                select (double)load.KilobitsPerSecond / (rules.Megabits * Kilo),
@@ -62,12 +62,12 @@ internal sealed class LoadWatch
     private static bool IsNeededAsSpare(FleetData fleet, FleetNode node) =>
         fleet.Machines.Of(node.Name) is { Removes: true } successor
         && MachineMembers.ReplacedBy(fleet, successor) is { } replaced
-        && !NodeConditions.Serves(fleet, replaced)
+        && !fleet.Server(replaced).Serves
         && !Spares.CanDoWithout(fleet, replaced);
 
     // What was done lately has to show in the load first. A refused order or a stuck deletion does not change the load.
     private static bool IsChanging(FleetData fleet, long nowUnixMs) => fleet.Machines.Machines.Values.Any(machine => !machine.IsTest
         && ((machine.IsMade && nowUnixMs - machine.StageUnixMs < RestMs)
             || machine.Stage is not (MachineStage.Serving or MachineStage.Deleting or MachineStage.Gone)))
-        || fleet.Nodes.Values.Any(node => node.RemovalDueUnixMs != 0);
+        || fleet.Nodes.Values.Any(node => fleet.Server(node).IsLeaving);
 }

@@ -58,7 +58,7 @@ internal static class MachinePlanner
         && nowUnixMs - machine.StageUnixMs < (machine.IsRequested && !machine.IsMade ? RefusedRequestMs : TimeSpan.MillisecondsPerDay)
         && (machine.Replaces.Length == 0 || (MachineMembers.ReplacedBy(fleet, machine) is { } replaced
             && !IsSucceeded(fleet, replaced, machine.OrderedUnixMs)
-            && (machine.Removes || LostSince(fleet, replaced) != 0)));
+            && (machine.Removes || fleet.Server(replaced).NeedsReplacementSince is not null)));
 
     /// <summary>Whether the retry of a failed order still waits for the deletion, which frees its share of the limits.</summary>
     public static bool DelaysRetry(Machine machine, long nowUnixMs) =>
@@ -104,7 +104,8 @@ internal static class MachinePlanner
 
     /// <summary>How many servers serve, or will soon.</summary>
     public static int Count(FleetData fleet) =>
-        fleet.Nodes.Values.Count(node => NodeConditions.Serves(fleet, node)) + fleet.Machines.Machines.Values.Count(machine => machine.IsComing && machine.Replaces.Length == 0);
+        fleet.Nodes.Values.Count(node => fleet.Server(node).Serves)
+            + fleet.Machines.Machines.Values.Count(machine => machine.IsComing && machine.Replaces.Length == 0);
 
     // A country with a name of its own has users who are led there by it.
     private static string CountryOf(FleetData fleet, string place) => CountryCodes.Of(place) is var country && fleet.Pools.Pools.GetValueOrDefault(country) is { IsForUsers: false } ? country : "";
@@ -112,8 +113,11 @@ internal static class MachinePlanner
     private static IEnumerable<FleetNode> LeastUsed(FleetData fleet, Dictionary<string, int> scores) =>
         from node in fleet.Nodes.Values
         let machine = fleet.Machines.Of(node.Name)
-        where machine is { Stage: MachineStage.Serving } && node.RemovalDueUnixMs == 0 && !fleet.Membership.Votes(node) && !fleet.Membership.Admissions.ContainsKey(node.Name)
-        orderby NodeConditions.Serves(fleet, node), scores.GetValueOrDefault(node.Name), fleet.Traffic.Servers.GetValueOrDefault(node.Name)?.Users ?? 0, fleet.Machines.Loads.GetValueOrDefault(node.Name)?.Connections ?? 0, machine.MonthlyCents descending
+        where machine is { Stage: MachineStage.Serving } && !fleet.Server(node).IsLeaving && !fleet.Membership.Votes(node)
+            && !fleet.Membership.Admissions.ContainsKey(node.Name)
+        orderby fleet.Server(node).Serves, scores.GetValueOrDefault(node.Name),
+            fleet.Traffic.Servers.GetValueOrDefault(node.Name)?.Users ?? 0,
+            fleet.Machines.Loads.GetValueOrDefault(node.Name)?.Connections ?? 0, machine.MonthlyCents descending
         select node;
 
     // Such a need is derived from the state again for as long as it lasts. A separate retry would order a second server.
@@ -145,10 +149,10 @@ internal static class MachinePlanner
 
     private static IEnumerable<MachineNeed> Lost(FleetData fleet, CloudPlan plan, long nowUnixMs) =>
         from node in fleet.Nodes.Values
-        let since = LostSince(fleet, node)
-        where since != 0 && node is { DrainedUnixMs: 0, IsEntry: false } && !IsSucceeded(fleet, node, since)
+        let since = fleet.Server(node).NeedsReplacementSince ?? 0
+        where since != 0 && !IsSucceeded(fleet, node, since)
         where !ReplacedServers.HasSuccessor(fleet, node)
-        let isCrashed = node.Health == NodeHealth.Crashed
+        let isCrashed = fleet.Server(node).HasCrashed
         let isBanned = !isCrashed && fleet.Bans.IsStanding(node)
         let waitMs = Math.Max(plan.ReplaceAfter.TotalMilliseconds, isCrashed ? 0 : SelfRepairMs)
         where isBanned ? NeedsOther(fleet, plan, node, nowUnixMs) : nowUnixMs - since >= waitMs
@@ -175,13 +179,6 @@ internal static class MachinePlanner
             : null;
     }
 
-    // 0 for a server that is not lost.
-    private static long LostSince(FleetData fleet, FleetNode node) =>
-        node.Health == NodeHealth.Crashed ? node.HealthSinceUnixMs
-        : fleet.Machines.Of(node.Name) is not (null or { Stage: MachineStage.Serving }) ? 0
-        : fleet.Bans.IsStanding(node) ? fleet.Bans.Of(node)?.SinceUnixMs ?? 0
-        : FailedServers.Since(fleet, node);
-
     private static bool IsSucceeded(FleetData fleet, FleetNode node, long sinceUnixMs) =>
         fleet.Machines.Machines.Values.Any(machine => machine.Replaces == node.Name && machine.OrderedUnixMs >= sinceUnixMs && machine.ServedUnixMs != 0);
 
@@ -196,7 +193,7 @@ internal static class MachinePlanner
         && Remedy.For(ban.Cause).MovesAddress
         && !ReplacedServers.HasSuccessor(fleet, node)
         && MonthlyBudget.WhyNotAddress(fleet.Machines, machine, nowUnixMs) is null
-        && node is { Health: NodeHealth.Healthy, Control: ControlState.Reachable, DrainedUnixMs: 0 } && !fleet.Membership.Votes(node)
+        && fleet.Server(node).IsStable && !fleet.Membership.Votes(node)
         && machine.Stages.Length < MachineCommands.MostStages
         && (AddressBudget.ExplainsBan(fleet, node.Address)
             || !machine.Stages.Any(stage => stage.Stage == MachineStage.Moving && nowUnixMs - stage.UnixMs < TimeSpan.MillisecondsPerDay));

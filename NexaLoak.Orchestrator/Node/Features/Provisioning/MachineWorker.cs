@@ -245,7 +245,7 @@ internal sealed partial class MachineWorker(
     private async Task<TimeSpan> JoinAsync(Machine machine, CloudPlan plan, ulong term, CancellationToken lost)
     {
         FleetNode? node = state.View.Fleet.Nodes.GetValueOrDefault(machine.Name);
-        if (node is { Control: ControlState.Reachable })
+        if (node is not null && state.View.Fleet.Server(node).IsConnected)
         {
             try
             {
@@ -327,7 +327,7 @@ internal sealed partial class MachineWorker(
         // A member that crashed before the order does not run here: the provider has reused its address.
         FleetNode? member = state.View.Fleet.Nodes.Values.FirstOrDefault(node =>
             (node.Address == listed.Server.Address || node.Address == machine.Address)
-            && !(node.Health == NodeHealth.Crashed && node.HealthSinceUnixMs <= machine.OrderedUnixMs));
+            && !(state.View.Fleet.Server(node).CrashedSince <= machine.OrderedUnixMs));
         if (member is not null)
         {
             string note = $"the member {member.Name} runs on it; 'nexaloak clouds forget {machine.Name}' keeps the server";

@@ -122,7 +122,7 @@ internal sealed partial class ProvisioningController(
         FleetData fleet = state.View.Fleet;
         foreach ((FleetNode member, Machine successor) in MachineMembers.Superseded(fleet, self.MostPublished))
         {
-            bool hasUsers = NodeConditions.Serves(fleet, member) || fleet.Published.ContainsKey(member.Address);
+            bool hasUsers = fleet.Server(member).Serves || fleet.Published.ContainsKey(member.Address);
             TimeSpan wait = hasUsers ? MachineOrders.UsualWait : TimeSpan.Zero;
             if (successor.IsRequested)
             {

@@ -81,7 +81,8 @@ internal static class NatOperations
 
         bool IsApplied(FleetData fleet) =>
             wish is not null
-            && Self(fleet) is { IsBehindNat: true } self
+            && Self(fleet) is { } self
+            && !fleet.Server(self).HasPublicAddress
             && fleet.Relays.Wishes.GetValueOrDefault(self.Name) is { } held
             && held.IsSameAs(wish);
     }

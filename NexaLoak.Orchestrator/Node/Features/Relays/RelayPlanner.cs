@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Relays;
 using NexaLoak.Orchestrator.Protos;
@@ -29,16 +30,19 @@ internal static class RelayPlanner
         Relay[] over = [.. fleet.Relays.Relays.Values.Where(relay => IsOver(fleet, relay, nowUnixMs))];
         return over.Length > 0
             ? [.. over.Select(Close)]
-            : [.. fleet.Nodes.Values.Where(node => EntryChoice.IsNeededFor(fleet, node) && !IsLongSilent(node, nowUnixMs)).SelectMany(exit => Next(fleet, exit, nowUnixMs))];
+            : [.. fleet.Nodes.Values.Where(node => EntryChoice.IsNeededFor(fleet, node) && !IsLongSilent(fleet.Server(node), nowUnixMs))
+                .SelectMany(exit => Next(fleet, exit, nowUnixMs))];
     }
 
     private static bool IsOver(FleetData fleet, Relay relay, long nowUnixMs) =>
         !fleet.Nodes.TryGetValue(relay.Entry, out FleetNode? entry) || !fleet.Nodes.TryGetValue(relay.Exit, out FleetNode? exit)
-        || entry.Address != relay.EntryAddress || exit.Address != relay.ExitAddress || exit.IsBehindNat != relay.IsReverse
-        || !fleet.Relays.Entries.Contains(entry.Name) || IsLongSilent(entry, nowUnixMs) || IsLongSilent(exit, nowUnixMs)
+        || entry.Address != relay.EntryAddress || exit.Address != relay.ExitAddress
+        || fleet.Server(exit).HasPublicAddress == relay.IsReverse
+        || !fleet.Relays.Entries.Contains(entry.Name) || IsLongSilent(fleet.Server(entry), nowUnixMs)
+        || IsLongSilent(fleet.Server(exit), nowUnixMs)
         || (!relay.IsReverse && !fleet.Bans.IsStanding(exit) && (relay.State != RelayState.Open || nowUnixMs - BanEnd(fleet, relay) >= AfterBanMs));
 
-    private static bool IsLongSilent(FleetNode node, long nowUnixMs) => node.Control == ControlState.Unreachable && nowUnixMs - node.ControlSinceUnixMs >= LeaseMs;
+    private static bool IsLongSilent(ServerView server, long nowUnixMs) => nowUnixMs - server.DisconnectedSince >= LeaseMs;
 
     private static long BanEnd(FleetData fleet, Relay relay) =>
         Math.Max(relay.SinceUnixMs, fleet.Incidents.LastOrDefault(incident => incident.Kind == IncidentKind.Unbanned && incident.Node == relay.Exit)?.TimeUnixMs ?? 0);

@@ -47,9 +47,9 @@ internal sealed partial class StateKeyController(
     // A voter that is leaving serves users and subscriptions until its removal is due, and needs the secrets for that.
     private static bool IsReader(FleetData fleet, FleetNode node, long nowUnixMs) =>
         !node.Profile.SealKey.IsEmpty
-        && (node.RemovalDueUnixMs == 0
+        && (!fleet.Server(node).IsLeaving
             ? fleet.Membership.Votes(node) || node.SummonedUnixMs != 0
-            : fleet.Membership.Votes(node) && nowUnixMs < node.RemovalDueUnixMs && !SeizedTraffic.IsSeized(fleet, node));
+            : fleet.Membership.Votes(node) && nowUnixMs < fleet.Server(node).LeavesAt && !SeizedTraffic.IsSeized(fleet, node));
 
     private static bool HaveKey(FleetSecrets secrets, ImmutableSortedDictionary<string, ByteString> readers) =>
         secrets.KeyNumber > 0 && readers.SequenceEqual(secrets.Boxes.Select(box => KeyValuePair.Create(box.Key, box.Value.SealKey)));

@@ -37,14 +37,14 @@ internal sealed partial class RolloutController(
         }
 
         // Nobody goes before the last one is well again: two at a time could be too many.
-        bool isRecovering = current is not null && !NodeConditions.AcceptsUsers(fleet, current)
+        bool isRecovering = current is not null && !fleet.Server(current).AcceptsUsers
             && nowUnixMs - rollout.CurrentUnixMs < Recovery.TotalMilliseconds;
-        if (isRecovering || (current is not null && !IsBack(current)))
+        if (isRecovering || (current is not null && !IsBack(fleet.Server(current))))
         {
             return null;
         }
 
-        FleetNode? next = fleet.Nodes.Values.Where(node => !rollout.IsSettled(node) && IsBack(node))
+        FleetNode? next = fleet.Nodes.Values.Where(node => !rollout.IsSettled(node) && IsBack(fleet.Server(node)))
             .MinBy(node => node.RaftId == leader ? 2 : fleet.Membership.Votes(node) ? 1 : 0);
         return next is not null ? new StepRollout { Next = next.Name }
             : ReplacedServers.Remaining(fleet).All(rollout.IsSettled) ? new StepRollout { Done = true }
@@ -64,7 +64,7 @@ internal sealed partial class RolloutController(
         }
     }
 
-    private static bool IsBack(FleetNode node) => node is { Control: ControlState.Reachable, Health: not NodeHealth.Crashed };
+    private static bool IsBack(ServerView server) => server is { IsConnected: true, HasCrashed: false };
 
     [LoggerMessage(LogLevel.Information, "Upgrade to version {Version}: {Progress}")]
     private partial void LogStep(string version, string progress);

@@ -84,7 +84,7 @@ internal sealed class UpgradeFinisher(IRaft raft, FleetRequests requests, FleetU
         [
             .. from member in raft.Status.Configuration.Members
                let node = fleet.NodeByRaftId(member.Value)
-               where node is not { Control: ControlState.Reachable, Profile.Version.Length: > 0 }
+               where node is not { Profile.Version.Length: > 0 } || !fleet.Server(node).IsConnected
                select node?.Name ?? $"member {member.Value}",
         ];
         return silent.Count == 0 ? null

@@ -65,7 +65,8 @@ internal sealed class LiveReader(NodeDescription node, StatusReader reader, IRaf
         [.. own.Members.Values],
         [
             .. own.Members.Where(member => member.Value == own.Name
-                || (own.IsFresh && fleet.NodeByRaftId(member.Key) is { Control: ControlState.Reachable })).Select(member => member.Value),
+                || (own.IsFresh && fleet.NodeByRaftId(member.Key) is { } node && fleet.Server(node).IsConnected))
+                    .Select(member => member.Value),
         ],
         own.Members.Count / 2 + 1);
 
@@ -161,11 +162,12 @@ internal sealed class LiveReader(NodeDescription node, StatusReader reader, IRaf
         IEnumerable<ServerSummary> planned = own.IsFresh ? summary.Servers : [];
         List<ServerSummary> leaving =
         [
-            .. planned.Where(server => server.IsPublished && NodeConditions.WhyOut(fleet, fleet.Nodes[server.Name]) != UnassignReason.Unspecified),
+            .. planned.Where(server =>
+                server.IsPublished && fleet.Server(fleet.Nodes[server.Name]).OutOfServiceReason != UnassignReason.Unspecified),
         ];
         IEnumerable<ServerSummary> coming = planned
             .Where(server => server is { IsPublished: false, IsByHand: false, State: ServerState.Healthy or ServerState.New })
-            .Where(server => fleet.Nodes.GetValueOrDefault(server.Name) is not { IsBehindNat: true })
+            .Where(server => fleet.FindServer(server.Name) is not { HasPublicAddress: false })
             .Where(server => fleet.Nodes.GetValueOrDefault(server.Name) is not { } node || !Disclosure.IsPrivate(fleet, node));
         return new LiveDomain(
             name,

@@ -254,7 +254,7 @@ internal sealed class StatusReader(
         Address = node.Address,
         ServicePort = node.ServicePort,
         Api = node.ApiAddress,
-        Condition = Word(isFresh ? NodeConditions.Of(fleet, node) : NodeCondition.Unknown),
+        Condition = Word(isFresh ? fleet.Server(node).Condition : NodeCondition.Unknown),
         Health = Word(node.Health),
         HealthSince = Moment(node.HealthSinceUnixMs),
         Control = Word(node.Control),

@@ -41,7 +41,7 @@ internal static class BanFindings
     }
 
     private static bool IsHandled(FleetData fleet, FleetNode node, Ban ban, long nowUnixMs) =>
-        !node.IsEntry
+        fleet.Server(node).RunsEngine
         && Remedy.For(ban.Cause).Replaces
         && (EntryChoice.For(fleet, node).Any() || BanRepairs.IsCovered(fleet, node, nowUnixMs));
 
@@ -69,7 +69,7 @@ internal static class BanFindings
                     $"{names:servers} {(isOne ? "is" : "are")} removed from DNS until {(isOne ? "it is" : "they are")} reachable again, "
                 + $"or you clear the ban."), meanwhile),
             isHandled ? Findings.NothingToDo
-                : servers.TrueForAll(server => server.Node.IsEntry)
+                : servers.TrueForAll(server => fleet.Server(server.Node).Role == ServerRole.Entry)
                     ? Message.Of("add_entry", $"Add another entry server with 'nexaloak join-token --entry'.")
                 : isManual ? remedy.Advice
                 : Advice(remedy)
@@ -142,7 +142,7 @@ internal static class BanFindings
         from server in network.Servers
         let node = fleet.Nodes[server.Key]
         where server.Value is { IsBlocked: true, Reach.BadRounds: > 0 } && Remedy.For(server.Value.Cause).Bans
-        where fleet.Bans.Of(node) is null && NodeConditions.AcceptsUsers(fleet, node)
+        where fleet.Bans.Of(node) is null && fleet.Server(node).AcceptsUsers
         group (node.Name, network.Network, server.Value.Reach) by server.Value.Cause into blocked
         let names = Message.List([.. blocked.Select(one => one.Name).Distinct()])
         let places = Message.List([.. blocked.Select(one => one.Network).Distinct()])

@@ -8,7 +8,7 @@ internal static class ClockFindings
     /// <summary>One finding for each. The headline omits the amount, because it is the alert's key.</summary>
     public static IEnumerable<Verdict> Of(FleetData fleet) =>
         from skew in fleet.ClockSkews
-        where fleet.Nodes.GetValueOrDefault(skew.Key) is { Health: not NodeHealth.Crashed }
+        where fleet.FindServer(skew.Key) is { HasCrashed: false }
         let direction = skew.Value.SkewMs > 0 ? Message.Of("clock_ahead", $"ahead") : Message.Of("clock_behind", $"behind")
         select new Verdict(
             VerdictLevel.NeedsYou,

@@ -21,7 +21,7 @@ internal static class DomainFindings
         healthy.RemoveAll(server => fleet.Names.Found.Any(found => found.Address == server.Address));
 
         // The domain never names them.
-        healthy.RemoveAll(server => fleet.Nodes[server.Name].IsBehindNat);
+        healthy.RemoveAll(server => !fleet.Server(fleet.Nodes[server.Name]).HasPublicAddress);
         healthy.RemoveAll(server => Disclosure.IsPrivate(fleet, fleet.Nodes[server.Name]));
         healthy.RemoveAll(server => fleet.IsDrainedForRestart(server.Name));
         List<ServerSummary> noted = [.. healthy.Where(server => fleet.Names.Notes.ContainsKey(server.Address))];

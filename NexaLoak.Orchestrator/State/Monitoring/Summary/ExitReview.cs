@@ -39,7 +39,7 @@ internal static class ExitReview
     // The node's own probe cannot detect that others do not reach it.
     private static ServerSummary? SeenByFleet(FleetData fleet, FleetNode self, ServerSummary own)
     {
-        return self.Health == NodeHealth.Crashed ? As(ServerState.Crashed, self.HealthSinceUnixMs, "recovering from a crash")
+        return fleet.Server(self).CrashedSince is { } crashed ? As(ServerState.Crashed, crashed, "recovering from a crash")
             : fleet.Services.GetValueOrDefault(self.Name) is { IsDown: true } service
                 ? As(ServerState.Down, service.SinceUnixMs, "marked as down by the fleet, although its own probe succeeds")
             : fleet.Bans.Of(self) is not { } ban ? null

@@ -131,7 +131,7 @@ internal static class Findings
 
         List<string> old =
         [
-            .. fleet.Nodes.Values.Where(node => node.Control == ControlState.Reachable
+            .. fleet.Nodes.Values.Where(node => fleet.Server(node).IsConnected
                 && fleet.Membership.Votes(node)
                 && view.NowUnixMs - node.ControlSinceUnixMs > PatienceMs
                 && !wanted.IsSubsetOf(view.Announcements.ByNode.GetValueOrDefault(node.RaftId, []))).Select(node => node.Name),

@@ -51,8 +51,7 @@ internal static class MachineFindings
 
     private static IEnumerable<Verdict> Held(FleetData fleet, long nowUnixMs) =>
         from node in fleet.Nodes.Values
-        where node is { DrainedUnixMs: 0, IsEntry: false }
-            && NodeConditions.Of(fleet, node) is NodeCondition.Crashed or NodeCondition.Banned
+        where fleet.Server(node).NeedsReplacementSince is not null
             && fleet.Machines.Machines.Values.All(machine => MachineMembers.ReplacedBy(fleet, machine) != node)
         let refusal = MachineGates.WhyNotOrder(fleet, new OrderMachine { Replaces = node.Name }, nowUnixMs)
         where refusal is not null && refusal != fleet.Machines.Shortage?.Reason

@@ -16,7 +16,7 @@ internal static class MembershipFindings
 
     private static IEnumerable<Verdict> Promotions(FleetData fleet)
     {
-        FleetNode[] summoned = [.. fleet.Nodes.Values.Where(node => node is { SummonedUnixMs: not 0, Health: not NodeHealth.Crashed })];
+        FleetNode[] summoned = [.. fleet.Nodes.Values.Where(node => node.SummonedUnixMs != 0 && !fleet.Server(node).HasCrashed)];
         if (summoned.Length > 0)
         {
             yield return new Verdict(
@@ -52,13 +52,13 @@ internal static class MembershipFindings
 
     private static IEnumerable<Verdict> Leaving(FleetData fleet)
     {
-        FleetNode[] leaving = [.. fleet.Nodes.Values.Where(node => node.RemovalDueUnixMs != 0)];
+        FleetNode[] leaving = [.. fleet.Nodes.Values.Where(node => fleet.Server(node).IsLeaving)];
         return leaving.Length == 0 ? [] :
         [
             new Verdict(
                 VerdictLevel.Handled,
                 Message.Of("servers_leaving", $"{Names(leaving):servers} {(leaving.Length == 1 ? "is" : "are")} leaving the fleet"),
-                leaving.Min(node => node.DrainedUnixMs),
+                leaving.Min(node => fleet.Server(node).DrainedSince ?? 0),
                 Message.Of("users_move", $"Connected users have time to move to other servers."),
                 Findings.NothingToDo),
         ];

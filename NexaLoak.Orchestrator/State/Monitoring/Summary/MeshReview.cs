@@ -20,7 +20,7 @@ internal static class MeshReview
             1 => "1 route is indirect",
             var detours => $"{detours} routes are indirect",
         };
-        return $"{connected} of {fleet.Nodes.Values.Count(node => !node.IsEntry)} servers are connected; {ways}";
+        return $"{connected} of {fleet.Nodes.Values.Count(node => fleet.Server(node).RunsEngine)} servers are connected; {ways}";
     }
 
     /// <summary>Names the servers that can't take part, in one finding for each cause.</summary>
@@ -30,7 +30,7 @@ internal static class MeshReview
         [
             .. from node in fleet.Nodes.Values
                let trouble = fleet.Mesh.Members.GetValueOrDefault(node.RaftId, MeshMember.Unknown).Trouble
-               where trouble.Length > 0 && !node.IsEntry
+               where trouble.Length > 0 && fleet.Server(node).RunsEngine
                select (node.Name, trouble),
         ];
         foreach (IGrouping<string, string> cause in without.GroupBy(one => one.Trouble, one => one.Name))

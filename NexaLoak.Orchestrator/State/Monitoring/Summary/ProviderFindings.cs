@@ -15,7 +15,7 @@ internal static class ProviderFindings
     /// <summary>One finding for each provider. The error is part of the remedy, which alerts quote.</summary>
     public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view)
     {
-        FleetNode[] voters = [.. fleet.Nodes.Values.Where(node => fleet.Membership.Votes(node) && node.Control == ControlState.Reachable)];
+        FleetNode[] voters = [.. fleet.Nodes.Values.Where(node => fleet.Membership.Votes(node) && fleet.Server(node).IsConnected)];
         return from voter in voters
             from check in fleet.ProviderAccess.Of(voter)
             where check.IsFailure

@@ -13,7 +13,8 @@ internal static class RelayFindings
     /// <summary>One finding for servers that nobody leads to, one for each entry that fails, and one for ways of which nobody knows whether they work.</summary>
     public static IEnumerable<Verdict> Of(FleetData fleet, long nowUnixMs)
     {
-        FleetNode[] alone = [.. fleet.Nodes.Values.Where(node => node is { IsBehindNat: true, RemovalDueUnixMs: 0 } && !fleet.Relays.To(node.Name).Any() && !EntryChoice.For(fleet, node).Any())];
+        FleetNode[] alone = [.. fleet.Nodes.Values.Where(node => fleet.Server(node) is { HasPublicAddress: false, IsLeaving: false }
+            && !fleet.Relays.To(node.Name).Any() && !EntryChoice.For(fleet, node).Any())];
         if (alone.Length > 0)
         {
             Message names = Message.List([.. alone.Select(node => node.Name)]);
@@ -60,6 +61,6 @@ internal static class RelayFindings
     private static bool IsToBlame(FleetData fleet, Relay relay) => relay.State == RelayState.Shut && AreAlive(fleet, relay);
 
     private static bool AreAlive(FleetData fleet, Relay relay) =>
-        EntryChoice.Leads(fleet, fleet.Nodes[relay.Entry])
-        && fleet.Nodes[relay.Exit] is { Control: not ControlState.Unreachable, Health: not NodeHealth.Crashed };
+        fleet.Server(fleet.Nodes[relay.Entry]).CanRelay
+        && fleet.FindServer(relay.Exit) is { IsLost: false };
 }

@@ -26,7 +26,7 @@ internal static class SeizureFindings
         string[] names =
         [
             .. from node in fleet.Nodes.Values
-            where node is { Control: ControlState.Unreachable, RemovalDueUnixMs: 0 } && node.ControlSinceUnixMs < seized + NoticeMs
+            where !fleet.Server(node).IsLeaving && fleet.Server(node).DisconnectedSince < seized + NoticeMs
             where seized > 0 && !fleet.Membership.Votes(node) && !fleet.Membership.Unconfirmed.Contains(node.Name)
             select node.Name,
         ];

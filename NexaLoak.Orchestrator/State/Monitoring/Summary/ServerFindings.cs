@@ -11,7 +11,7 @@ internal static class ServerFindings
     /// <summary>One finding for each kind of trouble, with all servers that have it.</summary>
     public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view, ImmutableArray<ServerSummary> servers)
     {
-        List<ServerSummary> back = [.. In(ServerState.Crashed).Where(server => fleet.Nodes[server.Name].Control == ControlState.Reachable)];
+        List<ServerSummary> back = [.. In(ServerState.Crashed).Where(server => fleet.Server(fleet.Nodes[server.Name]).IsConnected)];
         List<ServerSummary> rented = fleet.Machines.Limits is null ? [] : [.. In(ServerState.Crashed).Except(back).Where(server => fleet.Machines.Of(server.Name) is not null)];
         List<ServerSummary> answering = [.. In(ServerState.Down).Where(server => ServerReview.IsServiceBack(fleet, server.Name))];
         List<ServerSummary> faulty = [.. In(ServerState.Down).Where(server => CheckFindings.FaultOf(fleet, server.Name) is not null)];
@@ -103,7 +103,7 @@ internal static class ServerFindings
     private static Verdict Tested(FleetData fleet, List<ServerSummary> servers)
     {
         // The domain never names those that only others lead to.
-        List<ServerSummary> hidden = [.. servers.Where(server => fleet.Nodes[server.Name].IsBehindNat)];
+        List<ServerSummary> hidden = [.. servers.Where(server => !fleet.Server(fleet.Nodes[server.Name]).HasPublicAddress)];
         List<ServerSummary> shown = [.. servers.Except(hidden)];
         Message domain = shown.Count == 0 ? "" :
             Message.Of("published_after_test", $"{Names(shown):servers} will be published in DNS after passing the test.");
@@ -122,7 +122,8 @@ internal static class ServerFindings
         List<ServerSummary> outside = [.. servers.Where(server => !server.IsPublished && !server.IsByHand)];
         List<ServerSummary> byHand = [.. servers.Where(server => server.IsByHand)];
         bool hasOthers = fleet.Published.Keys.Concat(fleet.Names.Found.Select(found => found.Address))
-            .Any(address => fleet.NodeByAddress(address) is not { } node || NodeConditions.Of(fleet, node) is not (NodeCondition.Crashed or NodeCondition.ServiceDown));
+            .Any(address => fleet.NodeByAddress(address) is not { } node
+                || fleet.Server(node).Condition is not (NodeCondition.Crashed or NodeCondition.ServiceDown));
         Message left = outside.Count == 0 ? ""
             : outside.TrueForAll(server => Disclosure.IsPrivate(fleet, fleet.Nodes[server.Name])) ? ContainmentReview.UsersMove
             : hasOthers ? Message.Of("removed_from_dns",

@@ -57,16 +57,17 @@ internal static class ServerReview
         .. fleet.Nodes.Values.Select(node => review(node) with
         {
             IsByHand = !fleet.Published.ContainsKey(node.Address) && FoundAt(fleet, node) is not null,
-            IsEntry = node.IsEntry,
+            IsEntry = fleet.Server(node).Role == ServerRole.Entry,
         })
             .Concat(view.Members.Values.Where(name => !fleet.Nodes.ContainsKey(name))
                 .Select(name => new ServerSummary(name, "", ServerState.Unknown, 0, false, "has never reported to the fleet")))
             .OrderBy(server => server.Name, StringComparer.Ordinal),
     ];
 
-    private static (ServerState State, long SinceUnixMs) StateOf(FleetData fleet, FleetNode node) => node.DrainedUnixMs != 0
-        ? (ServerState.Drained, node.DrainedUnixMs)
-        : StateOf(fleet, node, NodeConditions.Of(fleet, node));
+    private static (ServerState State, long SinceUnixMs) StateOf(FleetData fleet, FleetNode node) =>
+        fleet.Server(node).DrainedSince is { } drained
+        ? (ServerState.Drained, drained)
+        : StateOf(fleet, node, fleet.Server(node).Condition);
 
     private static (ServerState State, long SinceUnixMs) StateOf(FleetData fleet, FleetNode node, NodeCondition condition) => condition switch
     {
@@ -85,7 +86,7 @@ internal static class ServerReview
 
     private static string WhyStill(FleetData fleet, FleetNode node)
     {
-        bool isToLeave = NodeConditions.WhyOut(fleet, node) != UnassignReason.Unspecified;
+        bool isToLeave = fleet.Server(node).OutOfServiceReason != UnassignReason.Unspecified;
         return !isToLeave ? FoundAt(fleet, node) is { IsWanted: true } ? "" : fleet.Names.Notes.GetValueOrDefault(node.Address) ?? NotReached(fleet, node) ?? VpnReview.Lag(fleet, node.Name)
             : fleet.Domain.Frozen.Length > 0 ? $"still in DNS, updates are suspended: {fleet.Domain.Frozen}"
             : fleet.Domain.Error.Length > 0 ? $"still in DNS: {fleet.Domain.Error}"
@@ -110,22 +111,21 @@ internal static class ServerReview
         long nowUnixMs = view.NowUnixMs;
         Operation? operation = fleet.Operations.Values.LastOrDefault(
             operation => operation.IsUnfinished && operation.Subject.Kind == OperationKind.AssignIp && operation.Subject.Address == node.Address);
-        return node switch
+        return fleet.Server(node) switch
         {
-            { RemovalDueUnixMs: not 0 } => $"leaves the fleet at {Words.Moment(node.RemovalDueUnixMs, nowUnixMs)}",
-            { DrainedUnixMs: not 0 } => "drained by an operator",
-            { Health: NodeHealth.Crashed, Control: ControlState.Reachable } =>
-                "reachable again after a crash: it must stay healthy for a while first",
-            { Health: NodeHealth.Crashed } => "crashed",
+            { LeavesAt: { } due } => $"leaves the fleet at {Words.Moment(due, nowUnixMs)}",
+            { IsDrained: true } => "drained by an operator",
+            { IsRecovering: true } => "reachable again after a crash: it must stay healthy for a while first",
+            { HasCrashed: true } => "crashed",
             _ when CheckFindings.FaultOf(fleet, node.Name) is { } fault => $"failed check: {fault}",
             _ when IsServiceBack(fleet, node.Name) => "its VPN service answers again: it must stay healthy for a while first",
-            _ when NodeConditions.Of(fleet, node) == NodeCondition.ServiceDown => "its VPN service is down",
+            { Condition: NodeCondition.ServiceDown } => "its VPN service is down",
             _ when fleet.Bans.IsStanding(node) => $"banned: {fleet.Bans.Of(node)!.Describe()}",
             _ when fleet.Machines.IsTested(node.Name) => MachineReview.Describe(fleet.Machines.Of(node.Name)!),
             _ when fleet.IsDrainedForRestart(node.Name) => "drained for a restart of its VPN engine",
-            { Health: NodeHealth.Unknown } => "not evaluated yet",
+            { IsNew: true } => "not evaluated yet",
             _ when Disclosure.IsPrivate(fleet, node) => "private: only its own users know its address",
-            { IsBehindNat: true } => RelayFindings.Through(fleet, node) is { Length: > 0 } entries
+            { HasPublicAddress: false } => RelayFindings.Through(fleet, node) is { Length: > 0 } entries
                 ? $"behind NAT, and reached through {entries}"
                 : "behind NAT, and has no relay",
             _ when fleet.Names.Notes.TryGetValue(node.Address, out string? note) => note,

@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet.Containment;
+using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Protos;
@@ -18,12 +19,7 @@ internal static class SpareFindings
     public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view)
     {
         FleetNode[] voters = [.. fleet.Nodes.Values.Where(fleet.Membership.Votes)];
-        FleetNode[] lost =
-        [
-            .. voters.Where(node =>
-                node.Control == ControlState.Unreachable && view.NowUnixMs - node.ControlSinceUnixMs > view.ReplaceAfterMs
-            ),
-        ];
+        FleetNode[] lost = [.. voters.Where(node => view.NowUnixMs - fleet.Server(node).DisconnectedSince > view.ReplaceAfterMs)];
         int admitted = Spares.Of(fleet).Count();
         int missing = Math.Max(0, FaultTolerantVoters - fleet.Membership.Voters.Count);
         int spares = admitted - missing - lost.Length;
@@ -47,7 +43,7 @@ internal static class SpareFindings
         else if (
             lost.Length > 0
             && admitted == 0
-            && fleet.Nodes.Values.Any(node => !fleet.Membership.Votes(node) && node is { RemovalDueUnixMs: 0, IsEntry: false })
+            && fleet.Nodes.Values.Any(node => fleet.Server(node) is { Role: ServerRole.Exit, IsLeaving: false })
         )
         {
             yield return new Verdict(
@@ -61,7 +57,7 @@ internal static class SpareFindings
                 FindingCodes.VoterNotReplaced
             );
         }
-        else if (candidates.Where(node => node.Health == NodeHealth.Healthy).Take(view.WantedSpares - spares).ToArray() is [_, ..] healthy)
+        else if (candidates.Where(node => !fleet.Server(node).IsNew).Take(view.WantedSpares - spares).ToArray() is [_, ..] healthy)
         {
             yield return new Verdict(
                 VerdictLevel.NeedsYou,
@@ -78,7 +74,7 @@ internal static class SpareFindings
     // It names a live voter: the founders may be gone.
     private static Message AdmitCommand(FleetData fleet, IEnumerable<FleetNode> servers)
     {
-        FleetNode? voter = fleet.ReachableVoters.FirstOrDefault(node => node is { Control: ControlState.Reachable, RemovalDueUnixMs: 0 });
+        FleetNode? voter = fleet.ReachableVoters.FirstOrDefault(node => fleet.Server(node).CanLead);
         string ask = voter is null ? "" : $" --ask {voter.Profile.FleetAddress}";
         string command = $"nexaloak admit {string.Join(' ', servers.Select(node => node.Name))}{ask}";
         return Message.Join(

@@ -93,7 +93,7 @@ internal static class VpnFindings
 
     // What the asked node knows of itself is newer than what it has told the fleet. What a server lacks that is not heard, nobody knows.
     private static IEnumerable<(string Server, string Why)> Refusals(FleetData fleet, NodeView view) => fleet.DocumentUses
-        .Where(use => view.IsFresh && use.Key != view.Name && fleet.Nodes[use.Key].Control == ControlState.Reachable)
+        .Where(use => view.IsFresh && use.Key != view.Name && fleet.Server(fleet.Nodes[use.Key]).IsConnected)
         .Select(use => (Server: use.Key, Why: use.Value.Refusal))
         .Append((Server: view.Name, Why: view.Vpn.DocumentError))
         .Where(refusal => refusal.Why.Length > 0)

@@ -16,7 +16,7 @@ internal sealed record ServerFigures(ServerVitals? Vitals, ServerLoad? Load, int
         return fleet.Nodes.Values.ToDictionary(node => node.Name, node => Own(fleet, node, nowUnixMs) with { ResponseMs = Response(node) });
 
         uint? Response(FleetNode node) =>
-            NodeConditions.Of(fleet, node) is not (NodeCondition.Crashed or NodeCondition.ControlUnreachable or NodeCondition.ServiceDown)
+            fleet.Server(node).Condition is not (NodeCondition.Crashed or NodeCondition.ControlUnreachable or NodeCondition.ServiceDown)
             && answers.TryGetValue(node.Name, out uint response)
                 ? response
                 : null;
@@ -25,10 +25,7 @@ internal sealed record ServerFigures(ServerVitals? Vitals, ServerLoad? Load, int
     /// <summary>What a server has reported about itself, except before a crash or a loss of contact.</summary>
     public static ServerFigures Own(FleetData fleet, FleetNode node, long nowUnixMs)
     {
-        long lost =
-            node.Health == NodeHealth.Crashed ? node.HealthSinceUnixMs
-            : node.Control == ControlState.Unreachable ? node.ControlSinceUnixMs
-            : long.MinValue;
+        long lost = fleet.Server(node).CrashedSince ?? fleet.Server(node).DisconnectedSince ?? long.MinValue;
         ServerVitals? vitals = fleet.Vitals.GetValueOrDefault(node.Name);
         ServerLoad? load = fleet.Machines.Loads.GetValueOrDefault(node.Name);
         ServerTraffic? traffic = fleet.Traffic.Servers.GetValueOrDefault(node.Name);

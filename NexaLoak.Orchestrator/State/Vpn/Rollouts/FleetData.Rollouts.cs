@@ -28,6 +28,5 @@ internal sealed partial record FleetData
         VpnRollout.RunsCandidate(server) && VpnRollout.Engine.Length > 0 ? VpnRollout.Engine : Engine.On(server);
 
     /// <summary>Whether a server is drained for a restart. One that is unreachable cannot end its drain, so it does not count.</summary>
-    public bool IsDrainedForRestart(string server) =>
-        RestartDrains.Contains(server) && Nodes.GetValueOrDefault(server) is { Control: not ControlState.Unreachable };
+    public bool IsDrainedForRestart(string server) => RestartDrains.Contains(server) && FindServer(server) is { IsDisconnected: false };
 }

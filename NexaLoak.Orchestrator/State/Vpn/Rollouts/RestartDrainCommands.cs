@@ -21,11 +21,11 @@ internal static class RestartDrainCommands
         HashSet<string> others =
         [
             .. from other in fleet.Nodes.Values
-            where other != node && NodeConditions.TakesNewUsers(fleet, other)
+            where other != node && fleet.Server(other).TakesNewUsers
             where fleet.Published.ContainsKey(other.Address)
             select other.Name,
         ];
-        return NodeConditions.Serves(fleet, node)
+        return fleet.Server(node).Serves
             && others.Count > fleet.RestartDrains.Count(fleet.IsDrainedForRestart)
             && fleet
                 .Pools.Pools.Values.Select(pool => FleetPools.ServersOf(fleet, pool))

@@ -31,6 +31,19 @@ public sealed class VoterPlannerTests
     }
 
     [Test]
+    public void A_spare_that_has_moved_behind_NAT_is_no_spare()
+    {
+        FleetData fleet = Fleet(4, admitted: 4);
+        fleet = fleet with
+        {
+            Nodes = fleet.Nodes.SetItem("n2", fleet.Nodes["n2"] with { IsBehindNat = true }),
+            Membership = fleet.Membership with { Voters = [1] },
+        };
+        Assert.That(Spares.Of(fleet).Select(node => node.Name), Is.EqualTo(["n3", "n4"]));
+        Assert.That(Settle(fleet, [1]), Is.EqualTo(new ulong[] { 1, 3, 4 }));
+    }
+
+    [Test]
     public void Founders_keep_their_votes_however_many_they_are() =>
         Assert.That(Settle(Fleet(9, admitted: 9), [1, 2, 3, 4, 5, 6, 7, 8, 9]), Has.Count.EqualTo(9));
 

@@ -299,19 +299,19 @@ public sealed partial class VpnRolloutPlannerTests
     {
         Serve(3);
         _log.Require(Drain());
-        Assert.That(NodeConditions.WhyOut(Fleet, Fleet.Nodes["n1"]), Is.EqualTo(UnassignReason.Drained));
+        Assert.That(Fleet.Server(Fleet.Nodes["n1"]).OutOfServiceReason, Is.EqualTo(UnassignReason.Drained));
         Assert.That(NexaLoak.Orchestrator.Fleet.Countries.Chooser.Next(Fleet, "", nowUnixMs: 0)?.Name, Is.EqualTo("n2"));
         Assert.That(_log.Send(Drain(), proposer: 2).Accepted, Is.False, "one of three would be left");
 
         _log.Require(new Command { DrainNode = new DrainNode { Name = "n1" } });
         _log.Require(Drain(isOver: true));
-        Assert.That(NodeConditions.WhyOut(Fleet, Fleet.Nodes["n1"]), Is.EqualTo(UnassignReason.Drained));
+        Assert.That(Fleet.Server(Fleet.Nodes["n1"]).OutOfServiceReason, Is.EqualTo(UnassignReason.Drained));
 
         _log.Require(Drain(), proposer: 2);
         Assert.That(_log.Send(Drain(), proposer: 3).Accepted, Is.False, "it is the last one");
         _log.Require(FleetBuilder.Judge(2, NodeHealth.Healthy, ControlState.Unreachable));
         Assert.That(
-            NodeConditions.WhyOut(Fleet, Fleet.Nodes["n2"]),
+            Fleet.Server(Fleet.Nodes["n2"]).OutOfServiceReason,
             Is.EqualTo(UnassignReason.Unspecified),
             "it could never end its drain"
         );

@@ -1,6 +1,7 @@
 using System.ComponentModel;
 using System.Net;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Protos;
 
@@ -55,7 +56,8 @@ internal sealed partial class ConnectionReporter(
     }
 
     // Whoever comes through another server says nothing about the way from his own network.
-    private bool IsLedHere(IPAddress address) => state.View.Fleet.NodeByAddress(address.ToString()) is { IsEntry: true }
+    private bool IsLedHere(IPAddress address) =>
+        (state.View.Fleet.NodeByAddress(address.ToString()) is { } node && state.View.Fleet.Server(node).Role == ServerRole.Entry)
         || state.View.Fleet.Relays.Relays.Values.Any(relay => relay.IsReverse ? IPAddress.IsLoopback(address) : relay.EntryAddress == address.ToString());
 
     [LoggerMessage(LogLevel.Warning, "Cannot detect bans from this server's user connections: {Reason}. Other observers are not affected.")]

@@ -6,6 +6,7 @@ using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Fleet.Containment;
+using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Protos;
 
@@ -96,7 +97,7 @@ internal sealed class ObserversPage(FleetState state, FleetProposer proposer, No
         bool IsSignedFor(FleetNode node) =>
             ProbeSignature.IsValid(context.Request.Headers.Authorization.ToString(), fleet.Bans, node.Address, proposer.NowUnixMs / 1000);
         bool isDirect = fleet.Nodes.GetValueOrDefault(self.Name) is { } own && IsSignedFor(own);
-        bool isAgent = isDirect || fleet.Nodes.Values.Any(node => node.IsEntry && IsSignedFor(node));
+        bool isAgent = isDirect || fleet.Nodes.Values.Any(node => fleet.Server(node).Role == ServerRole.Entry && IsSignedFor(node));
 
         // Any exit behind an entry server could replay a request to it, so that gets no private address. An exit cannot tell those apart.
         fleet = isAgent && !isDirect ? Disclosure.ToAnyone(fleet) : fleet;
@@ -106,9 +107,9 @@ internal sealed class ObserversPage(FleetState state, FleetProposer proposer, No
         var work = new ProbeWork { IsRestricted = !isAgent, Names = { isAgent ? NamesOf(fleet, self.Domain) : [] } };
         int? port = served?.OtherPagePort?.Port;
         ILookup<bool, FleetNode> byPrivacy = fleet.Nodes.Values
-            .Where(node => node is { RemovalDueUnixMs: 0, IsBehindNat: false })
+            .Where(node => fleet.Server(node) is { IsLeaving: false, HasPublicAddress: true })
             .Where(node => isAgent || (node.Name == self.Name && fleet.Published.ContainsKey(node.Address)))
-            .Where(node => isDirect || !self.IsExit || node.Name == self.Name || node.IsEntry)
+            .Where(node => isDirect || !self.IsExit || node.Name == self.Name || fleet.Server(node).Role == ServerRole.Entry)
             .ToLookup(node => Disclosure.HidesDomain(fleet, node.Name, self.IsExit));
         work.Servers.AddRange(byPrivacy[false].Select(node => Server(node, port ?? node.ServicePort)));
         work.PrivateServers.AddRange(byPrivacy[true].Select(node => Server(node, node.ServicePort)));

@@ -61,7 +61,9 @@ internal static class RelayLists
 
     private static (string Address, int Port)[] PlacesOf(FleetData fleet, FleetNode node)
     {
-        (string, int)[] led = [.. (node.IsBehindNat || fleet.Bans.IsStanding(node) ? EntryChoice.WaysTo(fleet, node) : []).Select(relay => (relay.EntryAddress, relay.Ports[0].Public))];
-        return led.Length > 0 || node.IsBehindNat ? led : [(node.Address, node.ServicePort)];
+        bool isRelayed = !fleet.Server(node).HasPublicAddress || fleet.Bans.IsStanding(node);
+        (string, int)[] led =
+            [.. (isRelayed ? EntryChoice.WaysTo(fleet, node) : []).Select(relay => (relay.EntryAddress, relay.Ports[0].Public))];
+        return led.Length > 0 || !fleet.Server(node).HasPublicAddress ? led : [(node.Address, node.ServicePort)];
     }
 }

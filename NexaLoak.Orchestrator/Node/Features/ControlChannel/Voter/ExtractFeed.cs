@@ -76,7 +76,8 @@ internal sealed class ExtractFeed(string server, IRaft raft, IDomainCertificate 
     }
 
     // A seized server keeps its session until it is forgotten, and must not learn the secrets that replace its own.
-    private bool IsDeniedSecrets(FleetData fleet) => fleet.Nodes[server].IsEntry || SeizedTraffic.IsSeized(fleet, fleet.Nodes[server]);
+    private bool IsDeniedSecrets(FleetData fleet) =>
+        !fleet.Server(fleet.Nodes[server]).RunsEngine || SeizedTraffic.IsSeized(fleet, fleet.Nodes[server]);
 
     private SessionNews? WithoutUsers(FleetView view)
     {

@@ -14,7 +14,7 @@ internal static class PendingRemoval
         long deadline = (time.GetUtcNow() + Timeout).ToUnixTimeMilliseconds();
         return requests.WaitAsync(
             fleet => !fleet.Nodes.Values.Any(
-                node => (node.Name == name || node.Address == address) && node.RemovalDueUnixMs != 0 && node.RemovalDueUnixMs < deadline),
+                node => (node.Name == name || node.Address == address) && fleet.Server(node).LeavesAt < deadline),
             Timeout,
             cancellationToken);
     }

@@ -13,7 +13,8 @@ internal sealed class SubscriptionRelay(ISubscriptions subscriptions, FleetState
     /// <exception cref="RpcException">The caller does not belong to the fleet.</exception>
     public async Task<SubscribeReply> FindAsync(SubscribeRequest request, ByteString key, CancellationToken cancellationToken)
     {
-        if (!state.View.Fleet.Nodes.Values.Any(node => !node.IsEntry && !key.IsEmpty && node.Profile.Key == key))
+        FleetData fleet = state.View.Fleet;
+        if (!fleet.Nodes.Values.Any(node => fleet.Server(node).RunsEngine && !key.IsEmpty && node.Profile.Key == key))
         {
             throw new RpcException(
                 new Status(StatusCode.PermissionDenied, "Only servers of the fleet may ask for subscriptions, and entry servers may not."));

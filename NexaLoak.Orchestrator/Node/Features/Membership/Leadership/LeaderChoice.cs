@@ -24,7 +24,7 @@ internal static class LeaderChoice
     ) =>
         (
             from node in followers.Select(fleet.NodeByRaftId).OfType<FleetNode>()
-            where node is { Control: ControlState.Reachable, RemovalDueUnixMs: 0 }
+            where fleet.Server(node).CanLead
             let usable = fleet.ProviderAccess.Of(node).Where(check => !check.IsFailure).Select(check => check.Provider)
             let cost = Cost(providers.Except(usable))
             where cost < Cost(failures)

@@ -28,7 +28,7 @@ internal sealed partial class DecommissionController(
     {
         FleetData fleet = state.View.Fleet;
         FleetNode? due = fleet.Nodes.Values.FirstOrDefault(node =>
-            node.RemovalDueUnixMs != 0 && node.RemovalDueUnixMs <= proposer.NowUnixMs && !fleet.Membership.Votes(node) && !IsGettingVote(node)
+            fleet.Server(node).LeavesAt <= proposer.NowUnixMs && !fleet.Membership.Votes(node) && !IsGettingVote(node)
         );
         if (due is not null && CommandKinds.IsAgreed(fleet, Command.KindOneofCase.ForgetNode))
         {

@@ -78,7 +78,7 @@ internal static class LeavingOperations
 
         // A crashed server has no users to wait for.
         bool isSeized = request.Seized ?? false;
-        bool isCrashed = context.Fleet.Nodes.GetValueOrDefault(request.Name) is { Health: NodeHealth.Crashed };
+        bool isCrashed = context.Fleet.FindServer(request.Name) is { HasCrashed: true };
         int waitSeconds = isSeized || isCrashed ? 0 : request.WaitSeconds ?? DefaultWaitSeconds;
         long due = context.NowUnixMs + (waitSeconds * TimeSpan.MillisecondsPerSecond);
         await context.SendAsync(
@@ -95,8 +95,7 @@ internal static class LeavingOperations
         );
 
         FleetData fleet = context.Fleet;
-        DateTimeOffset removalAt = Timestamp.OrNull(fleet.Nodes.GetValueOrDefault(request.Name)?.RemovalDueUnixMs ?? 0)
-            ?? Timestamp.Of(due);
+        DateTimeOffset removalAt = Timestamp.OrNull(fleet.FindServer(request.Name)?.LeavesAt ?? 0) ?? Timestamp.Of(due);
         return new ServerRemovalResponse(request.Name, isSeized, waitSeconds, removalAt, CountOtherPublished(fleet, request.Name));
     }
 

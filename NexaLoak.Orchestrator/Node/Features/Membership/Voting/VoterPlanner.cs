@@ -28,7 +28,7 @@ internal static class VoterPlanner
         FleetData fleet, ImmutableSortedSet<ulong> voters, Func<FleetNode, TimeSpan> silentFor, long nowUnixMs, VotingOptions options)
     {
         FleetNode[] voting = [.. fleet.Nodes.Values.Where(node => voters.Contains(node.RaftId))];
-        FleetNode? leaving = voting.FirstOrDefault(node => node.RemovalDueUnixMs != 0 && node.RemovalDueUnixMs <= nowUnixMs);
+        FleetNode? leaving = voting.FirstOrDefault(node => fleet.Server(node).LeavesAt <= nowUnixMs);
         FleetNode? lost = voting.Where(node => silentFor(node) >= options.ReplaceAfter).MaxBy(silentFor);
         FleetNode? goes = leaving ?? lost;
         FleetNode[] spares = [.. fleet.Nodes.Values.Where(node => !voters.Contains(node.RaftId) && IsSpare(fleet, node, nowUnixMs, options))];
@@ -63,6 +63,6 @@ internal static class VoterPlanner
         Spares.IsEligible(fleet, node)
         && !fleet.Membership.Unconfirmed.Contains(node.Name)
         && !node.Profile.SealKey.IsEmpty
-        && node is { Health: NodeHealth.Healthy, Control: ControlState.Reachable, DrainedUnixMs: 0 }
+        && fleet.Server(node) is { CanVote: true, IsStable: true }
         && nowUnixMs - Math.Max(node.HealthSinceUnixMs, node.ControlSinceUnixMs) >= options.ProvenAfter.TotalMilliseconds;
 }

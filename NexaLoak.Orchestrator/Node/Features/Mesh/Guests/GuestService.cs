@@ -58,9 +58,11 @@ internal sealed class GuestService(FleetRequests requests)
         ?? throw OperatorException.NotFound(
             $"The mesh has no external peer {FleetRules.ToText(name)}. 'nexaloak mesh guests' lists the peers.");
 
-    private static FleetNode Gate(FleetData fleet) => !fleet.Mesh.IsOn
+    /// <summary>Chooses the gateway for a new external peer.</summary>
+    public static FleetNode Gate(FleetData fleet) => !fleet.Mesh.IsOn
         ? throw new OperatorException("The mesh is off. Enable it with 'nexaloak mesh on'.")
-        : fleet.Nodes.Values.Where(node => node is { IsBehindNat: false, Health: not NodeHealth.Crashed, DrainedUnixMs: 0 } && fleet.Mesh.Members.GetValueOrDefault(node.RaftId, MeshMember.Unknown) is { Key.IsEmpty: false, Trouble: "" })
+        : fleet.Nodes.Values.Where(node => fleet.Server(node).CanBeGateway
+                && fleet.Mesh.Members.GetValueOrDefault(node.RaftId, MeshMember.Unknown) is { Key.IsEmpty: false, Trouble: "" })
             .MinBy(node => fleet.Guests.Values.Count(guest => guest.Gate == node.RaftId))
             ?? throw new OperatorException("No server has joined the mesh yet. Run 'nexaloak mesh' to see why.");
 

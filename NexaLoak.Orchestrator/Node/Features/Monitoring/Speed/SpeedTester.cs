@@ -61,7 +61,8 @@ internal sealed class SpeedTester(
         try
         {
             FleetData fleet = requests.Fleet;
-            ClientServer way = ways.Into([new OrderedServer(node, ReachClass.Ok, node.IsBehindNat ? [.. fleet.Relays.OpenTo(node)] : [])], fleet, fleet.Users.Users[User]) is [var first, ..] ? first
+            var target = new OrderedServer(node, ReachClass.Ok, fleet.Server(node).HasPublicAddress ? [] : [.. fleet.Relays.OpenTo(node)]);
+        ClientServer way = ways.Into([target], fleet, fleet.Users.Users[User]) is [var first, ..] ? first
                 : throw new OperatorException(
                     "The VPN config has no client with ${user}, so the speed test cannot connect. Add one to an inbound.");
             if (engine is null)

@@ -25,7 +25,7 @@ internal sealed record OrderedServer(FleetNode Node, ReachClass Obstacle, IReadO
 
         // An app that tries a frozen server finds it quick, and stays with it. So the way around is the only one that it hears of.
         bool isBanned = fleet.Bans.IsStanding(node);
-        bool isDirect = !node.IsBehindNat && (obstacle == ReachClass.Ok || (obstacle == ReachClass.Unknown && !isBanned));
+        bool isDirect = fleet.Server(node).HasPublicAddress && (obstacle == ReachClass.Ok || (obstacle == ReachClass.Unknown && !isBanned));
         return new OrderedServer(node, obstacle, isDirect && isBanned ? [] : [.. EntryChoice.WaysTo(fleet, node).OrderBy(relay => ServerOrder.Rank(fleet.Bans.Between(network, country, fleet.Nodes[relay.Entry])))])
         {
             IsOnTrial = isDirect && !isBanned,

@@ -65,7 +65,8 @@ internal sealed class ServerAssignment(FleetState state, FleetRequests requests,
     {
         FleetData fleet = Disclosure.ToUser(state.View.Fleet, user.Number);
         return fleet.Pools.Reserved.Users.GetValueOrDefault(user.Number) is { } last && Math.Abs(now - last.UnixMs) < SameMs
-            && fleet.Nodes.TryGetValue(last.Server, out FleetNode? node) && FleetPools.IsIn(node, country) && Fleet.Health.NodeConditions.IsWell(fleet, node) ? last.Server : null;
+            && fleet.Nodes.TryGetValue(last.Server, out FleetNode? node) && FleetPools.IsIn(fleet, node, country)
+            && fleet.Server(node).Works ? last.Server : null;
     }
 
     private static JsonObject Describe(ClientServer first, IReadOnlyList<ClientServer> all, long now) => new()

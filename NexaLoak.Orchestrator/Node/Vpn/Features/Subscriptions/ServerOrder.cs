@@ -20,7 +20,8 @@ internal static class ServerOrder
     public static IReadOnlyList<OrderedServer> For(FleetData fleet, FleetUser user, string network, string country, long nowUnixMs)
     {
         OrderedServer[] all = [.. Chooser.Rank(fleet, fleet.Nodes.Values, fleet.Pools.StrategyOf(""), user.Number, nowUnixMs).Select(node => OrderedServer.Find(fleet, node, network, country))];
-        OrderedServer[] serving = [.. all.Where(server => !fleet.Machines.IsTested(server.Node.Name) && NodeConditions.WhyOut(fleet, server.Node) switch
+        OrderedServer[] serving = [.. all.Where(server => !fleet.Machines.IsTested(server.Node.Name)
+            && fleet.Server(server.Node).OutOfServiceReason switch
         {
             UnassignReason.Unspecified => true,
 
@@ -33,7 +34,9 @@ internal static class ServerOrder
         return
         [
             .. (serving.Length > 0 ? serving : all).OrderBy(server =>
-                server.Node.IsEntry ? RankOfEntry(server, country) : Rank(server.Relays.Count > 0 ? ReachClass.Unknown : server.Obstacle)),
+                fleet.Server(server.Node).Role == ServerRole.Entry
+                    ? RankOfEntry(server, country)
+                    : Rank(server.Relays.Count > 0 ? ReachClass.Unknown : server.Obstacle)),
         ];
     }
 

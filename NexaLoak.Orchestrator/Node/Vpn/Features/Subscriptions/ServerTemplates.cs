@@ -3,6 +3,7 @@ using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Fleet.Vpn;
@@ -51,7 +52,7 @@ internal sealed class ServerTemplates(VpnConfigurator configurator, string domai
     {
         // Apps remember a choice by the title, so it says nothing that changes.
         string country = node.Profile.Country.ToUpperInvariant();
-        string title = (node.IsEntry ? "via " : "") + $"{country} {node.Name}".Trim();
+        string title = (fleet.Server(node).Role == ServerRole.Entry ? "via " : "") + $"{country} {node.Name}".Trim();
         IReadOnlyList<string> names = config.NamesOr(domain);
         IReadOnlyList<ClientServer> entries = ClientServer.In(
             configurator.Fill(OperatorDocument.Parse(config.Text, "the VPN config"), node, names),
@@ -69,8 +70,10 @@ internal sealed class ServerTemplates(VpnConfigurator configurator, string domai
         return
         [
             .. entries
-                .Where(entry => !node.IsEntry || (entry.Port == node.ServicePort && !entry.IsDatagram && !entry.HasFixedHost))
-                .Select(entry => entry with { Id = "", Country = node.IsEntry ? "" : country }),
+                .Where(entry =>
+                    fleet.Server(node).RunsEngine || (entry.Port == node.ServicePort && !entry.IsDatagram && !entry.HasFixedHost)
+                )
+                .Select(entry => entry with { Id = "", Country = fleet.Server(node).Role == ServerRole.Entry ? "" : country }),
         ];
     }
 

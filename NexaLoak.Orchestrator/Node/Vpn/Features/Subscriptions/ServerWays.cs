@@ -18,7 +18,8 @@ internal sealed class ServerWays(VpnConfigurator configurator, NodeDescription s
     public IReadOnlyList<ClientServer> Into(IEnumerable<OrderedServer> servers, FleetData fleet, FleetUser user)
     {
         IEnumerable<ClientServer> all =
-            servers.SelectMany(server => Into(server, _templates.For(fleet, server.Node, user), fleet.Ipv6.GetValueOrDefault(server.Node.Name)));
+            servers.SelectMany(server =>
+                Into(fleet, server, _templates.For(fleet, server.Node, user), fleet.Ipv6.GetValueOrDefault(server.Node.Name)));
 
         // An address that the operator has set may be the same for all servers, and then has no country.
         return
@@ -40,16 +41,18 @@ internal sealed class ServerWays(VpnConfigurator configurator, NodeDescription s
     /// <summary>The entries for the fleet's names.</summary>
     public IEnumerable<ClientServer> ByName(IEnumerable<OrderedServer> servers, FleetData fleet, FleetUser user) =>
         NameEntries.For(
-            [.. servers.Where(server => !server.Node.IsBehindNat).Select(server => _templates.For(fleet, server.Node, user))],
+            [.. servers.Where(server => fleet.Server(server.Node).HasPublicAddress)
+                .Select(server => _templates.For(fleet, server.Node, user))],
             [.. fleet.Vpn.Names.Except(fleet.Names.Retired)]);
 
     /// <summary>Those into one server: through others, by its own address, or both.</summary>
+    /// <param name="fleet">The state.</param>
     /// <param name="server">The server.</param>
     /// <param name="direct">The ways by its own address.</param>
     /// <param name="ipv6">Its IPv6 address; <c>null</c> for none.</param>
-    public static IEnumerable<ClientServer> Into(OrderedServer server, IReadOnlyList<ClientServer> direct, string? ipv6)
+    public static IEnumerable<ClientServer> Into(FleetData fleet, OrderedServer server, IReadOnlyList<ClientServer> direct, string? ipv6)
     {
-        bool isDirect = !server.Node.IsBehindNat && (server.IsOnTrial || server.Relays.Count == 0);
+        bool isDirect = fleet.Server(server.Node).HasPublicAddress && (server.IsOnTrial || server.Relays.Count == 0);
         ClientServer[] own = [.. direct.Where(way => !way.HasFixedHost)];
         return
         [

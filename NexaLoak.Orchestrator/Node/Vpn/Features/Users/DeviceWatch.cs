@@ -1,5 +1,6 @@
 using System.Net;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
 using Raft.Core.Node;
@@ -41,7 +42,8 @@ internal sealed class DeviceWatch(
         _users = fleet.Users;
 
         // An app tests its direct and its forwarded links at once, so an entry server's address would count as a second device.
-        IPAddress[] entries = [.. fleet.Nodes.Values.Where(node => node.IsEntry).Select(node => IPAddress.Parse(node.Address))];
+        IPAddress[] entries = [.. fleet.Nodes.Values.Where(node => fleet.Server(node).Role == ServerRole.Entry)
+            .Select(node => IPAddress.Parse(node.Address))];
         IEnumerable<DeviceUse> uses = _watched.Count == 0
             ? []
             : sessions.DevicesOf(_watched).Where(use => entries.All(entry => DeviceKey.Of(use.User, entry) != use.Device));

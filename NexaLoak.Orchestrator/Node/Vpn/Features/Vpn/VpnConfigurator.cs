@@ -57,7 +57,7 @@ internal sealed class VpnConfigurator(
 
     /// <summary>The address of this server: its configuration's, unless the fleet has rented another one for it.</summary>
     public string AddressIn(FleetData fleet) =>
-        fleet.Nodes.GetValueOrDefault(site.Node) is { IsBehindNat: true } ? IPAddress.Loopback.ToString()
+        fleet.FindServer(site.Node) is { HasPublicAddress: false } ? IPAddress.Loopback.ToString()
         : (site.IsExit ? fleet.Nodes.GetValueOrDefault(site.Node)?.Address : fleet.Machines.AddressOf(site.Node)) ?? site.Address.ToString();
 
     /// <summary>Whether this is a private server, whose site answers only through the tunnel: it has the domain's certificate.</summary>

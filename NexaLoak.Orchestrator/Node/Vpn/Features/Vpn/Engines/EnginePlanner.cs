@@ -35,5 +35,6 @@ internal static class EnginePlanner
             .FirstOrDefault();
     }
 
-    private static bool Serves(FleetData fleet, FleetNode node) => node.Control == ControlState.Reachable && NodeConditions.WhyOut(fleet, node) is UnassignReason.Unspecified or UnassignReason.Banned or UnassignReason.Drained;
+    private static bool Serves(FleetData fleet, FleetNode node) => fleet.Server(node).IsConnected
+        && fleet.Server(node).OutOfServiceReason is UnassignReason.Unspecified or UnassignReason.Banned or UnassignReason.Drained;
 }

@@ -57,7 +57,7 @@ internal sealed partial class FirewallController(
             return last;
         }
 
-        if (self.IsEntry)
+        if (!fleet.Server(self).RunsEngine)
         {
             return [new PortRange("tcp", settings.Port, settings.Port)];
         }
@@ -67,7 +67,7 @@ internal sealed partial class FirewallController(
             .SelectMany(relay => relay.EntryPorts)
             .SelectMany(port => (PortRange[])[new("tcp", port, port), new("udp", port, port)]);
         VpnDocument document = fleet.DocumentOn(site.Node);
-        if (settings.Run is VpnRun.Elsewhere || document.Version == 0 || self.IsBehindNat)
+        if (settings.Run is VpnRun.Elsewhere || document.Version == 0 || !fleet.Server(self).HasPublicAddress)
         {
             return relays;
         }

@@ -73,7 +73,7 @@ internal sealed partial class RestartDrain(
     }
 
     private async Task<bool> TryDrainAsync(CancellationToken cancellationToken) =>
-        state.View.Fleet.Nodes.GetValueOrDefault(site.Node) is { DrainedUnixMs: not 0 }
+        state.View.Fleet.FindServer(site.Node) is { IsDrained: true }
         || (
             proposer.TryForward(new Command { DrainForRestart = new DrainForRestart() })
             && await state.WaitAsync(fleet => fleet.RestartDrains.Contains(site.Node), GrantTimeout, cancellationToken)

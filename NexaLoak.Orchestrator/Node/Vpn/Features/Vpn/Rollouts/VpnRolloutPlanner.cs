@@ -137,7 +137,7 @@ internal static class VpnRolloutPlanner
 
         // An untested change must not reach servers that still serve when they are heard again.
         bool needsCanary =
-            passed.Length == 0 && waiting.Any(server => !IsStopped(fleet, server) && fleet.Nodes[server].Health != NodeHealth.Crashed);
+            passed.Length == 0 && waiting.Any(server => !IsStopped(fleet, server) && !fleet.Server(fleet.Nodes[server]).HasCrashed);
         return passed.Length == 0 && rollout.Engine.Length > 0 ? new StepVpnRollout { Action = VpnRolloutAction.Postpone }
             : needsCanary ? null
             : new StepVpnRollout { Action = VpnRolloutAction.Commit };
@@ -174,7 +174,7 @@ internal static class VpnRolloutPlanner
         [.. rollout.Steps.Where(step => step.Value.Phase == phase).Select(step => step.Key)];
 
     private static bool IsAvailable(FleetData fleet, string server) =>
-        fleet.Nodes[server].Control == ControlState.Reachable && !IsStopped(fleet, server);
+        fleet.Server(fleet.Nodes[server]).IsConnected && !IsStopped(fleet, server);
 
     private static bool IsStopped(FleetData fleet, string server) => fleet.Services.GetValueOrDefault(server) is { IsStopped: true };
 

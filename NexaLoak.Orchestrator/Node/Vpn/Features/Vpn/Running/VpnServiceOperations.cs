@@ -52,7 +52,7 @@ internal static class VpnServiceOperations
     // A start is always recorded, because it lifts a stop. A restart is not, because a node that starts later ignores it.
     private static void RequireEngine(FleetData fleet, string server, string verb, long nowUnixMs)
     {
-        if (fleet.Nodes.GetValueOrDefault(server) is { IsEntry: true })
+        if (fleet.FindServer(server) is { RunsEngine: false })
         {
             throw new OperatorException($"{server} is an entry server, which runs no VPN service. Use 'nexaloak drain' or 'undrain'.");
         }
