@@ -41,10 +41,15 @@ internal static class Alarms
         "",
         $"{Words.Sentence(finding.Headline)} {finding.You}")
     {
-        Topic = finding.Problem.Code is "ban_suspected" or "network_blocked" or "blocked_for_some"
-            ? "servers_banned"
-            : finding.Problem.Code,
+        Topic = TopicOf(finding.Problem),
         Subjects = [.. finding.Headline.Split(' ', ',', ':').Where(fleet.Nodes.ContainsKey)],
+    };
+
+    private static string? TopicOf(Message problem) => problem.Code switch
+    {
+        "overdue" => TopicOf(problem.Args!["problem"]),
+        "ban_suspected" or "network_blocked" or "blocked_for_some" => "servers_banned",
+        var code => code,
     };
 
     private static Alarm Full(string server, ServerVitals vitals) =>

@@ -20,17 +20,19 @@ internal static class ControllerFindings
     public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view) =>
         from controller in Degraded(fleet, view)
         group controller by controller.Server into server
-        let since = server.Min(controller => controller.SinceUnixMs)
-        let isPersistent = view.NowUnixMs - since >= PersistentAfterMs
-        select new Verdict(
-            isPersistent ? VerdictLevel.NeedsYou : VerdictLevel.Handled,
-            Message.Of("server_degraded", $"{server.Key:server} is degraded"),
-            since,
+        let problem = Message.Of("server_degraded", $"{server.Key:server} is degraded")
+        select new Wait(
+            problem,
+            server.Min(controller => controller.SinceUnixMs),
             Message.Of(
                 "controllers_retried",
                 $"{server.Key:server} keeps running and retries "
                     + $"{Message.List([.. server.Select(controller => controller.Controller)]):controllers}."
             ),
-            isPersistent ? Message.Of("see_log", $"See the error with 'nexaloak logs {server.Key:server}'.") : Findings.NothingToDo
-        );
+            PersistentAfterMs,
+            Wait.SeeLog(server.Key)
+        )
+        {
+            OverdueProblem = problem,
+        }.At(view.NowUnixMs);
 }

@@ -20,4 +20,8 @@ internal sealed record Verdict(VerdictLevel Level, Message Problem, long SinceUn
 
     /// <summary>The remedy in English.</summary>
     public string You => Remedy.Text;
+
+    /// <summary>A state that is deliberate, or ends at a set time. A problem that the fleet has to end is a <see cref="Wait"/>.</summary>
+    public static Verdict Notice(Message problem, long sinceUnixMs, Message action, Message advice) =>
+        new(VerdictLevel.Handled, problem, sinceUnixMs, action, advice);
 }
