@@ -141,6 +141,55 @@ internal sealed class ControllerTests
         await _time.AdvanceUntilAsync(() => controller.Health.Failures > failures, "it runs in the next leadership");
     }
 
+    [Test]
+    public async Task A_controller_whose_proposals_are_always_refused_is_degraded_while_it_leads()
+    {
+        var raft = new FakeRaft(_log);
+        using var controller = new Leading(raft, _time, () => throw new CommandRefusedException("It is malformed."));
+        await controller.StartAsync(CancellationToken.None);
+        raft.Lead(1);
+
+        await _time.AdvanceUntilAsync(() => controller.Health.DegradedSince is not null, "it is degraded");
+        raft.Show(Role.Follower, 2);
+        await Eventually.Holds(() => controller.Health.DegradedSince is null, "a follower does not report it");
+    }
+
+    [TestCase(30, 1, false)]
+    [TestCase(5, 60, false)]
+    [TestCase(30, 120, false)]
+    [TestCase(30, 3, true)]
+    public void Transient_errors_count_only_while_they_keep_recurring(int count, int gapSeconds, bool isDegraded)
+    {
+        var health = new ControllerHealth(_time);
+        for (int error = 0; error < count; error++)
+        {
+            _time.Advance(Second * gapSeconds);
+            health.ReportTransient(new IOException());
+        }
+
+        Assert.That(health.DegradedSince is not null, Is.EqualTo(isDegraded));
+        _time.Advance(Second * 90);
+        Assert.That(health.DegradedSince, Is.Null);
+    }
+
+    [Test]
+    public void A_reported_error_lasts_until_a_success_and_is_logged_again()
+    {
+        var health = new ControllerHealth(_time);
+        (DateTimeOffset first, var error) = (_time.GetUtcNow(), new IOException());
+        health.Report(error);
+        Assert.That(health.TakeReminder(), Is.Null);
+
+        _time.Advance(TimeSpan.FromHours(1));
+        health.Report(error);
+        health.Recover();
+        Assert.That(health.DegradedSince, Is.EqualTo(first));
+        Assert.That((Exception?[])[health.TakeReminder(), health.TakeReminder()], Is.EqualTo((Exception?[])[error, null]));
+
+        health.Report(null);
+        Assert.That(health.DegradedSince, Is.Null);
+    }
+
     private async Task<ScriptedController> StartAsync(Trigger trigger)
     {
         var controller = new ScriptedController(

@@ -45,7 +45,11 @@ internal sealed class AlertController(
             await messenger.PingAsync(ping, lost).ConfigureAwait(false);
         }
 
-        if (!plan.IsEmpty && Raft.Status.IsReady && CommandKinds.IsAgreed(state.View.Fleet, Command.KindOneofCase.NoteAlerts))
+        if (plan.IsEmpty)
+        {
+            Health.Report(plans.Error);
+        }
+        else if (Raft.Status.IsReady && CommandKinds.IsAgreed(state.View.Fleet, Command.KindOneofCase.NoteAlerts))
         {
             await TellAsync(plan, term, lost).ConfigureAwait(false);
         }
@@ -83,6 +87,7 @@ internal sealed class AlertController(
         KeyValuePair<string, Alert>[] over = [.. ended.Where(alert => !untold.Any(alarm => Follows(alarm, alert.Key)))];
         if (begun.Length == 0 && over.Length == 0)
         {
+            Health.Report(null);
             return;
         }
 
@@ -92,6 +97,7 @@ internal sealed class AlertController(
             .. over.Select(alert => $"Resolved after {Words.Duration(now - alert.Value.SinceUnixMs)}: {alert.Value.Text}"),
         ];
         Delivery delivery = await messenger.TellAsync(plan, string.Join('\n', lines), lost).ConfigureAwait(false);
+        Health.Report(delivery.IsDelivered ? null : new OperatorException($"No alert arrives. {string.Join(' ', delivery.Failures)}"));
         if (!delivery.IsDelivered)
         {
             await Task.Delay(Pause, Time, lost).ConfigureAwait(false);

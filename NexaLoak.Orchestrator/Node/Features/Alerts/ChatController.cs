@@ -82,6 +82,7 @@ internal sealed partial class ChatController(
             }
             catch (ChatException failure)
             {
+                Health.ReportTransient(failure);
                 if (failure.Message != told)
                 {
                     told = failure.Message;

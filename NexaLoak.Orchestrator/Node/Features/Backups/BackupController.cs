@@ -43,6 +43,7 @@ internal sealed partial class BackupController(
     protected override async Task ReconcileAsync(CancellationToken cancellationToken)
     {
         BackupPlan plan = plans.Current;
+        Health.Report(plans.Error);
         if (plan.Key.Length > 0 && raft.Status.IsReady && (Time.GetUtcNow() - Newest() >= plan.Every || HasNewTarget(plan)))
         {
             string name = Save(plan);

@@ -38,6 +38,7 @@ internal sealed partial class ProvisioningController(
     /// <inheritdoc/>
     protected override async Task ReconcileAsync(ulong term, CancellationToken lost)
     {
+        Health.Report(plans.Error);
         if (plans.IsKnown && await IsReadyAsync(plans.Current, term, lost).ConfigureAwait(false))
         {
             await PlanAsync(plans.Current, _load, term, lost).ConfigureAwait(false);
@@ -86,6 +87,7 @@ internal sealed partial class ProvisioningController(
             }
             catch (OperatorException error)
             {
+                Health.ReportTransient(error);
                 Tell(error.Message);
                 return false;
             }

@@ -9,9 +9,25 @@ internal sealed class ControllerHealth(TimeProvider time)
     // A controller that fails again this soon after its restart continues its series, even if it counted as recovered in between.
     private static readonly TimeSpan SeriesTimeout = TimeSpan.FromMinutes(2);
 
+    // An error that is normal now and then counts once it has recurred this often, for this long, without a longer gap.
+    private const int MinRecurrences = 10;
+    private static readonly TimeSpan MinRecurrenceTime = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan MaxRecurrenceGap = TimeSpan.FromSeconds(90);
+
+    private static readonly TimeSpan ReminderInterval = TimeSpan.FromMinutes(5);
+
     private readonly Lock _gate = new();
     private (DateTimeOffset Since, long LastFailure, TimeSpan Delay)? _series;
-    private bool _isDegraded;
+    private (DateTimeOffset Since, long First, long Last, long Count)? _recurring;
+    private DateTimeOffset? _reportedSince;
+    private long? _remindedAt;
+
+    /// <summary>Whether a run has failed, and the controller has not recovered since.</summary>
+    public bool IsRetrying
+    {
+        get => Volatile.Read(ref field);
+        private set => Volatile.Write(ref field, value);
+    }
 
     /// <summary>When its current series of failures began; <c>null</c> while it is healthy.</summary>
     public DateTimeOffset? DegradedSince
@@ -20,7 +36,7 @@ internal sealed class ControllerHealth(TimeProvider time)
         {
             lock (_gate)
             {
-                return _isDegraded ? _series?.Since : null;
+                return _reportedSince ?? RecurringSince() ?? (IsRetrying ? _series?.Since : null);
             }
         }
     }
@@ -46,26 +62,77 @@ internal sealed class ControllerHealth(TimeProvider time)
         lock (_gate)
         {
             (DateTimeOffset since, TimeSpan delay) = (time.GetUtcNow(), FirstDelay);
-            if (_series is { } series && (_isDegraded || time.GetElapsedTime(series.LastFailure) < series.Delay + SeriesTimeout))
+            if (_series is { } series && (IsRetrying || time.GetElapsedTime(series.LastFailure) < series.Delay + SeriesTimeout))
             {
                 since = series.Since;
                 delay = series.Delay * 2 < MaxDelay ? series.Delay * 2 : MaxDelay;
             }
 
             _series = (since, time.GetTimestamp(), delay);
-            _isDegraded = true;
+            IsRetrying = true;
             LastError = error;
             Failures++;
             return delay;
         }
     }
 
-    /// <summary>Records that it works again, or is no longer active on this node.</summary>
-    public void Recover()
+    /// <summary>Records the outcome of work that the controller retries on its own schedule. It is degraded until a success.</summary>
+    /// <param name="error">The error; <c>null</c> if the work has succeeded, or is no longer needed.</param>
+    public void Report(Exception? error)
     {
         lock (_gate)
         {
-            _isDegraded = false;
+            _reportedSince = error is null ? null : _reportedSince ?? time.GetUtcNow();
+            LastError = error ?? LastError;
         }
     }
+
+    /// <summary>Records an error that is normal now and then. The controller is degraded only while such errors keep recurring.</summary>
+    public void ReportTransient(Exception error)
+    {
+        lock (_gate)
+        {
+            long now = time.GetTimestamp();
+            _recurring =
+                _recurring is { } known && time.GetElapsedTime(known.Last) < MaxRecurrenceGap
+                    ? (known.Since, known.First, now, known.Count + 1)
+                    : (time.GetUtcNow(), now, now, 1);
+            LastError = RecurringSince() is null ? LastError : error;
+        }
+    }
+
+    /// <summary>The lasting error, if it is time to log it again: the status sends the operator to the last lines of the log.</summary>
+    public Exception? TakeReminder()
+    {
+        lock (_gate)
+        {
+            _remindedAt = DegradedSince is null ? null : _remindedAt ?? time.GetTimestamp();
+            if (_remindedAt is not { } last || time.GetElapsedTime(last) < ReminderInterval)
+            {
+                return null;
+            }
+
+            _remindedAt = time.GetTimestamp();
+            return LastError;
+        }
+    }
+
+    /// <summary>Records that its runs no longer fail.</summary>
+    public void Recover() => IsRetrying = false;
+
+    /// <summary>Records that it is no longer active on this node.</summary>
+    public void Deactivate()
+    {
+        lock (_gate)
+        {
+            (IsRetrying, _reportedSince, _recurring) = (false, null, null);
+        }
+    }
+
+    private DateTimeOffset? RecurringSince() =>
+        _recurring is { Count: >= MinRecurrences } errors
+        && time.GetElapsedTime(errors.First, errors.Last) >= MinRecurrenceTime
+        && time.GetElapsedTime(errors.Last) < MaxRecurrenceGap
+            ? errors.Since
+            : null;
 }

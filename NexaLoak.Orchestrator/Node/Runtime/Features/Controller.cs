@@ -121,7 +121,7 @@ internal abstract partial class Controller(TimeProvider time, ILogger logger) : 
         }
         finally
         {
-            Health.Recover();
+            Health.Deactivate();
         }
     }
 
@@ -138,6 +138,7 @@ internal abstract partial class Controller(TimeProvider time, ILogger logger) : 
         {
             if (DelayAfterInterruption(error) is { } pause)
             {
+                Health.ReportTransient(error);
                 LogInterrupted(Name, error.Message);
                 return pause;
             }
@@ -179,7 +180,7 @@ internal abstract partial class Controller(TimeProvider time, ILogger logger) : 
     {
         BeginRun();
         Trigger trigger = Trigger;
-        using Trigger.Schedule schedule = trigger.Start(Time, isRetry: Health.DegradedSince is not null);
+        using Trigger.Schedule schedule = trigger.Start(Time, isRetry: Health.IsRetrying);
         while (!IsComplete)
         {
             Task due = schedule.WaitAsync(run);
@@ -191,12 +192,16 @@ internal abstract partial class Controller(TimeProvider time, ILogger logger) : 
             await due;
             await ReconcileAsync(run);
             settled.TrySetResult();
+            if (Health.TakeReminder() is { } error)
+            {
+                LogStillDegraded(Name, error.Message);
+            }
         }
     }
 
     private async Task RecoverAsync(Task settled, CancellationToken run)
     {
-        if (Health.DegradedSince is not null)
+        if (Health.IsRetrying)
         {
             await settled.WaitAsync(run);
             await Task.Delay(RecoveryPeriod, Time, run);
@@ -239,6 +244,9 @@ internal abstract partial class Controller(TimeProvider time, ILogger logger) : 
 
     [LoggerMessage(LogLevel.Error, "{Controller} failed and is degraded; retrying in {Seconds:0.#} s.")]
     private partial void LogFailed(Exception error, string controller, double seconds);
+
+    [LoggerMessage(LogLevel.Warning, "{Controller} is still degraded: {Reason}")]
+    private partial void LogStillDegraded(string controller, string reason);
 
     [LoggerMessage(LogLevel.Information, "{Controller} has recovered.")]
     private partial void LogRecovered(string controller);

@@ -6,7 +6,7 @@ namespace NexaLoak.Orchestrator.Features;
 
 /// <summary>
 /// A controller that runs while this node is the confirmed leader. A proposal that is lost, or refused because the state has moved on,
-/// restarts the run without counting as a failure.
+/// restarts the run and degrades the controller only if that keeps happening.
 /// </summary>
 internal abstract class LeaderController(IRaft raft, TimeProvider time, ILogger logger) : Controller(time, logger)
 {

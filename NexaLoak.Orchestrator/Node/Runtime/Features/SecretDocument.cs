@@ -24,12 +24,15 @@ internal abstract class SecretDocument<T>(string name, T none, IFleetSecrets sec
             string? text = secrets.Read(name);
             if (text != _known.Text)
             {
-                _known = new Known(text, ReadOr(text));
+                _known = Parse(text);
             }
 
             return _known.Content;
         }
     }
+
+    /// <summary>Why the document could not be used when <see cref="Current"/> was last read; <c>null</c> if it could.</summary>
+    public OperatorException? Error => _known.Error;
 
     /// <summary>The stored text, for a change of a part of it; <c>null</c> for none.</summary>
     /// <exception cref="OperatorException">This server cannot decrypt it yet.</exception>
@@ -44,18 +47,18 @@ internal abstract class SecretDocument<T>(string name, T none, IFleetSecrets sec
     protected abstract void OnUnusable(string reason);
 
     // The command that sets it has checked it. Somebody may have set the secret by hand.
-    private T ReadOr(string? text)
+    private Known Parse(string? text)
     {
         try
         {
-            return string.IsNullOrEmpty(text) ? none : Read(text);
+            return new Known(text, string.IsNullOrEmpty(text) ? none : Read(text));
         }
         catch (OperatorException error)
         {
             OnUnusable(error.Message);
-            return none;
+            return new Known(text, none, error);
         }
     }
 
-    private sealed record Known(string? Text, T Content);
+    private sealed record Known(string? Text, T Content, OperatorException? Error = null);
 }

@@ -43,6 +43,7 @@ internal sealed partial class VoterDiscoveryController(
             ];
         if (texts.SequenceEqual(_published))
         {
+            Health.Report(null);
             return;
         }
 
@@ -53,6 +54,7 @@ internal sealed partial class VoterDiscoveryController(
         }
         catch (DnsException failure)
         {
+            Health.Report(failure);
             LogFailed(failure.Message);
             await Task.Delay(Pause, Time, lost).ConfigureAwait(false);
         }

@@ -43,6 +43,7 @@ internal sealed partial class NodeRegistrar(
         }
 
         _refusal = refusal;
+        Health.Report(refusal is null ? null : new CommandRefusedException(refusal));
         return Task.CompletedTask;
     }
 

@@ -39,6 +39,12 @@ internal sealed partial class VoterController(
             await proposer.ProposeAsync(new Command { SetVoters = new SetVoters { RaftIds = { voters } } }, term, lost).ConfigureAwait(false);
         }
 
+        // A failed change counts for as long as a change is needed, also while its candidate waits for the next attempt.
+        if (Health.DegradedSince is not null && VoterPlanner.Next(state.View.Fleet, voters, SilentFor, proposer.NowUnixMs, options) is null)
+        {
+            Health.Report(null);
+        }
+
         if (VoterPlanner.Next(Candidates(), voters, SilentFor, proposer.NowUnixMs, options) is { } change)
         {
             await ChangeAsync(change, term, lost).ConfigureAwait(false);
@@ -109,10 +115,11 @@ internal sealed partial class VoterController(
         }
         catch (Exception error) when (error is MembershipChangeException || (error is OperationCanceledException && !lost.IsCancellationRequested))
         {
-            LogNotChanged(
+            ReportNotChanged(
                 error is MembershipChangeException
                     ? error.Message
-                    : $"{change.Comes?.Name} did not become a voter within {options.ChangeTimeout.TotalMinutes:0.#} minutes.");
+                    : $"{change.Comes?.Name} did not become a voter within {options.ChangeTimeout.TotalMinutes:0.#} minutes. "
+                        + "Run 'nexaloak doctor' there, and open its Raft port to the voters.");
             if (change.Comes is { } absent)
             {
                 await GiveUpAsync(absent, term, lost).ConfigureAwait(false);
@@ -152,8 +159,14 @@ internal sealed partial class VoterController(
         }
         catch (LeadershipTransferException error)
         {
-            LogNotChanged(error.Message);
+            ReportNotChanged(error.Message);
         }
+    }
+
+    private void ReportNotChanged(string reason)
+    {
+        LogNotChanged(reason);
+        Health.Report(new OperatorException(reason));
     }
 
     [LoggerMessage(LogLevel.Information, "Changing the voters: adding {Comes}, removing {Goes}.")]

@@ -82,6 +82,7 @@ internal sealed partial class VoterCredentials(
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
+            Health.ReportTransient(error);
             if (_told != error.Message)
             {
                 _told = error.Message;

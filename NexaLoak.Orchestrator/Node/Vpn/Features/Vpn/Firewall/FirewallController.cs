@@ -102,9 +102,11 @@ internal sealed partial class FirewallController(
         {
             await network.ApplyAsync(NetworkChanges.Ports, wanted, cancellationToken);
             _error = "";
+            Health.Report(null);
         }
         catch (OperatorException error)
         {
+            Health.Report(wanted.Length > 0 ? error : null);
             if (error.Message != _error)
             {
                 LogFailed(_error = error.Message);
