@@ -26,7 +26,10 @@ internal static class UpgradeCommand
         };
         finish.WithExamples("nexaloak upgrade finish");
         finish.SetPost(_ => "upgrade/finish");
-        var command = new Command("upgrade", "Upgrade or roll back all servers, one at a time. It stops if a server fails to start.")
+        var command = new Command(
+            "upgrade",
+            "Upgrade or roll back all servers, one at a time. A server that stops serving rolls back, and the upgrade stops."
+        )
         {
             Package,
             LocalNode.Config,

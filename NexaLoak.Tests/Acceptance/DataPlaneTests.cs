@@ -75,6 +75,7 @@ public sealed class DataPlaneTests
         await AssertResumedAsync("n2 and n3 have got their votes");
 
         await _n1.RunAsync($"nexaloak upgrade {await _n1.RepackAsync("9.2")}");
+        await _n1.WaitForUpgradeAsync(servers: 3);
         await Task.WhenAll(Servers.Select(server => server.WaitAsync("grep -x 'ok 9.2' /var/lib/nexaloak/upgrade/outcome")));
         await AssertResumedAsync("an upgrade");
 

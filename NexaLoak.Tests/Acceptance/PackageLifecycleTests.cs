@@ -38,6 +38,7 @@ public sealed class PackageLifecycleTests
         await voter.RunAsync($"mv {await voter.RepackAsync("0.2.0")} nexaloak_0.2.0_amd64.deb");
 
         await world.FollowAsync("guides/upgrades.md", "upgrade");
+        await voter.WaitForUpgradeAsync(Servers.Length);
         await voter.WaitForStatusAsync("All servers run version 0.2.0");
         await world.FollowAsync("guides/upgrades.md", "upgrade-finish");
         await AssertAllServeAsync(world, subscription, "0.2.0");

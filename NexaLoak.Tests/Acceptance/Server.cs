@@ -25,6 +25,15 @@ internal sealed class Server(World world, string name, string address, string im
         status => status.Contains(text, StringComparison.Ordinal),
         $"the status on {name} has '{text}'");
 
+    /// <summary>Waits for each server's turn separately, because a whole upgrade takes longer than one wait may.</summary>
+    public async Task WaitForUpgradeAsync(int servers)
+    {
+        for (int done = 1; done <= servers; done++)
+        {
+            await WaitAsync($"nexaloak upgrade | tee /dev/stderr | grep -E '[{done}-9] of . servers are done|All servers run'");
+        }
+    }
+
     public async Task<string> InstalledVersionAsync() => (await RunAsync("dpkg-query -W -f '${Version}' nexaloak")).Trim();
 
     public Task WriteAsync(string path, string text) => UploadAsync(path, Encoding.UTF8.GetBytes(text));
@@ -34,13 +43,17 @@ internal sealed class Server(World world, string name, string address, string im
     /// <summary>Installs the package under test, and these of Debian's.</summary>
     public Task InstallAsync(params string[] packages) => RunAsync($"apt-get install ./nexaloak_*.deb {string.Join(' ', packages)}");
 
-    /// <summary>Copies the package under test with another version, and optionally another program. Returns the copy's path.</summary>
-    public async Task<string> RepackAsync(string version, string? program = null)
+    /// <summary>Copies the package under test with another version. Returns the copy's path.</summary>
+    /// <param name="version">The copy's version.</param>
+    /// <param name="program">Replaces the program.</param>
+    /// <param name="edit">Commands that change the files in the directory <c>repack</c>.</param>
+    public async Task<string> RepackAsync(string version, string? program = null, string edit = "")
     {
         await RunAsync($"""
             dpkg-deb --raw-extract nexaloak_*.deb repack
             sed -i 's/^Version: .*/Version: {version}/' repack/DEBIAN/control
             {(program is null ? "" : $"cp '{program}' repack/usr/bin/nexaloak")}
+            {edit}
             dpkg-deb -Znone --build repack '{version}.deb'
             rm -r repack
             """);

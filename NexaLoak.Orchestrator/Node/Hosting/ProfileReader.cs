@@ -32,9 +32,9 @@ internal sealed class ProfileReader(NodeConfiguration configuration, bool votes,
 
     /// <summary>
     /// The profile as of now: an operator may put another certificate in place of the present one at any time, and a package counts as installed once the version in it has
-    /// run for a while.
+    /// passed its trial.
     /// </summary>
-    public ServerProfile Read() => ReadIdentity() with { Package = installs.Installed };
+    public ServerProfile Read() => ReadIdentity() with { Package = installs.Confirmed };
 
     private ServerProfile ReadIdentity()
     {

@@ -35,7 +35,7 @@ internal static class Extract
                     .Select(node => KeyValuePair.Create(node.Name, ServiceVerdict.None with { Answers = true }))),
             Checks = FleetData.Empty.Checks.AddRange(fleet.Checks.Where(server => server.Key == name)),
             DocumentUses = FleetData.Empty.DocumentUses.AddRange(fleet.DocumentUses.Where(use => use.Key == name)),
-            Rollout = fleet.Rollout is { } rollout && rollout.Current == name ? rollout : null,
+            Rollout = fleet.Rollout?.For(name),
             Ipv6 = FleetData.Empty.Ipv6.AddRange(fleet.Ipv6.Where(server => server.Key == name)),
             ClockSkews = FleetData.Empty.ClockSkews.AddRange(fleet.ClockSkews.Where(skew => skew.Key == name)),
             Bans = FleetBans.None with { Bans = OwnBan(fleet.Bans, self) },

@@ -91,7 +91,7 @@ internal sealed class FuzzFleet : IDisposable
         _ = Alarms.Of(fleet, _status.Look(Raft.Status), 0);
         _ = (MeshTable.Of(fleet), MeshMapping.ToResponse(fleet), TrafficText.Describe(fleet, Now), TrafficText.ToJson(fleet, Now).ToList());
         _ = (BanJudge.Judge(fleet, new BanRules(), Now), RelayPlanner.Plan(fleet, Now));
-        _ = VpnRolloutPlanner.Next(fleet, _ => TimeSpan.Zero);
+        _ = VpnRolloutPlanner.Next(fleet, _ => TimeSpan.Zero, nowUnixMs: 0);
         _ = fleet.Users.Users.Values.Select(user => UserMapping.ToResponse(user, fleet, Now)).ToList();
         _ = fleet.Nodes.Values.Select(node => BanMapping.ToResponse(node, fleet.Bans)).ToList();
         _ = FleetSnapshotCodec.Encode(new FleetView(1, Extract.For(fleet, "n5")));

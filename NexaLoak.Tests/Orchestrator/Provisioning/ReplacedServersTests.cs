@@ -134,10 +134,11 @@ public sealed class ReplacedServersTests
             Architecture = "amd64",
         };
         Crash("n1");
+        rollout = rollout with { BegunUnixMs = _now };
         Array.ForEach(["n2", "n3"], Upgrade);
-        Assert.That(RolloutController.Next(_fleet, rollout, leader: 2, _now), Is.Null);
+        Assert.That(UpgradePlanner.Next(_fleet, rollout, leader: 2, _now), Is.Null);
         Upgrade(Join());
-        Assert.That(RolloutController.Next(_fleet, rollout, leader: 2, _now)?.Done, Is.True);
+        Assert.That(UpgradePlanner.Next(_fleet, rollout, leader: 2, _now)?.Done, Is.True);
 
         void Upgrade(string name) => Change(name, node => node with { Profile = node.Profile with { Package = rollout.Hash } });
     }

@@ -50,12 +50,12 @@ internal sealed class UpgradeFinishTests
         await _time.AdvanceUntilAsync(() => _raft.Barriers > 0, "the leader begins its duty");
         await _time.AdvanceSlowlyAsync(TimeSpan.FromSeconds(10));
         Assert.That(Data.AgreedKinds, Is.EqualTo(CommandKinds.Baseline));
-        Assert.That(UpgradeFindings.Of(Data).Single().You, Does.Contain("'nexaloak upgrade finish'"));
+        Assert.That(UpgradeFindings.Of(Data, FleetBuilder.Time).Single().You, Does.Contain("'nexaloak upgrade finish'"));
 
         await FinishAsync();
 
         Assert.That(Data.AgreedKinds, Is.EqualTo(CommandKinds.Known));
-        Assert.That(UpgradeFindings.Of(Data), Is.Empty);
+        Assert.That(UpgradeFindings.Of(Data, FleetBuilder.Time), Is.Empty);
         Assert.That(FinishAsync, Throws.TypeOf<OperatorException>().With.Message.EqualTo("No upgrade is under way."));
     }
 
@@ -66,7 +66,7 @@ internal sealed class UpgradeFinishTests
     {
         Run(version, 2, 3);
         AssertRefused("an older version runs on n2 and n3");
-        Assert.That(UpgradeFindings.Of(Data).Single().Headline, Is.EqualTo("n2 and n3 run an older version"));
+        Assert.That(UpgradeFindings.Of(Data, FleetBuilder.Time).Single().Headline, Is.EqualTo("n2 and n3 run an older version"));
     }
 
     [Test]
@@ -130,7 +130,7 @@ internal sealed class UpgradeFinishTests
 
         _log.Send(FleetBuilder.Agree());
         Assert.That(NextVoter(), Is.Null);
-        Assert.That(UpgradeFindings.Of(Data).Single().Headline, Is.EqualTo("n3 runs an older version"));
+        Assert.That(UpgradeFindings.Of(Data, FleetBuilder.Time).Single().Headline, Is.EqualTo("n3 runs an older version"));
 
         Run(ServerVersion.Own, 3);
         Assert.That(NextVoter(), Is.EqualTo("n3"));
@@ -141,7 +141,7 @@ internal sealed class UpgradeFinishTests
     {
         _log.Send(FleetBuilder.Agree());
         Run(OldVersion, 2);
-        Assert.That(UpgradeFindings.Of(Data).Single().You, Does.Contain("n2").And.Contain("join it again"));
+        Assert.That(UpgradeFindings.Of(Data, FleetBuilder.Time).Single().You, Does.Contain("n2").And.Contain("join it again"));
     }
 
     private string? NextVoter()

@@ -20,7 +20,7 @@ public sealed class RootRequestTests
     public void An_upgrade_request_that_a_crash_cut_short_is_repeated()
     {
         using var data = new TempDirectory();
-        var installs = new InstallFolder(data.Path);
+        var installs = new InstallFolder(new InstallFiles(data.Path));
         File.WriteAllText($"{data.Path}/package", "");
         installs.Ask($"{data.Path}/package", "hash", "rollout");
         Assert.That(installs.HasAsked("rollout"), Is.True);
@@ -72,7 +72,7 @@ public sealed class RootRequestTests
 
         await ServeAsync(requests, systemctl);
 
-        Assert.That(requests.IsPending, Is.True);
+        Assert.That(File.Exists(requests.PathOf("request")), Is.True);
     }
 
     [TestCase("stop ssh.service\n", "stop -- engine.service", "")]
@@ -88,7 +88,7 @@ public sealed class RootRequestTests
 
         Assert.That(string.Concat(systemctl.Calls), Is.EqualTo(call));
         Assert.That(await requests.WaitForAnswerAsync("action", action, TimeSpan.Zero, TimeProvider.System, default), Is.EqualTo(error));
-        Assert.That(requests.IsPending, Is.False);
+        Assert.That(File.Exists(requests.PathOf("request")), Is.False);
     }
 
     [TestCase(true, "systemd can't start engine.service: Job failed. See 'journalctl")]
@@ -115,7 +115,7 @@ public sealed class RootRequestTests
     private static async Task ServeAsync(RootRequests requests, Script systemctl)
     {
         File.CreateSymbolicLink(Path.Combine(systemctl.Folder, "systemctl"), systemctl.Program);
-        await Eventually.Holds(() => requests.IsPending, "the node has submitted its request");
+        await Eventually.Holds(() => File.Exists(requests.PathOf("request")), "the node has submitted its request");
         await DebianPackage.RunAsync(
             "env", $"PATH={systemctl.Folder}:/usr/bin:/bin", $"{DebianPackage.Sources}/control-unit", "engine.service", requests.Directory);
     }

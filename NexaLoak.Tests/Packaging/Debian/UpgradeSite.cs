@@ -36,7 +36,8 @@ internal sealed class UpgradeSite : IDisposable
     /// <summary>What is installed: the content of the program.</summary>
     public string Program => File.ReadAllText(Path.Combine(Root, "usr/bin/nexaloak"));
 
-    private string Upgrade => Path.Combine(Root, "var/lib/nexaloak/upgrade");
+    /// <summary>The directory that the script shares with the node.</summary>
+    public string Upgrade => Path.Combine(Root, "var/lib/nexaloak/upgrade");
 
     /// <summary>Puts a package down as the node does.</summary>
     /// <param name="package">The package.</param>
@@ -64,6 +65,7 @@ internal sealed class UpgradeSite : IDisposable
             $"SIGNAL={signal}",
             "NEXALOAK_PATIENCE=0",
             "NEXALOAK_STEADY=0",
+            "NEXALOAK_TRIAL=0",
             "DPKG_FORCE=not-root",
             Path.Combine(DebianPackage.Sources, "install-upgrade"));
         return await run.WaitAsync();
@@ -71,7 +73,8 @@ internal sealed class UpgradeSite : IDisposable
 
     /// <summary>Makes a package of nothing but a program.</summary>
     public async Task<string> PackageAsync(
-        string version, string program, string name = "nexaloak", string? architecture = null, bool verifiesSignatures = true)
+        string version, string program, string name = "nexaloak", string? architecture = null, bool verifiesSignatures = true,
+        bool hasTrial = false)
     {
         architecture ??= await DebianPackage.RunAsync("dpkg", "--print-architecture");
         string folder = Directory.CreateDirectory(Path.Combine(Root, "packages", version)).FullName;
@@ -82,6 +85,10 @@ internal sealed class UpgradeSite : IDisposable
         {
             string scripts = Directory.CreateDirectory(Path.Combine(folder, "usr/lib/nexaloak")).FullName;
             await File.WriteAllTextAsync(Path.Combine(scripts, "package-signature"), "");
+            if (hasTrial)
+            {
+                File.Copy(Path.Combine(DebianPackage.Sources, "install-upgrade"), Path.Combine(scripts, "install-upgrade"), true);
+            }
         }
 
         await File.WriteAllTextAsync(

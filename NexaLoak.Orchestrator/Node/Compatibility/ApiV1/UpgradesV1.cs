@@ -10,7 +10,7 @@ internal static class UpgradesV1
     public static V1Route[] Routes =>
         [
             new V1Route<EmptyRequest, UpgradeResponse>(UpgradeOperations.Get, "GET /upgrade", (_, context) =>
-                UpgradeFindings.Of(context.Fleet).FirstOrDefault() is { } found
+                UpgradeFindings.Of(context.Fleet, context.NowUnixMs).FirstOrDefault() is { } found
                     ? $"{found.Headline}. {found.Doing} {found.You}"
                     : "No upgrade is under way. To start one, name the package: 'nexaloak upgrade nexaloak_1.2.0_amd64.deb'."
             ),

@@ -43,19 +43,18 @@ internal sealed partial class PackageInstaller(
             await shelf.TakeInAsync(package, stopping);
         }
 
-        string id = FormattableString.Invariant($"{rollout.Hash} {rollout.BegunUnixMs}");
-        if (!isTurn || folder.IsBusy || folder.Installed == rollout.Hash)
+        if (!isTurn || folder.IsBusy)
         {
             return;
         }
 
-        if (folder.FailureOf(id) is { } failure)
+        if (folder.FailureOf(rollout.Id) is { } failure)
         {
             proposer.TryForward(new Command { ReportInstall = new ReportInstall { Hash = rollout.Hash, Error = FleetRules.ToText(failure) } });
         }
-        else if (!folder.HasAsked(id) && shelf.Has(rollout.Hash))
+        else if (folder.Installed != rollout.Hash && !folder.HasAsked(rollout.Id) && shelf.Has(rollout.Hash))
         {
-            folder.Ask(shelf.PathOf(rollout.Hash), rollout.Hash, id);
+            folder.Ask(shelf.PathOf(rollout.Hash), rollout.Hash, rollout.Id);
             LogAsked(rollout.Version);
         }
     }

@@ -1,38 +1,74 @@
 namespace NexaLoak.Orchestrator.Features;
 
-/// <summary>
-/// The files by which this server asks its system for another package, which it may not install itself: <c>next.deb</c>, then <c>request</c> with the hash. The system
-/// answers in <c>outcome</c>, and keeps in <c>installed</c> the hash of what is installed.
-/// </summary>
-internal sealed class InstallFolder(string dataDirectory)
+/// <summary>The node's side of the protocol with <c>Packaging/install-upgrade</c>, whose header describes the files.</summary>
+internal sealed class InstallFolder(IInstallFiles files)
 {
     private const string Failed = "failed ";
-
-    private readonly RootRequests _requests = new(Path.Combine(dataDirectory, "upgrade"));
+    private const string Passed = "passed";
+    private const string Final = "final";
 
     /// <summary>Hash of the package that was installed this way last; empty for none.</summary>
-    public string Installed => Read("installed");
+    public string Installed => files.Read("installed");
+
+    /// <summary>The same, but empty until the package has passed its trial on this server.</summary>
+    public string Confirmed => Installed is var hash && (!IsAsked(hash) || Verdict is Passed or Final) ? hash : "";
+
+    /// <summary>The ID of the rollout whose package is installed and can still be rolled back; <c>null</c> for none.</summary>
+    public string? OnTrial => IsAsked(Installed) && Verdict != Final ? Asked : null;
+
+    /// <summary>Whether the package on trial has passed so far.</summary>
+    public bool HasPassed => Verdict == Passed;
+
+    /// <summary>Whether the package on trial has to be rolled back.</summary>
+    public bool HasFailed => Verdict.StartsWith(Failed, StringComparison.Ordinal);
 
     /// <summary>Whether the system is at work, or has not begun yet.</summary>
-    public bool IsBusy => _requests.IsPending;
+    public bool IsBusy => files.Read("request").Length > 0;
 
-    /// <summary>Why the package that was asked for in a rollout could not be installed; <c>null</c> when it was not asked for, or there is no answer.</summary>
-    public string? FailureOf(string rollout) =>
-        Read("asked") == rollout && Read("outcome") is var outcome && outcome.StartsWith(Failed, StringComparison.Ordinal) ? outcome[Failed.Length..] : null;
+    private string Asked => files.Read("asked");
+
+    // It names its rollout, because an earlier version asks for a package without removing the last verdict.
+    private string Verdict
+    {
+        get => After($"{Asked} ", files.Read("verdict")) ?? "";
+        set => files.Write("verdict", $"{Asked} {value}");
+    }
+
+    /// <summary>Why a rollout's package was refused or rolled back; <c>null</c> if it was not.</summary>
+    public string? FailureOf(string rollout) => Asked == rollout ? After(Failed, files.Read("outcome")) : null;
 
     /// <summary>Whether a rollout's request is pending or answered. One that a crash cut short is neither, and must be repeated.</summary>
-    public bool HasAsked(string rollout) => Read("asked") == rollout && (IsBusy || Read("outcome").Length > 0);
+    public bool HasAsked(string rollout) => Asked == rollout && (IsBusy || files.Read("outcome").Length > 0);
 
     /// <summary>Asks the system to install a package.</summary>
     public void Ask(string package, string hash, string rollout)
     {
-        _requests.Copy(package, "next.deb");
-        File.Delete(PathOf("outcome"));
-        _requests.Write("asked", rollout);
-        _requests.Submit(hash);
+        files.Copy(package, "next.deb");
+        files.Delete("outcome");
+        files.Write("asked", rollout);
+        files.Write("request", hash);
     }
 
-    private string PathOf(string name) => _requests.PathOf(name);
+    /// <summary>Lets the installer keep the package. The trial can still fail later.</summary>
+    public void Pass() => Verdict = Passed;
 
-    private string Read(string name) => File.Exists(PathOf(name)) ? File.ReadAllText(PathOf(name)).Trim() : "";
+    /// <summary>Keeps the package for good.</summary>
+    public void EndTrial() => Verdict = Final;
+
+    /// <summary>Rejects the package. An installer that waits for the verdict rolls back.</summary>
+    public void Fail(string cause) => Verdict = Failed + cause;
+
+    /// <summary>Starts the installer for the rollback of a rejected package, unless it runs or has tried that.</summary>
+    public void RequestRollback()
+    {
+        if (!IsBusy && FailureOf(Asked) is null)
+        {
+            files.Write("request", "roll-back");
+        }
+    }
+
+    private static string? After(string prefix, string text) =>
+        text.StartsWith(prefix, StringComparison.Ordinal) ? text[prefix.Length..] : null;
+
+    private bool IsAsked(string hash) => hash.Length > 0 && Asked.StartsWith($"{hash} ", StringComparison.Ordinal);
 }

@@ -15,7 +15,8 @@ internal sealed class PackageShelf(string dataDirectory)
     public string PathOf(string hash) => Path.Combine(_folder, $"{hash}.deb");
 
     /// <summary>The package that is stored here, unless it is pending, refused or rolled back on this server.</summary>
-    public string? Installed => new InstallFolder(dataDirectory).Installed is var hash && Has(hash) ? PathOf(hash) : null;
+    public string? Installed =>
+        new InstallFolder(new InstallFiles(dataDirectory)).Confirmed is var hash && Has(hash) ? PathOf(hash) : null;
 
     /// <summary>Whether a package is here as a whole.</summary>
     public bool Has(string hash) => File.Exists(PathOf(hash));

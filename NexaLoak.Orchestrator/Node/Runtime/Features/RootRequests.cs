@@ -18,9 +18,6 @@ internal sealed class RootRequests(string directory)
     /// <summary>The directory's path.</summary>
     public string Directory => directory;
 
-    /// <summary>Whether the service has yet to remove the last request.</summary>
-    public bool IsPending => File.Exists(PathOf(Request));
-
     /// <summary>The path of a file in the directory.</summary>
     public string PathOf(string name) => Path.Combine(directory, name);
 
@@ -40,11 +37,11 @@ internal sealed class RootRequests(string directory)
     }
 
     /// <summary>Has the service run with the input written so far. Thread-safe.</summary>
-    public void Submit(string content = "")
+    public void Submit()
     {
         lock (_submitting)
         {
-            PrivateFile.Replace(PathOf(Request), content);
+            PrivateFile.Replace(PathOf(Request), "");
         }
     }
 

@@ -1,6 +1,8 @@
 using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
+using NexaLoak.Orchestrator.Fleet.Upgrades;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
@@ -9,7 +11,7 @@ namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 internal static class UpgradeFindings
 {
     /// <summary>What there is to say.</summary>
-    public static IEnumerable<Verdict> Of(FleetData fleet)
+    public static IEnumerable<Verdict> Of(FleetData fleet, long nowUnixMs)
     {
         if (fleet.Rollout is not { } rollout)
         {
@@ -23,19 +25,8 @@ internal static class UpgradeFindings
         [
             rollout.State switch
             {
-                RolloutState.Running => new Verdict(
-                    VerdictLevel.Handled,
-                    rollout.Current.Length > 0
-                        ? Message.Of("installing_on", $"Version {rollout.Version:version} is being installed on {rollout.Current:server}")
-                        : Message.Of("installing", $"Version {rollout.Version:version} is being installed"),
-                    rollout.BegunUnixMs, progress, Findings.NothingToDo),
-                RolloutState.Stopped => new Verdict(
-                    VerdictLevel.NeedsYou,
-                    Message.Of("upgrade_stopped", $"The upgrade to {rollout.Version:version} has stopped at {rollout.Current:server}"),
-                    rollout.CurrentUnixMs,
-                    Message.Join(" ", progress, $"{rollout.Current}: {Words.Sentence(rollout.Failure)}"),
-                    Message.Of("retry_upgrade",
-                        $"Fix the cause and run 'nexaloak upgrade' again, or roll back by running it with the previous package.")),
+                RolloutState.Running => Running(fleet, rollout, progress, nowUnixMs),
+                RolloutState.Stopped => Stopped(fleet, rollout, progress, nowUnixMs),
                 _ => new Verdict(
                     VerdictLevel.NeedsYou,
                     Message.Of("upgrade_installed", $"All servers run version {rollout.Version:version}"),
@@ -48,6 +39,50 @@ internal static class UpgradeFindings
             },
         ];
     }
+
+    private static Verdict Running(FleetData fleet, Rollout rollout, Message progress, long nowUnixMs)
+    {
+        List<string> failing = Failing(fleet, rollout, nowUnixMs);
+        Message outage = failing.Count == 0 ? "" : Message.Of("upgrade_outage",
+            $"The upgrade has interrupted {Message.List(failing):servers}. A server that does not recover rolls back.");
+        return new Wait(
+            IsInTurn(fleet, rollout)
+                ? Message.Of("installing_on", $"Version {rollout.Version:version} is being installed on {rollout.Current:server}")
+                : Message.Of("installing", $"Version {rollout.Version:version} is being installed"),
+            rollout.TurnUnixMs,
+            Message.Join(" ", progress, outage),
+            (long)Rollout.TurnLimit.TotalMilliseconds + TimeSpan.MillisecondsPerMinute,
+            Message.Of("upgrade_stuck", $"Check that the fleet has a leader, and run 'nexaloak upgrade' with the package again.")
+        ).At(nowUnixMs);
+    }
+
+    private static Verdict Stopped(FleetData fleet, Rollout rollout, Message progress, long nowUnixMs)
+    {
+        List<string> failing = Failing(fleet, rollout, nowUnixMs);
+        return new Verdict(
+            VerdictLevel.NeedsYou,
+            IsInTurn(fleet, rollout)
+                ? Message.Of("upgrade_stopped", $"The upgrade to {rollout.Version:version} has stopped at {rollout.Current:server}")
+                : Message.Of("upgrade_halted", $"The upgrade to {rollout.Version:version} has stopped"),
+            rollout.TurnUnixMs,
+            Message.Join(" ", progress, Words.Sentence(rollout.Failure)),
+            Message.Join(
+                " ",
+                Message.Of("retry_upgrade",
+                    $"Fix the cause and run 'nexaloak upgrade' again, or roll back by running it with the previous package."),
+                failing.Count == 0 ? "" : Message.Of("roll_back_manually",
+                    $"If the outage of {Message.List(failing):servers} lasts, install the previous package there with 'dpkg -i'.")));
+    }
+
+    private static bool IsInTurn(FleetData fleet, Rollout rollout) =>
+        fleet.Nodes.TryGetValue(rollout.Current, out FleetNode? node) && !rollout.IsSettled(node);
+
+    private static List<string> Failing(FleetData fleet, Rollout rollout, long nowUnixMs) =>
+    [
+        .. from node in fleet.Nodes.Values.Where(rollout.HasReached)
+           where StagedChange.Judge(fleet, node, rollout.TurnUnixMs, nowUnixMs).Result is TurnResult.Waiting or TurnResult.Failed
+           select node.Name,
+    ];
 
     private static Verdict? WithoutRollout(FleetData fleet)
     {

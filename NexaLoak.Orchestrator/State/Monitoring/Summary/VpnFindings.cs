@@ -49,16 +49,7 @@ internal static class VpnFindings
                     $"Give users such a group with 'nexaloak users bulk edit', or go back with 'nexaloak vpn rollback'."));
         }
 
-        if (fleet.Engine is { Tried.Length: > 0 } engine)
-        {
-            yield return new Verdict(
-                VerdictLevel.Handled,
-                Message.Of("engine_trial", $"{engine.Server:server} is testing {engine.Tried:engine}"), engine.SinceUnixMs,
-                Message.Of("others_keep_engine",
-                    $"The other servers keep {engine.Name:engine} until the test has run for ten minutes without errors."),
-                Findings.NothingToDo);
-        }
-        else if (fleet.Engine.Failure.Length > 0)
+        if (fleet.Engine.Failure.Length > 0)
         {
             yield return new Verdict(
                 VerdictLevel.NeedsYou,

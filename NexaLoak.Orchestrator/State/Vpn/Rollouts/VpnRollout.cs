@@ -9,6 +9,9 @@ namespace NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 /// </summary>
 internal sealed record VpnRollout
 {
+    /// <summary>How long one server runs an engine version that no operator has asked for, before the others get it.</summary>
+    public static readonly TimeSpan EngineTrial = TimeSpan.FromMinutes(10);
+
     /// <summary>Before the first change.</summary>
     public static VpnRollout None { get; } = new();
 
@@ -42,6 +45,9 @@ internal sealed record VpnRollout
 
     /// <summary>The last rollback, until an operator dismisses it or a later change of the same input succeeds.</summary>
     public VpnRollback? Rollback { get; init; }
+
+    /// <summary>When the active rollout last made progress.</summary>
+    public long ProgressUnixMs => Steps.Values.Select(step => step.SinceUnixMs).Append(SinceUnixMs).Max();
 
     /// <summary>Whether a server should run the candidate instead of the stable revision.</summary>
     public bool RunsCandidate(string server) => Steps.GetValueOrDefault(server) is { Phase: VpnStepPhase.Testing or VpnStepPhase.Passed };

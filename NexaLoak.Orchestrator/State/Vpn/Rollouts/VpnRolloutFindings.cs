@@ -6,14 +6,18 @@ namespace NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 /// <summary>Describes rollouts and rollbacks for the status and for alerts.</summary>
 internal static class VpnRolloutFindings
 {
+    // Longer than any of the planner's own waits.
+    private const long StallMs = 15 * TimeSpan.MillisecondsPerMinute;
+
     /// <summary>The findings, if any.</summary>
-    public static IEnumerable<Verdict> Of(FleetData fleet)
+    public static IEnumerable<Verdict> Of(FleetData fleet, long nowUnixMs)
     {
         VpnRollout rollout = fleet.VpnRollout;
         if (rollout.IsActive)
         {
             Message headline = Message.Of("rolling_out", $"Rolling out {VpnRevisions.DescribeCandidate(fleet):change}");
-            yield return new Verdict(VerdictLevel.Handled, headline, rollout.SinceUnixMs, Progress(fleet), Findings.NothingToDo);
+            Message remedy = Message.Of("rollout_stuck", $"Run 'nexaloak vpn rollout cancel', and make the change again.");
+            yield return new Wait(headline, rollout.ProgressUnixMs, Progress(fleet), StallMs, remedy).At(nowUnixMs);
         }
 
         foreach (Verdict finding in EngineFindings.Of(fleet))

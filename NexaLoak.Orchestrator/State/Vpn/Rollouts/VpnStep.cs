@@ -22,6 +22,9 @@ internal sealed record VpnStep(VpnStepPhase Phase, long SinceUnixMs)
     /// <summary>Whether it served nobody before the change and, once it has passed, serves users again.</summary>
     public bool IsRepair { get; init; }
 
+    /// <summary>Whether it served before the change, as far as the fleet and its own checks show.</summary>
+    public bool ServedBefore => WasServing && !IsRepair;
+
     /// <summary>Whether the rollout waits for it.</summary>
     public bool IsOpen => Phase is VpnStepPhase.Selected or VpnStepPhase.Testing;
 

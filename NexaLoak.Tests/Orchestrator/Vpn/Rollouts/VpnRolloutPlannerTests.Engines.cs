@@ -89,7 +89,7 @@ public sealed partial class VpnRolloutPlannerTests
         PassAll();
         Assert.That((EngineLetters, Versions), Is.EqualTo(("AA", "22")));
         Assert.That(
-            VpnRolloutFindings.Of(Fleet).Where(one => one.Level is VerdictLevel.NeedsYou).Select(one => (one.Headline, one.You)),
+            Shown.Where(one => one.Level is VerdictLevel.NeedsYou).Select(one => (one.Headline, one.You)),
             Is.EqualTo([("n2 lacks Xray 26.7.28", "No file for arm64.")])
         );
 
@@ -98,7 +98,7 @@ public sealed partial class VpnRolloutPlannerTests
         Plan();
         PassAll();
         Assert.That(EngineLetters, Is.EqualTo("XX"));
-        Assert.That(VpnRolloutFindings.Of(Fleet), Is.Empty);
+        Assert.That(Shown, Is.Empty);
     }
 
     [Test]

@@ -1,5 +1,4 @@
 using Google.Protobuf;
-using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Health;
@@ -25,6 +24,8 @@ public sealed partial class VpnRolloutPlannerTests
 
     private string Engines => string.Concat(Fleet.Nodes.Keys.Select(Fleet.EngineOn));
 
+    private IEnumerable<Verdict> Shown => VpnRolloutFindings.Of(Fleet, FleetBuilder.Time);
+
     private int[] Open => [.. Fleet.VpnRollout.Steps.Where(step => step.Value.IsOpen).Select(step => step.Key[1] - '0')];
 
     [Test]
@@ -47,10 +48,10 @@ public sealed partial class VpnRolloutPlannerTests
         _log.SetDocument("two");
         Plan();
         Assert.That(Versions, Is.EqualTo("111111111"), "the canary checks itself first");
-        Assert.That(VpnRolloutFindings.Of(Fleet).Single().Doing, Is.EqualTo("0 of 9 servers have passed the checks. Updating n1."));
+        Assert.That(Shown.Single().Doing, Is.EqualTo("0 of 9 servers have passed the checks. Updating n1."));
         Assert.That(PassAll(), Is.EqualTo([1, 1, 2, 3, 2]));
         Assert.That((Versions, Fleet.Vpn.Text), Is.EqualTo(("222222222", "two")));
-        Assert.That(VpnRolloutFindings.Of(Fleet), Is.Empty);
+        Assert.That(Shown, Is.Empty);
     }
 
     [Test]
@@ -68,7 +69,7 @@ public sealed partial class VpnRolloutPlannerTests
         Report(1, VpnStepPhase.Failed, "no egress");
         Plan();
         Assert.That((Versions, RolloutLog.CertificateOn(Fleet, "n1"), Fleet.LatestDocument.Version), Is.EqualTo(("111", "old", 1UL)));
-        Verdict finding = VpnRolloutFindings.Of(Fleet).Single();
+        Verdict finding = Shown.Single();
         Assert.That(finding.Level, Is.EqualTo(VerdictLevel.NeedsYou));
         Assert.That(finding.Headline, Is.EqualTo("Rolled back version 2 of the VPN config and the new secret domain-tls"));
         Assert.That(finding.You, Does.StartWith("no egress."));
@@ -78,12 +79,12 @@ public sealed partial class VpnRolloutPlannerTests
         PassAll();
         Assert.That((Versions, RolloutLog.CertificateOn(Fleet, "n1")), Is.EqualTo(("333", "old")));
         Assert.That(Fleet.Secrets.Secrets.Keys, Is.EqualTo(["domain-tls"]));
-        Assert.That(VpnRolloutFindings.Of(Fleet).Single().Headline, Is.EqualTo("Rolled back the new secret domain-tls"));
+        Assert.That(Shown.Single().Headline, Is.EqualTo("Rolled back the new secret domain-tls"));
 
         _log.Require(RolloutLog.SetCertificate("new"));
         Plan();
         PassAll();
-        Assert.That(VpnRolloutFindings.Of(Fleet), Is.Empty);
+        Assert.That(Shown, Is.Empty);
     }
 
     [Test]
@@ -104,23 +105,63 @@ public sealed partial class VpnRolloutPlannerTests
     }
 
     [Test]
-    public void A_canary_that_dies_is_replaced_once([Values] bool diesTwice)
+    public void A_server_that_is_lost_with_the_change_stops_it_unless_it_returns([Values] bool hasPassed, [Values] bool returns)
     {
         Serve(3);
         _log.SetDocument("two");
         Plan();
         Report(1, VpnStepPhase.Testing);
-        _log.Require(FleetBuilder.Judge(1, NodeHealth.Crashed, ControlState.Unreachable));
-        Plan();
-        Assert.That((Versions, Open.Single()), Is.EqualTo(("111", 2)));
-        if (diesTwice)
+        if (hasPassed)
         {
-            Report(2, VpnStepPhase.Testing);
-            Plan(VpnRolloutPlanner.StepTimeout);
+            Report(1, VpnStepPhase.Passed);
         }
 
+        _log.Require(FleetBuilder.Judge(1, NodeHealth.Crashed, ControlState.Unreachable));
+        Plan();
+        Assert.That(Fleet.VpnRollout.Steps.Keys, Is.EqualTo(["n1"]));
+        if (returns)
+        {
+            _log.Require(FleetBuilder.Judge(1, NodeHealth.Healthy, ControlState.Reachable));
+        }
+
+        Plan(StagedChange.Limit);
+        Assert.That(Versions, Is.EqualTo(returns ? "211" : "111"));
+        Assert.That(Fleet.VpnRollout.Rollback?.Cause, returns ? Is.Null : Does.StartWith("n1 stopped serving after the change"));
+    }
+
+    [Test]
+    public void A_stalled_canary_is_replaced_only_if_it_never_ran_the_change([Values] bool hasRun)
+    {
+        Serve(3);
+        _log.SetDocument("two");
+        Plan();
+        if (hasRun)
+        {
+            Report(1, VpnStepPhase.Testing);
+        }
+
+        Plan(VpnRolloutPlanner.StepTimeout);
         PassAll();
-        Assert.That(Versions, Is.EqualTo(diesTwice ? "111" : "222"));
+        Assert.That(Versions, Is.EqualTo(hasRun ? "111" : "222"));
+    }
+
+    [Test]
+    public void A_server_that_serves_neither_before_nor_after_proves_nothing()
+    {
+        Serve(2);
+        _log.Require(FleetBuilder.JudgeService(1, isDown: true));
+        _log.Require(FleetBuilder.Judge(2, NodeHealth.Healthy, ControlState.Unreachable));
+        _log.SetDocument("two");
+        Plan();
+        Report(1, VpnStepPhase.Testing, isBroken: true);
+        Report(1, VpnStepPhase.Passed, isBroken: true);
+        Plan();
+        Assert.That(Versions, Is.EqualTo("21"));
+        Assert.That(VpnRolloutFindings.Of(Fleet, FleetBuilder.Time + TimeSpan.MillisecondsPerHour).Single().You, Does.Contain("cancel"));
+
+        Plan(VpnRolloutPlanner.CanaryTimeout);
+        Assert.That(Versions, Is.EqualTo("11"));
+        Assert.That(Fleet.VpnRollout.Rollback?.Cause, Does.EndWith("no contact with n2."));
     }
 
     [Test]
@@ -132,7 +173,10 @@ public sealed partial class VpnRolloutPlannerTests
         Pass(1);
         _log.Require(FleetBuilder.JudgeService(1, isDown: true));
         Plan();
-        Assert.That((Versions, Fleet.VpnRollout.Rollback?.Cause), Is.EqualTo(("111", "The VPN service of n1 went down after the change.")));
+        Assert.That(
+            (Versions, Fleet.VpnRollout.Rollback?.Cause),
+            Is.EqualTo(("111", "n1 stopped serving after the change: its VPN service is down."))
+        );
     }
 
     [Test]
@@ -141,12 +185,17 @@ public sealed partial class VpnRolloutPlannerTests
         Serve(3);
         _log.SetDocument("two");
         Plan();
-        Command outage = FleetBuilder.JudgeService(1, isDown: true);
-        (outage.Proposer, outage.Term, outage.TimeUnixMs) = (1, 1, FleetBuilder.Time - 1_000);
-        _log.Append(1, outage.ToByteArray());
+        Report(1, VpnStepPhase.Testing);
+        _log.Require(FleetBuilder.JudgeService(1, isDown: true));
         Assert.That(Fleet.Services["n1"].IsDown);
         Observe(isUp: true);
-        Pass(1);
+        var passed = new Command
+        {
+            ReportVpnStep = new ReportVpnStep { Number = 1, Phase = VpnStepPhase.Passed },
+        };
+        (passed.Proposer, passed.Term, passed.TimeUnixMs) = (1, 1, FleetBuilder.Time + 1_000);
+        _log.Append(1, passed.ToByteArray());
+        Plan(StagedChange.Limit);
         Assert.That((Versions, Open.Length, Fleet.VpnRollout.Rollback), Is.EqualTo(("211", 0, default(VpnRollback))));
 
         Observe(isUp: recovers);
@@ -225,7 +274,7 @@ public sealed partial class VpnRolloutPlannerTests
         Assert.That(Engines, Is.EqualTo("AAA"));
         PassAll();
         Assert.That((Versions, Engines), Is.EqualTo(("222", "ABA")));
-        Plan(EnginePlanner.Trial);
+        Plan(VpnRollout.EngineTrial);
         PassAll();
         Assert.That((Engines, Fleet.VpnRollout.IsActive), Is.EqualTo(("BBB", false)));
     }
@@ -241,7 +290,7 @@ public sealed partial class VpnRolloutPlannerTests
         Plan();
         Assert.That((Engines, Fleet.VpnRollout.IsActive), Is.EqualTo(("AA", false)));
         _log.Require(new Command { PinEngine = new PinEngine { Name = "A" } });
-        Assert.That(VpnRolloutFindings.Of(Fleet), Is.Empty);
+        Assert.That(Shown, Is.Empty);
     }
 
     [Test]
@@ -261,7 +310,7 @@ public sealed partial class VpnRolloutPlannerTests
         _log.Require(new Command { EndVpnRollout = new EndVpnRollout { IsForced = isForced } });
         Plan();
         Assert.That((Versions, RolloutLog.CertificateOn(Fleet, "n2")), Is.EqualTo(isForced ? ("22", "new") : ("11", "old")));
-        Assert.That(VpnRolloutFindings.Of(Fleet), Is.Empty);
+        Assert.That(Shown, Is.Empty);
         Assert.That(Fleet.Secrets.Secrets.Keys, Is.EqualTo(["domain-tls"]));
     }
 
@@ -337,7 +386,7 @@ public sealed partial class VpnRolloutPlannerTests
     // Only the first decision sees the age.
     private void Plan(TimeSpan age = default)
     {
-        for (; VpnRolloutPlanner.Next(Fleet, _ => age) is { } step; age = default)
+        for (; VpnRolloutPlanner.Next(Fleet, _ => age, FleetBuilder.Time + (long)age.TotalMilliseconds) is { } step; age = default)
         {
             _log.Require(new Command { StepVpnRollout = step });
         }

@@ -112,11 +112,7 @@ internal static class EngineOperations
         FleetEngine engine = fleet.Engine;
         return new EngineResponse(
             engine.Name.NullIfEmpty(),
-            engine.Tried.Length == 0
-                ? VpnRevisions.IsEngineRequested(fleet)
-                    ? null
-                    : CanaryOf(fleet.VpnRollout)
-                : new EngineCanary(engine.Tried, engine.Server, Timestamp.Of(engine.SinceUnixMs) + EnginePlanner.Trial),
+            VpnRevisions.IsEngineRequested(fleet) ? null : CanaryOf(fleet.VpnRollout),
             [.. engine.Offers.Select(offer => new EngineInstallation(offer.Key, offer.Value, engine.Past.Contains(offer.Value)))],
             fleet.VpnRollout.Rollback is { } rollback && rollback.Inputs.Contains(VpnRevisions.EngineInput)
                 ? rollback.Cause
@@ -130,6 +126,6 @@ internal static class EngineOperations
 
     private static EngineCanary? CanaryOf(VpnRollout rollout) =>
         rollout.Engine.Length > 0 && rollout.Steps.Keys.Where(rollout.RunsCandidate).ToArray() is [var server]
-            ? new EngineCanary(rollout.Engine, server, Timestamp.Of(rollout.Steps[server].SinceUnixMs) + EnginePlanner.Trial)
+            ? new EngineCanary(rollout.Engine, server, Timestamp.Of(rollout.Steps[server].SinceUnixMs) + VpnRollout.EngineTrial)
             : null;
 }

@@ -29,7 +29,7 @@ internal sealed partial class VpnRolloutController(
     protected override async Task ReconcileAsync(ulong term, CancellationToken lost)
     {
         FleetData fleet = state.View.Fleet;
-        if (VpnRolloutPlanner.Next(fleet, server => AgeOf(fleet.VpnRollout, server)) is not { } step)
+        if (VpnRolloutPlanner.Next(fleet, server => AgeOf(fleet.VpnRollout, server), proposer.NowUnixMs) is not { } step)
         {
             return;
         }

@@ -1,4 +1,3 @@
-using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Vpn;
@@ -13,8 +12,8 @@ internal static class VpnRolloutPlanner
     /// <summary>How long a server may stay in one phase. It covers the longest drain.</summary>
     public static readonly TimeSpan StepTimeout = TimeSpan.FromMinutes(2);
 
-    // One lost canary may be a coincidence.
-    private const int MaxLostCanaries = 2;
+    /// <summary>How long a change that no server has proved waits for the servers that are out of contact.</summary>
+    public static readonly TimeSpan CanaryTimeout = TimeSpan.FromMinutes(10);
 
     // A batch is at most this fraction of the servers.
     private const int BatchDivisor = 3;
@@ -22,9 +21,12 @@ internal static class VpnRolloutPlanner
     /// <summary>The next command; <c>null</c> to wait.</summary>
     /// <param name="fleet">The state.</param>
     /// <param name="ageOf">How long a server's step has been in its phase.</param>
-    public static StepVpnRollout? Next(FleetData fleet, Func<string, TimeSpan> ageOf)
+    /// <param name="nowUnixMs">The fleet's time.</param>
+    public static StepVpnRollout? Next(FleetData fleet, Func<string, TimeSpan> ageOf, long nowUnixMs)
     {
-        StepVpnRollout? step = fleet.VpnRollout.IsActive ? Abort(fleet) ?? Skip(fleet, ageOf) ?? Advance(fleet, ageOf) : Begin(fleet);
+        StepVpnRollout? step = fleet.VpnRollout.IsActive
+            ? Abort(fleet, ageOf, nowUnixMs) ?? Skip(fleet, ageOf) ?? Advance(fleet, ageOf, nowUnixMs)
+            : Begin(fleet);
         step?.Number = fleet.VpnRollout.Number;
         return step;
     }
@@ -55,7 +57,7 @@ internal static class VpnRolloutPlanner
             : null;
     }
 
-    private static StepVpnRollout? Abort(FleetData fleet)
+    private static StepVpnRollout? Abort(FleetData fleet, Func<string, TimeSpan> ageOf, long nowUnixMs)
     {
         VpnRollout rollout = fleet.VpnRollout;
         foreach ((string server, VpnStep step) in rollout.Steps)
@@ -65,9 +67,14 @@ internal static class VpnRolloutPlanner
                 return RollBack(step.Cause);
             }
 
-            if (IsDownAfterChange(fleet, server, step) && !IsRecovering(fleet, server, step))
+            if (Judge(fleet, server, nowUnixMs) is (TurnResult.Failed, var symptom))
             {
-                return RollBack($"The VPN service of {server} went down after the change.");
+                return RollBack($"{StagedChange.Cause(server, "the change", symptom)}.");
+            }
+
+            if (step.IsOpen && MustServe(fleet, server) && ageOf(server) >= StepTimeout)
+            {
+                return RollBack($"{server} did not confirm in time that it serves users after the change.");
             }
         }
 
@@ -80,7 +87,7 @@ internal static class VpnRolloutPlanner
     private static StepVpnRollout? Skip(FleetData fleet, Func<string, TimeSpan> ageOf)
     {
         VpnRollout rollout = fleet.VpnRollout;
-        foreach ((string server, VpnStep step) in rollout.Steps)
+        foreach ((string server, VpnStep step) in rollout.Steps.Where(step => !MustServe(fleet, step.Key)))
         {
             bool isAwaited = step.IsOpen || (step.Phase is VpnStepPhase.Passed && IsEngineTrial(fleet));
             string? cause =
@@ -101,25 +108,21 @@ internal static class VpnRolloutPlanner
         return null;
     }
 
-    private static StepVpnRollout? Advance(FleetData fleet, Func<string, TimeSpan> ageOf)
+    private static StepVpnRollout? Advance(FleetData fleet, Func<string, TimeSpan> ageOf, long nowUnixMs)
     {
         VpnRollout rollout = fleet.VpnRollout;
-        string[] passed = In(rollout, VpnStepPhase.Passed);
+        string[] passed = [.. rollout.Steps.Where(step => step.Value.Phase is VpnStepPhase.Passed).Select(step => step.Key)];
         if (
-            rollout.Steps.Any(step => step.Value.IsOpen || IsDownAfterChange(fleet, step.Key, step.Value))
-            || (IsEngineTrial(fleet) && passed is [var canary] && ageOf(canary) < EnginePlanner.Trial)
+            rollout.Steps.Any(step => step.Value.IsOpen || Judge(fleet, step.Key, nowUnixMs).Result is TurnResult.Waiting)
+            || (IsEngineTrial(fleet) && passed is [var canary] && ageOf(canary) < VpnRollout.EngineTrial)
         )
         {
             return null;
         }
 
-        if (passed.Length == 0 && In(rollout, VpnStepPhase.Lost) is { Length: >= MaxLostCanaries } lost)
-        {
-            return RollBack(string.Join(' ', lost.Select(server => rollout.Steps[server].Cause)));
-        }
-
+        string[] proven = [.. passed.Where(server => rollout.Steps[server].IsRepair || StagedChange.CanProve(fleet, fleet.Nodes[server]))];
         string[] waiting = [.. VpnRevisions.Participants(fleet, rollout.Engine).Where(server => !rollout.Steps.ContainsKey(server))];
-        if (Batch(fleet, waiting, passed) is { Length: > 0 } batch)
+        if (Batch(fleet, waiting, proven) is { Length: > 0 } batch)
         {
             return new StepVpnRollout { Action = VpnRolloutAction.Select, Servers = { batch } };
         }
@@ -136,31 +139,31 @@ internal static class VpnRolloutPlanner
         }
 
         // An untested change must not reach servers that still serve when they are heard again.
-        bool needsCanary =
-            passed.Length == 0 && waiting.Any(server => !IsStopped(fleet, server) && !fleet.Server(fleet.Nodes[server]).HasCrashed);
+        string? silent = waiting.FirstOrDefault(server => !IsStopped(fleet, server) && !fleet.Server(fleet.Nodes[server]).HasCrashed);
         return passed.Length == 0 && rollout.Engine.Length > 0 ? new StepVpnRollout { Action = VpnRolloutAction.Postpone }
-            : needsCanary ? null
-            : new StepVpnRollout { Action = VpnRolloutAction.Commit };
+            : proven.Length > 0 || silent is null ? new StepVpnRollout { Action = VpnRolloutAction.Commit }
+            : nowUnixMs - rollout.ProgressUnixMs < CanaryTimeout.TotalMilliseconds ? null
+            : RollBack($"No working server could test the change, because the leader has no contact with {silent}.");
     }
 
     // The best canary serves, so that its checks mean something, and has little to lose.
-    private static string[] Batch(FleetData fleet, string[] waiting, string[] passed)
+    private static string[] Batch(FleetData fleet, string[] waiting, string[] proven)
     {
         string[] available =
         [
             .. waiting
                 .Where(server => IsAvailable(fleet, server))
-                .OrderBy(server => (IsDown(fleet, server) ? 2 : 0) + (fleet.Membership.Votes(fleet.Nodes[server]) ? 1 : 0)),
+                .OrderBy(server => (!StagedChange.CanProve(fleet, fleet.Nodes[server]), fleet.Membership.Votes(fleet.Nodes[server]))),
         ];
-        if (passed.Length == 0)
+        if (proven.Length == 0)
         {
             return [.. available.Take(1)];
         }
 
         // If the change has repaired every server so far, the others are waiting for the same fix.
-        int size = passed.All(server => fleet.VpnRollout.Steps[server].IsRepair)
+        int size = proven.All(server => fleet.VpnRollout.Steps[server].IsRepair)
             ? available.Length
-            : Math.Clamp((waiting.Length + fleet.VpnRollout.Steps.Count) / BatchDivisor, 1, passed.Length);
+            : Math.Clamp((waiting.Length + fleet.VpnRollout.Steps.Count) / BatchDivisor, 1, proven.Length);
         return [.. available.Where((server, index) => index < size || IsDown(fleet, server))];
     }
 
@@ -170,22 +173,20 @@ internal static class VpnRolloutPlanner
         && !VpnRevisions.IsEngineRequested(fleet)
         && fleet.VpnRollout.Steps.Values.Count(step => step.IsOpen || step.Phase is VpnStepPhase.Passed) <= 1;
 
-    private static string[] In(VpnRollout rollout, VpnStepPhase phase) =>
-        [.. rollout.Steps.Where(step => step.Value.Phase == phase).Select(step => step.Key)];
-
     private static bool IsAvailable(FleetData fleet, string server) =>
         fleet.Server(fleet.Nodes[server]).IsConnected && !IsStopped(fleet, server);
 
     private static bool IsStopped(FleetData fleet, string server) => fleet.Services.GetValueOrDefault(server) is { IsStopped: true };
 
-    private static bool IsDownAfterChange(FleetData fleet, string server, VpnStep step) =>
-        step is { Phase: VpnStepPhase.Passed, WasServing: true, IsRepair: false } && IsAvailable(fleet, server) && IsDown(fleet, server);
+    private static bool MustServe(FleetData fleet, string server) =>
+        fleet.VpnRollout.RunsCandidate(server) && fleet.VpnRollout.Steps[server].ServedBefore && !IsStopped(fleet, server);
 
-    // A slow restart counts as an outage, and the verdict outlasts it by the recovery time.
-    private static bool IsRecovering(FleetData fleet, string server, VpnStep step) =>
-        fleet.Services[server].SinceUnixMs < step.SinceUnixMs
-        && fleet.ChecksOf(server).Fault is null
-        && ServiceElectorate.Judge(fleet, server) == ServiceState.Up;
+    private static (TurnResult Result, string Symptom) Judge(FleetData fleet, string server, long nowUnixMs)
+    {
+        VpnStep step = fleet.VpnRollout.Steps[server];
+        long turn = MustServe(fleet, server) ? fleet.VpnRollout.SinceUnixMs : long.MaxValue;
+        return StagedChange.Judge(fleet, fleet.Nodes[server], turn, nowUnixMs, step.IsOpen ? null : step.SinceUnixMs);
+    }
 
     private static bool IsDown(FleetData fleet, string server) => fleet.Services.GetValueOrDefault(server) is { IsDown: true };
 
