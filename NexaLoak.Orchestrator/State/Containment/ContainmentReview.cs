@@ -99,14 +99,12 @@ internal static class ContainmentReview
     }
 
     /// <summary>The findings for the status; none while the mode is off.</summary>
-    public static IEnumerable<Verdict> Findings(FleetData fleet, long nowUnixMs) =>
-        fleet.Containment.IsOn
-            ? [.. Problems(fleet), .. Unobserved(fleet), .. Waiting(fleet, nowUnixMs), .. Quarantine(fleet.Containment)]
-            : [];
+    public static IEnumerable<Verdict> Findings(FleetData fleet, NodeView view) =>
+        fleet.Containment.IsOn ? [.. Problems(fleet), .. Unobserved(fleet), .. Waiting(fleet, view), .. Quarantine(fleet.Containment)] : [];
 
     private static Verdict NeedsYou(Message problem, Message remedy) => new(VerdictLevel.NeedsYou, problem, 0, "", remedy);
 
-    private static IEnumerable<Verdict> Waiting(FleetData fleet, long nowUnixMs)
+    private static IEnumerable<Verdict> Waiting(FleetData fleet, NodeView view)
     {
         (uint users, uint perDay) = (fleet.Containment.WaitingUsers, fleet.Containment.AddressesPerDay);
         if (users == 0)
@@ -115,7 +113,12 @@ internal static class ContainmentReview
         }
 
         var doing = Message.Of("cleared_first", $"Cleared users are served first. Users who wait for an address: {users:count}.");
-        yield return AddressBudget.Left(fleet, nowUnixMs) == 0
+        var problem = Message.Of("users_wait", $"Some users wait for a private server");
+        var remedy = Message.Of("servers_shorten_wait", $"More servers shorten the wait. 'nexaloak containment suspects' lists the users.");
+
+        // Without a cloud provider, only the operator can add a server.
+        long limitMs = fleet.Machines.Limits is null ? 0 : TimeSpan.MillisecondsPerHour;
+        yield return AddressBudget.Left(fleet, view.NowUnixMs) == 0
             ? new Verdict(
                 VerdictLevel.NeedsYou,
                 Message.Of("addresses_used_up", $"The {perDay:count} new addresses of the last 24 hours are used up"),
@@ -123,21 +126,18 @@ internal static class ContainmentReview
                 doing,
                 Message.Of("allow_more_addresses", $"Wait, or allow more with 'nexaloak containment enable --addresses-per-day N'.")
             )
-            : new Verdict(
-                fleet.Machines.Limits is null ? VerdictLevel.NeedsYou : VerdictLevel.Handled,
-                Message.Of("users_wait", $"Some users wait for a private server"),
-                0,
-                doing,
-                Message.Of("servers_shorten_wait", $"More servers shorten the wait. 'nexaloak containment suspects' lists the users.")
-            );
+            : new Wait(problem, view.StartOf(ObservedWaits.PrivateServer), doing, limitMs, remedy)
+            {
+                OverdueProblem = problem,
+                Advice = remedy,
+            }.At(view.NowUnixMs);
     }
 
     private static IEnumerable<Verdict> Quarantine(FleetContainment containment)
     {
         if (containment.QuarantinedUsers is > 0 and var users)
         {
-            yield return new Verdict(
-                VerdictLevel.Handled,
+            yield return Verdict.Notice(
                 Message.Of("users_quarantined", $"{users:count} {(users == 1 ? "user" : "users")} in quarantine"),
                 containment.Rulings.Values.Where(ruling => ruling.IsQuarantine).Max(ruling => ruling.SinceUnixMs),
                 Message.Of(

@@ -96,6 +96,17 @@ internal sealed record Machine
     /// <summary>Since when it is so far.</summary>
     public long StageUnixMs => Stages[^1].UnixMs;
 
+    /// <summary>How long its stage may take before the leader gives up; <c>null</c> for a stage that is never given up.</summary>
+    /// <remarks>A first boot may upgrade packages and reboot before it accepts SSH, and may hold apt's locks after that.</remarks>
+    public TimeSpan? StageLimit => Stage switch
+    {
+        MachineStage.Ordered or MachineStage.Installed or MachineStage.Moving => TimeSpan.FromMinutes(5),
+        MachineStage.Created or MachineStage.Addressed => TimeSpan.FromMinutes(30),
+        MachineStage.Reached => TimeSpan.FromMinutes(40),
+        MachineStage.Joined => TimeSpan.FromMinutes(60),
+        _ => null,
+    };
+
     /// <summary>When it was ordered.</summary>
     public long OrderedUnixMs => Stages[0].UnixMs;
 

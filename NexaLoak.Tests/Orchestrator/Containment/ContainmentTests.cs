@@ -1,8 +1,10 @@
+using System.Collections.Immutable;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Containment;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Simulation.Leaks;
@@ -23,7 +25,7 @@ internal sealed class ContainmentTests
 
         fleet.Call(ContainmentOperations.Update, new() { ["enabled"] = true, ["allowDomain"] = true });
         Assert.That(fleet.Fleet.Containment.IsOn);
-        Assert.That(ContainmentReview.Findings(fleet.Fleet, fleet.World.UnixMs), Is.Empty);
+        Assert.That(FindingsAt(fleet.Fleet, fleet.World.UnixMs), Is.Empty);
         Assert.That(fleet.World.Violation, Is.Null);
     }
 
@@ -50,7 +52,7 @@ internal sealed class ContainmentTests
             report.Listed,
             Is.EquivalentTo(fleet.Fleet.Users.Users.Values.Where(user => fleet.AddressesOf(user).Length == 0).Select(user => user.Number))
         );
-        Assert.That(ContainmentReview.Findings(fleet.Fleet, fleet.World.UnixMs).First().Headline, Does.Contain("needs 9 exit nodes"));
+        Assert.That(FindingsAt(fleet.Fleet, fleet.World.UnixMs).First().Headline, Does.Contain("needs 9 exit nodes"));
     }
 
     [Test]
@@ -73,7 +75,7 @@ internal sealed class ContainmentTests
         Assert.That(held.Where(addresses => !addresses.Any(fleet.World.GivesPages)), Is.Empty);
         Assert.That(fleet.World.Censor.Banned, Has.Count.EqualTo(3 + 2), "All servers but the two reserved ones, and the new addresses.");
         Assert.That(
-            ContainmentReview.Findings(fleet.Fleet, fleet.World.UnixMs).Select(finding => $"{finding.Headline} {finding.Doing}"),
+            FindingsAt(fleet.Fleet, fleet.World.UnixMs).Select(finding => $"{finding.Headline} {finding.Doing}"),
             Has.One.Contains("are used up").And.One.Contains("Cleared users are served first")
         );
     }
@@ -263,4 +265,15 @@ internal sealed class ContainmentTests
                 },
             };
     }
+
+    private static IEnumerable<Verdict> FindingsAt(FleetData fleet, long nowUnixMs) =>
+        ContainmentReview.Findings(
+            fleet,
+            new NodeView
+            {
+                Name = "n1",
+                Members = ImmutableSortedDictionary<ulong, string>.Empty,
+                NowUnixMs = nowUnixMs,
+            }
+        );
 }

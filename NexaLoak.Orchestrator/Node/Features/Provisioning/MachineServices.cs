@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Orchestrator.Providers.Shell;
 
@@ -11,6 +12,7 @@ internal static class MachineServices
         .AddSingleton<IServerShells, SshShells>()
         .AddSingleton<CloudDocument>()
         .AddSingleton<CloudPlanReader>()
+        .AddSingleton<IStatusSource, ProvisioningDelays>()
         .AddSingleton<IProviderProbe, CloudProbe>()
         .AddSingleton<SetUpKeys>()
         .AddSingleton(all => new SetUpLog(dataDirectory, all.GetRequiredService<TimeProvider>()))

@@ -57,7 +57,7 @@ internal sealed partial class MachineWorker(
                     machine, "its SSH key was known to a compromised voter", isBurned: false, term, lost).ConfigureAwait(false);
             }
 
-            if (Limit(machine.Stage) is { } limit && proposer.NowUnixMs - machine.StageUnixMs > limit.TotalMilliseconds
+            if (machine.StageLimit is { } limit && proposer.NowUnixMs - machine.StageUnixMs > limit.TotalMilliseconds
                 && !HasSucceeded(machine))
             {
                 string why = string.Create(
@@ -114,16 +114,6 @@ internal sealed partial class MachineWorker(
                 : await ReportAsync(machine, failure.Message, Pause, term, lost).ConfigureAwait(false);
         }
     }
-
-    // A first boot may upgrade packages and reboot before it accepts SSH, and may hold apt's locks after that.
-    private static TimeSpan? Limit(MachineStage stage) => stage switch
-    {
-        MachineStage.Ordered or MachineStage.Installed or MachineStage.Moving => TimeSpan.FromMinutes(5),
-        MachineStage.Created or MachineStage.Addressed => TimeSpan.FromMinutes(30),
-        MachineStage.Reached => TimeSpan.FromMinutes(40),
-        MachineStage.Joined => TimeSpan.FromMinutes(60),
-        _ => null,
-    };
 
     private TimeSpan AgeOf(Machine machine) => TimeSpan.FromMilliseconds(proposer.NowUnixMs - machine.StageUnixMs);
 

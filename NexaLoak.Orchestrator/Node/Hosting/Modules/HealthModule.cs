@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Health;
 using NexaLoak.Orchestrator.Features.Health.Checks;
@@ -12,6 +13,7 @@ internal sealed class HealthModule : IFeatureModule
     public void AddServices(NodeBuilder node)
     {
         node.OnEveryNode(services => services.AddWatching(node.Configuration.Detection), StartOrder.ServiceProbes);
+        node.OnEveryNode(services => services.AddSingleton<IStatusSource>(new RecoveryDelays(node.Configuration.Detection)));
         node.OnVoters(services => services.AddJudging(), StartOrder.FailureDetection);
         node.OnEveryNode(services => services.AddSingleton(node.Configuration.Detection.Checks).AddController<CheckReporter>());
         if (node.Configuration.Vpn.Run is not VpnRun.Elsewhere)

@@ -8,4 +8,7 @@ internal interface IStatusSource
 {
     /// <summary>Returns the status with the feature's fields set. The default sets none.</summary>
     NodeStatus AddStatus(NodeStatus status, FleetData fleet, NodeView own) => status;
+
+    /// <summary>Adds what the findings need to know beyond the replicated state. It is called every second, and must be cheap.</summary>
+    NodeView AddToView(NodeView own, FleetData fleet) => own;
 }

@@ -86,7 +86,7 @@ internal sealed class StatusReader(
     public NodeView Look(RaftStatus status)
     {
         long now = time.GetUtcNow().ToUnixTimeMilliseconds();
-        return new NodeView
+        var own = new NodeView
         {
             Name = node.Name,
             IsExit = node.IsExit,
@@ -107,6 +107,7 @@ internal sealed class StatusReader(
             Vpn = vpn.Report,
             Announcements = state.Announcements,
         };
+        return features.Aggregate(own, (partial, feature) => feature.AddToView(partial, state.View.Fleet));
     }
 
     /// <summary>

@@ -63,6 +63,8 @@ internal static class Alarms
         ServerState.Silent => $"The fleet has lost contact with {server.Name}.",
         ServerState.Banned when fleet.Bans.Bans.GetValueOrDefault(server.Name) is { } ban =>
             $"{server.Name} is banned: {ban.Describe()}. The cause is {Bans.Remedy.For(ban.Cause).Cause}.",
+        ServerState.New when !fleet.Machines.IsTested(server.Name)
+            && ServerFindings.Tested(fleet, view, [server]) is { Level: VerdictLevel.NeedsYou } stuck => $"{stuck.Headline}. {stuck.You}",
         _ => null,
     };
 }

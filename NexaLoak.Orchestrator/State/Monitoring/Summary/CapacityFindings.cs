@@ -28,15 +28,11 @@ internal static class CapacityFindings
     private static Verdict Lacking(Shortage shortage, long nowUnixMs)
     {
         Message headline = Message.Of("capacity_lacking", $"The fleet lacks capacity");
-        return nowUnixMs - shortage.SinceUnixMs >= AlertAfterMs
-            ? new Verdict(
-                VerdictLevel.NeedsYou,
-                headline,
-                shortage.SinceUnixMs,
-                Message.Of("keeps_trying", $"The fleet keeps trying."),
-                shortage.Description
-            )
-            : new Verdict(VerdictLevel.Handled, headline, shortage.SinceUnixMs, shortage.Description, Findings.NothingToDo);
+        return new Wait(headline, shortage.SinceUnixMs, shortage.Description, AlertAfterMs, shortage.Description)
+        {
+            OverdueProblem = headline,
+            OverdueAction = Message.Of("keeps_trying", $"The fleet keeps trying."),
+        }.At(nowUnixMs);
     }
 
     private static Verdict Paused(string place, ClosedCloud pause, long nowUnixMs) =>
@@ -51,8 +47,7 @@ internal static class CapacityFindings
                 ),
                 Message.Of("resume_clouds", $"{Words.Sentence(pause.Reason):error} After you fix that, run 'nexaloak clouds resume'.")
             )
-            : new Verdict(
-                VerdictLevel.Handled,
+            : Verdict.Notice(
                 Message.Of("orders_skip", $"Orders skip {place:cloud}"),
                 0,
                 Message.Of(
@@ -60,15 +55,14 @@ internal static class CapacityFindings
                     $"{place:cloud} is paused until {Words.Moment(pause.UntilUnixMs, nowUnixMs):time}: "
                         + $"{Words.Sentence(pause.Reason):error}"
                 ),
-                Findings.NothingToDo
+                Message.Of("end_pause", $"To end the pause sooner, run 'nexaloak clouds resume'.")
             );
 
     private static Verdict NotMoved(Machine machine) =>
-        new(
-            VerdictLevel.Handled,
+        Verdict.Notice(
             Message.Of("no_new_address", $"{machine.Name:server} did not get a new address"),
             machine.StageUnixMs,
             Message.Of("keeps_address", $"{machine.Name:server} keeps its address: {Words.Sentence(machine.Note):error}"),
-            Findings.NothingToDo
+            Message.Of("replace_instead", $"If no replacement is on its way, run 'nexaloak replace {machine.Name:server}'.")
         );
 }

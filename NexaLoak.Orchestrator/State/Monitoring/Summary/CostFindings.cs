@@ -24,7 +24,7 @@ internal static class CostFindings
             .. machines.Costs.Traffic.Values.Select(traffic => Allowance(machines, traffic, view.NowUnixMs)),
             .. machines.Costs.Traffic.Values.Select(traffic => Unreadable(machines, traffic, view.NowUnixMs)),
             .. MonthlyBudget.Costs(machines, view.NowUnixMs).Select(cost => Exceeded(machines.Limits, cost)),
-            .. machines.Costs.Addresses.Values.Where(one => one.IsOrphaned).Select(one => Orphaned(one, obstacle, view.NowUnixMs)),
+            .. machines.Costs.Addresses.Values.Where(one => one.IsOrphaned).Select(one => Orphaned(one, obstacle, view)),
         ];
         return findings.OfType<Verdict>();
     }
@@ -107,39 +107,37 @@ internal static class CostFindings
             )
             : null;
 
-    private static Verdict? Orphaned(TrackedAddress address, string? obstacle, long nowUnixMs)
+    private static Verdict? Orphaned(TrackedAddress address, string? obstacle, NodeView view)
     {
         Message title = Message.Of("address_at_cloud", $"{address.Address:address} at {address.Cloud:cloud}");
         return address.Decision switch
         {
             ServerDecision.Keep => null,
-            ServerDecision.None => new Verdict(
-                obstacle is null ? VerdictLevel.Handled : VerdictLevel.NeedsYou,
+            ServerDecision.None => DeletionFindings.Undecided(
                 Message.Of("address_orphaned", $"The address {title:address} is orphaned, and still billed"),
                 address.OrphanedUnixMs,
-                obstacle ?? Message.Of("will_be_deleted", $"{address.Address:name} will be deleted."),
-                Message.Of(
-                    "keep_or_delete",
-                    $"Run 'nexaloak clouds keep {address.Address:name}' or 'nexaloak clouds delete {address.Address:name}'."
-                )
+                address.Address,
+                address.Address,
+                obstacle is null ? null : new Message(obstacle),
+                view
             ),
-            _ when nowUnixMs - address.OrphanedUnixMs >= DeletionFindings.StuckMs => new Verdict(
-                VerdictLevel.NeedsYou,
-                Message.Of("address_deletion_stuck", $"The deletion of the address {title:address} is stuck, and it may still be billed"),
-                address.OrphanedUnixMs,
-                Message.Of("keeps_trying", $"The fleet keeps trying."),
-                Message.Of(
-                    "delete_address",
-                    $"Fix the cause ({DeletionFindings.Cause(address.Error):error}), " + $"or delete the address at the provider."
-                )
-            ),
-            _ => new Verdict(
-                VerdictLevel.Handled,
+            _ => new Wait(
                 Message.Of("address_being_deleted", $"The address {title:address} is being deleted"),
                 address.OrphanedUnixMs,
                 Words.Sentence(address.Error),
-                Findings.NothingToDo
-            ),
+                DeletionFindings.StuckMs,
+                Message.Of(
+                    "delete_address",
+                    $"Fix the cause ({DeletionFindings.Cause(address.Error):error}), or delete the address at the provider."
+                )
+            )
+            {
+                OverdueProblem = Message.Of(
+                    "address_deletion_stuck",
+                    $"The deletion of the address {title:address} is stuck, and it may still be billed"
+                ),
+                OverdueAction = Message.Of("keeps_trying", $"The fleet keeps trying."),
+            }.At(view.NowUnixMs),
         };
     }
 }

@@ -35,7 +35,7 @@ internal static class DeletionFindings
         string? obstacle = DeletionRules.WhyNot(fleet, view.Term, view.NowUnixMs);
         Verdict[] findings =
         [
-            .. UnknownServers(fleet).Select(server => Unknown(server, obstacle, view.NowUnixMs)).OfType<Verdict>(),
+            .. UnknownServers(fleet).Select(server => Unknown(server, obstacle, view)).OfType<Verdict>(),
             .. fleet.Machines.Machines.Values.Select(machine => Provisioned(fleet, machine, view.NowUnixMs)).OfType<Verdict>(),
             .. obstacle is null ? [] : Superseded(fleet, view.MostPublished),
             .. DeletionRules.ArePaused(fleet, view.Term) ? JoinedLater(fleet, view.Term) : [],
@@ -49,30 +49,31 @@ internal static class DeletionFindings
     /// <summary>Why a deletion is stuck, as part of a sentence.</summary>
     public static Message Cause(string error) => error.Length > 0 ? error : Message.Of("still_listed", $"the provider still lists it");
 
-    private static Verdict? Unknown(UnknownServer server, string? obstacle, long nowUnixMs) => server.Decision switch
+    /// <summary>The finding for a server or an address that the fleet deletes after the grace period, unless there is an obstacle.</summary>
+    public static Verdict Undecided(Message problem, long sinceUnixMs, string title, string handle, Message? obstacle, NodeView view)
     {
-        ServerDecision.None => Undecided(server, obstacle),
-        ServerDecision.Keep => null,
-        _ when nowUnixMs - server.SinceUnixMs >= StuckMs => Stuck(server.Title, server.SinceUnixMs, server.Error, ""),
-        _ => new Verdict(
-            VerdictLevel.Handled,
-            Message.Of("being_deleted", $"{server.Title:server} is being deleted"), server.SinceUnixMs, Words.Sentence(server.Error),
-            Findings.NothingToDo),
-    };
+        var decide = Message.Of("keep_or_delete", $"Run 'nexaloak clouds keep {handle:name}' or 'nexaloak clouds delete {handle:name}'.");
+        var action = Message.Of("will_be_deleted", $"{title:name} will be deleted.");
+        return obstacle is null
+            ? new Wait(problem, sinceUnixMs, action, view.OrphanGraceMs + StuckMs, decide) { Advice = decide }.At(view.NowUnixMs)
+            : new Verdict(VerdictLevel.NeedsYou, problem, sinceUnixMs, obstacle, decide);
+    }
 
-    private static Verdict Undecided(UnknownServer server, string? obstacle) => new(
-        obstacle is null ? VerdictLevel.Handled : VerdictLevel.NeedsYou,
-        Message.Of("unknown_server", $"The fleet has no record of the server {server.Title:server}, which carries its labels"),
-        server.SinceUnixMs,
-        obstacle is null ? Message.Of("will_be_deleted",
-            $"{server.Title:name} will be deleted.") : Message.Of("keeps_running", $"{server.Title:server} keeps running."),
-        Message.Of("keep_or_delete", $"Run 'nexaloak clouds keep {server.Handle:name}' or 'nexaloak clouds delete {server.Handle:name}'."));
+    private static Verdict? Unknown(UnknownServer server, string? obstacle, NodeView view) => server.Decision switch
+    {
+        ServerDecision.None => Undecided(
+            Message.Of("unknown_server", $"The fleet has no record of the server {server.Title:server}, which carries its labels"),
+            server.SinceUnixMs, server.Title, server.Handle,
+            obstacle is null ? null : Message.Of("keeps_running", $"{server.Title:server} keeps running."), view),
+        ServerDecision.Keep => null,
+        _ => Deletion(server.Title, server.SinceUnixMs, server.Error, "").At(view.NowUnixMs),
+    };
 
     private static Verdict? Provisioned(FleetData fleet, Machine machine, long nowUnixMs) => machine switch
     {
-        { Stage: MachineStage.Deleting } when nowUnixMs - machine.StageUnixMs >= StuckMs =>
-            Stuck(machine.Name, machine.StageUnixMs, machine.Note,
-                Message.Of("then_forget", $" and run 'nexaloak clouds forget {machine.Name:server}'")),
+        { Stage: MachineStage.Deleting } =>
+            Deletion(machine.Name, machine.StageUnixMs, machine.Note,
+                Message.Of("then_forget", $" and run 'nexaloak clouds forget {machine.Name:server}'")).At(nowUnixMs),
         { IsComing: true } when MachineMembers.IsNameTaken(fleet, machine) => new Verdict(
             VerdictLevel.NeedsYou,
             Message.Of("name_taken", $"Another server joined as {machine.Name:server} while the fleet provisioned one of that name"), 0, "",
@@ -85,13 +86,17 @@ internal static class DeletionFindings
         _ => null,
     };
 
-    private static Verdict Stuck(string server, long sinceUnixMs, string error, Message then) => new(
-        VerdictLevel.NeedsYou,
-        Message.Of("deletion_stuck", $"The deletion of {server:server} is stuck, and it may still be billed"),
+    private static Wait Deletion(string server, long sinceUnixMs, string error, Message then) => new(
+        Message.Of("being_deleted", $"{server:server} is being deleted"),
         sinceUnixMs,
-        Message.Of("keeps_trying", $"The fleet keeps trying."),
+        Words.Sentence(error),
+        StuckMs,
         Message.Of("delete_server", $"Fix the cause ({Cause(error):error}), "
-            + $"or delete the server and its addresses at the provider{then:then}."));
+            + $"or delete the server and its addresses at the provider{then:then}."))
+    {
+        OverdueProblem = Message.Of("deletion_stuck", $"The deletion of {server:server} is stuck, and it may still be billed"),
+        OverdueAction = Message.Of("keeps_trying", $"The fleet keeps trying."),
+    };
 
     private static IEnumerable<Verdict> Superseded(FleetData fleet, int mostPublished) =>
         from pair in MachineMembers.Superseded(fleet, mostPublished)

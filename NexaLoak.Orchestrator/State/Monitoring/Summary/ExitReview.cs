@@ -21,7 +21,14 @@ internal static class ExitReview
         if (view.IsFresh && own is { State: ServerState.Healthy } && SeenByFleet(fleet, self!, own) is { } seen)
         {
             own = seen;
-            findings.Add(new Verdict(VerdictLevel.Handled, $"{view.Name} is {seen.Why}", seen.SinceUnixMs, "", askVoter));
+            Message problem = $"{view.Name} is {seen.Why}";
+            long since = Math.Max(seen.SinceUnixMs, view.Sightings[view.Name].SinceUnixMs);
+            findings.Add(
+                new Wait(problem, since, "", view.MaxRecoveryMs + ServerFindings.TestMs, $"{askVoter} It shows the remedy.")
+                {
+                    OverdueProblem = problem,
+                    Advice = askVoter,
+                }.At(view.NowUnixMs));
         }
         else
         {
@@ -59,7 +66,11 @@ internal static class ExitReview
                 $"Run 'nexaloak doctor' on {view.Name}."),
         ],
         ServerState.New =>
-            [new Verdict(VerdictLevel.Handled, $"The VPN service of {view.Name} is being tested", view.StartedUnixMs, "", Findings.NothingToDo)],
+        [
+            new Wait(
+                $"The VPN service of {view.Name} is being tested", view.StartedUnixMs, "", ServerFindings.TestMs,
+                $"Run 'nexaloak doctor' on {view.Name}.").At(view.NowUnixMs),
+        ],
         _ => [],
     };
 
@@ -72,18 +83,19 @@ internal static class ExitReview
 
         long since = Math.Max(view.LeaderHeardUnixMs, view.StartedUnixMs);
         string voters = Words.List([.. view.Members.Values]);
-        return view.NowUnixMs - since < PatienceMs
-            ? [new Verdict(VerdictLevel.Handled, $"{view.Name} is connecting to the fleet", since, "",
-                "Nothing yet: it takes a few seconds.")]
-            : [new Verdict(
-                VerdictLevel.NeedsYou,
-                $"{view.Name} cannot reach a voter that has a quorum",
-                since,
-                view.IsEntry ? "It forwards to the exits that it has learned since it booted, and learns no new ones."
+        return
+        [
+            new Wait(
+                $"{view.Name} is connecting to the fleet", since, "", PatienceMs,
+                $"Check that nexaloak is running on {voters}, and that {view.Name} can reach their fleet ports.")
+            {
+                OverdueProblem = $"{view.Name} cannot reach a voter that has a quorum",
+                OverdueAction = view.IsEntry ? "It forwards to the exits that it has learned since it booted, and learns no new ones."
                     : view.Vpn.State is VpnServiceState.Unconfigured
                     ? "It has received no VPN config since it booted, and serves no users."
                     : "It keeps the VPN config and the users that it last received.",
-                $"Check that nexaloak is running on {voters}, and that {view.Name} can reach their fleet ports.")];
+            }.At(view.NowUnixMs),
+        ];
     }
 
     private static ServerSummary Own(FleetData fleet, NodeView view, FleetNode self)

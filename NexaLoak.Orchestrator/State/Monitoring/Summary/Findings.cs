@@ -18,6 +18,9 @@ internal static class Findings
     // Longer than any election takes, and than a node needs to tell what it knows.
     private const long PatienceMs = 10_000;
 
+    // Long enough to receive a large snapshot.
+    private const long CatchUpMs = 5 * TimeSpan.MillisecondsPerMinute;
+
     /// <summary>Every finding, the gravest first.</summary>
     public static ImmutableArray<Verdict> All(FleetData fleet, NodeView view, ImmutableArray<ServerSummary> servers)
     {
@@ -56,7 +59,7 @@ internal static class Findings
     [
         .. DomainFindings.Of(fleet, view, servers), .. BanFindings.Of(fleet, view.NowUnixMs), .. RelayFindings.Of(fleet, view.NowUnixMs), .. MachineFindings.Of(fleet, view), .. MembershipFindings.Of(fleet, view), .. UpgradeFindings.Of(fleet, view.NowUnixMs),
         .. MeshReview.Of(fleet), .. OldVersions(fleet, view), .. ControllerFindings.Of(fleet, view),
-        .. ContainmentReview.Findings(fleet, view.NowUnixMs),
+        .. ContainmentReview.Findings(fleet, view),
         .. ObserverFindings.Of(fleet, view.NowUnixMs),
         .. DomainHealthFindings.Of(fleet, view.NowUnixMs),
         .. PortFindings.Of(fleet, view.NowUnixMs),
@@ -95,29 +98,32 @@ internal static class Findings
     {
         if (view.Leader is not null)
         {
-            return new Verdict(VerdictLevel.Handled, Message.Of("catching_up", $"{view.Name:server} is catching up with the fleet"), 0,
-                Message.Of("status_outdated", $"Its status is out of date until then."), NothingToDo);
-        }
-
-        long since = Math.Max(view.LeaderHeardUnixMs, view.StartedUnixMs);
-        if (view.NowUnixMs - since < PatienceMs)
-        {
-            return new Verdict(VerdictLevel.Handled,
-                Message.Of("election", $"No leader at the moment"), since, Message.Of("electing", $"The voters are electing one."),
-                Message.Of("wait_seconds", $"Nothing yet: it takes a few seconds."));
+            return new Wait(
+                Message.Of("catching_up", $"{view.Name:server} is catching up with the fleet"),
+                view.StartOf(ObservedWaits.CatchingUp),
+                Message.Of("status_outdated", $"Its status is out of date until then."),
+                CatchUpMs,
+                Message.Of("check_replica",
+                    $"Run 'nexaloak doctor' on {view.Name:server} to test its disk and its connections, and start any voter that is down."))
+                .At(view.NowUnixMs);
         }
 
         int count = view.Members.Count;
         List<string> others = [.. view.Members.Values.Where(name => name != view.Name).Order(StringComparer.Ordinal)];
-        return new Verdict(
-            VerdictLevel.NeedsYou,
-            Message.Of("no_majority", $"No leader: {view.Name:server} cannot reach a majority of the {count:voters} voters"),
-            since,
-            Message.Of("no_changes_without_leader",
-                $"Without a leader the fleet makes no changes: DNS stays unchanged, and running servers keep serving."),
+        return new Wait(
+            Message.Of("election", $"No leader at the moment"),
+            Math.Max(view.LeaderHeardUnixMs, view.StartedUnixMs),
+            Message.Of("electing", $"The voters are electing one."),
+            PatienceMs,
             Message.Of("restore_majority",
                 $"Check that nexaloak is running on {Message.List(others):servers}, and that the voters can reach each other: "
-                + $"{count / 2 + 1:needed} of {count:voters} are needed."));
+                + $"{count / 2 + 1:needed} of {count:voters} are needed."))
+        {
+            OverdueProblem =
+                Message.Of("no_majority", $"No leader: {view.Name:server} cannot reach a majority of the {count:voters} voters"),
+            OverdueAction = Message.Of("no_changes_without_leader",
+                $"Without a leader the fleet makes no changes: DNS stays unchanged, and running servers keep serving."),
+        }.At(view.NowUnixMs);
     }
 
     // A node that has not said what it knows since the term began, though it has been heard for longer than that takes, can't say it.

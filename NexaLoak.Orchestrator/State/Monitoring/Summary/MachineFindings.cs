@@ -10,6 +10,9 @@ internal static class MachineFindings
     // So long after the last try the operator has seen why, or nobody minds.
     private const long MemoryMs = 6 * 3_600_000L;
 
+    // The leader ends its current step before it gives up a stage.
+    private const long GiveUpMs = 15 * TimeSpan.MillisecondsPerMinute;
+
     /// <summary>What there is to say.</summary>
     public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view)
     {
@@ -17,22 +20,27 @@ internal static class MachineFindings
         return machines.Limits is null && machines.Machines.IsEmpty ? DeletionFindings.Of(fleet, view) :
         [
             .. DeletionFindings.Of(fleet, view),
-            .. machines.Machines.Values.Where(machine => machine.IsStanding && machine.Stage != MachineStage.Serving).Select(UnderWay),
+            .. machines.Machines.Values.Select(machine => UnderWay(machine, view)).OfType<Verdict>(),
             .. machines.Machines.Values.Where(machine => IsGivenUp(machines, machine, view.NowUnixMs)).Select(GivenUp),
             .. Held(fleet, view.NowUnixMs),
             .. CapacityFindings.Of(fleet, view.NowUnixMs),
         ];
     }
 
-    private static Verdict UnderWay(Machine machine) => new(
-        VerdictLevel.Handled,
+    private static Verdict? UnderWay(Machine machine, NodeView view) => machine.StageLimit is not { } limit ? null : new Wait(
         Message.Of("server_stage", $"{machine.Name:server} is {MachineReview.StageOf(machine):stage}"),
         machine.StageUnixMs,
         Message.Join(
             " ",
             Message.Of("provisioned_in", $"{machine.Name:server} was provisioned in {machine.Place:region}, {machine.Cause:cause}."),
             Words.Sentence(machine.Note)),
-        Findings.NothingToDo);
+        (long)limit.TotalMilliseconds + GiveUpMs,
+        Message.Join(
+            " ",
+            Wait.SeeLog(view.Leader ?? view.Name),
+            machine.IsComing
+                ? Message.Of("delete_unless_used", $"Run 'nexaloak clouds delete {machine.Name:server}' unless it has users.")
+                : "")).At(view.NowUnixMs);
 
     private static bool IsGivenUp(FleetMachines machines, Machine machine, long nowUnixMs) =>
         machine is { Stage: MachineStage.Gone, ServedUnixMs: 0, Failure.Length: > 0 } && nowUnixMs - machine.StageUnixMs < MemoryMs

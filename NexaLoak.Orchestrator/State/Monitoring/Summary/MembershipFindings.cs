@@ -6,23 +6,27 @@ namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 /// <summary>Finds what is the matter with who votes, who joins and who leaves.</summary>
 internal static class MembershipFindings
 {
+    // Longer than the leader tries to change the voters, and than a removal waits for such an attempt.
+    private const long ChangeMs = 10 * TimeSpan.MillisecondsPerMinute;
+
     /// <summary>What there is to say.</summary>
     public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view) =>
         fleet.Membership.Voters.IsEmpty ? [] :
         [
-            .. ProviderFindings.Of(fleet, view), .. Promotions(fleet), .. Contests(fleet), .. SeizureFindings.Of(fleet, view),
-            .. Leaving(fleet), .. Unconfirmed(fleet), .. SpareFindings.Of(fleet, view),
+            .. ProviderFindings.Of(fleet, view), .. Promotions(fleet, view), .. Contests(fleet), .. SeizureFindings.Of(fleet, view),
+            .. Leaving(fleet, view), .. Unconfirmed(fleet), .. SpareFindings.Of(fleet, view),
         ];
 
-    private static IEnumerable<Verdict> Promotions(FleetData fleet)
+    private static IEnumerable<Verdict> Promotions(FleetData fleet, NodeView view)
     {
         FleetNode[] summoned = [.. fleet.Nodes.Values.Where(node => node.SummonedUnixMs != 0 && !fleet.Server(node).HasCrashed)];
         if (summoned.Length > 0)
         {
-            yield return new Verdict(
-                VerdictLevel.Handled,
+            yield return new Wait(
                 Message.Of("being_promoted", $"{Names(summoned):servers} {(summoned.Length == 1 ? "is" : "are")} being promoted to voter"),
-                summoned.Min(node => node.SummonedUnixMs), "", Findings.NothingToDo);
+                summoned.Min(node => node.SummonedUnixMs), "", ChangeMs,
+                Message.Of("check_raft_port", $"Run 'nexaloak doctor' on {Names(summoned):servers}, and open the Raft port to the voters."))
+                .At(view.NowUnixMs);
         }
     }
 
@@ -50,17 +54,20 @@ internal static class MembershipFindings
             Message.Of("remove_if_foreign",
                 $"If the server at {offer.UsedFrom:address} is not yours, run 'nexaloak remove {offer.Node:server} --seized'."));
 
-    private static IEnumerable<Verdict> Leaving(FleetData fleet)
+    private static IEnumerable<Verdict> Leaving(FleetData fleet, NodeView view)
     {
         FleetNode[] leaving = [.. fleet.Nodes.Values.Where(node => fleet.Server(node).IsLeaving)];
-        return leaving.Length == 0 ? [] :
+        return leaving.MinBy(node => fleet.Server(node).LeavesAt) is not { } first ? [] :
         [
-            new Verdict(
-                VerdictLevel.Handled,
+            new Wait(
                 Message.Of("servers_leaving", $"{Names(leaving):servers} {(leaving.Length == 1 ? "is" : "are")} leaving the fleet"),
-                leaving.Min(node => fleet.Server(node).DrainedSince ?? 0),
+                fleet.Server(first).DrainedSince ?? 0,
                 Message.Of("users_move", $"Connected users have time to move to other servers."),
-                Findings.NothingToDo),
+                (fleet.Server(first).LeavesAt - fleet.Server(first).DrainedSince ?? 0) + ChangeMs,
+                fleet.Membership.Votes(first)
+                    ? Message.Of("free_vote", $"{first.Name:server} keeps its vote until the fleet has a majority without it. "
+                        + $"Start the voters that are down, or add one with 'nexaloak admit'.")
+                    : Wait.SeeLog(view.Leader ?? view.Name)).At(view.NowUnixMs),
         ];
     }
 

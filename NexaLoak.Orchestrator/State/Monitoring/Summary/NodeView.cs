@@ -23,6 +23,18 @@ internal sealed record NodeView
     /// <summary>How long a voter may be silent until another server takes its vote.</summary>
     public long ReplaceAfterMs { get; init; } = 600_000;
 
+    /// <summary>How long a crashed server must work before it counts as recovered.</summary>
+    public long RecoveryMs { get; init; } = 5_000;
+
+    /// <summary>The same for a VPN service that has failed many times.</summary>
+    public long MaxRecoveryMs { get; init; } = 600_000;
+
+    /// <summary>How long a server may be lost before the fleet provisions a replacement.</summary>
+    public long ProvisionAfterMs { get; init; } = 600_000;
+
+    /// <summary>How long the fleet keeps an unknown server or an orphaned address.</summary>
+    public long OrphanGraceMs { get; init; } = 1_800_000;
+
     /// <summary>How many spare voters the fleet should have.</summary>
     public int WantedSpares { get; init; } = Membership.Spares.DefaultCount;
 
@@ -61,4 +73,10 @@ internal sealed record NodeView
 
     /// <summary>Which kinds of commands the nodes said that they know.</summary>
     public KindAnnouncements Announcements { get; init; } = KindAnnouncements.None;
+
+    /// <summary>When this node first noticed each of the <see cref="ObservedWaits"/> that is in progress.</summary>
+    public ImmutableDictionary<string, long> WaitStarts { get; init; } = ImmutableDictionary<string, long>.Empty;
+
+    /// <summary>When one of the <see cref="ObservedWaits"/> began. One that the node has yet to notice has just begun.</summary>
+    public long StartOf(string wait) => WaitStarts.GetValueOrDefault(wait, NowUnixMs);
 }

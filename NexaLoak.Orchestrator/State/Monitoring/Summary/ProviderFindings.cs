@@ -27,7 +27,6 @@ internal static class ProviderFindings
     private static Verdict Describe(Message provider, (string Voter, ProviderCheck Check)[] failures, bool areAll, NodeView view)
     {
         long since = failures.Min(failure => failure.Check.SinceUnixMs);
-        bool isLasting = view.NowUnixMs - since >= (areAll ? OutageAfterMs : VoterFaultAfterMs);
         Message names = Message.List([.. failures.Select(failure => failure.Voter)]);
         string error = Words.Sentence(failures[0].Check.Error);
         Message action =
@@ -38,14 +37,13 @@ internal static class ProviderFindings
         Message remedy = areAll
             ? Message.Of("check_provider", $"Check the token, and the provider's status: {error:error}")
             : Message.Of("check_provider_access", $"Check the network and the token on {names:servers}: {error:error}");
-        return new Verdict(
-            isLasting ? VerdictLevel.NeedsYou : VerdictLevel.Handled,
-            areAll
-                ? Message.Of("provider_unusable", $"No voter can use {provider:provider}")
-                : Message.Of("provider_unusable_on", $"{names:servers} cannot use {provider:provider}"),
-            since,
-            isLasting ? action : Message.Join(" ", error, action),
-            isLasting ? remedy : Findings.NothingToDo
-        );
+        Message problem = areAll
+            ? Message.Of("provider_unusable", $"No voter can use {provider:provider}")
+            : Message.Of("provider_unusable_on", $"{names:servers} cannot use {provider:provider}");
+        return new Wait(problem, since, Message.Join(" ", error, action), areAll ? OutageAfterMs : VoterFaultAfterMs, remedy)
+        {
+            OverdueProblem = problem,
+            OverdueAction = action,
+        }.At(view.NowUnixMs);
     }
 }

@@ -95,8 +95,7 @@ internal static class SeizureFindings
 
         if (users.InGracePeriod(nowUnixMs) is { Length: > 0 } renewed)
         {
-            yield return new Verdict(
-                VerdictLevel.Handled,
+            yield return Verdict.Notice(
                 Message.Of(
                     "grace_period",
                     $"The compromised UUIDs and URLs of {renewed.Length:count} user{(renewed.Length == 1 ? "" : "s")} are valid until "

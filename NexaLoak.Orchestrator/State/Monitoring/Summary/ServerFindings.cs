@@ -8,6 +8,11 @@ namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 /// <summary>Finds what is the matter with servers.</summary>
 internal static class ServerFindings
 {
+    /// <summary>How long the test of a server that works may take, beyond the time for which it must prove itself.</summary>
+    public const long TestMs = 5 * TimeSpan.MillisecondsPerMinute;
+
+    private const long ReplacementMs = 30 * TimeSpan.MillisecondsPerMinute;
+
     /// <summary>One finding for each kind of trouble, with all servers that have it.</summary>
     public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view, ImmutableArray<ServerSummary> servers)
     {
@@ -18,12 +23,13 @@ internal static class ServerFindings
         return
         [
             .. Find([.. In(ServerState.Crashed).Except(back).Except(rented)], crashed => Crashed(fleet, crashed)),
-            .. Find(rented, crashed => Replaced(fleet, crashed)),
+            .. Find(rented, crashed => Replaced(fleet, view, crashed)),
             .. Find([.. In(ServerState.Down).Except(answering).Except(faulty)], down => Down(fleet, view, down)),
             .. CheckFindings.Faults(fleet, faulty),
             .. Find(In(ServerState.Silent), silent => Silent(fleet, silent)),
             .. Find(In(ServerState.Unknown), Missing),
-            .. Find([.. back, .. answering, .. In(ServerState.New)], tested => Tested(fleet, tested)),
+            .. back.Concat(answering).Concat(In(ServerState.New)).GroupBy(server => Tested(fleet, view, [server]).Level)
+                .Select(tested => Tested(fleet, view, [.. tested])),
         ];
 
         // One that was just rented is silent at first, which calls for nobody.
@@ -45,13 +51,17 @@ internal static class ServerFindings
         Whereabouts(fleet, servers),
         Message.Of("repair_servers", $"Repair {Names(servers):servers}, or restart nexaloak and the VPN service there."));
 
-    private static Verdict Replaced(FleetData fleet, List<ServerSummary> servers) => new(
-        VerdictLevel.Handled,
+    private static Verdict Replaced(FleetData fleet, NodeView view, List<ServerSummary> servers) => new Wait(
         Message.Of("servers_crashed", $"{Names(servers):servers} {Have(servers)} crashed"),
         Since(servers),
         Message.Join(" ", Whereabouts(fleet, servers),
             Message.Of("replacement_planned", $"The fleet provisions a replacement if the outage continues.")),
-        Findings.NothingToDo);
+        view.ProvisionAfterMs + ReplacementMs,
+        Message.Of("repair_or_replace",
+            $"Repair {Names(servers):servers}, or run 'nexaloak replace NAME'. 'nexaloak clouds' shows what holds up an order."))
+    {
+        OverdueProblem = Message.Of("crashed_not_replaced", $"{Names(servers):servers} {Have(servers)} crashed, without a replacement"),
+    }.At(view.NowUnixMs);
 
     private static Verdict Down(FleetData fleet, NodeView view, List<ServerSummary> servers) => new(
         VerdictLevel.NeedsYou,
@@ -71,9 +81,7 @@ internal static class ServerFindings
         IEnumerable<Message> errors = servers.Select(ErrorOf).OfType<Message>();
         List<ServerSummary> failed =
             [.. configured.Where(server => fleet.Services.GetValueOrDefault(server.Name) is not { IsStopped: true })];
-        IEnumerable<Message> remedies = errors.Concat(configured.Except(failed)
-            .Select(server => Message.Of("start_vpn",
-                $"An operator has stopped the VPN service of {server.Name:server}: run 'nexaloak vpn start {server.Name:server}'.")));
+        IEnumerable<Message> remedies = errors.Concat(configured.Except(failed).Select(server => VpnFindings.StartService(server.Name)));
         return Message.Join(" ", failed.Count == 0
             ? remedies
             : remedies.Append(Message.Of("restart_vpn", $"Restart the VPN service of {Names(failed):servers}.")));
@@ -100,7 +108,8 @@ internal static class ServerFindings
             $"{Names(servers):servers} {Have(servers)} never reported"), 0, "",
                 Message.Of("start_nexaloak", $"Start nexaloak on {Names(servers):servers}."));
 
-    private static Verdict Tested(FleetData fleet, List<ServerSummary> servers)
+    /// <summary>The finding for servers that are new or recovering. It is overdue as soon as one of their tests is.</summary>
+    public static Verdict Tested(FleetData fleet, NodeView view, List<ServerSummary> servers)
     {
         // The domain never names those that only others lead to.
         List<ServerSummary> hidden = [.. servers.Where(server => !fleet.Server(fleet.Nodes[server.Name]).HasPublicAddress)];
@@ -111,10 +120,27 @@ internal static class ServerFindings
             ? ""
             : Message.Of("relayed_after_test",
                 $"Users are relayed to {Names(hidden):servers} once a test connection has reached {(hidden.Count == 1 ? "it" : "them")}.");
-        return new Verdict(VerdictLevel.Handled,
-            Message.Of("servers_tested", $"{Names(servers):servers} {Are(servers)} being tested"), Since(servers),
-            Message.Join(" ", domain, relays), Findings.NothingToDo);
+        (long since, long limit) = servers.Select(server => TestOf(fleet, view, server)).MinBy(test => test.SinceUnixMs + test.LimitMs);
+        return new Wait(
+            Message.Of("servers_tested", $"{Names(servers):servers} {Are(servers)} being tested"),
+            since,
+            Message.Join(" ", domain, relays),
+            limit,
+            Message.Of("check_vpn_port",
+                $"Run 'nexaloak doctor' on {Names(servers):servers}, and open the VPN port in the provider's firewall."))
+        {
+            OverdueProblem = Message.Of("test_not_passed", $"{Names(servers):servers} {Have(servers)} not passed the connection test"),
+        }.At(view.NowUnixMs);
     }
+
+    private static (long SinceUnixMs, long LimitMs) TestOf(FleetData fleet, NodeView view, ServerSummary server) => server.State switch
+    {
+        ServerState.Down => (view.StartOf(ObservedWaits.Recovery(server.Name)), view.MaxRecoveryMs + TestMs),
+        ServerState.Crashed => (fleet.Nodes[server.Name].ControlSinceUnixMs, view.RecoveryMs + TestMs),
+
+        // A server is tested again when its address changes.
+        _ => (Math.Max(server.SinceUnixMs, fleet.Nodes[server.Name].HealthSinceUnixMs), TestMs),
+    };
 
     private static Message Whereabouts(FleetData fleet, List<ServerSummary> servers)
     {

@@ -70,17 +70,27 @@ internal static class VpnFindings
                 SetFirstDocument);
         }
 
-        // Whether it stays down is the fleet's verdict, which calls for the operator.
         if (view.Vpn.State is VpnServiceState.Stopped)
         {
-            yield return new Verdict(
-                VerdictLevel.Handled,
-                Message.Of("vpn_exited", $"The VPN service of {view.Name:server} has exited"),
-                0,
-                $"{view.Name}: {Words.Sentence(view.Vpn.ProcessError)}",
-                Message.Of("wait_for_restart", $"Nothing, if it restarts within a minute. Otherwise fix the cause of the exit."));
+            yield return Exited(fleet, view);
         }
     }
+
+    /// <summary>The remedy for a VPN service that an operator has stopped.</summary>
+    public static Message StartService(string server) =>
+        Message.Of("start_vpn", $"An operator has stopped the VPN service of {server:server}: run 'nexaloak vpn start {server:server}'.");
+
+    private static Verdict Exited(FleetData fleet, NodeView view) => new Wait(
+        Message.Of("vpn_exited", $"The VPN service of {view.Name:server} has exited"),
+        view.StartOf(ObservedWaits.EngineRestart),
+        $"{view.Name}: {Words.Sentence(view.Vpn.ProcessError)}",
+        TimeSpan.MillisecondsPerMinute,
+        fleet.Services.GetValueOrDefault(view.Name) is { IsStopped: true }
+            ? StartService(view.Name)
+            : Message.Of("fix_cause", $"Fix the cause: {Words.Sentence(view.Vpn.ProcessError):error}"))
+    {
+        OverdueProblem = Message.Of("vpn_stays_down", $"The VPN service of {view.Name:server} has exited, and has not restarted"),
+    }.At(view.NowUnixMs);
 
     // What the asked node knows of itself is newer than what it has told the fleet. What a server lacks that is not heard, nobody knows.
     private static IEnumerable<(string Server, string Why)> Refusals(FleetData fleet, NodeView view) => fleet.DocumentUses

@@ -1,0 +1,27 @@
+using NexaLoak.Orchestrator.Fleet.Vpn;
+
+namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+
+/// <summary>The waits whose start the state does not record. Each node times them itself, in <see cref="NodeView.WaitStarts"/>.</summary>
+internal static class ObservedWaits
+{
+    public const string CatchingUp = "catching-up";
+    public const string EngineRestart = "engine-restart";
+    public const string PrivateServer = "private-server";
+
+    /// <summary>The wait of a VPN service that answers again, and still counts as down.</summary>
+    public static string Recovery(string server) => $"recovery/{server}";
+
+    /// <summary>The waits that are in progress.</summary>
+    public static IEnumerable<string> Of(FleetData fleet, bool isCatchingUp, VpnReport vpn)
+    {
+        string?[] waits =
+        [
+            isCatchingUp ? CatchingUp : null,
+            vpn.State == VpnServiceState.Stopped ? EngineRestart : null,
+            fleet.Containment.WaitingUsers > 0 ? PrivateServer : null,
+            .. fleet.Services.Keys.Where(server => ServerReview.IsServiceBack(fleet, server)).Select(Recovery),
+        ];
+        return waits.OfType<string>();
+    }
+}
