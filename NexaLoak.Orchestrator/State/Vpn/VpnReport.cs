@@ -14,9 +14,6 @@ internal sealed record VpnReport(VpnServiceState State, string Engine, ulong Doc
     /// <summary>Whether an inbound accepts any active user; <c>null</c> if there is none, or before a config is applied.</summary>
     public bool? AcceptsUsers { get; init; }
 
-    /// <summary>The groups that the inbounds accept, as text.</summary>
-    public string Groups { get; init; } = "";
-
     /// <summary>Both errors; empty when all is well.</summary>
     public string Error => $"{DocumentError} {ProcessError}".Trim();
 }

@@ -1,7 +1,9 @@
+using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Users.Transfer;
 using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Features.Vpn.Impact;
 
 namespace NexaLoak.Orchestrator.Hosting.Modules;
 
@@ -17,6 +19,9 @@ internal sealed class UsersModule : IFeatureModule
             node.OnEveryNode(
                 services => services.AddSingleton<OpenSessions>().AddSingleton<RunningUsers>().AddController<DeviceWatch>(),
                 StartOrder.DeviceLimits
+            );
+            node.OnVoters(services =>
+                services.AddSingleton<IStatusSource>(all => new UserAccessCensus(all.GetRequiredService<ImpactCheck>().Stable))
             );
         }
     }

@@ -60,6 +60,7 @@ internal static class Findings
         .. DomainFindings.Of(fleet, view, servers), .. BanFindings.Of(fleet, view.NowUnixMs), .. RelayFindings.Of(fleet, view.NowUnixMs), .. MachineFindings.Of(fleet, view), .. MembershipFindings.Of(fleet, view), .. UpgradeFindings.Of(fleet, view.NowUnixMs),
         .. MeshReview.Of(fleet), .. OldVersions(fleet, view), .. ControllerFindings.Of(fleet, view),
         .. ContainmentReview.Findings(fleet, view),
+        .. VpnFindings.UsersWithoutLink(view),
         .. ObserverFindings.Of(fleet, view.NowUnixMs),
         .. DomainHealthFindings.Of(fleet, view.NowUnixMs),
         .. PortFindings.Of(fleet, view.NowUnixMs),

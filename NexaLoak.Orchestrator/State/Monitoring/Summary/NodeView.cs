@@ -71,6 +71,9 @@ internal sealed record NodeView
     /// <summary>How its own VPN service fares.</summary>
     public VpnReport Vpn { get; init; } = VpnReport.Elsewhere;
 
+    /// <summary>How many active users the VPN config gives no link, and why the first of them has none.</summary>
+    public (int Count, string Reason) UsersWithoutLink { get; init; } = (0, "");
+
     /// <summary>Which kinds of commands the nodes said that they know.</summary>
     public KindAnnouncements Announcements { get; init; } = KindAnnouncements.None;
 

@@ -38,17 +38,6 @@ internal static class VpnFindings
                         + $"vpn set'."));
         }
 
-        if (view.Vpn is { AcceptsUsers: false, Groups.Length: > 0 })
-        {
-            yield return new Verdict(
-                VerdictLevel.NeedsYou,
-                Message.Of("nobody_can_connect", $"No active user can connect"),
-                0,
-                Message.Of("only_groups", $"The VPN config accepts only users in {view.Vpn.Groups:groups}."),
-                Message.Of("give_group",
-                    $"Give users such a group with 'nexaloak users bulk edit', or go back with 'nexaloak vpn rollback'."));
-        }
-
         if (fleet.Engine.Failure.Length > 0)
         {
             yield return new Verdict(
@@ -75,6 +64,19 @@ internal static class VpnFindings
             yield return Exited(fleet, view);
         }
     }
+
+    /// <summary>The finding for active users who have no link. The headline omits their number, because it is the alert's key.</summary>
+    public static IEnumerable<Verdict> UsersWithoutLink(NodeView view) => view.UsersWithoutLink is not ( > 0 and var count, var why) ? [] :
+    [
+        new Verdict(
+            VerdictLevel.NeedsYou,
+            Message.Of("users_without_link", $"There are active users without a link"),
+            0,
+            Message.Of("count_without_link",
+                $"The VPN config has no entry for {count:count} active user{(count == 1 ? "" : "s")}. {why:reason}"),
+            Message.Of("give_link", $"Find them with 'nexaloak users list'. Change their groups with 'nexaloak users bulk edit', "
+                + $"disable them, or correct the config with 'nexaloak vpn set'.")),
+    ];
 
     /// <summary>The remedy for a VPN service that an operator has stopped.</summary>
     public static Message StartService(string server) =>

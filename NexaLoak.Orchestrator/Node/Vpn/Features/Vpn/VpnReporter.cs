@@ -16,7 +16,6 @@ internal sealed class VpnReporter(VpnSettings settings) : IVpnReporter
     private string _documentError = "";
     private ulong _version;
     private bool? _acceptsUsers;
-    private string _groups = "";
 
     /// <inheritdoc/>
     public VpnReport Report
@@ -28,7 +27,6 @@ internal sealed class VpnReporter(VpnSettings settings) : IVpnReporter
                 return new VpnReport(_state, _engine, _version, _processError, _documentError)
                 {
                     AcceptsUsers = _acceptsUsers,
-                    Groups = _groups,
                 };
             }
         }
@@ -88,7 +86,7 @@ internal sealed class VpnReporter(VpnSettings settings) : IVpnReporter
         bool? accepts = active.Any(user => groups.Any(user.IsIn)) ? true : active.Any() ? false : null;
         lock (_gate)
         {
-            (_acceptsUsers, _groups) = (accepts, string.Join(" or ", groups));
+            _acceptsUsers = accepts;
         }
     }
 
