@@ -16,7 +16,7 @@ internal static class StatusV1
                 JsonType = ApiJson.Default.IReadOnlyListFleetNodeStatus,
             },
             new DirectV1Route(StatusOperations.ListIncidents, "GET /incidents", services =>
-                Results.Json(services.GetRequiredService<StatusReader>().ReadIncidents(), ApiJson.Default.IReadOnlyListIncidentStatus)
+                Results.Json(services.GetRequiredService<StatusReader>().ReadAllIncidents(), ApiJson.Default.IReadOnlyListIncidentStatus)
             )
             {
                 JsonType = ApiJson.Default.IReadOnlyListIncidentStatus,

@@ -68,9 +68,14 @@ internal sealed class StatusReader(
     public IReadOnlyList<FleetNodeStatus> ReadNodes() => Nodes(state.View.Fleet, raft.Status.IsReady);
 
     /// <summary>The newest incidents, the newest last.</summary>
-    public IReadOnlyList<IncidentStatus> ReadIncidents() =>
+    public IReadOnlyList<IncidentStatus> ReadIncidents() => Incidents(StartupIncidents.Omit(state.View.Fleet.Incidents));
+
+    /// <summary>The same with the outages of servers that had yet to serve, as API v1 lists them.</summary>
+    public IReadOnlyList<IncidentStatus> ReadAllIncidents() => Incidents(state.View.Fleet.Incidents);
+
+    private static IncidentStatus[] Incidents(IEnumerable<Incident> incidents) =>
     [
-        .. state.View.Fleet.Incidents.Select(incident => new IncidentStatus(
+        .. incidents.Select(incident => new IncidentStatus(
             incident.Number,
             DateTimeOffset.FromUnixTimeMilliseconds(incident.TimeUnixMs),
             Word(incident.Kind),

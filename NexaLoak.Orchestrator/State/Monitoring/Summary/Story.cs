@@ -9,7 +9,7 @@ internal static class Story
     /// <summary>The newest episodes, the newest first.</summary>
     public static ImmutableArray<Episode> Of(FleetData fleet, int most) =>
     [
-        .. fleet.Incidents.Reverse()
+        .. StartupIncidents.Omit(fleet.Incidents).Reverse()
             .Select(incident => Tell(fleet, incident) is { } episode ? episode with { Server = incident.Node } : null)
             .OfType<Episode>().Take(most),
     ];

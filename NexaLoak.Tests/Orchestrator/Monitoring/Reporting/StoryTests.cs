@@ -29,6 +29,23 @@ internal sealed class StoryTests
         Outcomes((0, IncidentKind.Registered), (2_000, IncidentKind.Assigned), (9 * Day, IncidentKind.Adopted)),
         Is.EqualTo((string?[])["Published in DNS after 2 s"]));
 
+    [TestCase("ServiceLost", "")]
+    [TestCase("ServiceLost Healthy ServiceRestored ServiceLost ServiceRestored", "Healthy ServiceLost ServiceRestored")]
+    [TestCase("ControlLost Crashed ControlRestored Recovered Crashed Recovered", "Crashed Recovered")]
+    [TestCase("Crashed Removed Registered Healthy Crashed Recovered", "Removed Registered Healthy Crashed Recovered")]
+    public void A_server_has_no_outage_before_it_first_serves(string afterJoining, string shown)
+    {
+        IEnumerable<Incident> incidents =
+            $"Registered {afterJoining}".Split(' ').Select(kind => new Incident(1, 0, Enum.Parse<IncidentKind>(kind), "n1", ""));
+
+        Assert.That(string.Join(' ', StartupIncidents.Omit(incidents).Skip(1).Select(incident => incident.Kind)), Is.EqualTo(shown));
+    }
+
+    [Test]
+    public void A_new_server_has_only_joined() => Assert.That(
+        Outcomes((0, IncidentKind.Registered), (1, IncidentKind.ServiceLost), (2, IncidentKind.Healthy), (9_000, IncidentKind.Assigned)),
+        Is.EqualTo((string?[])["Published in DNS after 9 s"]));
+
     private static string?[] Outcomes(params (long Time, IncidentKind Kind)[] incidents)
     {
         FleetData fleet = incidents.Aggregate(
