@@ -43,7 +43,8 @@ internal sealed class FleetSecretBox(SecretStore store, FleetRequests requests) 
         {
             (ulong keyNumber, ByteString sealedText) = store.Seal(name, text)
                 ?? throw new OperatorException(
-                    "This server has no state key; only voters receive it from the leader. Run the command on a voter.");
+                    "This server has no state key; only voters receive it from the leader. Run the command on a voter. "
+                        + "If this is one, check 'nexaloak status'.");
             Command command = toCommand(keyNumber, sealedText);
             command.SecretValues = name == SecretNames.RealityKey ? null : new SecretValues
             {

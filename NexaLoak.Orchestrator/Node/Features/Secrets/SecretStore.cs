@@ -29,6 +29,9 @@ internal sealed class SecretStore(FleetState state, SealKey sealKey, NodeDescrip
             : "";
     }
 
+    /// <summary>The public key that this server's boxes must be sealed for.</summary>
+    public ByteString SealKey { get; } = ByteString.CopyFrom(sealKey.Public);
+
     /// <summary>The state key; <c>null</c> while this server has no box that it can open.</summary>
     public StateKey? KeyIn(FleetSecrets secrets)
     {

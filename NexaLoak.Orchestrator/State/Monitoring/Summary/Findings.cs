@@ -3,6 +3,7 @@ using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
+using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Fleet.Vpn.Keys;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Protos;
@@ -27,7 +28,13 @@ internal static class Findings
         IEnumerable<Verdict> found = view.IsFresh
             ? [.. ServerFindings.Of(fleet, view, servers), .. Beside(fleet, view, servers)]
             : [WithoutLeader(view)];
-        return [.. Trouble(view).Concat(VpnFindings.Of(fleet, view)).Concat(found).OrderByDescending(finding => finding.Level)];
+
+        // Unreadable secrets cause most other findings, whose own remedies would not help.
+        return
+        [
+            .. Trouble(view).Concat(VpnFindings.Of(fleet, view)).Concat(found)
+                .OrderByDescending(finding => (finding.Level, finding.Problem.Code == "secrets_unreadable")),
+        ];
     }
 
     /// <summary>The verdict: as grave as the gravest finding, which stands first.</summary>
@@ -61,6 +68,7 @@ internal static class Findings
         .. MeshReview.Of(fleet), .. OldVersions(fleet, view), .. ControllerFindings.Of(fleet, view),
         .. ContainmentReview.Findings(fleet, view),
         .. VpnFindings.UsersWithoutLink(view),
+        .. SecretFindings.Of(fleet, view),
         .. ObserverFindings.Of(fleet, view.NowUnixMs),
         .. DomainHealthFindings.Of(fleet, view.NowUnixMs),
         .. PortFindings.Of(fleet, view.NowUnixMs),

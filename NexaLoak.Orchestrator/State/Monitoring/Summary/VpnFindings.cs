@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Protos;
 
@@ -24,7 +25,9 @@ internal static class VpnFindings
     /// <summary>What there is to say of all documents, and of the asked node's own service.</summary>
     public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view)
     {
-        List<(string Server, string Why)> refusals = [.. Refusals(fleet, view)];
+        // No file and no other config helps a server that cannot get the secrets.
+        List<(string Server, string Why)> refusals =
+            [.. Refusals(fleet, view).Where(refusal => !SecretFindings.IsLockedOut(fleet, view, refusal.Server))];
         if (refusals.Count > 0)
         {
             Message names = Message.List([.. refusals.Select(refusal => refusal.Server)]);

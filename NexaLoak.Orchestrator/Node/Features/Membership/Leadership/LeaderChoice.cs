@@ -1,13 +1,15 @@
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership.Leadership;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.Membership.Leadership;
 
 /// <summary>
 /// Chooses a better leader: a pure function. Leadership only moves to a voter that has shown that it can use more providers, so it stays
-/// put when a provider is down for all or the fleet's token is wrong, and it cannot go round in a circle.
+/// put when a provider is down for all or the fleet's token is wrong, and it cannot go round in a circle. It never moves to a voter
+/// that cannot read the secrets, which would hand it back.
 /// </summary>
 internal static class LeaderChoice
 {
@@ -25,6 +27,7 @@ internal static class LeaderChoice
         (
             from node in followers.Select(fleet.NodeByRaftId).OfType<FleetNode>()
             where fleet.Server(node).CanLead
+            where KeyHolders.CanRead(fleet, node)
             let usable = fleet.ProviderAccess.Of(node).Where(check => !check.IsFailure).Select(check => check.Provider)
             let cost = Cost(providers.Except(usable))
             where cost < Cost(failures)
