@@ -85,18 +85,43 @@ public sealed class AlertControllerTests
             return time.AdvanceUntilAsync(() => heard.Any(text => Regex.IsMatch(text, alert)), alert);
         }
 
-        RunningWork Start()
-        {
-            var self = new NodeDescription("c1", "n1", "vpn.example.com", "example.com", Path.GetTempPath(), "", new Dictionary<NodeId, string> { [raft.Id] = "n1" });
-            var reader = new StatusReader(
-                self, raft, log.State, new OwnSightings(), new VpnReporter(new VpnSettings(443)), new DataDisk("/", () => long.MaxValue),
-                new DnsAccessReport(), new ControllerRegistry(), new AuxiliaryFiles(NullLogger<AuxiliaryFiles>.Instance), [], time);
-            var plans = new AlertPlanReader(secrets, log.State, new AlertDocument([]), NullLogger<AlertPlanReader>.Instance);
-            return RunningWork.Start(new AlertController(
-                raft, log.State, new FleetProposer(raft, time), reader, plans,
-                new Messenger(self, log.State, time, NullLogger<Messenger>.Instance), new NoCertificate(), time,
-                NullLogger<AlertController>.Instance));
-        }
+        RunningWork Start() => RunningWork.Start(Create(raft, log, secrets, time));
+    }
+
+    [Test]
+    public async Task The_controller_is_degraded_while_no_alert_can_arrive([Values] bool isConfigValid)
+    {
+        await using WebApplication webhook = StubServer.Build();
+        webhook.Run(context => Task.FromResult(context.Response.StatusCode = context.Request.Path == "/hook" ? 200 : 404));
+        await webhook.StartAsync();
+        (var time, var log, var secrets) = (new ManualTimeProvider(), new FakeLog(), new FakeSecrets());
+        log.AddHealthyNodes(3);
+        log.Send(FleetBuilder.Agree());
+        log.Send(FleetBuilder.Judge(3, NodeHealth.Crashed, ControlState.Unreachable));
+        var raft = new FakeRaft(log);
+        raft.Lead(1);
+        raft.Alter(status => status with { IsReady = true, Leader = raft.Id });
+        string Config(string path) => $$"""{ "afterSeconds": 1, "webhooks": ["{{webhook.Urls.Single()}}/{{path}}"] }""";
+        secrets.Texts[SecretNames.Alerts] = isConfigValid ? Config("deleted") : "{";
+        AlertController controller = Create(raft, log, secrets, time);
+        await using var running = RunningWork.Start(controller);
+
+        await time.AdvanceUntilAsync(() => controller.Health.DegradedSince is not null, "it is degraded");
+        secrets.Texts[SecretNames.Alerts] = Config("hook");
+        await time.AdvanceUntilAsync(() => controller.Health.DegradedSince is null, "it recovers");
+    }
+
+    private static AlertController Create(FakeRaft raft, FakeLog log, FakeSecrets secrets, TimeProvider time)
+    {
+        var self = new NodeDescription("c1", "n1", "vpn.example.com", "example.com", Path.GetTempPath(), "", new Dictionary<NodeId, string> { [raft.Id] = "n1" });
+        var reader = new StatusReader(
+            self, raft, log.State, new OwnSightings(), new VpnReporter(new VpnSettings(443)), new DataDisk("/", () => long.MaxValue),
+            new DnsAccessReport(), new ControllerRegistry(), new AuxiliaryFiles(NullLogger<AuxiliaryFiles>.Instance), [], time);
+        var plans = new AlertPlanReader(secrets, log.State, new AlertDocument([]), NullLogger<AlertPlanReader>.Instance);
+        return new AlertController(
+            raft, log.State, new FleetProposer(raft, time), reader, plans,
+            new Messenger(self, log.State, time, NullLogger<Messenger>.Instance), new NoCertificate(), time,
+            NullLogger<AlertController>.Instance);
     }
 
     private static bool IsOfServers(string text) => text.Contains("has crashed", StringComparison.Ordinal);

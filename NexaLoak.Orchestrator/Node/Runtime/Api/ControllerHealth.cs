@@ -18,8 +18,8 @@ internal sealed class ControllerHealth(TimeProvider time)
 
     private readonly Lock _gate = new();
     private (DateTimeOffset Since, long LastFailure, TimeSpan Delay)? _series;
-    private (DateTimeOffset Since, long First, long Last, long Count)? _recurring;
-    private DateTimeOffset? _reportedSince;
+    private (DateTimeOffset Since, long First, long Last, long Count, Exception Error)? _recurring;
+    private (DateTimeOffset Since, Exception Error)? _reported;
     private long? _remindedAt;
 
     /// <summary>Whether a run has failed, and the controller has not recovered since.</summary>
@@ -36,7 +36,7 @@ internal sealed class ControllerHealth(TimeProvider time)
         {
             lock (_gate)
             {
-                return _reportedSince ?? RecurringSince() ?? (IsRetrying ? _series?.Since : null);
+                return _reported?.Since ?? RecurringSince() ?? (IsRetrying ? _series?.Since : null);
             }
         }
     }
@@ -48,7 +48,7 @@ internal sealed class ControllerHealth(TimeProvider time)
         private set => Volatile.Write(ref field, value);
     }
 
-    /// <summary>Its last failure; <c>null</c> before the first.</summary>
+    /// <summary>The last exception that ended a run; <c>null</c> before the first.</summary>
     public Exception? LastError
     {
         get => Volatile.Read(ref field);
@@ -82,8 +82,7 @@ internal sealed class ControllerHealth(TimeProvider time)
     {
         lock (_gate)
         {
-            _reportedSince = error is null ? null : _reportedSince ?? time.GetUtcNow();
-            LastError = error ?? LastError;
+            _reported = error is null ? null : (_reported?.Since ?? time.GetUtcNow(), error);
         }
     }
 
@@ -95,9 +94,8 @@ internal sealed class ControllerHealth(TimeProvider time)
             long now = time.GetTimestamp();
             _recurring =
                 _recurring is { } known && time.GetElapsedTime(known.Last) < MaxRecurrenceGap
-                    ? (known.Since, known.First, now, known.Count + 1)
-                    : (time.GetUtcNow(), now, now, 1);
-            LastError = RecurringSince() is null ? LastError : error;
+                    ? (known.Since, known.First, now, known.Count + 1, error)
+                    : (time.GetUtcNow(), now, now, 1, error);
         }
     }
 
@@ -113,7 +111,7 @@ internal sealed class ControllerHealth(TimeProvider time)
             }
 
             _remindedAt = time.GetTimestamp();
-            return LastError;
+            return _reported?.Error ?? (RecurringSince() is null ? LastError : _recurring?.Error);
         }
     }
 
@@ -125,7 +123,7 @@ internal sealed class ControllerHealth(TimeProvider time)
     {
         lock (_gate)
         {
-            (IsRetrying, _reportedSince, _recurring) = (false, null, null);
+            (IsRetrying, _reported, _recurring) = (false, null, null);
         }
     }
 
