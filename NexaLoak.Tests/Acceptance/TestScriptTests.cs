@@ -110,6 +110,10 @@ public sealed class TestScriptTests
     private static Task<ProgramResult> RunInCopyAsync(string script) => ProgramRun.RunCommandAsync(
     [
         "env", "-C", Repository.Root, "bash", "-ec",
-        $"""copy="$(mktemp -d)"; trap 'rm -r "$copy"' EXIT; cp -r test.sh .ci "$copy"; cd "$copy"; {script}""",
+        $"""
+        copy="$(mktemp -d)"; trap 'rm -r "$copy"' EXIT
+        tar -c --exclude node_modules test.sh .ci | tar -x -C "$copy"
+        cd "$copy"; {script}
+        """,
     ]);
 }

@@ -6,8 +6,8 @@ namespace NexaLoak.Tests.Watchdog;
 
 /// <summary>Prints the progress of the run, and aborts the run when no test has started or finished within the timeout.</summary>
 /// <remarks>
-/// The test platform's --blame-hang-timeout is only the fallback: it cannot name a fixture that hangs in its one-time set-up or
-/// tear-down, and it leaves child processes running.
+/// The test platform's --blame-hang-timeout cannot name a fixture that hangs in its one-time set-up or tear-down, and it leaves
+/// child processes running.
 /// </remarks>
 internal sealed class RunWatchdog : ITestListener, IDisposable
 {

@@ -40,6 +40,7 @@ public sealed class DemoTests
     public Task Scenarios_end_well_beside_each_other() => Task.WhenAll(EndsWellAsync("countries"), EndsWellAsync("announce"));
 
     [Test]
+    [Long]
     public async Task A_kill_from_outside_is_reported_and_an_interrupt_leaves_nothing_behind()
     {
         using DemoProcess demo = await DemoProcess.StartAsync("--nodes", "3");

@@ -45,6 +45,7 @@ internal sealed class TrafficCollapseTests
     }
 
     [Test]
+    [Long]
     public void A_total_outage_never_becomes_the_norm()
     {
         SyntheticUsers users = Usual(30, Habit.AlwaysOn, SecondMondayEvening);
@@ -53,6 +54,7 @@ internal sealed class TrafficCollapseTests
     }
 
     [Test]
+    [Long]
     public void A_few_users_with_most_of_the_bytes_do_not_hide_a_collapse_in_its_second_week()
     {
         SyntheticUsers users = Usual(100, Habit.AlwaysOn, SecondMondayEvening);
@@ -69,6 +71,7 @@ internal sealed class TrafficCollapseTests
     }
 
     [Test]
+    [Long]
     public void Nights_and_weekends_are_no_collapse([Values(Habit.Home, Habit.DeadNights, Habit.Office)] Habit habit) =>
         Assert.That(new SyntheticUsers(80, habit, seed: 2).Run(15 * Day), Has.All.False);
 
