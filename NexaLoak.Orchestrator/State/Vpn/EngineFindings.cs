@@ -7,8 +7,10 @@ namespace NexaLoak.Orchestrator.Fleet.Vpn;
 /// <summary>Describes the distribution of the engine for the status and for alerts.</summary>
 internal static class EngineFindings
 {
+    private const long PreparationMs = 15 * TimeSpan.MillisecondsPerMinute;
+
     /// <summary>The findings, if any.</summary>
-    public static IEnumerable<Verdict> Of(FleetData fleet)
+    public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view)
     {
         foreach (var group in Failures(fleet).GroupBy(failure => (failure.Value.Failed, failure.Value.Error), failure => failure.Key))
         {
@@ -22,13 +24,13 @@ internal static class EngineFindings
 
         if (VpnRevisions.QueuedEngine(fleet) is { Length: > 0 } engine)
         {
-            yield return new Verdict(
-                VerdictLevel.Handled,
+            yield return new Wait(
                 Message.Of("engine_preparing", $"Preparing the rollout of {engine:engine}"),
-                0,
+                view.StartOf(ObservedWaits.EngineRequest),
                 Waiting(fleet),
-                Findings.NothingToDo
-            );
+                PreparationMs,
+                Message.Of("engine_stuck", $"See what is missing with 'nexaloak vpn engine', or run 'nexaloak vpn rollout cancel'.")
+            ).At(view.NowUnixMs);
         }
     }
 

@@ -73,7 +73,7 @@ internal static class Findings
         .. DomainHealthFindings.Of(fleet, view.NowUnixMs),
         .. PortFindings.Of(fleet, view.NowUnixMs),
         .. CheckFindings.Of(fleet, view.NowUnixMs, servers), .. CostFindings.Of(fleet, view),
-        .. VpnRolloutFindings.Of(fleet, view.NowUnixMs), .. RealityKeyFindings.Of(fleet),
+        .. VpnRolloutFindings.Of(fleet, view), .. RealityKeyFindings.Of(fleet),
         .. ClockFindings.Of(fleet), .. TrafficFindings.Of(fleet, view.NowUnixMs), .. WebhookFindings.Of(fleet),
     ];
 

@@ -8,6 +8,10 @@ internal static class ObservedWaits
     public const string CatchingUp = "catching-up";
     public const string EngineRestart = "engine-restart";
     public const string PrivateServer = "private-server";
+    public const string EngineRequest = "engine-request";
+
+    /// <summary>The drain of a server before its engine restarts.</summary>
+    public static string RestartDrain(string server) => $"restart-drain/{server}";
 
     /// <summary>The wait of a VPN service that answers again, and still counts as down.</summary>
     public static string Recovery(string server) => $"recovery/{server}";
@@ -20,6 +24,8 @@ internal static class ObservedWaits
             isCatchingUp ? CatchingUp : null,
             vpn.State == VpnServiceState.Stopped ? EngineRestart : null,
             fleet.Containment.WaitingUsers > 0 ? PrivateServer : null,
+            fleet.Engine.Requested.Length > 0 && !fleet.VpnRollout.IsActive ? EngineRequest : null,
+            .. fleet.RestartDrains.Where(fleet.IsDrainedForRestart).Select(RestartDrain),
             .. fleet.Services.Keys.Where(server => ServerReview.IsServiceBack(fleet, server)).Select(Recovery),
         ];
         return waits.OfType<string>();

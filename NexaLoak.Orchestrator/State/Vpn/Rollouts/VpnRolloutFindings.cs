@@ -8,19 +8,20 @@ internal static class VpnRolloutFindings
 {
     // Longer than any of the planner's own waits.
     private const long StallMs = 15 * TimeSpan.MillisecondsPerMinute;
+    private const long DrainMs = 5 * TimeSpan.MillisecondsPerMinute;
 
     /// <summary>The findings, if any.</summary>
-    public static IEnumerable<Verdict> Of(FleetData fleet, long nowUnixMs)
+    public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view)
     {
         VpnRollout rollout = fleet.VpnRollout;
         if (rollout.IsActive)
         {
             Message headline = Message.Of("rolling_out", $"Rolling out {VpnRevisions.DescribeCandidate(fleet):change}");
             Message remedy = Message.Of("rollout_stuck", $"Run 'nexaloak vpn rollout cancel', and make the change again.");
-            yield return new Wait(headline, rollout.ProgressUnixMs, Progress(fleet), StallMs, remedy).At(nowUnixMs);
+            yield return new Wait(headline, rollout.ProgressUnixMs, Progress(fleet), StallMs, remedy).At(view.NowUnixMs);
         }
 
-        foreach (Verdict finding in EngineFindings.Of(fleet))
+        foreach (Verdict finding in EngineFindings.Of(fleet, view))
         {
             yield return finding;
         }
@@ -44,7 +45,9 @@ internal static class VpnRolloutFindings
                 "draining_for_restart",
                 $"Draining {Message.List(drained):servers} for a restart of the VPN engine"
             );
-            yield return new Verdict(VerdictLevel.Handled, headline, 0, "", Findings.NothingToDo);
+            (long since, string longest) = drained.Min(server => (view.StartOf(ObservedWaits.RestartDrain(server)), server));
+            Message remedy = Message.Of("drain_stuck", $"Run 'systemctl restart nexaloak' on {longest:server}, which ends its drain.");
+            yield return new Wait(headline, since, "", DrainMs, remedy).At(view.NowUnixMs);
         }
     }
 

@@ -1,9 +1,11 @@
+using System.Collections.Immutable;
 using Google.Protobuf;
 using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Orchestrator.State;
@@ -24,7 +26,7 @@ public sealed partial class VpnRolloutPlannerTests
 
     private string Engines => string.Concat(Fleet.Nodes.Keys.Select(Fleet.EngineOn));
 
-    private IEnumerable<Verdict> Shown => VpnRolloutFindings.Of(Fleet, FleetBuilder.Time);
+    private IEnumerable<Verdict> Shown => VpnRolloutFindings.Of(Fleet, RolloutLog.LeaderView);
 
     private int[] Open => [.. Fleet.VpnRollout.Steps.Where(step => step.Value.IsOpen).Select(step => step.Key[1] - '0')];
 
@@ -157,7 +159,7 @@ public sealed partial class VpnRolloutPlannerTests
         Report(1, VpnStepPhase.Passed, isBroken: true);
         Plan();
         Assert.That(Versions, Is.EqualTo("21"));
-        Assert.That(VpnRolloutFindings.Of(Fleet, FleetBuilder.Time + TimeSpan.MillisecondsPerHour).Single().You, Does.Contain("cancel"));
+        Assert.That(ShownAfter(minutes: 15).You, Does.Contain("cancel"));
 
         Plan(VpnRolloutPlanner.CanaryTimeout);
         Assert.That(Versions, Is.EqualTo("11"));
@@ -366,6 +368,34 @@ public sealed partial class VpnRolloutPlannerTests
         );
 
         static Command Drain(bool isOver = false) => new() { DrainForRestart = new DrainForRestart { IsOver = isOver } };
+    }
+
+    [Test]
+    public void A_drain_that_does_not_end_needs_the_operator()
+    {
+        Serve(3);
+        _log.Require(new Command { DrainForRestart = new DrainForRestart() });
+        Assert.That(ShownAfter(minutes: 4).Level, Is.EqualTo(VerdictLevel.Handled));
+        Assert.That(ShownAfter(minutes: 5).You, Does.Contain("'systemctl restart nexaloak' on n1"));
+    }
+
+    [Test]
+    public void A_download_that_does_not_end_needs_the_operator()
+    {
+        Serve(2);
+        Install(Xray);
+        Assert.That(ShownAfter(minutes: 14).Level, Is.EqualTo(VerdictLevel.Handled));
+        Assert.That(ShownAfter(minutes: 15).You, Does.Contain("'nexaloak vpn engine'"));
+    }
+
+    private Verdict ShownAfter(int minutes)
+    {
+        NodeView view = RolloutLog.LeaderView with
+        {
+            NowUnixMs = FleetBuilder.Time + (minutes * TimeSpan.MillisecondsPerMinute),
+            WaitStarts = ObservedWaits.Of(Fleet, false, VpnReport.Elsewhere).ToImmutableDictionary(wait => wait, _ => FleetBuilder.Time),
+        };
+        return VpnRolloutFindings.Of(Fleet, view).Single();
     }
 
     private void Serve(int servers, Command? agreement = null)
