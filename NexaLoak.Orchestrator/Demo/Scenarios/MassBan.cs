@@ -1,10 +1,9 @@
-using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Demo.Events;
 using NexaLoak.Orchestrator.Demo.Processes;
 
 namespace NexaLoak.Orchestrator.Demo.Scenarios;
 
-/// <summary>All servers but one are banned at once: one leaves the domain, and the others stay until a human has looked.</summary>
+/// <summary>All servers but one are banned at once: they leave DNS, because the observers still reach that one.</summary>
 internal sealed class MassBan : IScenario
 {
     private const int Rounds = 8;
@@ -20,7 +19,6 @@ internal sealed class MassBan : IScenario
         await using CensoredCountry country = await CensoredCountry.FoundAsync(context, cancellationToken);
         DemoServer spared = await context.LeaderAsync(cancellationToken);
         DemoServer[] banned = [.. context.Fleet.Servers.Where(server => server != spared)];
-        int before = context.Fleet.Board.Dns.Count;
         foreach (DemoServer server in banned)
         {
             server.IsLeaving = true;
@@ -28,16 +26,16 @@ internal sealed class MassBan : IScenario
         }
 
         await context.ExpectAsync(
-            () => banned.Count(server => context.ServerIn(server)?.State == "banned") == 1 && context.Reports(FindingCodes.BanSuspected),
-            Deadline, "the fleet does not hold the bans back", cancellationToken);
+            () => banned.All(server => context.ServerIn(server)?.State == "banned") && context.Fleet.Board.Dns.Count == 1,
+            Deadline, "the blocked servers stay in DNS", cancellationToken);
         await country.PassAsync(spared, Rounds, cancellationToken);
-        if (context.Fleet.Board.Dns.Count != before - 1)
+        if (context.Fleet.Board.Dns.Count != 1)
         {
-            throw new DemoException($"DNS lists {context.Fleet.Board.Dns.Count} servers instead of {before - 1}.");
+            throw new DemoException($"DNS lists {context.Fleet.Board.Dns.Count} servers instead of 1.");
         }
 
         context.Fleet.Report(new NoteEvent(
-            $"{banned.Length} of {context.Fleet.Servers.Count} servers were banned at once, and DNS still lists {before - 1}"));
+            $"{banned.Length} of {context.Fleet.Servers.Count} servers were banned at once, and DNS lists only the one that works"));
         foreach (DemoServer server in banned)
         {
             country.Free(server);

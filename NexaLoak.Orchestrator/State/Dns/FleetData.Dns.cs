@@ -2,6 +2,7 @@ using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Fleet.Dns;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet;
@@ -11,6 +12,14 @@ internal sealed partial record FleetData
 {
     /// <summary>What the leader knows about the domain's certificate and DNS zones.</summary>
     public DomainHealth DomainHealth { get; init; } = DomainHealth.None;
+
+    /// <summary>The server that an A or AAAA record with this address points to.</summary>
+    public FleetNode? NodeByRecord(string address) =>
+        NodeByAddress(address) ?? Nodes.GetValueOrDefault(Ipv6.FirstOrDefault(server => server.Value == address).Key ?? "");
+
+    /// <summary>Whether DNS commands may contain an address. Older versions reject IPv6, so that waits for the end of an upgrade.</summary>
+    public bool AcceptsRecordAddress(string address) =>
+        FleetRules.IsAddress(address) || (FleetRules.IsIpv6(address) && CommandKinds.IsAgreed(this, Command.KindOneofCase.ReportIpv6));
 
     /// <summary>The name of new URLs and links: the primary one, once every server accepts it.</summary>
     /// <param name="configured">The result for a fleet that does not replicate its main name yet.</param>

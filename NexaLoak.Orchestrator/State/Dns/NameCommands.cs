@@ -128,8 +128,8 @@ internal static class NameCommands
     /// <summary>The leader tells which records of others it found, and whether it can keep the names in line.</summary>
     public static Transition Report(FleetData fleet, ReportRecords report, CommandOrigin origin)
     {
-        if (!AreDistinct(report.Found, IsFound, found => found.RecordId)
-            || !AreDistinct(report.Notes, IsNote, note => note.Address)
+        if (!AreDistinct(report.Found, found => IsFound(fleet, found), found => found.RecordId)
+            || !AreDistinct(report.Notes, note => IsNote(fleet, note), note => note.Address)
             || !report.Emptied.All(fleet.Names.Retiring.Contains))
         {
             return Transition.Refused(fleet, "The report has a malformed or duplicate entry, or too many entries.");
@@ -230,8 +230,10 @@ internal static class NameCommands
     private static bool AreDistinct<T>(IReadOnlyCollection<T> items, Func<T, bool> isValid, Func<T, string> key) =>
         items.Count <= FleetLimits.FoundRecords && items.All(isValid) && items.DistinctBy(key).Count() == items.Count;
 
-    private static bool IsFound(FoundRecordRecord found) => DomainName.IsValid(found.Name) && FleetRules.IsAddress(found.Address)
+    private static bool IsFound(FleetData fleet, FoundRecordRecord found) =>
+        DomainName.IsValid(found.Name) && fleet.AcceptsRecordAddress(found.Address)
         && found.RecordId.Length > 0 && FleetRules.IsText(found.RecordId) && FleetRules.IsText(found.Comment);
 
-    private static bool IsNote(AddressNote note) => FleetRules.IsAddress(note.Address) && note.Text.Length > 0 && FleetRules.IsText(note.Text);
+    private static bool IsNote(FleetData fleet, AddressNote note) =>
+        fleet.AcceptsRecordAddress(note.Address) && note.Text.Length > 0 && FleetRules.IsText(note.Text);
 }

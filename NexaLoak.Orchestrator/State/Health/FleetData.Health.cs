@@ -11,6 +11,10 @@ internal sealed partial record FleetData
     public ImmutableSortedDictionary<ReportKey, ServiceReport> Reports { get; init; } =
         ImmutableSortedDictionary<ReportKey, ServiceReport>.Empty;
 
+    /// <summary>The servers' probes of each other's IPv6 addresses.</summary>
+    public ImmutableSortedDictionary<ReportKey, Ipv6Report> Ipv6Reports { get; init; } =
+        ImmutableSortedDictionary<ReportKey, Ipv6Report>.Empty;
+
     /// <summary>The health of each live node's VPN service, by node name.</summary>
     public ImmutableSortedDictionary<string, ServiceVerdict> Services { get; init; } =
         ImmutableSortedDictionary.Create<string, ServiceVerdict>(StringComparer.Ordinal);

@@ -33,6 +33,15 @@ internal static class HealthCommandTable
                     report => new Command { ReportChecks = report.Checks }
                 )
             ),
+            FromAnyServer(
+                Kind.ReportIpv6,
+                (fleet, command, origin) => Ipv6Probes.Report(fleet, command.ReportIpv6, origin),
+                new ExitReport(
+                    RelayReport.ReportOneofCase.Ipv6Probes,
+                    command => new RelayReport { Ipv6Probes = command.ReportIpv6 },
+                    report => new Command { ReportIpv6 = report.Ipv6Probes }
+                )
+            ),
             FromLeader(Kind.JudgeChecks, (fleet, command, _) => CheckCommands.Judge(fleet, command.JudgeChecks)),
             FromAnyServer(
                 Kind.ReportApplied,

@@ -10,6 +10,7 @@ internal sealed class HealthStatePart : IStatePart
     public void Encode(FleetData fleet, FleetSnapshot snapshot)
     {
         snapshot.Reports.AddRange(fleet.Reports.Select(report => Record(report.Key, report.Value)));
+        snapshot.Ipv6Reports.AddRange(fleet.Ipv6Reports.Select(report => report.Value.ToRecord(report.Key)));
         snapshot.Services.AddRange(fleet.Services.Select(service => service.Value.ToRecord(service.Key)));
         snapshot.Checks.AddRange(fleet.Checks.Select(server => server.Value.ToRecord(server.Key)));
     }
@@ -26,6 +27,7 @@ internal sealed class HealthStatePart : IStatePart
                     )
                 )
             ),
+            Ipv6Reports = FleetData.Empty.Ipv6Reports.AddRange(snapshot.Ipv6Reports.Select(Ipv6Report.From)),
             Services = FleetData.Empty.Services.AddRange(
                 snapshot.Services.Select(service => KeyValuePair.Create(service.Name, ServiceVerdict.From(service)))
             ),
@@ -39,6 +41,9 @@ internal sealed class HealthStatePart : IStatePart
         fleet with
         {
             Reports = fleet.Reports.RemoveRange(fleet.Reports.Keys.Where(key => key.Observer == node.Name || key.Target == node.Name)),
+            Ipv6Reports = fleet.Ipv6Reports.RemoveRange(
+                fleet.Ipv6Reports.Keys.Where(key => key.Observer == node.Name || key.Target == node.Name)
+            ),
             Services = fleet.Services.Remove(node.Name),
             Checks = fleet.Checks.Remove(node.Name),
         };

@@ -36,7 +36,9 @@ internal static class Extract
             Checks = FleetData.Empty.Checks.AddRange(fleet.Checks.Where(server => server.Key == name)),
             DocumentUses = FleetData.Empty.DocumentUses.AddRange(fleet.DocumentUses.Where(use => use.Key == name)),
             Rollout = fleet.Rollout?.For(name),
-            Ipv6 = FleetData.Empty.Ipv6.AddRange(fleet.Ipv6.Where(server => server.Key == name)),
+            Ipv6 = FleetData.Empty.Ipv6.AddRange(fleet.Ipv6.IntersectBy(
+                Ipv6Probes.TargetsOf(fleet, name).Select(node => node.Name).Append(name), server => server.Key)),
+            Ipv6Reports = FleetData.Empty.Ipv6Reports.AddRange(fleet.Ipv6Reports.Where(report => report.Key.Observer == name)),
             ClockSkews = FleetData.Empty.ClockSkews.AddRange(fleet.ClockSkews.Where(skew => skew.Key == name)),
             Bans = FleetBans.None with { Bans = OwnBan(fleet.Bans, self) },
             Membership = FleetMembership.None with { Revocations = fleet.Membership.Revocations },

@@ -78,7 +78,7 @@ public sealed class BanVerdictTests
     }
 
     [Test]
-    public void Of_many_bans_at_once_a_few_are_carried_out_and_an_operator_decides_on_the_others()
+    public void Many_bans_at_once_stand_beside_a_server_that_is_reached_and_an_operator_can_overrule_them()
     {
         var fleet = new BannedFleet(10);
         for (int round = 0; round < 20; round++)
@@ -86,8 +86,7 @@ public sealed class BanVerdictTests
             fleet.Round(Three, 1, 2, 3, 4, 5, 6, 7, 8, 9);
         }
 
-        Assert.That(fleet.Banned.Count(), Is.EqualTo(3));
-        Assert.That(fleet.BanOf(9), Has.Property("State").EqualTo(BanState.Held).And.Property("HeldBecause").Contains("at most 3 of 10"));
+        Assert.That(fleet.Banned, Is.EquivalentTo(Enumerable.Range(1, 9)));
 
         fleet.State.Send(new Command { SettleBan = new SettleBan { Name = "n9", IsBanned = true } });
         fleet.State.Send(new Command { SettleBan = new SettleBan { Name = "n8" } });
@@ -105,7 +104,7 @@ public sealed class BanVerdictTests
             fleet.Round(Three, 1);
         }
 
-        Assert.That(fleet.Banned, Is.EqualTo([1]), "half is left");
+        Assert.That(fleet.Banned, Is.EqualTo([1]), "the other is reached");
         for (int round = 0; round < 20; round++)
         {
             fleet.Round(Three, 2);

@@ -116,12 +116,28 @@ public sealed class DiagnosisTests
     }
 
     [Test]
-    public void Bans_that_are_held_back_name_the_entry_server_that_still_works()
+    public void Held_bans_stand_once_any_address_is_reached([Values] bool isEntry)
     {
         _fleet = _fleet with { Machines = FleetMachines.None };
-        Change(_fleet.Nodes["n4"] with { IsEntry = true });
+        Change(_fleet.Nodes["n4"] with { IsEntry = isEntry });
+        Rounds("DDDD");
+        Assert.That(_fleet.Bans.Bans.Values.Select(ban => ban.HeldBecause).Distinct(), Is.EqualTo(["no other server is available."]));
         Rounds("DDD.");
-        Assert.That(_fleet.Bans.Bans["n3"].HeldBecause, Is.EqualTo("users there connect only through the entry server n4."));
+        Assert.That(Standing, Is.EqualTo(["n1", "n2", "n3"]));
+    }
+
+    [Test]
+    public void No_network_loses_the_last_server_that_it_reaches()
+    {
+        _fleet = _fleet with { Machines = FleetMachines.None };
+        for (int round = 0; round < 5; round++)
+        {
+            Rounds("...D", network: "AS2", count: 1);
+            Rounds("DDD.", count: 1);
+        }
+
+        Assert.That(Standing, Is.EqualTo(["n1", "n2"]));
+        Assert.That(_fleet.Bans.Bans["n3"].HeldBecause, Is.EqualTo("users in AS2 reach no other server."));
     }
 
     [Test]
@@ -278,7 +294,7 @@ public sealed class DiagnosisTests
             Bans = FleetBans.None,
         };
         Rounds("DD..");
-        Assert.That(Standing, Is.EqualTo(["n1"]));
+        Assert.That(Standing, Is.EqualTo(["n1", "n2"]));
         Assert.That(BanJudge.Judge(_fleet, new BanRules(), _now), Is.Empty);
         Assert.That(_fleet.Bans.Bans.Values.Select(ban => ban.Diagnosed), Has.All.EqualTo(BlockCause.None));
         Assert.That(_fleet.Bans.Observers.Values.Single().HasReachedControl, Is.False);

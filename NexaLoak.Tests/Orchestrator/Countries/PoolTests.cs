@@ -139,7 +139,7 @@ public sealed class PoolTests
         string[] Shown(string name) => [.. Plan(name).Changes.Select(change => change.Subject.Node)];
 
         DomainPlan Plan(string name, params DomainRecord[] records) =>
-            DomainPlanner.Plan(log.State.View.Fleet, new DomainContent("c1", 60, [.. records]), new PlanContext("c1", name, 1, 0.5, [], FleetBuilder.Time));
+            DomainPlanner.Plan(log.State.View.Fleet, new DomainContent("c1", 60, [.. records]), new PlanContext("c1", name, 1, [], FleetBuilder.Time));
     }
 
     [Test]
@@ -163,7 +163,7 @@ public sealed class PoolTests
 
         string[] Shown(string name) =>
         [
-            .. DomainPlanner.Plan(fleet.Fleet, new DomainContent("c1", 60, []), new PlanContext("c1", name, 1, 0.5, [], FleetBuilder.Time)).Changes.Select(change => change.Subject.Node)
+            .. DomainPlanner.Plan(fleet.Fleet, new DomainContent("c1", 60, []), new PlanContext("c1", name, 1, [], FleetBuilder.Time)).Changes.Select(change => change.Subject.Node)
                 .Order(StringComparer.Ordinal),
         ];
     }

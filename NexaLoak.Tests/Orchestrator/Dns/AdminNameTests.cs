@@ -29,11 +29,11 @@ public sealed class AdminNameTests
         DomainPlan plan = DomainPlanner.Plan(
             _fleet,
             new DomainContent("c1", 60, []),
-            new PlanContext("c1", Admin, 1, 0.5, [], FleetBuilder.Time)
+            new PlanContext("c1", Admin, 1, [], FleetBuilder.Time)
         );
 
         Assert.That(plan.Changes.Select(change => change.Subject.Node), Is.EquivalentTo(["n1", "n3"]));
-        Assert.That(FleetPools.Behind(_fleet, Admin).Nodes.Keys, Is.EqualTo(["n1", "n3"]), "for IPv6");
+        Assert.That(FleetPools.Behind(_fleet, Admin).Nodes.Keys, Is.EqualTo(["n1", "n3"]));
         Assert.That(_fleet.CommonNames, Is.EqualTo(["vpn.example.com"]));
         Assert.That(Extract.For(_fleet, "n5").Names.Admin, Is.Empty);
     }
@@ -55,7 +55,7 @@ public sealed class AdminNameTests
             Membership = _fleet.Membership with { Voters = [1, 2, 3] },
             Access = _fleet.Access with { Dashboard = isServed ? DashboardMode.On : DashboardMode.Off },
         };
-        var context = new PlanContext("c1", Admin, 1, 0.5, [], FleetBuilder.Time);
+        var context = new PlanContext("c1", Admin, 1, [], FleetBuilder.Time);
 
         DomainPlan plan = DomainPlanner.Plan(_fleet, new DomainContent("c1", 60, []), context);
 

@@ -60,7 +60,8 @@ internal sealed class DomainPlannerProperties
         {
             content = content.After(change, plan.Context.Term);
             bool shrinks = change.Subject.Kind == OperationKind.UnassignIp && change.Reason != UnassignReason.Duplicate;
-            if (shrinks && !content.Owned.Any(record => Serves(plan.Fleet, record)))
+            IEnumerable<DomainRecord> manual = content.Foreign.Where(record => record is { Owner: null, IsProxied: false });
+            if (shrinks && !content.Owned.Concat(manual).Any(record => Serves(plan.Fleet, record)))
             {
                 return false;
             }
@@ -70,13 +71,11 @@ internal sealed class DomainPlannerProperties
     });
 
     [Test]
-    public void The_domain_does_not_fall_below_its_share_of_the_judged_nodes() => Check(plan =>
-    {
-        int judged = plan.Fleet.Nodes.Values.Count(node => node.Health != NodeHealth.Unknown);
-        int before = Published(plan.Fleet, plan.Content);
-        int after = Published(plan.Fleet, After(plan));
-        return after >= before || after >= Math.Ceiling(judged * plan.Context.MinPublishedShare);
-    });
+    public void No_crashed_server_stays_beside_one_that_serves() => Check(plan =>
+        !plan.Context.Deferred.IsEmpty
+        || plan.Content.Owned.Any(record => record.Owner!.Term > plan.Context.Term)
+        || !After(plan).Owned.Any(record => Serves(plan.Fleet, record))
+        || After(plan).Owned.All(record => plan.Fleet.NodeByAddress(record.Address) is { Health: not NodeHealth.Crashed }));
 
     [Test]
     public void A_duplicate_is_deleted_only_while_its_address_stays() => Check(plan =>
@@ -121,9 +120,6 @@ internal sealed class DomainPlannerProperties
 
     private static DomainContent After(PlanCase plan) =>
         plan.Plan().Changes.Aggregate(plan.Content, (content, change) => content.After(change, plan.Context.Term));
-
-    private static int Published(FleetData fleet, DomainContent content) =>
-        content.Owned.Select(record => record.Address).Distinct().Count(address => fleet.NodeByAddress(address) is not null);
 
     private static bool Serves(FleetData fleet, DomainRecord record) => fleet.NodeByAddress(record.Address) is { } node && Serves(fleet, node);
 

@@ -1,6 +1,7 @@
 using NexaLoak.Orchestrator.Features.Dns;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Providers.Dns;
+using NexaLoak.Tests.Orchestrator.Bans;
 using NexaLoak.Tests.Orchestrator.State;
 using NUnit.Framework;
 
@@ -9,7 +10,7 @@ namespace NexaLoak.Tests.Orchestrator.Dns;
 [TestFixture]
 internal sealed class DomainPlannerTests
 {
-    private static readonly PlanContext Context = new("c1", "vpn.example.com", 5, 0.5, Deferred: [], FleetBuilder.Time);
+    private static readonly PlanContext Context = new("c1", "vpn.example.com", 5, Deferred: [], FleetBuilder.Time);
 
     [Test]
     public void Additions_come_before_removals()
@@ -27,13 +28,40 @@ internal sealed class DomainPlannerTests
     }
 
     [Test]
-    public void More_crashes_than_half_of_the_fleet_are_not_believed()
+    public void Any_number_of_crashed_servers_leave_beside_one_that_works()
     {
-        DomainPlan plan = Plan(Fleet(5, crashed: [1, 2, 3]), Owned("a", 1), Owned("b", 2), Owned("c", 3), Owned("d", 4), Owned("e", 5));
+        DomainPlan plan = Plan(Fleet(3, crashed: [1, 2]), Owned("a", 1), Owned("b", 2), Owned("c", 3));
         Assert.That(Texts(plan), Is.EqualTo(["unassign 10.0.0.1 of n1, record a (Crashed)", "unassign 10.0.0.2 of n2, record b (Crashed)"]));
-        Assert.That(plan.Frozen,
-            Does.Contain("at 10.0.0.1, 10.0.0.2, 10.0.0.3, but at least 3 addresses must stay").And.Contain("held back: 1."));
-        Assert.That(plan.Notes, Is.EqualTo(new Dictionary<string, string> { ["10.0.0.3"] = plan.Frozen }));
+        Assert.That(plan.Frozen, Is.Empty);
+    }
+
+    [Test]
+    public void A_server_that_drains_for_a_restart_does_not_satisfy_the_guard()
+    {
+        DomainPlan plan = Plan(Fleet(2, crashed: [1]) with { RestartDrains = ["n2"] }, Owned("b", 2));
+        Assert.That(plan.Changes, Is.Empty);
+        Assert.That(plan.Notes, Is.EqualTo(new Dictionary<string, string> { ["10.0.0.2"] = plan.Frozen }));
+    }
+
+    [TestCase(false, ExpectedResult = 1)]
+    [TestCase(true, ExpectedResult = 0)]
+    public int An_operators_record_of_a_working_server_satisfies_the_guard_unless_it_is_proxied(bool isProxied) =>
+        Plan(Fleet(2, crashed: [1]), Owned("a", 1), Owned("b", 2) with { Owner = null, IsProxied = isProxied }).Changes.Length;
+
+    [Test]
+    public void A_banned_server_returns_when_the_last_other_one_fails()
+    {
+        var fleet = new BannedFleet(2);
+        for (int round = 0; round < 5; round++)
+        {
+            fleet.Round(["AS1"], 1);
+        }
+
+        Assert.That(Plan(fleet.Fleet, Owned("b", 2)).Changes, Is.Empty);
+        fleet.State.Send(FleetBuilder.Judge(2, NodeHealth.Crashed, ControlState.Unreachable));
+        DomainPlan plan = Plan(fleet.Fleet, Owned("b", 2));
+        Assert.That(Texts(plan), Is.EqualTo(["assign 10.0.0.1 to n1", "unassign 10.0.0.2 of n2, record b (Crashed)"]));
+        Assert.That(plan.Frozen, Does.Contain("banned servers"));
     }
 
     [Test]

@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
-using NexaLoak.Orchestrator.Features.Dns;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Orchestrator.Bans;
 using NexaLoak.Tests.Orchestrator.State;
@@ -15,20 +14,6 @@ namespace NexaLoak.Tests.Orchestrator.Dns;
 [Slow]
 public sealed class Ipv6Tests
 {
-    [Test]
-    public void A_banned_server_keeps_its_other_address_and_a_crashed_one_does_not()
-    {
-        var fleet = new BannedFleet();
-        fleet.State.Send(new Command { AnnounceIpv6 = new AnnounceIpv6 { Address = "2001:db8::2" } }, 2);
-        fleet.State.Send(new Command { AnnounceIpv6 = new AnnounceIpv6 { Address = "2001:db8::3" } }, 3);
-        fleet.State.Send(new Command { SettleBan = new SettleBan { Name = "n2", IsBanned = true } });
-        Assert.That(Ipv6Choice.Wanted(fleet.Fleet), Is.EqualTo(new Dictionary<string, string> { ["n2"] = "2001:db8::2" }),
-            "n3 is not in DNS yet");
-
-        fleet.State.Send(FleetBuilder.Judge(2, NodeHealth.Crashed, ControlState.Unreachable));
-        Assert.That(Ipv6Choice.Wanted(fleet.Fleet), Is.Empty);
-    }
-
     [TestCase("2001:DB8::2")]
     [TestCase("fe80::1")]
     [TestCase("::ffff:10.0.0.1")]

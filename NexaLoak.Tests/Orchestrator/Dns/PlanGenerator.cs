@@ -29,10 +29,9 @@ internal static class PlanGenerator
         from reports in Gen.Elements(ServiceState.Unknown, ServiceState.Up, ServiceState.Up, ServiceState.Down).ArrayOf(count * count)
         from records in Record().ListOf()
         from deferred in Gen.Frequency((3, Gen.Constant(0)), (1, Gen.Choose(1, MaxNodes)))
-        from share in Gen.Elements(0.5, 0.5, 0.0, 1.0)
         from names in Names()
         let all = records.Take(12).Select((record, index) => record with { Id = $"r{index}" }).ToImmutableArray()
-        select new PlanCase(names(Fleet(nodes, reports), all), all, new PlanContext("c1", Name, Term, share, Deferred(deferred, all), FleetBuilder.Time));
+        select new PlanCase(names(Fleet(nodes, reports), all), all, new PlanContext("c1", Name, Term, Deferred(deferred, all), FleetBuilder.Time));
 
     private static Gen<(NodeHealth Health, ControlState Control)> Node() =>
         from health in Gen.Elements(NodeHealth.Unknown, NodeHealth.Healthy, NodeHealth.Healthy, NodeHealth.Crashed)

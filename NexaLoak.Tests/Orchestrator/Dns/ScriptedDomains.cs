@@ -11,6 +11,4 @@ internal sealed class ScriptedDomains(ConcurrentDictionary<string, ScriptedDomai
     public IServiceDomain Find(string name) => names.GetOrAdd(name, static name => new ScriptedDomain(name));
 
     public IServiceDomain FindProxied(string name) => Find(name);
-
-    public IServiceDomain FindIpv6(string name) => Find($"ipv6.{name}");
 }

@@ -114,12 +114,28 @@ internal sealed class EntryServerTests
 
         IEnumerable<string> Planned(string name) =>
             DomainPlanner
-                .Plan(
-                    Fleet,
-                    new DomainContent("c1", 60, []),
-                    new PlanContext("c1", name, 5, 0.5, [], FleetBuilder.Time) { MostPublished = 1 }
-                )
+                .Plan(Fleet, new DomainContent("c1", 60, []), new PlanContext("c1", name, 5, [], FleetBuilder.Time) { MostPublished = 1 })
                 .Changes.Select(change => change.Subject.Node);
+    }
+
+    [Test]
+    public void Banned_servers_leave_DNS_beside_it_and_stay_in_subscriptions()
+    {
+        Array.ForEach(["n1", "n2", "n3"], name => Send(
+                new Command
+                {
+                    SettleBan = new SettleBan { Name = name, IsBanned = true },
+                }
+            ));
+        var content = new DomainContent("c1", 60, [new("a", FleetBuilder.Address(1), new("c1", "n1", 1), 60)]);
+
+        DomainPlan plan = DomainPlanner.Plan(Fleet, content, new PlanContext("c1", "vpn.example.com", 5, [], FleetBuilder.Time));
+
+        Assert.That(
+            plan.Changes.Select(change => $"{change.Subject.Kind} {change.Subject.Node}"),
+            Is.EqualTo(["AssignIp n4", "UnassignIp n1"])
+        );
+        Assert.That(ServerOrder.For(Fleet, Anna, "", "", FleetBuilder.Time), Has.Count.EqualTo(4));
     }
 
     [TestCase("", 0)]

@@ -15,7 +15,7 @@ namespace NexaLoak.Tests.Orchestrator.Health;
 [FixtureLifeCycle(LifeCycle.InstancePerTestCase)]
 internal sealed class LostServiceTests
 {
-    private static readonly PlanContext Context = new("c1", "vpn.example.com", 5, 0.5, ImmutableHashSet<OperationSubject>.Empty, FleetBuilder.Time);
+    private static readonly PlanContext Context = new("c1", "vpn.example.com", 5, ImmutableHashSet<OperationSubject>.Empty, FleetBuilder.Time);
 
     private readonly FakeLog _log = new();
 

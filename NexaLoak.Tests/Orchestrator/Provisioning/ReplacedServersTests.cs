@@ -32,13 +32,6 @@ public sealed class ReplacedServersTests
     }
 
     [Test]
-    public void Without_successors_half_of_the_servers_stay_however_slowly_they_are_banned()
-    {
-        Assert.That(JudgeBan("n1"), Is.Empty);
-        Assert.That(JudgeBan("n2"), Does.Contain("less than half of the 3 servers"));
-    }
-
-    [Test]
     public void Every_crashed_server_leaves_DNS_when_the_earlier_ones_have_successors([Values] bool isProvisioned)
     {
         for (int lost = 1; lost <= 6; lost++)
@@ -51,7 +44,8 @@ public sealed class ReplacedServersTests
 
         Crash("n7");
         Crash("n8");
-        Assert.That(PlanDns("n7", "n8", "n9").Frozen, Does.Contain("at least 2 addresses must stay"), "the guard still works");
+        Crash("n9");
+        Assert.That(PlanDns("n7", "n8", "n9").Frozen, Does.Contain("no working address"), "the guard still works");
     }
 
     [Test]
@@ -223,6 +217,6 @@ public sealed class ReplacedServersTests
                 60,
                 [.. published.Select(name => new DomainRecord(name, _fleet.Nodes[name].Address, new("c1", name, 1), 60))]
             ),
-            new PlanContext("c1", "vpn.example.com", 1, 0.5, Deferred: [], _now)
+            new PlanContext("c1", "vpn.example.com", 1, Deferred: [], _now)
         );
 }

@@ -7,6 +7,7 @@ using NexaLoak.Orchestrator.Fleet.Alerts;
 using NexaLoak.Orchestrator.Fleet.Announcements;
 using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Fleet.Countries;
+using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Mesh;
 using NexaLoak.Orchestrator.Fleet.Mesh.Guests;
@@ -71,7 +72,9 @@ public sealed class ExtractTests
         ClockSkews = fleet.ClockSkews.RemoveRange(fleet.ClockSkews.Keys.Where(node => node != name)),
 
         // Whoever has links to all has to know where they are.
-        Ipv6 = fleet.Mesh.IsOn ? fleet.Ipv6 : fleet.Ipv6.RemoveRange(fleet.Ipv6.Keys.Where(node => node != name)),
+        Ipv6 = fleet.Mesh.IsOn ? fleet.Ipv6 : fleet.Ipv6.RemoveRange(fleet.Ipv6.Keys.Where(node => node != name)
+            .Except(Ipv6Probes.TargetsOf(fleet, name).Select(node => node.Name))),
+        Ipv6Reports = fleet.Ipv6Reports.RemoveRange(fleet.Ipv6Reports.Keys.Where(key => key.Observer != name)),
         Guests = fleet.Guests.SetItems(fleet.Guests.Values.Select(guest => KeyValuePair.Create(guest.Id, guest.Gate == fleet.Nodes[name].RaftId
             ? guest with { Name = "other", AddedUnixMs = 1 }
             : new Guest { Id = guest.Id, Gate = guest.Gate, Name = "other", AddedUnixMs = 1, Key = ByteString.CopyFromUtf8("x"), SharedKey = ByteString.CopyFromUtf8("x") }))),

@@ -44,7 +44,7 @@ public sealed class CdnTests
         Assert.That(Shown("vpn.example.com"), Does.Not.Contain("n2"));
 
         string[] Shown(string name) =>
-            [.. DomainPlanner.Plan(fleet.Fleet, new DomainContent("c1", 60, []), new PlanContext("c1", name, 1, 0.5, [], FleetBuilder.Time)).Changes.Select(change => change.Subject.Node)];
+            [.. DomainPlanner.Plan(fleet.Fleet, new DomainContent("c1", 60, []), new PlanContext("c1", name, 1, [], FleetBuilder.Time)).Changes.Select(change => change.Subject.Node)];
     }
 
     [Test]

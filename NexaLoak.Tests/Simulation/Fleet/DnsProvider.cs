@@ -22,8 +22,6 @@ internal sealed class DnsProvider(World world, Server caller, string domain) : I
 
     public IServiceDomain FindProxied(string name) => Find(name);
 
-    public IServiceDomain FindIpv6(string name) => throw new NotSupportedException();
-
     public Task<DnsZone> ReadZoneAsync(string name, CancellationToken cancellationToken) =>
         Task.FromResult(new DnsZone(RequireZone(name), Inactive: null));
 

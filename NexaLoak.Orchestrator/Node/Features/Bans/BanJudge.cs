@@ -1,22 +1,19 @@
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Fleet.Containment;
-using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Fleet.Dns;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
-using NexaLoak.Orchestrator.Fleet.Provisioning;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.Bans;
 
 /// <summary>
-/// Decides which servers are banned, by the diagnosis of each network: a pure function. An observer may lie or err, so many servers leave
-/// DNS at once only after a new address has proven that this helps.
+/// Decides which servers are banned, by the diagnosis of each network: a pure function. A ban is held back until it satisfies the
+/// <see cref="RemovalGuard"/>.
 /// </summary>
 internal static class BanJudge
 {
     private const double EnoughUsers = 0.5;
-    private const double MostOfDomain = 0.3;
-    private const long LimitMs = 600_000;
 
     /// <summary>The verdicts that change.</summary>
     public static IReadOnlyList<JudgeBan> Judge(FleetData fleet, BanRules rules, long nowUnixMs)
@@ -67,7 +64,7 @@ internal static class BanJudge
             return new JudgeBan { Name = node.Name };
         }
 
-        string held = isStanding || isTrial ? "" : WhyHeld(fleet, node, cut, nowUnixMs);
+        string held = isStanding || isTrial ? "" : WhyHeld(fleet, node, tested, cut);
         return new JudgeBan
         {
             Name = node.Name,
@@ -124,7 +121,7 @@ internal static class BanJudge
     private static IEnumerable<FleetNode> NewerThan(FleetData fleet, long unixMs) =>
         fleet.Nodes.Values.Where(node => fleet.Server(node).Works && BanRepairs.AddressSince(fleet, node) > unixMs);
 
-    private static string WhyHeld(FleetData fleet, FleetNode node, NetworkDiagnosis[] cut, long nowUnixMs)
+    private static string WhyHeld(FleetData fleet, FleetNode node, NetworkDiagnosis[] tested, NetworkDiagnosis[] cut)
     {
         NetworkDiagnosis[] current = [.. cut.Where(network => network.IsCurrent && network.Servers[node.Name].Reach.BadRounds > 0)];
         if (current.Length == 0)
@@ -132,39 +129,24 @@ internal static class BanJudge
             return "no observer confirms the block at the moment.";
         }
 
-        bool isProven = current.All(network =>
-            NewerThan(fleet, network.Servers[node.Name].Reach.SinceUnixMs)
-                .Any(other => Reaches(network, other))
-        );
-        bool Reaches(NetworkDiagnosis network, FleetNode other) =>
-            fleet.Server(other).AcceptsUsers && network.Servers.GetValueOrDefault(other.Name)?.Cause == BlockCause.None;
-
-        // The guards keep servers in DNS, where a private one never is. Its new addresses have a daily budget.
-        if (isProven || Disclosure.IsPrivate(fleet, node))
+        // The guard keeps servers in DNS, where a private one never is. Its new addresses have a daily budget.
+        if (Disclosure.IsPrivate(fleet, node))
         {
             return "";
         }
 
-        int left = fleet.Nodes.Values.Count(other => other != node && fleet.Server(other).Serves);
-        if (left == 0 || current.All(network => network.IsCutOff))
+        FleetNode[] others = [.. fleet.Nodes.Values.Where(other => other != node)];
+        if (!current.Any(network => RemovalGuard.IsSatisfied(fleet, others, network)))
         {
-            return fleet.Nodes.Values.FirstOrDefault(other =>
-                fleet.Server(other).Role == ServerRole.Entry && current.All(network => Reaches(network, other))) is { } entry
-                ? $"users there connect only through the entry server {entry.Name}."
-                : "no other server is available.";
+            return "no other server is available.";
         }
 
-        int all = ReplacedServers.Remaining(fleet)
-            .Count(other => !fleet.Server(other).IsDrained && fleet.Machines.Of(other.Name) is not { IsComing: true });
-        if (left * 2 < all)
-        {
-            return $"less than half of the {all} servers would be left.";
-        }
-
-        int most = Math.Max(1, (int)(MostOfDomain * all));
-        int lately = fleet.Nodes.Values.Count(other =>
-            fleet.Bans.Of(other) is { State: BanState.Standing, IsConfirmed: false } ban && nowUnixMs - ban.SinceUnixMs < LimitMs);
-        return lately < most ? "" : $"at most {most} of {all} servers are removed for bans within {LimitMs / 60_000} minutes.";
+        NetworkDiagnosis? dependent = tested.FirstOrDefault(network =>
+            network.IsCurrent
+            && network.Servers.Values.Any(result => result.Cause != BlockCause.None)
+            && RemovalGuard.IsSatisfied(fleet, [node], network)
+            && !RemovalGuard.IsSatisfied(fleet, others, network));
+        return dependent is null ? "" : $"users in {dependent.Network} reach no other server.";
     }
 
     private static bool Changes(FleetData fleet, JudgeBan verdict, Ban? known) => known is null

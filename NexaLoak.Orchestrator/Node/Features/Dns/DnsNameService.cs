@@ -31,7 +31,7 @@ internal sealed class DnsNameService(
                 one.RecordId,
                 one.Name,
                 one.Address,
-                fleet.NodeByAddress(one.Address)?.Name,
+                fleet.NodeByRecord(one.Address)?.Name,
                 one.IsProxied,
                 one.Comment.NullIfEmpty()
             )),

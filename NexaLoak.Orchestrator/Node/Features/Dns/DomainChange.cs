@@ -12,8 +12,8 @@ namespace NexaLoak.Orchestrator.Features.Dns;
 internal sealed record DomainChange(OperationSubject Subject, DomainRecord? Record, UnassignReason Reason)
 {
     /// <summary>Adds a record for a node.</summary>
-    public static DomainChange Assign(FleetNode node, string domain) =>
-        new(new OperationSubject(OperationKind.AssignIp, node.Name, node.Address, "") { Domain = domain }, null, UnassignReason.Unspecified);
+    public static DomainChange Assign(FleetNode node, string address, string domain) =>
+        new(new OperationSubject(OperationKind.AssignIp, node.Name, address, "") { Domain = domain }, null, UnassignReason.Unspecified);
 
     /// <summary>Takes over a record of somebody else.</summary>
     public static DomainChange Adopt(DomainRecord record, FleetNode node, string domain) =>

@@ -41,6 +41,13 @@ internal sealed class DomainContent
     /// <summary>The records of this cluster, by address, the newest first among those of one address.</summary>
     public ImmutableArray<DomainRecord> Owned { get; }
 
+    /// <summary>The A records among <see cref="Owned"/>. A server counts as published by its A record.</summary>
+    public IEnumerable<DomainRecord> OwnedIpv4 => Owned.Where(record => !FleetRules.IsIpv6(record.Address));
+
+    /// <summary>The records that lead users to their address: ours, and an operator's that are proxied only if ours are.</summary>
+    public IEnumerable<DomainRecord> Usable =>
+        Owned.Concat(Foreign.Where(record => record.Owner is null && record.IsProxied == _isProxied));
+
     /// <summary>All others: touched only if an operator wants that.</summary>
     public ImmutableArray<DomainRecord> Foreign { get; }
 

@@ -15,7 +15,7 @@ internal static class DomainNotes
     public static ImmutableArray<FoundRecord> Found(FleetData fleet, DomainContent content, string name) =>
     [
         .. content.Foreign
-            .Where(record => fleet.NodeByAddress(record.Address) is not null)
+            .Where(record => fleet.NodeByRecord(record.Address) is not null)
             .Take(FleetLimits.FoundRecords)
             .Select(record => new FoundRecord(name, record.Address, record.Id)
             {
@@ -38,7 +38,7 @@ internal static class DomainNotes
 
         foreach (DomainRecord record in content.Foreign)
         {
-            if (fleet.NodeByAddress(record.Address) is { } node)
+            if (fleet.NodeByRecord(record.Address) is { } node)
             {
                 notes.TryAdd(record.Address, FleetRules.ToText(Foreign(fleet, record, node, name)));
             }

@@ -38,7 +38,7 @@ internal sealed class DomainReporter(FleetState state, FleetProposer proposer)
         if (names[0].Content is { } content)
         {
             report.Listing = new DomainListing();
-            report.Listing.Published.AddRange(content.Owned.DistinctBy(record => record.Address).Select(record => new PublishedRecord
+            report.Listing.Published.AddRange(content.OwnedIpv4.DistinctBy(record => record.Address).Select(record => new PublishedRecord
             {
                 Address = record.Address,
                 Node = record.Owner!.Node,
@@ -69,6 +69,7 @@ internal sealed class DomainReporter(FleetState state, FleetProposer proposer)
         List<FoundRecord> found =
         [
             .. names.SelectMany(name => name.Plan?.Found ?? [])
+                .Where(record => fleet.AcceptsRecordAddress(record.Address))
                 .Concat(known.Found.Where(record => unlisted.Contains(record.Name)).Select(record => record with { IsWanted = false }))
                 .Take(FleetLimits.FoundRecords)
                 .OrderBy(record => record.Name, StringComparer.Ordinal)
@@ -76,6 +77,7 @@ internal sealed class DomainReporter(FleetState state, FleetProposer proposer)
                 .ThenBy(record => record.RecordId, StringComparer.Ordinal),
         ];
         ImmutableSortedDictionary<string, string> notes = names.SelectMany(name => name.Plan?.Notes ?? FleetNames.None.Notes)
+            .Where(note => fleet.AcceptsRecordAddress(note.Key))
             .Concat(names[0].Plan is null ? known.Notes : [])
             .DistinctBy(note => note.Key)
             .Take(FleetLimits.FoundRecords)

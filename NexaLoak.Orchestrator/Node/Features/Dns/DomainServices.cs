@@ -17,6 +17,5 @@ internal static class DomainServices
         .AddController<NameAnnouncer>()
         .AddController<NameRollout>()
         .AddController<Reconciler>()
-        .AddController<ZoneStatusController>()
-        .AddController<Ipv6Reconciler>();
+        .AddController<ZoneStatusController>();
 }

@@ -79,7 +79,7 @@ internal sealed partial class NameRollout(
     {
         try
         {
-            return !(await new DomainClient(domains.Find(name), Raft, options, Time).ListAsync(lost)).Owned.IsEmpty;
+            return (await new DomainClient(domains.Find(name), Raft, options, Time).ListAsync(lost)).OwnedIpv4.Any();
         }
         catch (DnsException error)
         {

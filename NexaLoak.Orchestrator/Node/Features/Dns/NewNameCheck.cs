@@ -20,7 +20,7 @@ internal sealed class NewNameCheck(IServiceDomains domains)
         try
         {
             IReadOnlyList<DomainRecord> records = await domains.FindProxied(name).ListAsync(cancellationToken);
-            return records.FirstOrDefault(record => record.Owner is null && fleet.NodeByAddress(record.Address) is null) is { } foreign
+            return records.FirstOrDefault(record => record.Owner is null && fleet.NodeByRecord(record.Address) is null) is { } foreign
                 ? throw OperatorException.Invalid(
                     $"{name} already points to {foreign.Address}, and its visitors would also be sent to the VPN servers. "
                         + "Choose a name that is not in use, or delete that record."

@@ -12,6 +12,11 @@ internal sealed partial class OperationExecutor(
     /// <summary>Makes a change; returns the failure when it could not be made.</summary>
     public async Task<DnsException?> ExecuteAsync(DomainChange change, ulong term, CancellationToken lost)
     {
+        if (!state.View.Fleet.AcceptsRecordAddress(change.Subject.Address))
+        {
+            return await ExecuteWithoutIntentAsync(change, term, lost).ConfigureAwait(false);
+        }
+
         CommandReply begun = await proposer.ProposeAsync(new Command { BeginOperation = change.Intent() }, term, lost).ConfigureAwait(false);
         DnsException? failure = await WriteAsync(change, term, lost).ConfigureAwait(false);
         if (failure is null)
@@ -46,6 +51,18 @@ internal sealed partial class OperationExecutor(
                 await CompleteAsync(operation.Id, term, complete => complete.Abandoned = abandoned, lost).ConfigureAwait(false);
             }
         }
+    }
+
+    // AAAA records must follow their servers during an upgrade too. The next leader finds an unfinished change when it lists the name.
+    private async Task<DnsException?> ExecuteWithoutIntentAsync(DomainChange change, ulong term, CancellationToken lost)
+    {
+        DnsException? failure = await WriteAsync(change, term, lost).ConfigureAwait(false);
+        if (failure is null)
+        {
+            LogDone(change, "not recorded");
+        }
+
+        return failure;
     }
 
     private bool IsHere(OperationSubject subject) => subject.Domain == client.Name || (isMain && subject.Domain.Length == 0);

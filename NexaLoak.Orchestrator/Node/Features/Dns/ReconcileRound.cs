@@ -16,11 +16,14 @@ internal sealed partial class ReconcileRound(
     ReconcilerOptions options,
     ILogger<ReconcileRound> logger)
 {
+    // The changes that were refused in this pass, and have no operation to store the error and to delay the retry.
+    private readonly Dictionary<OperationSubject, DnsException> _unrecorded = [];
     private string _told = "";
 
     /// <summary>Runs the pass as the leader of <paramref name="term"/>.</summary>
     public async Task<RoundResult> RunAsync(ulong term, CancellationToken lost)
     {
+        _unrecorded.Clear();
         try
         {
             DomainContent content = await client.ListAsync(lost).ConfigureAwait(false);
@@ -55,7 +58,7 @@ internal sealed partial class ReconcileRound(
             Tell(plan);
             if (plan.Changes.IsEmpty)
             {
-                return RoundResult.Settled(content, plan);
+                return RoundResult.Settled(content, plan) with { Failure = _unrecorded.Values.FirstOrDefault() };
             }
 
             // Planned anew for each change: the fleet may have changed while the last one was made.
@@ -74,6 +77,10 @@ internal sealed partial class ReconcileRound(
             {
                 // Only this change is refused; the others need not wait for it.
                 LogChangeRefused(change, failure.Message);
+                if (state.View.Fleet.UnfinishedOn(change.Subject) is null)
+                {
+                    _unrecorded[change.Subject] = failure;
+                }
             }
             else
             {
@@ -83,12 +90,12 @@ internal sealed partial class ReconcileRound(
     }
 
     private DomainPlan Plan(DomainContent content, ulong term) =>
-        Plan(content, term, [.. Waiting(term).Select(operation => operation.Subject)]);
+        Plan(content, term, [.. Waiting(term).Select(operation => operation.Subject), .. _unrecorded.Keys]);
 
     private DomainPlan Plan(DomainContent content, ulong term, ImmutableHashSet<OperationSubject> deferred) =>
         DomainPlanner.Plan(
             Disclosure.ToAnyone(state.View.Fleet),
-            content, new PlanContext(options.Cluster, client.Name, term, options.MinPublishedShare, deferred, proposer.NowUnixMs)
+            content, new PlanContext(options.Cluster, client.Name, term, deferred, proposer.NowUnixMs)
             {
                 MostPublished = options.MostPublished,
             });

@@ -26,7 +26,4 @@ internal sealed record ReconcilerOptions
 
     /// <summary>How many servers a name shows at most. The others are a reserve.</summary>
     public int MostPublished { get; init; } = UsualMostPublished;
-
-    /// <summary>Share of the addresses that the domain should have that stays in it even when more of their nodes are judged to have crashed.</summary>
-    public double MinPublishedShare { get; init; } = 0.5;
 }

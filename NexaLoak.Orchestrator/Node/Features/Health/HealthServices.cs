@@ -1,3 +1,4 @@
+using System.Net;
 using NexaLoak.Orchestrator.Features.Health.Checks;
 using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Fleet;
@@ -12,6 +13,11 @@ internal static class HealthServices
         .AddSingleton(options)
         .AddSingleton<IProbeBudget, ProbeBudget>()
         .AddController<ServiceProber>();
+
+    /// <summary>Registers the probes of IPv6 addresses. A server without one only withdraws the address that it had before.</summary>
+    public static IServiceCollection AddIpv6Probes(this IServiceCollection services, IPAddress? own) => services
+        .AddSingleton<IIpv6Probe, Ipv6Probe>()
+        .AddController(all => ActivatorUtilities.CreateInstance<Ipv6Prober>(all, own?.ToString() ?? ""));
 
     /// <summary>Registers the checks of a server that runs its own engine.</summary>
     public static IServiceCollection AddEngineChecks(this IServiceCollection services, CheckSite site) => services

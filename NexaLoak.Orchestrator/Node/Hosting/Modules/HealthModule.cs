@@ -14,6 +14,7 @@ internal sealed class HealthModule : IFeatureModule
     {
         node.OnEveryNode(services => services.AddWatching(node.Configuration.Detection), StartOrder.ServiceProbes);
         node.OnEveryNode(services => services.AddSingleton<IStatusSource>(new RecoveryDelays(node.Configuration.Detection)));
+        node.OnEveryNode(services => services.AddIpv6Probes(node.Configuration.Ipv6), StartOrder.Addresses);
         node.OnVoters(services => services.AddJudging(), StartOrder.FailureDetection);
         node.OnEveryNode(services => services.AddSingleton(node.Configuration.Detection.Checks).AddController<CheckReporter>());
         if (node.Configuration.Vpn.Run is not VpnRun.Elsewhere)

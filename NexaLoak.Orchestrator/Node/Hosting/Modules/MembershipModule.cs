@@ -1,4 +1,3 @@
-using System.Net;
 using NexaLoak.Orchestrator.Features.Membership.Leaving;
 using NexaLoak.Orchestrator.Features.Membership.Registration;
 using NexaLoak.Orchestrator.Features.Membership.Versions;
@@ -13,7 +12,6 @@ internal sealed class MembershipModule : IFeatureModule
     public void AddServices(NodeBuilder node)
     {
         NodeConfiguration configuration = node.Configuration;
-        IPEndPoint? ipv6 = configuration.Ipv6 is { } address ? new(address, configuration.Vpn.Port) : null;
         var self = new LocalNode(
             configuration.Self.Name,
             configuration.Address.ToString(),
@@ -21,7 +19,7 @@ internal sealed class MembershipModule : IFeatureModule
             configuration.Api.ToString()
         );
         var files = new VoterFiles(configuration.Tls.Certificate, configuration.RevocationFile);
-        node.OnEveryNode(services => services.AddSecondAddress(ipv6).AddAddressTaking(configuration.DataDirectory), StartOrder.Addresses);
+        node.OnEveryNode(services => services.AddAddressTaking(configuration.DataDirectory), StartOrder.Addresses);
         node.OnVoters(services => services.AddVersions().AddRegistration(self), StartOrder.Registration);
         node.OnEveryNode(
             services =>

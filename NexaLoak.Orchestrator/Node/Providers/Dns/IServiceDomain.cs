@@ -15,7 +15,7 @@ internal interface IServiceDomain
     /// <summary>Whether the provider answers with its own addresses, and passes requests on to those of the records.</summary>
     bool IsProxied => false;
 
-    /// <summary>All address records of the name, ours and others', in the provider's order.</summary>
+    /// <summary>All A and AAAA records of the name, ours and others', in the provider's order.</summary>
     Task<IReadOnlyList<DomainRecord>> ListAsync(CancellationToken cancellationToken);
 
     /// <summary>Adds a record for <paramref name="address"/>.</summary>

@@ -11,7 +11,4 @@ internal interface IServiceDomains
 
     /// <summary>Any name that leads through the provider's own network.</summary>
     IServiceDomain FindProxied(string name);
-
-    /// <summary>The IPv6 addresses of any name.</summary>
-    IServiceDomain FindIpv6(string name);
 }

@@ -74,7 +74,7 @@ internal static class OperationCommands
 
     private static string? WhyNotBegin(FleetData fleet, OperationSubject subject, UnassignReason reason)
     {
-        if (!FleetRules.IsName(subject.Node) || !FleetRules.IsAddress(subject.Address) || !FleetRules.IsText(subject.RecordId))
+        if (!FleetRules.IsName(subject.Node) || !fleet.AcceptsRecordAddress(subject.Address) || !FleetRules.IsText(subject.RecordId))
         {
             return "The operation's node, address or record is malformed.";
         }
@@ -84,7 +84,7 @@ internal static class OperationCommands
             return "The fleet does not serve the operation's domain.";
         }
 
-        if (subject.Kind is OperationKind.AssignIp or OperationKind.AdoptIp && fleet.NodeByAddress(subject.Address)?.Name != subject.Node)
+        if (subject.Kind is OperationKind.AssignIp or OperationKind.AdoptIp && fleet.NodeByRecord(subject.Address)?.Name != subject.Node)
         {
             return $"{subject.Address} is not the address of node {subject.Node}.";
         }
@@ -163,9 +163,10 @@ internal static class OperationCommands
     {
         (OperationKind kind, string node, string address, _) = done.Subject;
 
-        // What is published is what the main name shows; and without a duplicate the address is still there.
+        // What is published is the main name's A records; and without a duplicate the address is still there.
         string main = fleet.MainName(fleet.Names.Configured.GetValueOrDefault(fleet.NodeByRaftId(origin.Proposer)?.Name ?? "", ""));
-        if ((done.Subject.Domain.Length > 0 && done.Subject.Domain != main) || done.Reason == UnassignReason.Duplicate)
+        if ((done.Subject.Domain.Length > 0 && done.Subject.Domain != main) || done.Reason == UnassignReason.Duplicate
+            || FleetRules.IsIpv6(address))
         {
             return fleet;
         }

@@ -8,7 +8,7 @@ namespace NexaLoak.Orchestrator.Fleet.Dns.Operations;
 /// <summary>What an operation does, and to what. At most one operation on a subject is unfinished at any time.</summary>
 /// <param name="Kind">What is done.</param>
 /// <param name="Node">The node that it is about.</param>
-/// <param name="Address">The IPv4 address that the record holds.</param>
+/// <param name="Address">The address that the record holds.</param>
 /// <param name="RecordId">The DNS provider's id of the record to delete or to change; empty for an assignment.</param>
 internal sealed record OperationSubject(OperationKind Kind, string Node, string Address, string RecordId)
 {

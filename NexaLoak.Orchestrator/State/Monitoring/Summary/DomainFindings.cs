@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Dns;
 using NexaLoak.Orchestrator.Fleet.Dns.Operations;
+using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
@@ -24,7 +25,7 @@ internal static class DomainFindings
         healthy.RemoveAll(server => !fleet.Server(fleet.Nodes[server.Name]).HasPublicAddress);
         healthy.RemoveAll(server => Disclosure.IsPrivate(fleet, fleet.Nodes[server.Name]));
         healthy.RemoveAll(server => fleet.IsDrainedForRestart(server.Name));
-        List<ServerSummary> noted = [.. healthy.Where(server => fleet.Names.Notes.ContainsKey(server.Address))];
+        List<ServerSummary> noted = [.. healthy.Where(server => NoteOf(fleet, server) is not null)];
         List<ServerSummary> waiting = fleet.Published.Count >= view.MostPublished ? [] : [.. healthy.Where(server => !server.IsPublished).Except(noted)];
         if (noted.Count > 0)
         {
@@ -35,8 +36,14 @@ internal static class DomainFindings
         {
             Message names = Message.List([.. found.Select(record => record.Name).Distinct(StringComparer.Ordinal)]);
             Message targets = Message.List(
-                [.. found.Select(record => fleet.NodeByAddress(record.Address)?.Name ?? record.Address).Distinct().Order(StringComparer.Ordinal)]);
+                [.. found.Select(record => fleet.NodeByRecord(record.Address)?.Name ?? record.Address).Distinct().Order(StringComparer.Ordinal)]);
             yield return found.Key ? Adopted(targets, names) : Found(targets, names);
+        }
+
+        string[] unreachable = [.. fleet.Ipv6.Keys.Where(server => Ipv6Probes.StateOf(fleet, server) == ServiceState.Down)];
+        if (unreachable.Length > 0)
+        {
+            yield return Ipv6Unreachable(fleet, unreachable);
         }
 
         if (fleet.Domain.Frozen.Length > 0)
@@ -66,11 +73,27 @@ internal static class DomainFindings
         }
     }
 
+    private static string? NoteOf(FleetData fleet, ServerSummary server) => fleet.Names.Notes
+        .Where(note => fleet.NodeByRecord(note.Key)?.Name == server.Name && !fleet.Names.Found.Exists(found => found.Address == note.Key))
+        .Select(note => note.Value)
+        .FirstOrDefault();
+
+    private static Verdict Ipv6Unreachable(FleetData fleet, string[] servers)
+    {
+        Message probers = Message.List([.. servers.SelectMany(server => Ipv6Probes.ProbersOf(fleet, server)).Distinct()]);
+        return new Verdict(
+            VerdictLevel.NeedsYou,
+            Message.Of("ipv6_unreachable", $"{Message.List(servers):servers} cannot be reached over IPv6"),
+            0,
+            Message.Of("ipv6_not_published", $"The probes from {probers:servers} fail, so these IPv6 addresses are not published."),
+            Message.Of("fix_ipv6", $"Check the IPv6 route and firewall at both ends, or remove 'ipv6' from the faulty server's config."));
+    }
+
     private static Verdict Noted(FleetData fleet, List<ServerSummary> servers) => new(
         VerdictLevel.NeedsYou,
         Message.Of("dns_records_wrong", $"The DNS records of {ServerFindings.Names(servers):servers} are incorrect"),
         0,
-        string.Join(' ', servers.Select(server => $"{server.Name}: {Words.Sentence(fleet.Names.Notes[server.Address])}")),
+        string.Join(' ', servers.Select(server => $"{server.Name}: {Words.Sentence(NoteOf(fleet, server)!)}")),
         Message.Of("correct_records", $"Correct these records at the DNS provider."));
 
     private static Verdict Found(Message servers, Message names) => new(

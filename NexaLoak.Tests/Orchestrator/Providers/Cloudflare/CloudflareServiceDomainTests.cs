@@ -133,8 +133,9 @@ public sealed class CloudflareServiceDomainTests
         await Records.AddAsync(_fixture.Emulator.ZoneId, Foreign("192.0.2.2", comment) with { Name = "sub.vpn.example.com" }, null, ct);
         await Records.AddAsync(_fixture.Emulator.ZoneId, Foreign("192.0.2.3", comment) with { Name = "example.com" }, null, ct);
         await Records.AddAsync(_fixture.Emulator.ZoneId, Foreign("2001:db8::1", comment) with { Type = "AAAA" }, null, ct);
+        await Records.AddAsync(_fixture.Emulator.ZoneId, Foreign("192.0.2.4", comment) with { Type = "TXT" }, null, ct);
 
-        Assert.That((await Domain.ListAsync(ct)).Select(record => record.Address), Is.EqualTo(["192.0.2.1"]));
+        Assert.That((await Domain.ListAsync(ct)).Select(record => record.Address), Is.EquivalentTo(["192.0.2.1", "2001:db8::1"]));
     }
 
     [Test]
@@ -212,7 +213,7 @@ public sealed class CloudflareServiceDomainTests
 
         Assert.That(async () => await Domain.AssignAsync("192.0.2.11", Owner, ct), Failure(DnsFailure.Quota));
         Assert.That(async () => await Domain.AssignAsync("192.0.2.300", Owner, ct), Failure(DnsFailure.Invalid));
-        Assert.That(async () => await Domain.AssignAsync("2001:db8::1", Owner, ct), Failure(DnsFailure.Invalid));
+        Assert.That(async () => await Domain.AssignAsync("2001:db8:0::1", Owner, ct), Failure(DnsFailure.Invalid));
         Assert.That(async () => await Domain.AssignAsync("192.0.2.11", Owner with { Node = "n 1" }, ct), Failure(DnsFailure.Invalid));
     }
 

@@ -85,7 +85,7 @@ public sealed class ProviderContractTests
         var domains = new CloudflareServiceDomains(client, settings);
 
         await UseAsync(domains.Main, "192.0.2.1");
-        await UseAsync(domains.FindIpv6(settings.Domain), "2001:db8::1");
+        await UseAsync(domains.Find(settings.Domain), "2001:db8::1");
         await UseAsync(domains.FindProxied("cdn.example.com"), "198.51.100.1");
         var texts = new CloudflareTextRecords(client, settings);
         await texts.SetAsync("_acme-challenge.example.com", "test", ["proof"], default);

@@ -1,7 +1,4 @@
-using System.Net;
-using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership;
-using Raft.Core.Node;
 
 namespace NexaLoak.Orchestrator.Features.Membership.Registration;
 
@@ -12,11 +9,6 @@ internal static class RegistrationServices
     public static IServiceCollection AddRegistration(this IServiceCollection services, LocalNode self) => services
         .AddSingleton(self)
         .AddController<NodeRegistrar>();
-
-    /// <summary>Registers what tells of the server's IPv6 address.</summary>
-    public static IServiceCollection AddSecondAddress(this IServiceCollection services, IPEndPoint? address) => services.AddController(all => new SecondAddress(
-        address, all.GetRequiredService<IRaft>(), all.GetRequiredService<FleetState>(), all.GetRequiredService<FleetProposer>(), all.GetRequiredService<TimeProvider>(),
-        all.GetRequiredService<ILogger<SecondAddress>>()));
 
     /// <summary>Registers what takes the addresses that the fleet rents for this server.</summary>
     public static IServiceCollection AddAddressTaking(this IServiceCollection services, string dataDirectory) =>

@@ -1,5 +1,5 @@
 using System.Net;
-using System.Net.Sockets;
+using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Dns;
 
 namespace NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
@@ -13,20 +13,17 @@ internal sealed class CloudflareServiceDomain : IServiceDomain
     private readonly CloudflareClient _client;
     private readonly CloudflareZone _zone;
     private readonly string _domain;
-    private readonly AddressFamily _family;
 
     /// <summary>Creates the domain. Nothing is sent before the first call.</summary>
     /// <param name="client">The way to Cloudflare; not disposed here.</param>
     /// <param name="zone">The zone that it lies in.</param>
     /// <param name="domain">Its full name, in the form of <see cref="DomainName"/>.</param>
     /// <param name="ttl">Time to live of the records: 60 to 86400 seconds, or 1 to let Cloudflare choose.</param>
-    /// <param name="family">Which of its addresses.</param>
     /// <exception cref="ArgumentException">The name is malformed, or the time to live is out of bounds.</exception>
-    public CloudflareServiceDomain(CloudflareClient client, CloudflareZone zone, string domain, int ttl, AddressFamily family = AddressFamily.InterNetwork)
+    public CloudflareServiceDomain(CloudflareClient client, CloudflareZone zone, string domain, int ttl)
     {
         _client = client;
         _zone = zone;
-        _family = family;
         _domain = DomainName.IsValid(domain) ? domain : throw new ArgumentException($"'{domain}' is not a domain name.", nameof(domain));
         TtlSeconds = ttl is 1 or (>= 60 and <= 86400)
             ? ttl
@@ -42,14 +39,12 @@ internal sealed class CloudflareServiceDomain : IServiceDomain
     /// <inheritdoc/>
     public bool IsProxied { get; init; }
 
-    private string Type => _family == AddressFamily.InterNetworkV6 ? "AAAA" : "A";
-
     /// <inheritdoc/>
     public async Task<IReadOnlyList<DomainRecord>> ListAsync(CancellationToken cancellationToken)
     {
         string zoneId = await _zone.FindAsync(cancellationToken);
         CloudflareResult<IReadOnlyList<DnsRecord>> result = await _client.Zones.DnsRecords.GetAsync(
-            zoneId, new DnsRecordFilter { Type = Type, Name = _domain }, cancellationToken);
+            zoneId, new DnsRecordFilter { Name = _domain }, cancellationToken);
         if (result.Outcome != CloudflareOutcome.Ok)
         {
             throw Failure(result, $"list the records of {_domain}");
@@ -62,14 +57,15 @@ internal sealed class CloudflareServiceDomain : IServiceDomain
     /// <inheritdoc/>
     public async Task AssignAsync(string address, RecordOwner owner, CancellationToken cancellationToken)
     {
-        if (!IPAddress.TryParse(address, out IPAddress? parsed)
-            || parsed.AddressFamily != _family
-            || parsed.ToString() != address)
+        if (!IPAddress.TryParse(address, out IPAddress? parsed) || parsed.ToString() != address)
         {
-            throw new DnsException(DnsFailure.Invalid, $"'{address}' is not an {(_family == AddressFamily.InterNetworkV6 ? "IPv6 address in its shortest form" : "IPv4 address in dotted form")}.");
+            throw new DnsException(DnsFailure.Invalid, $"'{address}' is not an IP address in its canonical form.");
         }
 
-        var record = new NewDnsRecord { Type = Type, Name = _domain, Content = address, Ttl = TtlSeconds, Proxied = IsProxied, Comment = Comment(owner) };
+        var record = new NewDnsRecord
+        {
+            Type = TypeOf(address), Name = _domain, Content = address, Ttl = TtlSeconds, Proxied = IsProxied, Comment = Comment(owner),
+        };
         string zoneId = await _zone.FindAsync(cancellationToken);
         CloudflareResult<DnsRecord> result = await _client.Zones.DnsRecords.AddAsync(
             zoneId, record, new WriteOrigin(owner.Term, $"assign:{owner.Node}"), cancellationToken);
@@ -83,7 +79,10 @@ internal sealed class CloudflareServiceDomain : IServiceDomain
     /// <inheritdoc/>
     public async Task AmendAsync(DomainRecord record, RecordOwner owner, CancellationToken cancellationToken)
     {
-        var change = new ModifiedDnsRecord { Type = Type, Name = _domain, Ttl = TtlSeconds, Proxied = IsProxied, Comment = Comment(owner) };
+        var change = new ModifiedDnsRecord
+        {
+            Type = TypeOf(record.Address), Name = _domain, Ttl = TtlSeconds, Proxied = IsProxied, Comment = Comment(owner),
+        };
         string zoneId = await _zone.FindAsync(cancellationToken);
         if (!await IsUnchangedAsync(zoneId, record, cancellationToken))
         {
@@ -165,7 +164,9 @@ internal sealed class CloudflareServiceDomain : IServiceDomain
     }
 
     private bool IsOfDomain(DnsRecord record)
-        => record.Type == Type && string.Equals(record.Name.TrimEnd('.'), _domain, StringComparison.OrdinalIgnoreCase);
+        => record.Type is "A" or "AAAA" && string.Equals(record.Name.TrimEnd('.'), _domain, StringComparison.OrdinalIgnoreCase);
+
+    private static string TypeOf(string address) => FleetRules.IsIpv6(address) ? "AAAA" : "A";
 
     private static string Comment(RecordOwner owner)
     {

@@ -1,4 +1,3 @@
-using System.Net.Sockets;
 using NexaLoak.Orchestrator.Fleet.Dns;
 
 namespace NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
@@ -12,13 +11,10 @@ internal sealed class CloudflareServiceDomains(CloudflareClient client, Cloudfla
     public IServiceDomain Main => Find(settings.Domain);
 
     /// <inheritdoc/>
-    public IServiceDomain Find(string name) => Create(name, AddressFamily.InterNetwork);
+    public IServiceDomain Find(string name) => new CloudflareServiceDomain(client, ZoneOf(name), name, (int)settings.Ttl.TotalSeconds);
 
     /// <inheritdoc/>
     public IServiceDomain FindProxied(string name) => new CloudflareServiceDomain(client, ZoneOf(name), name, CloudflareServiceDomain.AutomaticTtl) { IsProxied = true };
-
-    /// <inheritdoc/>
-    public IServiceDomain FindIpv6(string name) => Create(name, AddressFamily.InterNetworkV6);
 
     /// <inheritdoc/>
     public async Task<DnsZone> ReadZoneAsync(string name, CancellationToken cancellationToken)
@@ -26,8 +22,6 @@ internal sealed class CloudflareServiceDomains(CloudflareClient client, Cloudfla
         Zone zone = await ZoneOf(name).ReadAsync(cancellationToken);
         return new DnsZone(zone.Name, zone.FindProblem());
     }
-
-    private CloudflareServiceDomain Create(string name, AddressFamily family) => new(client, ZoneOf(name), name, (int)settings.Ttl.TotalSeconds, family);
 
     private CloudflareZone ZoneOf(string name) => DomainName.IsWithin(name, settings.Zone) ? _zone : CloudflareZone.Of(client, name);
 }

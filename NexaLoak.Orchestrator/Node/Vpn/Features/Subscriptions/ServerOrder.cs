@@ -20,13 +20,16 @@ internal static class ServerOrder
     public static IReadOnlyList<OrderedServer> For(FleetData fleet, FleetUser user, string network, string country, long nowUnixMs)
     {
         OrderedServer[] all = [.. Chooser.Rank(fleet, fleet.Nodes.Values, fleet.Pools.StrategyOf(""), user.Number, nowUnixMs).Select(node => OrderedServer.Find(fleet, node, network, country))];
+
+        // Beside an entry server, all others can be banned. Their IPv6 and CDN entries may still work.
+        bool keepsBanned = !fleet.Containment.IsOn && !all.Any(server => fleet.Server(server.Node).Serves);
         OrderedServer[] serving = [.. all.Where(server => !fleet.Machines.IsTested(server.Node.Name)
             && fleet.Server(server.Node).OutOfServiceReason switch
         {
             UnassignReason.Unspecified => true,
 
             // Banned in one country is not banned in the next.
-            UnassignReason.Banned => server.Obstacle == ReachClass.Ok || server.Relays.Count > 0,
+            UnassignReason.Banned => keepsBanned || server.Obstacle == ReachClass.Ok || server.Relays.Count > 0,
             _ => false,
         })];
 
