@@ -9,6 +9,7 @@ internal static class NameFindings
     // The longest wait for name servers, a request to the CA, and the rollout of its certificate.
     private const long WithRenewalMs = 15 * 60_000;
     private const long WithOwnCertificateMs = 60_000;
+    private const long WithRolloutMs = 2 * 3_600_000;
 
     /// <summary>The served names that wait for their records or their certificate. A rollout has a finding of its own.</summary>
     public static string[] Pending(FleetData fleet) =>
@@ -25,30 +26,29 @@ internal static class NameFindings
         bool hasOwnCertificate =
             fleet.Secrets.Secrets.ContainsKey(SecretNames.DomainTls) && !fleet.Secrets.Secrets.ContainsKey(SecretNames.Acme);
         long since = fleet.Names.ChangedUnixMs;
-        bool isLate = !fleet.VpnRollout.IsActive && nowUnixMs - since > (hasOwnCertificate ? WithOwnCertificateMs : WithRenewalMs);
-        Message remedy =
-            hasOwnCertificate
-                ? Message.Of(
-                    "set_certificate",
-                    $"Set a certificate for {Message.List([.. fleet.CommonNames]):names} with 'nexaloak secrets set "
-                        + $"{SecretNames.DomainTls}'."
-                )
-            : isLate
-                ? Message.Of(
-                    "check_new_name",
-                    $"Check 'nexaloak certificate' and the DNS errors in 'nexaloak status'. 'nexaloak dns retire' removes a wrong name."
-                )
-            : Findings.NothingToDo;
-        yield return new Verdict(
-            isLate ? VerdictLevel.NeedsYou : VerdictLevel.Handled,
-            Message.Of("names_pending", $"{Message.List(pending):names} {(pending.Length == 1 ? "is" : "are")} not in use yet"),
-            since,
-            Message.Of(
-                "name_awaits_certificate",
-                $"A name is used once DNS shows it and the certificate covers it. Users are served at "
-                    + $"{fleet.LatestDocument.Names[0]:name}."
-            ),
-            remedy
+        long limitMs =
+            fleet.VpnRollout.IsActive ? WithRolloutMs
+            : hasOwnCertificate ? WithOwnCertificateMs
+            : WithRenewalMs;
+        Message remedy = hasOwnCertificate
+            ? Message.Of(
+                "set_certificate",
+                $"Set a certificate for {Message.List([.. fleet.CommonNames]):names} with 'nexaloak secrets set "
+                    + $"{SecretNames.DomainTls}'."
+            )
+            : Message.Of(
+                "check_new_name",
+                $"Check 'nexaloak certificate' and the DNS errors in 'nexaloak status'. 'nexaloak dns retire' removes a wrong name."
+            );
+        Message problem = Message.Of(
+            "names_pending",
+            $"{Message.List(pending):names} {(pending.Length == 1 ? "is" : "are")} not in use yet"
         );
+        Message action = Message.Of(
+            "name_awaits_certificate",
+            $"A name is used once DNS shows it and the certificate covers it. Users are served at {fleet.LatestDocument.Names[0]:name}."
+        );
+        var wait = new Wait(problem, since, action, limitMs, remedy) { OverdueProblem = problem };
+        yield return (hasOwnCertificate ? wait with { Advice = remedy } : wait).At(nowUnixMs);
     }
 }

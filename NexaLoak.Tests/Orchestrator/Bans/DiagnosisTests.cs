@@ -250,7 +250,7 @@ public sealed class DiagnosisTests
         _now += 3 * TimeSpan.MillisecondsPerDay;
         Rounds("....", network: "AS2");
         Assert.That(Standing, Is.EqualTo(["n3"]));
-        Assert.That(Alerts, Does.StartWith("The probe AS1 is silent."));
+        Assert.That(Alerts, Does.StartWith("n3 is banned: out of reach from AS1 (overdue).").And.Contain("\nThe probe AS1 is silent."));
 
         Rounds("....");
         Assert.That(Standing, Is.Empty);

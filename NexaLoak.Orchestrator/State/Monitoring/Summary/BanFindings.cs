@@ -12,6 +12,9 @@ namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 /// <summary>Finds the blocks of servers and of whole networks, each with its cause and remedy.</summary>
 internal static class BanFindings
 {
+    // A new address may take several orders, and each is tested in rounds of up to 15 minutes.
+    private const long LimitMs = 2 * 3_600_000;
+
     /// <summary>The findings for standing bans, for bans that are held back, and for networks.</summary>
     public static IEnumerable<Verdict> Of(FleetData fleet, long nowUnixMs)
     {
@@ -27,15 +30,15 @@ internal static class BanFindings
         [
             .. bans.Where(one => one.Ban.State == BanState.Standing)
                 .GroupBy(one => (one.Ban.Cause, one.Ban.Networks.IsEmpty, IsHandled: IsHandled(fleet, one.Node, one.Ban, nowUnixMs)))
-                .Select(group => Banned(fleet, [.. group], group.Key.IsHandled)),
+                .Select(group => Banned(fleet, [.. group], group.Key.IsHandled, nowUnixMs)),
             .. bans.Where(one => one.Ban.State == BanState.Held)
                 .GroupBy(one => (one.Ban.Cause, one.Ban.HeldBecause))
                 .Select(group => Held(fleet, [.. group], nowUnixMs)),
             .. networks
                 .Where(network => network.Outage != BlockCause.None)
                 .GroupBy(network => network.Outage)
-                .Select(group => Isolated(group.Key, [.. group], networks)),
-            .. networks.Where(network => network.IsCurrent).SelectMany(network => Unbanned(fleet, network)),
+                .Select(group => Isolated(group.Key, [.. group], networks, nowUnixMs)),
+            .. networks.Where(network => network.IsCurrent).SelectMany(network => Unbanned(fleet, network, nowUnixMs)),
             .. OfFewUsers(fleet, networks),
         ];
     }
@@ -45,7 +48,7 @@ internal static class BanFindings
         && Remedy.For(ban.Cause).Replaces
         && (EntryChoice.For(fleet, node).Any() || BanRepairs.IsCovered(fleet, node, nowUnixMs));
 
-    private static Verdict Banned(FleetData fleet, List<(FleetNode Node, Ban Ban)> servers, bool isHandled)
+    private static Verdict Banned(FleetData fleet, List<(FleetNode Node, Ban Ban)> servers, bool isHandled, long nowUnixMs)
     {
         Message names = Message.List([.. servers.Select(server => server.Node.Name)]);
         bool isOne = servers.Count == 1;
@@ -58,8 +61,8 @@ internal static class BanFindings
             : servers.TrueForAll(server => ReplacedServers.HasSuccessor(fleet, server.Node)) ?
                 Message.Of("replacement_serves", $"A replacement serves the users.")
             : Message.Of("seeking_remedy", $"Meanwhile the fleet looks for a relay, another address or a replacement server.");
-        return new Verdict(
-            isHandled ? VerdictLevel.Handled : VerdictLevel.NeedsYou,
+        var finding = new Verdict(
+            VerdictLevel.NeedsYou,
             Message.Of("servers_banned", $"{names:servers} {(isOne ? "is" : "are")} banned: {Describe(servers):ban}"),
             servers.Min(server => server.Ban.SinceUnixMs),
             Message.Join(" ",
@@ -68,12 +71,16 @@ internal static class BanFindings
                 Message.Of("removed_while_banned",
                     $"{names:servers} {(isOne ? "is" : "are")} removed from DNS until {(isOne ? "it is" : "they are")} reachable again, "
                 + $"or you clear the ban."), meanwhile),
-            isHandled ? Findings.NothingToDo
-                : servers.TrueForAll(server => fleet.Server(server.Node).Role == ServerRole.Entry)
+            servers.TrueForAll(server => fleet.Server(server.Node).Role == ServerRole.Entry)
                     ? Message.Of("add_entry", $"Add another entry server with 'nexaloak join-token --entry'.")
                 : isManual ? remedy.Advice
                 : Advice(remedy)
         );
+        bool isRepaired = servers.TrueForAll(one => relayed.Contains(one.Node.Name) || ReplacedServers.HasSuccessor(fleet, one.Node));
+        return isHandled && isRepaired
+            ? Verdict.Notice(finding.Problem, finding.SinceUnixMs, finding.Action,
+                Message.Of("remove_if_unneeded", $"If you no longer need a banned server, run 'nexaloak remove NAME'."))
+            : finding.WaitIf(isHandled, nowUnixMs);
     }
 
     private static Verdict Held(FleetData fleet, List<(FleetNode Node, Ban Ban)> servers, long nowUnixMs)
@@ -84,23 +91,21 @@ internal static class BanFindings
         Remedy remedy = Remedy.For(ban.Cause);
         bool isHandled = remedy.Replaces && BanRepairs.IsUnderWay(fleet, first) && BanRepairs.IsCovered(fleet, first, nowUnixMs);
         return new Verdict(
-            isHandled ? VerdictLevel.Handled : VerdictLevel.NeedsYou,
+            VerdictLevel.NeedsYou,
             Message.Of("ban_suspected", $"{names:servers} {(isOne ? "looks" : "look")} banned: {Describe(servers):ban}"),
             servers.Min(server => server.Ban.SinceUnixMs),
             Message.Join(" ", Message.Of("stays_in_dns", $"{names:servers} {(isOne ? "stays" : "stay")} in DNS: {ban.HeldBecause:reason}"),
                 isHandled ? Message.Of("tests_address_first", $"The fleet tests a new address first.") : ""),
-            isHandled
-                ? Findings.NothingToDo
-                : Message.Join(" ",
+            Message.Join(" ",
                     Message.Of("test_from_inside",
                         $"Test {names:servers} from inside the country. Then run 'nexaloak ban confirm {name:name}' or 'nexaloak ban "
                             + $"clear {name:name}'."),
                     Advice(remedy)),
             FindingCodes.BanSuspected
-        );
+        ).WaitIf(isHandled, nowUnixMs);
     }
 
-    private static Verdict Isolated(BlockCause cause, NetworkDiagnosis[] isolated, IReadOnlyList<NetworkDiagnosis> all)
+    private static Verdict Isolated(BlockCause cause, NetworkDiagnosis[] isolated, IReadOnlyList<NetworkDiagnosis> all, long nowUnixMs)
     {
         Observer[] blind = [.. isolated.SelectMany(network => network.Observers).Where(observer => observer.BlindSinceUnixMs > 0)];
         string[] places = [.. blind.Select(observer => observer.Place).Distinct()];
@@ -108,17 +113,17 @@ internal static class BanFindings
             cause == BlockCause.Shutdown
             && all.Any(network => network.IsCurrent && network.Observers.Any(observer => observer.Source != Observer.Connections));
         return new Verdict(
-            isLocal ? VerdictLevel.Handled : VerdictLevel.NeedsYou,
+            VerdictLevel.NeedsYou,
             Message.Of("network_isolated", $"{Message.List(places):networks} {(places.Length == 1 ? "reaches" : "reach")} nothing abroad"),
             blind.Min(observer => observer.BlindSinceUnixMs),
             Message.Of("may_be_shutdown", $"This may be an internet shutdown, so DNS stays unchanged and no server is ordered."),
-            isLocal ? Findings.NothingToDo : Advice(Remedy.For(cause)),
+            Advice(Remedy.For(cause)),
             FindingCodes.NetworkIsolated
-        );
+        ).WaitIf(isLocal, nowUnixMs);
     }
 
     // Blocks that no ban shows: those of a name or port, and of all servers in a network with few users.
-    private static IEnumerable<Verdict> Unbanned(FleetData fleet, NetworkDiagnosis network) =>
+    private static IEnumerable<Verdict> Unbanned(FleetData fleet, NetworkDiagnosis network, long nowUnixMs) =>
         from server in network.Servers
         let node = fleet.Nodes[server.Key]
         where server.Value.IsBlocked && Diagnosis.IsTested(fleet, node) && !fleet.Machines.IsTested(node.Name)
@@ -127,13 +132,13 @@ internal static class BanFindings
         let remedy = Remedy.For(blocked.Key)
         let isHandled = remedy.Replaces && fleet.Machines.Limits is not null && BanRepairs.IsUnderWay(fleet, blocked.First().Node)
         select new Verdict(
-            isHandled ? VerdictLevel.Handled : VerdictLevel.NeedsYou,
+            VerdictLevel.NeedsYou,
             Message.Of("network_blocked", $"Users in {network.Network:network} cannot connect because of {remedy.Cause:cause}"),
             blocked.Min(one => one.Reach.SinceUnixMs),
             isHandled ?
                 Message.Of("tests_address", $"The fleet tests a new address.") : Message.Of("dns_unchanged", $"DNS stays unchanged."),
-            isHandled ? Findings.NothingToDo : remedy.Advice
-        );
+            remedy.Advice
+        ).WaitIf(isHandled, nowUnixMs);
 
     // A server that is blocked for a minority of the users is not banned, but they do notice.
     private static IEnumerable<Verdict> OfFewUsers(FleetData fleet, IEnumerable<NetworkDiagnosis> networks) =>
@@ -155,6 +160,11 @@ internal static class BanFindings
                 $"The cause is {Remedy.For(blocked.Key).Cause:cause}. 'nexaloak ban confirm NAME' treats it as a ban, and 'nexaloak ban "
                     + $"clear NAME' accepts it.")
         );
+
+    private static Verdict WaitIf(this Verdict finding, bool isHandled, long nowUnixMs) =>
+        isHandled
+            ? new Wait(finding.Problem, finding.SinceUnixMs, finding.Action, LimitMs, finding.Remedy) { Code = finding.Code }.At(nowUnixMs)
+            : finding;
 
     private static Message Advice(Remedy remedy) =>
         Message.Of("cause_and_advice", $"The cause is {remedy.Cause:cause}. {remedy.Advice:advice}");

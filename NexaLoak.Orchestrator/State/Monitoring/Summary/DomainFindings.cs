@@ -12,6 +12,7 @@ internal static class DomainFindings
 {
     // Time for the DNS provider to get over a weakness of its own.
     private const long PatienceMs = 120_000;
+    private const long ChangeLimitMs = 600_000;
 
     /// <summary>What there is to say beyond the servers' own troubles.</summary>
     public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view, ImmutableArray<ServerSummary> servers)
@@ -37,7 +38,7 @@ internal static class DomainFindings
             Message names = Message.List([.. found.Select(record => record.Name).Distinct(StringComparer.Ordinal)]);
             Message targets = Message.List(
                 [.. found.Select(record => fleet.NodeByRecord(record.Address)?.Name ?? record.Address).Distinct().Order(StringComparer.Ordinal)]);
-            yield return found.Key ? Adopted(targets, names) : Found(targets, names);
+            yield return found.Key ? Adopted(view, targets, names) : Found(targets, names);
         }
 
         string[] unreachable = [.. fleet.Ipv6.Keys.Where(server => Ipv6Probes.StateOf(fleet, server) == ServiceState.Down)];
@@ -64,12 +65,12 @@ internal static class DomainFindings
         else if (waiting.Count > 0)
         {
             Message names = ServerFindings.Names(waiting);
-            yield return new Verdict(
-                VerdictLevel.Handled,
+            yield return new Wait(
                 Message.Of("not_in_dns_yet", $"{names:servers} {ServerFindings.Are(waiting)} not in DNS yet"),
-                waiting.Min(server => server.SinceUnixMs),
+                waiting.Min(server => view.StartOf(ObservedWaits.Publication(fleet, server.Name))),
                 Message.Of("will_be_added", $"{names:servers} will be added."),
-                Findings.NothingToDo);
+                ChangeLimitMs,
+                Wait.SeeLog(view.Leader ?? view.Name)).At(view.NowUnixMs);
         }
     }
 
@@ -103,24 +104,25 @@ internal static class DomainFindings
         Message.Of("records_unchanged", $"The fleet does not change these records at {names:names}."),
         Message.Of("adopt_records", $"To let the fleet manage them, run 'nexaloak dns adopt'."));
 
-    private static Verdict Adopted(Message servers, Message names) => new(
-        VerdictLevel.Handled,
-        Message.Of("adopting_records",
-            $"The fleet is adopting the DNS records of {servers:servers}"), 0,
-                Message.Of("stay_published", $"They stay published at {names:names} meanwhile."),
-        Findings.NothingToDo);
+    private static Verdict Adopted(NodeView view, Message servers, Message names) => new Wait(
+        Message.Of("adopting_records", $"The fleet is adopting the DNS records of {servers:servers}"),
+        view.StartOf(ObservedWaits.Adoption),
+        Message.Of("stay_published", $"They stay published at {names:names} meanwhile."),
+        ChangeLimitMs,
+        Wait.SeeLog(view.Leader ?? view.Name)).At(view.NowUnixMs);
 
     private static Verdict Refused(DomainStatus domain, Operation? failed, long nowUnixMs)
     {
-        long since = domain.FailingSinceUnixMs != 0 ? domain.FailingSinceUnixMs : failed?.BegunUnixMs ?? 0;
-        bool isLasting = domain.NeedsOperator || (since != 0 && nowUnixMs - since > PatienceMs);
+        // The leader reports the start of a failure right after its text.
+        long since = domain.FailingSinceUnixMs != 0 ? domain.FailingSinceUnixMs : failed?.BegunUnixMs ?? nowUnixMs;
         Message doing = Message.Of("leader_retrying",
             $"The leader keeps retrying: {Words.Sentence(domain.Error.Length > 0 ? domain.Error : failed!.Note):error}");
         Message remedy = Message.Of("fix_dns_error", $"Fix the error that the DNS provider reports.");
-        return isLasting
-            ? new Verdict(VerdictLevel.NeedsYou, Message.Of("dns_failing", $"DNS cannot be updated"), since, doing, remedy)
-            : new Verdict(
-                VerdictLevel.Handled, Message.Of("dns_failing_briefly", $"DNS cannot be updated at the moment"), since, doing,
-                Message.Of("wait_minutes", $"Nothing, if it recovers within minutes. Otherwise: {remedy:remedy}"));
+        var wait = new Wait(Message.Of("dns_failing_briefly", $"DNS cannot be updated at the moment"), since, doing, PatienceMs, remedy)
+        {
+            OverdueProblem = Message.Of("dns_failing", $"DNS cannot be updated"),
+            Advice = Message.Of("wait_minutes", $"Nothing, if it recovers within minutes. Otherwise: {remedy:remedy}"),
+        };
+        return domain.NeedsOperator ? new Verdict(VerdictLevel.NeedsYou, wait.OverdueProblem, since, doing, remedy) : wait.At(nowUnixMs);
     }
 }

@@ -44,14 +44,13 @@ internal static class DomainHealthFindings
         long since = renewal.FailingSinceUnixMs;
         string error = Words.Sentence(renewal.Error);
         Message retry = Message.Of("leader_retries_at", $"The leader retries at {Words.Moment(renewal.RetryUnixMs, nowUnixMs):time}.");
-        return renewal.IsTransient && nowUnixMs - since < LastingMs
-            ? new Verdict(
-                VerdictLevel.Handled,
-                Message.Of("at_the_moment", $"{headline:problem} at the moment"),
-                since,
-                Message.Join(" ", error, retry),
-                Findings.NothingToDo
-            )
-            : new Verdict(VerdictLevel.NeedsYou, headline, since, retry, Message.Of("fix_cause", $"Fix the cause: {error:error}"));
+        Message remedy = Message.Of("fix_cause", $"Fix the cause: {error:error}");
+        Message brief = Message.Of("at_the_moment", $"{headline:problem} at the moment");
+        var wait = new Wait(brief, since, Message.Join(" ", error, retry), LastingMs, remedy)
+        {
+            OverdueProblem = headline,
+            OverdueAction = retry,
+        };
+        return renewal.IsTransient ? wait.At(nowUnixMs) : new Verdict(VerdictLevel.NeedsYou, headline, since, retry, remedy);
     }
 }

@@ -5,6 +5,7 @@ namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 /// <summary>The waits whose start the state does not record. Each node times them itself, in <see cref="NodeView.WaitStarts"/>.</summary>
 internal static class ObservedWaits
 {
+    public const string Adoption = "adoption";
     public const string CatchingUp = "catching-up";
     public const string EngineRestart = "engine-restart";
     public const string PrivateServer = "private-server";
@@ -15,6 +16,9 @@ internal static class ObservedWaits
 
     /// <summary>The wait of a VPN service that answers again, and still counts as down.</summary>
     public static string Recovery(string server) => $"recovery/{server}";
+
+    /// <summary>A server's wait for its DNS record. For a server in reserve, it begins when another record makes room.</summary>
+    public static string Publication(FleetData fleet, string server) => $"publication/{server}/{fleet.Published.Count}";
 
     /// <summary>The waits that are in progress.</summary>
     public static IEnumerable<string> Of(FleetData fleet, bool isCatchingUp, VpnReport vpn)
@@ -27,6 +31,10 @@ internal static class ObservedWaits
             fleet.Engine.Requested.Length > 0 && !fleet.VpnRollout.IsActive ? EngineRequest : null,
             .. fleet.RestartDrains.Where(fleet.IsDrainedForRestart).Select(RestartDrain),
             .. fleet.Services.Keys.Where(server => ServerReview.IsServiceBack(fleet, server)).Select(Recovery),
+            fleet.Names.Found.Exists(found => found.IsWanted) ? Adoption : null,
+            .. from node in fleet.Nodes.Values
+            where !fleet.Published.ContainsKey(node.Address) && fleet.Server(node).AcceptsUsers && !fleet.IsDrainedForRestart(node.Name)
+            select Publication(fleet, node.Name),
         ];
         return waits.OfType<string>();
     }

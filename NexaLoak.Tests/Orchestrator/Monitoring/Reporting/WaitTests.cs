@@ -34,6 +34,8 @@ internal sealed class WaitTests
     [TestCase("new", 5, "n3 is being tested", "n3 has not passed the connection test", "'nexaloak doctor' on n3")]
     [TestCase("rebooted", 65, "n3 is being tested", "n3 has not passed the connection test", "'nexaloak doctor' on n3")]
     [TestCase("answering", 15, "n3 is being tested", "n3 has not passed the connection test", "'nexaloak doctor' on n3")]
+    [TestCase("unpublished", 10, "n1, n2 and n3 are not in DNS yet", null, "nexaloak logs n2")]
+    [TestCase("adopted", 10, "The fleet is adopting the DNS records of n3", null, "nexaloak logs n2")]
     [TestCase("promoted", 10, "n3 is being promoted to voter", null, "Raft port")]
     [TestCase("leaving", 70, "n3 is leaving the fleet", null, "nexaloak admit")]
     [TestCase("ordered", 20, "n3 is ordered", null, "nexaloak clouds delete n3")]
@@ -97,6 +99,8 @@ internal sealed class WaitTests
             "new" => (With(node with { Health = NodeHealth.Unknown }), View),
             "rebooted" => (With(crashed), View with { RecoveryMs = 60 * Minute }),
             "answering" => (fleet with { Services = fleet.Services.SetItem("n3", ServiceVerdict.None.Lose(Start / 2)) }, View),
+            "unpublished" => (fleet, View),
+            "adopted" => (fleet with { Names = new() { Found = [new("vpn.example.com", node.Address, "r1") { IsWanted = true }] } }, View),
             "promoted" => (With(node with { SummonedUnixMs = Start }), View),
             "leaving" => (With(node with { DrainedUnixMs = Start, RemovalDueUnixMs = Start + (60 * Minute) }), View),
             "ordered" => (Provisioned(fleet, MachineStage.Ordered), View),
