@@ -148,7 +148,7 @@ internal static class ServerFindings
         List<ServerSummary> outside = [.. servers.Where(server => !server.IsPublished && !server.IsByHand)];
         List<ServerSummary> byHand = [.. servers.Where(server => server.IsByHand)];
         bool hasOthers = fleet.Published.Keys.Concat(fleet.Names.Found.Select(found => found.Address))
-            .Any(address => fleet.NodeByAddress(address) is not { } node
+            .Any(address => fleet.NodeByRecord(address) is not { } node
                 || fleet.Server(node).Condition is not (NodeCondition.Crashed or NodeCondition.ServiceDown));
         Message left = outside.Count == 0 ? ""
             : outside.TrueForAll(server => Disclosure.IsPrivate(fleet, fleet.Nodes[server.Name])) ? ContainmentReview.UsersMove
