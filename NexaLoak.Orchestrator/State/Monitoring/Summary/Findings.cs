@@ -13,9 +13,6 @@ namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 /// <summary>Finds whatever is the matter, and makes one verdict of it.</summary>
 internal static class Findings
 {
-    /// <summary>What an operator likes to read.</summary>
-    public const string NothingToDo = "Nothing to do.";
-
     // Longer than any election takes, and than a node needs to tell what it knows.
     private const long PatienceMs = 10_000;
 
@@ -48,7 +45,7 @@ internal static class Findings
             Message well = Message.Of("all_well", $"All well: {serving:serving} of {exits.Length:total} servers serve");
             Message headline = Message.Join("; ", Message.Join(", ", well, Entries(servers)), Drained(servers), FewVoters(view, exits));
             return new Verdict(VerdictLevel.Well, headline, since,
-                Message.Of("no_operation", $"No operation is in progress."), NothingToDo);
+                Message.Of("no_operation", $"No operation is in progress."), Wait.NothingToDo);
         }
 
         List<Verdict> gravest = [.. findings.TakeWhile(finding => finding.Level == findings[0].Level)];

@@ -9,9 +9,6 @@ namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 /// <param name="Code">Identifies a finding for programs; <c>null</c> for most.</param>
 internal sealed record Verdict(VerdictLevel Level, Message Problem, long SinceUnixMs, Message Action, Message Remedy, string? Code = null)
 {
-    /// <summary>What the operator has to do.</summary>
-    public Message Remedy { get; } = Remedy.Text == Findings.NothingToDo ? Message.Of("nothing_to_do", $"{Findings.NothingToDo}") : Remedy;
-
     /// <summary>The problem in English.</summary>
     public string Headline => Problem.Text;
 

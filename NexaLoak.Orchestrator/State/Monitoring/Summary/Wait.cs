@@ -8,6 +8,9 @@ namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 /// <param name="Remedy">What the operator has to do once it is overdue.</param>
 internal sealed record Wait(Message Problem, long SinceUnixMs, Message Action, long LimitMs, Message Remedy)
 {
+    /// <summary>The advice before the limit, and for a fleet without problems.</summary>
+    public static readonly Message NothingToDo = Message.Of("nothing_to_do", $"Nothing to do.");
+
     /// <summary>What is stuck. It identifies the alert, so it contains no figure that changes.</summary>
     public Message OverdueProblem { get; init; } = Message.Of("overdue", $"{Problem:problem} (overdue)");
 
@@ -15,7 +18,7 @@ internal sealed record Wait(Message Problem, long SinceUnixMs, Message Action, l
     public Message OverdueAction { get; init; } = Action;
 
     /// <summary>What the operator reads until then.</summary>
-    public Message Advice { get; init; } = Findings.NothingToDo;
+    public Message Advice { get; init; } = NothingToDo;
 
     /// <summary>Identifies the finding for programs.</summary>
     public string? Code { get; init; }
