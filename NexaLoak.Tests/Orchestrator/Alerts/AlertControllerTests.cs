@@ -113,7 +113,8 @@ public sealed class AlertControllerTests
 
     private static AlertController Create(FakeRaft raft, FakeLog log, FakeSecrets secrets, TimeProvider time)
     {
-        var self = new NodeDescription("c1", "n1", "vpn.example.com", "example.com", Path.GetTempPath(), "", new Dictionary<NodeId, string> { [raft.Id] = "n1" });
+        var self = new NodeDescription(
+            "c1", "n1", "vpn.example.com", "example.com", Path.GetTempPath(), "", new Dictionary<NodeId, string> { [raft.Id] = "n1" });
         var reader = new StatusReader(
             self, raft, log.State, new OwnSightings(), new VpnReporter(new VpnSettings(443)), new DataDisk("/", () => long.MaxValue),
             new DnsAccessReport(), new ControllerRegistry(), new AuxiliaryFiles(NullLogger<AuxiliaryFiles>.Instance), [], time);

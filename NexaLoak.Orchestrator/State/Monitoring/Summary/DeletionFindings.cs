@@ -49,7 +49,7 @@ internal static class DeletionFindings
     /// <summary>Why a deletion is stuck, as part of a sentence.</summary>
     public static Message Cause(string error) => error.Length > 0 ? error : Message.Of("still_listed", $"the provider still lists it");
 
-    /// <summary>The finding for a server or an address that the fleet deletes after the grace period, unless there is an obstacle.</summary>
+    /// <summary>The finding for a server or an address that the fleet deletes after the grace period, if nothing prevents it.</summary>
     public static Verdict Undecided(Message problem, long sinceUnixMs, string title, string handle, Message? obstacle, NodeView view)
     {
         var decide = Message.Of("keep_or_delete", $"Run 'nexaloak clouds keep {handle:name}' or 'nexaloak clouds delete {handle:name}'.");

@@ -61,7 +61,8 @@ internal sealed class FleetSummaryTests
             new("crashed and held back", crashed with { Domain = new DomainStatus(1, "too few serve", "") }, View, VerdictLevel.NeedsYou,
                 "n3 has crashed; DNS updates are suspended", "n3", ServerState.Crashed,
                 "still in DNS, updates are suspended: too few serve"),
-            new("back after a crash", Without(Build(FleetBuilder.Judge(3, NodeHealth.Crashed, ControlState.Reachable)), 3), Soon, VerdictLevel.Handled,
+            new("back after a crash", Without(Build(FleetBuilder.Judge(3, NodeHealth.Crashed, ControlState.Reachable)), 3), Soon,
+                VerdictLevel.Handled,
                 "n3 is being tested", "n3", ServerState.Crashed, "reachable again after a crash: it must stay healthy for a while first"),
             new("silent", Build(FleetBuilder.Judge(3, NodeHealth.Healthy, ControlState.Unreachable)), View, VerdictLevel.NeedsYou,
                 "The fleet has lost contact with n3", "n3", ServerState.Silent, ""),
@@ -70,7 +71,8 @@ internal sealed class FleetSummaryTests
             new("service back", hidden with { Services = well.Services.Add("n3", ServiceVerdict.None with { IsDown = true }) }, View,
                 VerdictLevel.Handled, "n3 is being tested", "n3", ServerState.Down,
                 "its VPN service answers again: it must stay healthy for a while first"),
-            new("not judged", Without(well with { Nodes = well.Nodes.SetItem("n3", well.Nodes["n3"] with { Health = NodeHealth.Unknown }) }, 3), Soon,
+            new("not judged",
+                Without(well with { Nodes = well.Nodes.SetItem("n3", well.Nodes["n3"] with { Health = NodeHealth.Unknown }) }, 3), Soon,
                 VerdictLevel.Handled, "n3 is being tested", "n3", ServerState.New, "not evaluated yet"),
             new("about to come", hidden, View, VerdictLevel.Handled, "n3 is not in DNS yet", "n3", ServerState.Healthy,
                 "about to be published in DNS"),
@@ -185,7 +187,8 @@ internal sealed class FleetSummaryTests
     [TestCase(ServiceState.Unknown, "The VPN service of n1 is being tested")]
     public void An_exit_node_says_that_it_serves_only_if_its_own_probe_does(ServiceState seen, string headline) => Assert.That(
         FleetSummary.Of(
-            Build(), View with { IsExit = true, StartedUnixMs = Now, Sightings = View.Sightings.Add("n1", new ServiceReport(seen, Now)) }).Verdict.Headline,
+            Build(), View with { IsExit = true, StartedUnixMs = Now, Sightings = View.Sightings.Add("n1", new ServiceReport(seen, Now)) })
+            .Verdict.Headline,
         Is.EqualTo(headline));
 
     [Test]
