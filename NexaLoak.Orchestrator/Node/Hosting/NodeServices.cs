@@ -34,28 +34,35 @@ internal static class NodeServices
     {
         // An empty builder: nothing but the configuration file decides how a node behaves, not even an environment variable.
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        var node = new NodeBuilder(configuration, standing.Votes);
+        bool isVoter = standing.Votes;
         var clock = new FleetClock(system ?? TimeProvider.System);
         var log = new RecentLog(clock);
         NodeLogging.Configure(builder.Logging, logFormat, configuration.LogLevel);
         builder.Logging.AddProvider(log);
 
         // Raft starts first, because controllers may call it as soon as they start.
-        if (node.IsVoter)
+        if (isVoter)
         {
             AddRaft(builder.Services, configuration);
         }
 
-        AddRuntime(builder.Services.AddSingleton(standing).AddSingleton(log).AddFleetClock(clock), configuration, node.IsVoter);
+        AddFeatures(builder.Services.AddSingleton(log), configuration, standing, clock);
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => Listen(kestrel, configuration, isVoter));
+        return builder.Build();
+    }
+
+    /// <summary>Registers the runtime and every feature: all of a node but Raft, logging and the listeners.</summary>
+    public static void AddFeatures(IServiceCollection services, NodeConfiguration configuration, Standing standing, FleetClock clock)
+    {
+        var node = new NodeBuilder(configuration, standing.Votes);
+        AddRuntime(services.AddSingleton(standing).AddFleetClock(clock), configuration, node.IsVoter);
         foreach (IFeatureModule module in FeatureModules.All)
         {
             module.AddServices(node);
-            builder.Services.AddSingleton<IStatusSource>(module);
+            services.AddSingleton<IStatusSource>(module);
         }
 
-        node.ApplyTo(builder.Services);
-        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => Listen(kestrel, configuration, node.IsVoter));
-        return builder.Build();
+        node.ApplyTo(services);
     }
 
     /// <summary>Where the node keeps its log, and how it tells it from another node's.</summary>

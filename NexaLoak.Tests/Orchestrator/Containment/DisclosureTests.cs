@@ -60,7 +60,7 @@ internal sealed partial class DisclosureTests
             Assert.That(AddressesIn(Fetch(fleet, user, "outline")), Is.SubsetOf(own));
 
             // Shop bots, chat bots and webhooks pass these on.
-            VoterServices voter = fleet.Leader.Voter;
+            NodeProcess voter = fleet.Leader;
             string links = JsonSerializer.Serialize(voter.Get<UserService>().Get(user.Name), UserOperations.Get.ResponseType!);
             JsonObject marzban = new MarzbanUserWriter(voter.Services, fleet.Fleet).Write(user, fleet.World.UnixMs);
             Assert.That(links + marzban.ToJsonString(), Does.Contain("vless://"));
@@ -116,18 +116,7 @@ internal sealed partial class DisclosureTests
 
         SiteOptions SiteOn(Server server)
         {
-            VpnSite site = EngineModel.SiteOf(fleet.World, server) with { IsExit = true };
-            var secrets = new PlainSecrets(server.Replica, server.Name);
-            var engines = new EngineShelf(EngineModel.Settings, site, EngineModel.Launcher, server.Replica);
-            var configurator = new VpnConfigurator(
-                EngineModel.Settings,
-                site,
-                EngineModel.Launcher,
-                engines,
-                new CertificateFile(site, secrets),
-                server.Process!.Clock,
-                reality: secrets
-            );
+            VpnConfigurator configurator = server.Process!.Get<VpnConfigurator>();
             FleetData own = Extract.For(fleet.Fleet, server.Name);
             return SiteSettings.In(configurator.Merge(OperatorDocument.Parse(own.Vpn.Text, "it"), [], own, EngineKind.Xray))!.Options;
         }
@@ -186,8 +175,8 @@ internal sealed partial class DisclosureTests
 
         double Microseconds(FleetView view)
         {
-            Internals.Publish(fleet.World.Log.State, view);
-            ISubscriptions desk = fleet.Leader.Voter.Get<ISubscriptions>();
+            Internals.ViewOf(fleet.World.Log.Leader!.Replica) = view;
+            ISubscriptions desk = fleet.Leader.Get<ISubscriptions>();
             long begun = Stopwatch.GetTimestamp();
             Array.ForEach(users, user => desk.FindAsync(new SubscriptionQuery(user.SubscriptionToken), CancellationToken.None).Finish());
             return Stopwatch.GetElapsedTime(begun).TotalMicroseconds / users.Length;
@@ -223,7 +212,8 @@ internal sealed partial class DisclosureTests
                 Relays = FleetRelays.None.Relays.AddRange(relays.Select(one => KeyValuePair.Create(one.Number, one))),
             },
         };
-        Internals.Publish(fleet.World.Log.State, new FleetView(view.AppliedIndex, changed));
+        Internals.ViewOf(fleet.World.Log.State) = new FleetView(view.AppliedIndex, changed);
+        fleet.World.Log.Exchange();
     }
 
     private static string Fetch(LeakFleet fleet, FleetUser user, string form)
@@ -234,7 +224,7 @@ internal sealed partial class DisclosureTests
             Accept = "text/html",
             MayNeedIpv6 = true,
         };
-        Task<Subscription?> request = fleet.Leader.Voter.Get<ISubscriptions>().FindAsync(query, CancellationToken.None);
+        Task<Subscription?> request = fleet.Leader.Get<ISubscriptions>().FindAsync(query, CancellationToken.None);
         request.Finish();
         string body = request.Result!.Body;
         return string.Join(

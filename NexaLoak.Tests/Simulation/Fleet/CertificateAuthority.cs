@@ -8,7 +8,6 @@ namespace NexaLoak.Tests.Simulation.Fleet;
 /// <summary>Issues certificates that outlast every run, without a challenge.</summary>
 internal sealed class CertificateAuthority : ICertificateAuthority
 {
-    // Made once, so that runs of a seed begin with the same state.
     public static string Account { get; } = CertificateAccount.Create(new Uri("https://authority.invalid/"), "").ToString();
 
     public static string FirstCertificate { get; } = IssueWithKey([World.FirstDomain, $"*.{World.FirstDomain}"]);

@@ -5,7 +5,11 @@ using NexaLoak.Orchestrator.Providers.Dns;
 namespace NexaLoak.Tests.Simulation.Fleet;
 
 /// <summary>The DNS provider as one server reaches it, for one name.</summary>
-internal sealed class DnsProvider(World world, Server caller, string domain) : IServiceDomains, IServiceDomain, IDnsZones
+internal sealed class DnsProvider(World world, Server caller, IProviderToken token, string domain)
+    : IServiceDomains,
+        IServiceDomain,
+        IDnsZones,
+        ITextRecords
 {
     // The fleet may learn late of a failure, or be unable to act on it, while a provider or its observers are down.
     private static readonly TimeSpan TroubleMemory = TimeSpan.FromHours(12);
@@ -18,7 +22,7 @@ internal sealed class DnsProvider(World world, Server caller, string domain) : I
 
     private List<DomainRecord> Records => world.RecordsOf(domain);
 
-    public IServiceDomain Find(string name) => new DnsProvider(world, caller, name);
+    public IServiceDomain Find(string name) => new DnsProvider(world, caller, token, name);
 
     public IServiceDomain FindProxied(string name) => Find(name);
 
@@ -29,6 +33,13 @@ internal sealed class DnsProvider(World world, Server caller, string domain) : I
     {
         Connect();
         return Task.FromResult<IReadOnlyList<DomainRecord>>([.. Records]);
+    }
+
+    public Task SetAsync(string name, string purpose, IReadOnlyCollection<string> texts, CancellationToken cancellationToken)
+    {
+        Connect();
+        RequireZone(name);
+        return Task.CompletedTask;
     }
 
     public Task AssignAsync(string address, RecordOwner owner, CancellationToken cancellationToken) =>
@@ -77,6 +88,11 @@ internal sealed class DnsProvider(World world, Server caller, string domain) : I
         if (world.Faults.Has(FaultKind.DnsOutage) || caller.Faults.Has(FaultKind.DnsBlocked))
         {
             throw new DnsException(DnsFailure.Transient, "The DNS provider does not answer.");
+        }
+
+        if (token.ReadAsync(CancellationToken.None).Exception is { } error)
+        {
+            throw new DnsException(DnsFailure.Unauthenticated, error.GetBaseException().Message);
         }
 
         RequireZone(domain);

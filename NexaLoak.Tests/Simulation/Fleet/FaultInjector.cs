@@ -89,7 +89,7 @@ internal sealed class FaultInjector(World world, UserModel users, OperatorModel 
 
     private Action? OfOperator(Fault fault)
     {
-        if (world.Log.Leader is not { IsConnected: true, Process: { } leader } || Pick(fault) is not { Member: { } node } server)
+        if (world.Log.ReadyLeader is not { } leader || Pick(fault) is not { Member: { } node } server)
         {
             return null;
         }
@@ -141,7 +141,7 @@ internal sealed class FaultInjector(World world, UserModel users, OperatorModel 
     /// <summary>Without a leader, the operator's next visit sets them.</summary>
     private void UploadConfigs()
     {
-        if (world.Log.Leader is { IsConnected: true, Process: { } leader })
+        if (world.Log.ReadyLeader is { } leader)
         {
             admin.Configs.Upload(leader);
         }

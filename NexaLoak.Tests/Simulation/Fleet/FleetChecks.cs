@@ -76,7 +76,7 @@ internal sealed class FleetChecks(World world, UserModel users, UserApps apps, O
             CheckStatus(leader);
         }
 
-        if (world.Log.Leader is null || !world.Fleet.Membership.Unconfirmed.IsEmpty || !CanChangeDns || !CanObserve)
+        if (world.Log.ReadyLeader is null || !world.Fleet.Membership.Unconfirmed.IsEmpty || !CanChangeDns || !CanObserve)
         {
             Wait("The fleet has no leader, confirmation, DNS provider or observer.");
             return;

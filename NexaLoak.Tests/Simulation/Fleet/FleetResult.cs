@@ -7,14 +7,14 @@ namespace NexaLoak.Tests.Simulation.Fleet;
 /// <param name="Violation">Null if all invariants held.</param>
 /// <param name="Timeline">Faults and reactions, in order.</param>
 /// <param name="Seen">The names of the faults, commands and incidents that occurred.</param>
-/// <param name="StateHash">The hash of the final replicated state.</param>
+/// <param name="History">A hash of the sequence of commands.</param>
 /// <param name="Steps">How many steps the run took.</param>
 internal sealed record FleetResult(
     FleetScenario Scenario,
     Violation? Violation,
     IReadOnlyList<(TimeSpan At, string Text)> Timeline,
     IReadOnlySet<string> Seen,
-    string StateHash,
+    int History,
     int Steps
 )
 {

@@ -20,7 +20,6 @@ internal sealed class FleetRun
     private readonly FaultInjector _injector;
     private readonly ServerAgents _agents;
     private readonly FleetChecks _checks;
-    private readonly VoterTurns _voters;
     private TimeSpan _browsedAt;
     private int _steps;
 
@@ -33,7 +32,6 @@ internal sealed class FleetRun
         _operator = new OperatorModel(world, _users, _apps, api);
         _injector = new FaultInjector(world, _users, _operator);
         _agents = new ServerAgents(world);
-        _voters = new VoterTurns(world);
         _checks = new FleetChecks(world, _users, _apps, _operator, new AccessCheck(world, _apps, api));
         world.Log.OnAccepted = new RemovalCheck(world).OnAccepted;
     }
@@ -55,7 +53,7 @@ internal sealed class FleetRun
             world.Fail(Invariant.NoControllerFails, error.ToString());
         }
 
-        return new FleetResult(scenario, world.Violation, world.Timeline, world.Seen, world.Log.State.View.StateHash, run._steps);
+        return new FleetResult(scenario, world.Violation, world.Timeline, world.Seen, world.Log.History, run._steps);
     }
 
     private void Execute()
@@ -63,7 +61,7 @@ internal sealed class FleetRun
         _operator.Found();
         foreach (Fault fault in _world.Scenario.Faults)
         {
-            _world.After(fault.At, () => _injector.Inject(fault));
+            _world.After(fault.At - _world.Now, () => _injector.Inject(fault));
         }
 
         while (_world.Violation is null && (_world.Now.TotalDays < _world.Scenario.Days || _world.NextEvent is not null))
@@ -119,9 +117,11 @@ internal sealed class FleetRun
         _world.RunDueEvents();
         log.Elect();
         ExchangeIfChanged();
-        _agents.Report();
-        Browse();
-        _voters.Run();
+        _world.RunNodes(() =>
+        {
+            _agents.Report();
+            Browse();
+        });
         _operator.Visit();
         ExchangeIfChanged();
         _checks.Run();

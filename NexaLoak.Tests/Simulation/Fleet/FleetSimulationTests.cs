@@ -127,16 +127,11 @@ internal sealed class FleetSimulationTests
     public void A_seed_determines_the_run()
     {
         static FleetScenario Draw() => FleetScenario.Draw(seed: 1, days: 15, servers: 5);
-        FleetScenario scenario = Draw();
+        (FleetResult first, FleetResult second) = (FleetRun.Run(Draw()), FleetRun.Run(Draw()));
 
-        // These create keys, short IDs and certificates with the system's generator. That changes the hash, but no event.
-        FaultKind[] random = [FaultKind.Operation, FaultKind.ChangeDomain];
-        FleetScenario withoutKeys = scenario with { Faults = [.. scenario.Faults.Where(fault => !random.Contains(fault.Kind))] };
-        string hash = FleetRun.Run(withoutKeys).StateHash;
-
-        Assert.That(FleetRun.Run(Draw()).Timeline, Is.EqualTo(FleetRun.Run(scenario).Timeline));
-        Assert.That(FleetRun.Run(withoutKeys).StateHash, Is.EqualTo(hash));
-        Assert.That(FleetRun.Run(withoutKeys with { Seed = 2 }).StateHash, Is.Not.EqualTo(hash));
+        Assert.That(second.Timeline, Is.EqualTo(first.Timeline));
+        Assert.That(second.History, Is.EqualTo(first.History));
+        Assert.That(FleetRun.Run(Draw() with { Seed = 2 }).History, Is.Not.EqualTo(first.History));
     }
 
     [Test]

@@ -5,10 +5,9 @@ using NexaLoak.Orchestrator.Api.Access;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features;
-using NexaLoak.Orchestrator.Features.Dns;
 using NexaLoak.Orchestrator.Features.Provisioning;
 using NexaLoak.Orchestrator.Fleet;
-using NexaLoak.Orchestrator.Providers.Dns;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 
 namespace NexaLoak.Tests.Simulation.Fleet;
 
@@ -28,10 +27,38 @@ internal static class Internals
     public static extern void OnLost(LeaderController controller, ulong term);
 
     [UnsafeAccessor(UnsafeAccessorKind.Method)]
-    public static extern void Publish(FleetState state, FleetView view);
+    public static extern void BeginRun(Controller controller);
 
     [UnsafeAccessor(UnsafeAccessorKind.Method)]
-    public static extern NameTurn CreateTurn(Reconciler reconciler, IServiceDomain domain, bool isMain, ulong term);
+    public static extern void ThrowTaskFailures(Controller controller);
+
+    [UnsafeAccessor(UnsafeAccessorKind.Method)]
+    public static extern TimeSpan? DelayAfterInterruption(Controller controller, Exception error);
+
+    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "set_IsComplete")]
+    public static extern void SetComplete(Controller controller, bool isComplete);
+
+    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_Trigger")]
+    public static extern Trigger TriggerOf(Controller controller);
+
+    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_Period")]
+    public static extern TimeSpan? PeriodOf(Trigger trigger);
+
+    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_Change")]
+    public static extern (FleetState State, Func<FleetData, object> Part, TimeSpan Timeout)? ChangeOf(Trigger trigger);
+
+    [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "get_Condition")]
+    public static extern (FleetState State, Func<FleetData, bool> Holds)? ConditionOf(Trigger trigger);
+
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_view")]
+    public static extern ref FleetView ViewOf(FleetState state);
+
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_announcements")]
+    public static extern ref KindAnnouncements AnnouncementsOf(FleetState state);
+
+    /// <summary>What waits for the next change. The production source would continue them on the thread pool.</summary>
+    [UnsafeAccessor(UnsafeAccessorKind.Field, Name = "_changed")]
+    public static extern ref TaskCompletionSource? WaitersOf(FleetState state);
 
     /// <summary>The public overload draws a random ID.</summary>
     [UnsafeAccessor(UnsafeAccessorKind.Method)]

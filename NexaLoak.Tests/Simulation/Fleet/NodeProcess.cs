@@ -1,52 +1,62 @@
-using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Features;
-using NexaLoak.Orchestrator.Features.Clock;
-using NexaLoak.Orchestrator.Features.ControlChannel;
-using NexaLoak.Orchestrator.Features.Dns;
 using NexaLoak.Orchestrator.Features.Traffic;
+using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Hosting;
 using NexaLoak.Orchestrator.Protos;
-using Raft.Core.Membership;
 
 namespace NexaLoak.Tests.Simulation.Fleet;
 
-/// <summary>The production services of one running node. A restart loses them, and keeps the <see cref="Server"/>.</summary>
-internal sealed class NodeProcess : IVoterClocks
+/// <summary>One running node, built from the production modules. A restart loses it, and keeps the <see cref="Server"/>.</summary>
+internal sealed class NodeProcess
 {
-    public const string Cluster = "simulated";
-
     private readonly World _world;
     private readonly Server _server;
+    private readonly SystemClock _system;
+    private readonly ControllerDriver[] _local;
+    private readonly ControllerDriver[] _leading;
+    private ulong? _term;
+    private FleetView? _announced;
 
     public NodeProcess(World world, Server server)
     {
-        (_world, _server) = (world, server);
-        Clock = new FleetClock(new SystemClock(world, server));
-        Node = new SimulatedRaft(world, server);
-        Proposer = new FleetProposer(Node, Clock);
-        string zone = server.Domain.Split('.', 2)[1];
-        Description = new NodeDescription(Cluster, server.Name, server.Domain, zone, "", "", new Dictionary<NodeId, string>())
-        {
-            MostPublished = ReconcilerOptions.UsualMostPublished,
-        };
+        (_world, _server, _system) = (world, server, new SystemClock(world, server));
+        Clock = new FleetClock(_system);
+        Internals.WaitersOf(server.Replica) = new TaskCompletionSource();
+        var services = new ServiceCollection();
+        NodeServices.AddFeatures(services, NodeEnvironment.ConfigurationOf(world, server).For(server.Standing), server.Standing, Clock);
+        Services = services
+            .ReplaceProviders(world, server)
+            .ReplaceNetwork(world, server, server.Standing.Votes)
+            .ReplaceMachine(server)
+            .BuildServiceProvider();
+        (Proposer, Description) = (Get<FleetProposer>(), Get<NodeDescription>());
         Book = new TrafficBook(server.TrafficFile, (ulong)Proposer.NowUnixMs, saved => server.TrafficFile = saved);
-        Synchronizer = new ClockSynchronizer(
-            Clock,
-            this,
-            Node,
-            server.Replica,
-            Proposer,
-            Description,
-            NullLogger<ClockSynchronizer>.Instance
+        Controllers =
+        [
+            .. from service in services
+            where service.ServiceType == typeof(IHostedService)
+            let type = service.ImplementationFactory?.Method.ReturnType
+            where typeof(Controller).IsAssignableFrom(type) && !ExemptControllers.Reasons.ContainsKey(type)
+            select (Controller)service.ImplementationFactory!(Services),
+        ];
+        ILookup<bool, ControllerDriver> drivers = Controllers.ToLookup(
+            one => one is LeaderController,
+            one => new ControllerDriver(world, one)
         );
+        (_local, _leading) = ([.. drivers[false]], [.. drivers[true]]);
     }
 
-    public FleetClock Clock { get; }
+    public IServiceProvider Services { get; }
 
-    public SimulatedRaft Node { get; }
+    public IReadOnlyList<Controller> Controllers { get; }
+
+    public FleetClock Clock { get; }
 
     public FleetProposer Proposer { get; }
 
@@ -54,24 +64,45 @@ internal sealed class NodeProcess : IVoterClocks
 
     public TrafficBook Book { get; }
 
-    public VoterServices Voter => field ??= new VoterServices(_world, _server, this);
+    public EngineModel Engine => field ??= new EngineModel(_server, Get<VpnConfigurator>(), Clock);
 
-    public EngineModel Engine => field ??= new EngineModel(_world, _server, Clock);
+    public T Get<T>()
+        where T : notnull => Services.GetRequiredService<T>();
 
-    private ClockSynchronizer Synchronizer { get; }
+    /// <summary>Runs the controllers that need no leadership.</summary>
+    public void Follow()
+    {
+        StepDownIfDeposed();
+        foreach (ControllerDriver driver in _local)
+        {
+            driver.Step(term: 0);
+        }
 
-    public void SynchronizeClock() => Internals.ReconcileAsync(Synchronizer, CancellationToken.None).Finish();
+        if (_world.Log.Leader != _server)
+        {
+            Resume();
+        }
+    }
 
-    public Task<ClockReading?[]> ReadAsync(CancellationToken cancellationToken) =>
-        Task.FromResult<ClockReading?[]>([.. _world.Log.Voters.Where(voter => voter != _server).Select(Read)]);
+    /// <summary>Runs the leader's controllers.</summary>
+    public void Lead()
+    {
+        StepDownIfDeposed();
+        _term = _world.Log.Term;
+        foreach (ControllerDriver driver in _leading.TakeWhile(_ => _world.Log.Leader == _server))
+        {
+            driver.Step(_term.Value);
+        }
+
+        Resume();
+    }
 
     /// <summary>Sends a command as an API request at this node does, on this node's replica.</summary>
     public bool Request(Command command)
     {
-        using var updates = new FleetUpdates(Node, _server.Replica, new FleetRequests(_server.Replica, Proposer, Clock), Clock);
         try
         {
-            updates.SendAsync(command, CancellationToken.None).Finish();
+            Get<FleetUpdates>().SendAsync(command, CancellationToken.None).Finish();
             return true;
         }
         catch (OperatorException refusal)
@@ -81,8 +112,25 @@ internal sealed class NodeProcess : IVoterClocks
         }
     }
 
-    private ClockReading? Read(Server voter) =>
-        _server.CanTalk && voter.CanTalk && VoterClocks.Answer(voter.Process!.Clock) is var reply
-            ? new ClockReading(Clock.EpochOf(reply.SystemUnixMs), reply.ConfirmedUnixMs == 0 ? null : Clock.EpochOf(reply.ConfirmedUnixMs))
-            : null;
+    private void StepDownIfDeposed()
+    {
+        if (_term is { } term && (_world.Log.Leader != _server || term != _world.Log.Term))
+        {
+            Array.ForEach(_leading, driver => driver.StepDown(term));
+            _term = null;
+        }
+    }
+
+    /// <summary>Continues the passes that wait for the state or for a time.</summary>
+    private void Resume()
+    {
+        StepDownIfDeposed();
+        if (!ReferenceEquals(_announced, _server.Replica.View))
+        {
+            _announced = _server.Replica.View;
+            Interlocked.Exchange(ref Internals.WaitersOf(_server.Replica), new TaskCompletionSource())!.SetResult();
+        }
+
+        _system.FireTimers();
+    }
 }

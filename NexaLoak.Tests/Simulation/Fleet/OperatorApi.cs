@@ -51,13 +51,12 @@ internal sealed class OperatorApi(World world)
     private JsonNode? Send(ApiOperation operation, JsonObject fields, bool isDryRun)
     {
         using var hangUp = new CancellationTokenSource();
-        RequestContext context = Internals.Request(world.Log.Leader!.Process!.Voter.Services, isDryRun, hangUp.Token);
+        RequestContext context = Internals.Request(world.Log.Leader!.Process!.Services, isDryRun, hangUp.Token);
         context.CommandIdSeed = BitConverter.GetBytes(++_requests);
         Task<object> call = operation.RunAsync(RequestBinder.Bind(fields, operation.RequestType), context);
         if (!call.IsCompleted)
         {
-            hangUp.Cancel();
-            ((Task)call).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing).GetAwaiter().GetResult();
+            world.Thread.Cancel(hangUp, call);
         }
 
         return call.IsCanceled ? null : JsonSerializer.SerializeToNode(call.GetAwaiter().GetResult(), operation.ResponseType!);

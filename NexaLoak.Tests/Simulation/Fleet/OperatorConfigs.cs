@@ -49,7 +49,7 @@ internal sealed class OperatorConfigs(World world)
 
     private static bool Upload(NodeProcess voter, string name, string text)
     {
-        IFleetSecrets secrets = voter.Voter.Get<IFleetSecrets>();
+        IFleetSecrets secrets = voter.Get<IFleetSecrets>();
         if (secrets.Read(name) == text)
         {
             return false;

@@ -11,7 +11,6 @@ using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
-using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Provisioning;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
@@ -27,7 +26,7 @@ internal sealed class OperatorModel(World world, UserModel users, UserApps apps,
     private static readonly TimeSpan VisitInterval = TimeSpan.FromHours(2);
     private static readonly TimeSpan RestartInterval = TimeSpan.FromSeconds(30);
 
-    private readonly List<(FleetData Fleet, ulong Term, TimeSpan At)> _backups = [];
+    private readonly List<Backup> _backups = [];
     private TimeSpan _visitAt = TimeSpan.FromMinutes(1);
     private bool _owesScaling = true;
     private int _serial;
@@ -43,15 +42,14 @@ internal sealed class OperatorModel(World world, UserModel users, UserApps apps,
     {
         Server[] founders = [.. Enumerable.Range(1, FleetScenario.Founders).Select(id => AddOwnVoter((ulong)id))];
         world.Log.SetVoters(founders);
-        world.Log.Elect();
-        world.Log.Exchange();
-        Leader.Request(new Command { AgreeOnKinds = new AgreeOnKinds { Kinds = { CommandKinds.Known } } });
-        world.Log.Exchange();
-        Array.ForEach(founders, Register);
+        while (world.Fleet.Secrets.Boxes.Count < founders.Length)
+        {
+            world.Now += world.Now < _visitAt ? TimeSpan.FromSeconds(1) : throw new TimeoutException("The founders get no state key.");
+            world.Log.Elect();
+            world.Log.Exchange();
+            world.RunNodes();
+        }
 
-        // The fleet would draw these at random.
-        Leader.Request(new Command { OpenPage = new OpenPage { Path = new string('a', 32) } });
-        SetSecret(SecretNames.SetUp, "secret");
         SetSecret(SecretNames.Acme, CertificateAuthority.Account);
         SetSecret(SecretNames.DomainTls, CertificateAuthority.FirstCertificate);
         api.Call(RealityKeyOperations.Import, new() { ["privateKey"] = DrawnOperations.FirstRealityKey });
@@ -109,7 +107,8 @@ internal sealed class OperatorModel(World world, UserModel users, UserApps apps,
         var shells = new ServerShells(world);
         Server server = world.AddServer();
         string name = $"own{server.Number}";
-        Task<string> token = shells.MakeAsync(name, "", TimeSpan.FromMinutes(5), server.Key.ToByteArray(), CancellationToken.None);
+        Task<string> token = Leader.Get<IJoinTokens>().MakeAsync(name, "", TimeSpan.FromMinutes(5), secret: null, CancellationToken.None);
+        token.Finish();
         shells.Join(server, name, token.Result);
     }
 
@@ -153,12 +152,13 @@ internal sealed class OperatorModel(World world, UserModel users, UserApps apps,
         _owesScaling = true;
     }
 
-    public void BackUpNow() => _backups.Add((world.Fleet, world.Log.Term, world.Now));
+    public void BackUpNow() => _backups.Add(Backup.Of(world));
 
     /// <summary>All voters are lost, and a new one starts from a backup.</summary>
     public void Restore(int age)
     {
-        (FleetData fleet, ulong term, TimeSpan at) = _backups[^(1 + (age % _backups.Count))];
+        Backup backup = _backups[^(1 + (age % _backups.Count))];
+        (FleetData fleet, _, ulong term, TimeSpan at) = backup;
         IEnumerable<string> names = world.Fleet.Names.Served;
         foreach (Server lost in world.Log.Voters)
         {
@@ -167,10 +167,10 @@ internal sealed class OperatorModel(World world, UserModel users, UserApps apps,
 
         Server voter = AddOwnVoter(JoinCommands.NextId(fleet, fleet.Membership.Voters.Max));
         world.Disturb($"the operator restores the backup of day {at.Days} {at:hh\\:mm} on {voter.Name}");
-        world.Log.Restore(Restoration.Of(fleet, voter.RaftId, world.UnixMs), term, voter);
+        world.Log.Restore(backup.RestoreOn(voter, world.UnixMs), term, voter);
         world.Log.Elect();
         world.Log.Exchange();
-        Register(voter);
+        voter.Process!.Follow();
         users.FollowRestore(at);
 
         // A stated loss: the backup may lack a change that the apps have followed since.
@@ -180,7 +180,7 @@ internal sealed class OperatorModel(World world, UserModel users, UserApps apps,
         }
 
         _backups.Clear();
-        _backups.Add((world.Fleet, world.Log.Term, world.Now));
+        BackUpNow();
         (Wanted, _owesScaling) = (null, true);
     }
 
@@ -195,7 +195,7 @@ internal sealed class OperatorModel(World world, UserModel users, UserApps apps,
         }
 
         _visitAt = world.Now + VisitInterval;
-        if (world.Log.Leader is not null)
+        if (world.Log.ReadyLeader is not null)
         {
             BackUp();
             DoChores();
@@ -209,28 +209,12 @@ internal sealed class OperatorModel(World world, UserModel users, UserApps apps,
     private Server AddOwnVoter(ulong raftId)
     {
         Server server = world.AddServer();
-        server.Join($"own{server.Number}", raftId);
+        server.Found(raftId);
         return server;
     }
 
-    private void Register(Server voter)
-    {
-        voter.Process!.Request(
-            new Command
-            {
-                RegisterNode = new RegisterNode
-                {
-                    Name = voter.Name,
-                    Address = voter.Addresses[0],
-                    ServicePort = 443,
-                },
-            }
-        );
-        voter.Process.Request(new Command { DescribeNode = ServerAgents.Describe(voter, withCertificate: true) });
-    }
-
     private void SetSecret(string name, string text) =>
-        Leader.Voter.Get<IFleetSecrets>().SetAsync(name, text, "operator", CancellationToken.None).Finish();
+        Leader.Get<IFleetSecrets>().SetAsync(name, text, "operator", CancellationToken.None).Finish();
 
     private void Release(FleetNode node) => world.Servers.Find(server => server.Key == node.Profile.Key)?.IsReleased = true;
 
@@ -281,7 +265,7 @@ internal sealed class OperatorModel(World world, UserModel users, UserApps apps,
     /// <summary>After a restore, the operator gives up the servers that the backup does not know.</summary>
     private void AllowDeletions()
     {
-        DeletionService deletions = Leader.Voter.Get<DeletionService>();
+        DeletionService deletions = Leader.Get<DeletionService>();
         world.Disturb("the operator deletes unknown servers and allows deletions");
         foreach (UnknownServer unknown in world.Fleet.Machines.Deletions.Unknown.Values.Where(one => one.Decision == ServerDecision.None))
         {
@@ -324,7 +308,7 @@ internal sealed class OperatorModel(World world, UserModel users, UserApps apps,
             )
             {
                 world.Disturb($"the operator forgets {machine.Name}");
-                Try(Leader.Voter.Get<DeletionService>().ForgetAsync(machine.Name, CancellationToken.None));
+                Try(Leader.Get<DeletionService>().ForgetAsync(machine.Name, CancellationToken.None));
             }
         }
     }
@@ -392,7 +376,7 @@ internal sealed class OperatorModel(World world, UserModel users, UserApps apps,
 
     /// <summary>An order would wait until the leader has passed on the limits of a new config.</summary>
     private bool WithOrders(Func<OrderService, Task> order) =>
-        Leader.Voter.Get<CloudPlanReader>().Current.Limits == world.Fleet.Machines.Limits && Try(order(Leader.Voter.Get<OrderService>()));
+        Leader.Get<CloudPlanReader>().Current.Limits == world.Fleet.Machines.Limits && Try(order(Leader.Get<OrderService>()));
 
     private bool Try(Task request)
     {

@@ -28,6 +28,9 @@ internal sealed class ReplicatedLog(World world)
 
     public Server? Leader { get; private set; }
 
+    /// <summary>The leader's node, if it can answer the operator and the users.</summary>
+    public NodeProcess? ReadyLeader => Leader is { IsConnected: true, ReadsSecrets: true } ? Leader.Process : null;
+
     public IReadOnlyList<Server> Voters { get; private set; } = [];
 
     public ClusterConfiguration Configuration { get; private set; } = ClusterConfiguration.Empty;
@@ -43,11 +46,19 @@ internal sealed class ReplicatedLog(World world)
     /// <summary>Called with the state before each accepted command.</summary>
     public Action<FleetData, Command> OnAccepted { get; set; } = (_, _) => { };
 
+    /// <summary>A hash of the time, kind and proposer of each accepted command. Their content includes random keys.</summary>
+    public int History { get; private set; }
+
     private bool HasMajority => 2 * Voters.Count(voter => voter.CanTalk) > Voters.Count;
 
     public void SetVoters(IEnumerable<Server> voters)
     {
         Voters = [.. voters];
+        foreach (Server voter in Voters)
+        {
+            voter.TakeRole(isVoter: true);
+        }
+
         Configuration = new ClusterConfiguration(
             Voters.Select(voter => new NodeId(voter.RaftId)),
             addresses: Voters.Select(voter => KeyValuePair.Create(new NodeId(voter.RaftId), $"https://voter{voter.RaftId}.invalid:7400"))
@@ -77,6 +88,7 @@ internal sealed class ReplicatedLog(World world)
             world.Note($"{Leader.Name} leads");
             world.Change();
             CheckSnapshot();
+            Leader.Receive();
         }
     }
 
@@ -100,6 +112,7 @@ internal sealed class ReplicatedLog(World world)
             if (server.IsConnected)
             {
                 server.Term = Term;
+                server.TakeRole(isVoter);
                 server.Receive();
                 if (!server.HasAsExitNode(FaultKind.LeaderLinkCut))
                 {
@@ -111,9 +124,11 @@ internal sealed class ReplicatedLog(World world)
 
     public ProposalResult Commit(ReadOnlyMemory<byte> payload)
     {
+        world.Thread.RequireCurrent();
         var entry = new Entry(Term, ++_index, EntryType.Command, payload);
         FleetData before = world.Fleet;
         ReadOnlyMemory<byte> reply = State.Apply(entry);
+        Leader?.Receive();
         if (!reply.Span.SequenceEqual(_twin.Apply(entry).Span))
         {
             world.Fail(Invariant.ReplicasAgree, $"Two replicas reply differently to {Command.Parser.ParseFrom(payload.Span)}.");
@@ -181,6 +196,7 @@ internal sealed class ReplicatedLog(World world)
         command
             is { ReportReach.Sights.Count: 0 }
                 or { ReportLoad: not null }
+                or { ReportFetches: not null }
                 or { RelayReport.Load: not null }
                 or { PauseOrders: not null }
                 or { ReportTraffic: not null }
@@ -207,6 +223,7 @@ internal sealed class ReplicatedLog(World world)
     {
         FleetData after = world.Fleet;
         world.Seen.Add(command.KindCase.ToString());
+        History = HashCode.Combine(History, world.Now, command.KindCase, command.Proposer);
         if (!IsRoutine(command) || !ReferenceEquals(before.Users, after.Users))
         {
             world.Change();

@@ -54,8 +54,8 @@ internal sealed class RunningConfig(string text)
         JsonNode stream = inbound["streamSettings"]!;
         return Text(stream["security"]) == "tls"
             ? Covers(CertificateOf(stream), url.Host)
-                && Items(inbound["settings"]!["fallbacks"]).Any(fallback => Text(fallback["dest"]) == EngineModel.GateSocket)
-            : Text(stream["realitySettings"]!["target"]) == EngineModel.SiteSocket && Covers(Site!["certificate"], url.Host);
+                && Items(inbound["settings"]!["fallbacks"]).Any(fallback => Path.GetFileName(Text(fallback["dest"])) == "gate.sock")
+            : Path.GetFileName(Text(stream["realitySettings"]!["target"])) == "site.sock" && Covers(Site!["certificate"], url.Host);
     }
 
     private static string Text(JsonNode? node) => node?.ToString() ?? "";

@@ -1,4 +1,6 @@
 using Google.Protobuf;
+using NexaLoak.Orchestrator.Features;
+using NexaLoak.Orchestrator.Features.Secrets;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Providers.Clouds;
@@ -37,6 +39,16 @@ internal sealed class Server(World world, int number)
     /// <summary>The state as this server last received it.</summary>
     public FleetState Replica { get; } = new();
 
+    public DeliveredSecrets Delivered { get; } = new();
+
+    /// <summary>Its data directory.</summary>
+    public string Directory => field ??= System.IO.Directory.CreateDirectory(Path.Combine(world.Directory, $"{number}")).FullName;
+
+    /// <summary>Whether it was set up as a voter, with the DNS provider's token in a file.</summary>
+    public bool IsFounder { get; private set; }
+
+    public Standing Standing => new(Directory, IsFounder, Path.Combine(Directory, "node.crt"));
+
     public byte[] TrafficFile { get; set; } = [];
 
     /// <summary>Null while the node does not run.</summary>
@@ -68,6 +80,16 @@ internal sealed class Server(World world, int number)
 
     public bool AnswersProbes => Process is not null && !Faults.Has(FaultKind.EngineHang) && !_hasBadConfig;
 
+    /// <summary>Whether it has the secrets for the config that it knows.</summary>
+    public bool HasSecrets =>
+        Process!.Description.IsExit
+            ? Delivered.Basis is not null
+            : Process.Get<SecretStore>().KeyIn(Replica.View.Fleet.Secrets) is not null;
+
+    /// <summary>Whether it is a running voter that can open the current state key.</summary>
+    public bool ReadsSecrets =>
+        Process is { Description.IsExit: false } && Process.Get<SecretStore>().KeyIn(world.Fleet.Secrets) is not null;
+
     public bool CanTalk => Process is not null && !Faults.Has(FaultKind.Partition) && !Faults.Has(FaultKind.OneWayPartition);
 
     /// <summary>Whether the server exchanges state and reports with a leader. <see cref="ReplicatedLog.Exchange"/> sets it.</summary>
@@ -90,6 +112,12 @@ internal sealed class Server(World world, int number)
     /// <summary>These faults affect only the control channel, which a voter does not use.</summary>
     public bool HasAsExitNode(FaultKind fault) => Faults.Has(fault) && !world.Log.Voters.Contains(this);
 
+    public void Found(ulong raftId)
+    {
+        IsFounder = true;
+        Join($"own{number}", raftId);
+    }
+
     public void Join(string name, ulong raftId)
     {
         (Name, RaftId) = (name, raftId);
@@ -106,13 +134,45 @@ internal sealed class Server(World world, int number)
 
     public void Stop(bool isFinal) => (Process, IsGone) = (null, IsGone || isFinal);
 
+    public void Restart()
+    {
+        Stop(isFinal: false);
+        Start();
+    }
+
+    /// <summary>A node restarts when it gets or loses its vote.</summary>
+    public void TakeRole(bool isVoter)
+    {
+        if (Process?.Description.IsExit != isVoter)
+        {
+            return;
+        }
+
+        if (isVoter)
+        {
+            Standing.Rise("certificate");
+        }
+        else
+        {
+            Standing.StepBack();
+        }
+
+        Restart();
+    }
+
     public void Receive()
     {
         FleetView view = world.Log.State.View;
         if (Replica.View != view && !HasAsExitNode(FaultKind.UpdatesStall))
         {
-            Internals.Publish(Replica, view);
+            Internals.ViewOf(Replica) = view;
+            Internals.AnnouncementsOf(Replica) = world.Log.State.Announcements;
             _hasBadConfig = VpnTemplates.IsBroken(view.Fleet.DocumentOn(Name).Text);
+        }
+
+        if (Replica.View == view && Process is { Description.IsExit: true } && world.Log.Leader?.Process is { } voter)
+        {
+            Delivered.Receive(view.Fleet, Name, voter);
         }
     }
 

@@ -20,25 +20,10 @@ internal sealed class ServerAgents(World world)
     private readonly Dictionary<(string Name, string Address, bool IsUp), ProbedService> _probes = [];
     private long _changes = -1;
 
-    public static DescribeNode Describe(Server server, bool withCertificate) =>
-        new()
-        {
-            Key = server.Key,
-            SealKey = server.Key,
-            Provider = server.Account?.Name ?? "",
-            FleetAddress = $"{server.Addresses[0]}:7401",
-            Certificate = withCertificate ? "certificate" : "",
-            Revocation = withCertificate ? $"revocation {server.Number}" : "",
-        };
-
     public void Report()
     {
         bool hasChanged = _changes != world.Changes;
         _changes = world.Changes;
-        foreach (Server server in world.Servers)
-        {
-            server.Process?.SynchronizeClock();
-        }
 
         foreach (Server server in world.Servers.Where(server => server.IsConnected && (hasChanged || world.Scenario.Autoscales)))
         {
@@ -86,9 +71,6 @@ internal sealed class ServerAgents(World world)
         AppliedState applied = AppliedState.WantedOn(server.Replica.View.Fleet, server.Name);
         return
         [
-            server.Member is { Profile.SealKey.IsEmpty: true }
-                ? new Command { DescribeNode = Describe(server, withCertificate: false) }
-                : null,
             ServiceNews.Of(fleet, server.Name, world.Log.Term, Watchers.TargetsOf(fleet, server.Name).Select(Probe)),
             Checks(server, fleet),
             (fleet.DocumentUses.GetValueOrDefault(server.Name)?.Version ?? 0) != version

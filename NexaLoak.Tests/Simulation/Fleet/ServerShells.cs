@@ -1,9 +1,6 @@
 using System.Net;
-using System.Security.Cryptography;
 using Google.Protobuf;
-using NexaLoak.Orchestrator;
-using NexaLoak.Orchestrator.Features;
-using NexaLoak.Orchestrator.Fleet.Membership;
+using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Providers.Shell;
 using Raft.Core.Membership;
@@ -12,7 +9,7 @@ using Raft.Core.Node;
 namespace NexaLoak.Tests.Simulation.Fleet;
 
 /// <summary>SSH to new servers, and their joining. Scripts succeed without output.</summary>
-internal sealed class ServerShells(World world) : IServerShells, IJoinTokens
+internal sealed class ServerShells(World world) : IServerShells
 {
     private const string JoinCommand = "nexaloak join - --name ";
 
@@ -32,29 +29,11 @@ internal sealed class ServerShells(World world) : IServerShells, IJoinTokens
             ? Task.FromResult<IServerShell>(new Shell(this, found))
             : throw new ShellException("the connection is refused");
 
-    public Task<string> MakeAsync(string name, string address, TimeSpan validity, byte[]? secret, CancellationToken cancellationToken)
-    {
-        var hash = ByteString.CopyFrom(SHA256.HashData(secret!));
-        long expires = Leader.Proposer.NowUnixMs + (long)validity.TotalMilliseconds;
-        var offer = new OfferJoin
-        {
-            SecretHash = hash,
-            Name = name,
-            Address = address,
-            ExpiresUnixMs = expires,
-        };
-        return
-            world.Fleet.Membership.Offers.GetValueOrDefault(JoinCommands.Digits(hash)) is { Key.IsEmpty: false }
-            || Send(new Command { OfferJoin = offer })
-            ? Task.FromResult(hash.ToBase64())
-            : throw new OperatorException("The fleet has refused the join token.");
-    }
-
     public bool Join(Server server, string name, string token)
     {
         var join = new JoinFleet
         {
-            SecretHash = ByteString.FromBase64(token),
+            SecretHash = JoinToken.TryParse(token, out JoinToken? parsed) ? ByteString.CopyFrom(parsed.SecretHash) : ByteString.Empty,
             Key = server.Key,
             Address = server.Addresses[0],
             ServicePort = 443,

@@ -26,7 +26,7 @@ internal sealed class UserApps(World world, UserModel users)
     {
         Dictionary<string, string> valid = users.ValidNamesById();
         Array.ForEach([.. _byId.Keys.Except(valid.Keys)], id => _byId.Remove(id));
-        foreach ((string id, string name) in valid.Where(_ => world.Log.Leader is { IsConnected: true }))
+        foreach ((string id, string name) in valid.Where(_ => world.Log.ReadyLeader is not null))
         {
             if (!_byId.TryGetValue(id, out UserApp? app))
             {
@@ -65,7 +65,7 @@ internal sealed class UserApps(World world, UserModel users)
     /// <summary>Why a server that lacks a change refuses all links that the fleet now gives some user for it, or null.</summary>
     public string? FindRefusedLinks(Server server)
     {
-        if (server.HasLatestAccess || world.Log.Leader?.Process is null)
+        if (server.HasLatestAccess || world.Log.ReadyLeader is null)
         {
             return null;
         }
@@ -77,7 +77,7 @@ internal sealed class UserApps(World world, UserModel users)
             .FirstOrDefault(reason => reason is not null);
     }
 
-    private VoterServices Leader => world.Log.Leader!.Process!.Voter;
+    private NodeProcess Leader => world.Log.Leader!.Process!;
 
     private static string? WhyRefused(Server server, ShareLink link) =>
         server.Process!.Engine.Config is { } config ? config.WhyRefused(link) : "the server has no config";

@@ -59,7 +59,7 @@ internal sealed class UserModel(World world)
         string before = world.Log.State.View.StateHash;
         var remove = new Command { RemoveUsers = new RemoveUsers { Names = { _users.Keys.DefaultIfEmpty("user0") } } };
         Internals
-            .Request(voter.Voter.Services, isDryRun: true, CancellationToken.None)
+            .Request(voter.Services, isDryRun: true, CancellationToken.None)
             .RunAsync(() => Task.FromResult(voter.Request(remove)))
             .Finish();
         if (world.Log.State.View.StateHash != before)

@@ -21,6 +21,7 @@ internal sealed class World : IDisposable
     public World(FleetScenario scenario)
     {
         Scenario = scenario;
+        File.WriteAllText(AuthorityFile, CertificateAuthority.FirstCertificate);
         Random = new Random(scenario.Seed);
         Log = new ReplicatedLog(this);
         Censor = new Censor(this);
@@ -32,8 +33,15 @@ internal sealed class World : IDisposable
 
     public FleetScenario Scenario { get; }
 
-    /// <summary>Receives the certificate files that the engines' configs name.</summary>
-    public string Directory { get; } = System.IO.Directory.CreateTempSubdirectory("nexaloak-fleet-").FullName;
+    public SimulationThread Thread { get; } = new();
+
+    /// <summary>Holds the servers' files. It is in memory where possible, because the nodes flush each file to the disk.</summary>
+    public string Directory { get; } =
+        System
+            .IO.Directory.CreateDirectory(Path.Combine(Path.Exists("/dev/shm") ? "/dev/shm" : "/tmp", $"nexaloak-fleet-{Guid.NewGuid():N}"))
+            .FullName;
+
+    public string AuthorityFile => Path.Combine(Directory, "ca.crt");
 
     /// <summary>The domain that the operator writes into the servers' files.</summary>
     public string Domain { get; set; } = FirstDomain;
@@ -82,7 +90,19 @@ internal sealed class World : IDisposable
     public static string? ZoneOf(string name) =>
         Domains.Select(domain => domain.Split('.', 2)[1]).FirstOrDefault(zone => name.EndsWith($".{zone}", StringComparison.Ordinal));
 
-    public void Dispose() => System.IO.Directory.Delete(Directory, recursive: true);
+    public void Dispose()
+    {
+        Thread.Dispose();
+        System.IO.Directory.Delete(Directory, recursive: true);
+    }
+
+    /// <summary>Gives each node's controllers a turn. The leader's come last, and see what <paramref name="report"/> has sent.</summary>
+    public void RunNodes(Action? report = null)
+    {
+        Servers.ForEach(server => server.Process?.Follow());
+        report?.Invoke();
+        Log.Leader?.Process?.Lead();
+    }
 
     public List<DomainRecord> RecordsOf(string name) => _records.GetValueOrDefault(name) ?? (_records[name] = []);
 

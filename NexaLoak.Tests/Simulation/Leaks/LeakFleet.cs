@@ -20,7 +20,6 @@ internal sealed class LeakFleet : IDisposable
 
     private readonly OperatorApi _api;
     private readonly ServerAgents _agents;
-    private readonly VoterTurns _voters;
     private (FleetData? View, string[] Addresses) _listed = (null, []);
     private int _added;
 
@@ -29,7 +28,7 @@ internal sealed class LeakFleet : IDisposable
         World = new World(new FleetScenario(seed, Days: 30, Servers: 8));
         World.Log.OnAccepted = new RemovalCheck(World).OnAccepted;
         var model = new UserModel(World);
-        (_api, _agents, _voters) = (new OperatorApi(World), new ServerAgents(World), new VoterTurns(World));
+        (_api, _agents) = (new OperatorApi(World), new ServerAgents(World));
         Operator = new OperatorModel(World, model, new UserApps(World, model), _api);
         Operator.Configs.OrdersPerDay = (int)FleetContainment.None.AddressesPerDay;
         Operator.Found();
@@ -123,8 +122,7 @@ internal sealed class LeakFleet : IDisposable
             World.RunDueEvents();
             World.Log.Elect();
             World.Log.Exchange();
-            _agents.Report();
-            _voters.Run();
+            World.RunNodes(_agents.Report);
             Operator.Visit();
             afterStep?.Invoke();
         }

@@ -110,23 +110,11 @@ internal sealed partial class Reconciler : LeaderController
 
     private async Task WaitForWorkAsync(List<NameTurn> names, string main, CancellationToken lost)
     {
-        using var due = CancellationTokenSource.CreateLinkedTokenSource(lost);
         TimeSpan wait = names.Min(name => name.Left);
-        Task alarm = Task.Delay(wait < Instant ? Instant : wait + Instant, Time, due.Token);
-        // The loss wakes this loop from within its own cancellation, when the alarm is not told yet: without a look at it the loop would spin.
-        while (!alarm.IsCompleted && !lost.IsCancellationRequested)
-        {
-            FleetView view = _state.View;
-            if (names.Exists(name => name.IsDue) || _reporter.NewRecords(names) is not null || HaveChanged(names, main))
-            {
-                break;
-            }
-
-            await Task.WhenAny(alarm, _state.WaitForChangeAsync(view.AppliedIndex, due.Token)).ConfigureAwait(false);
-        }
-
+        await _state.WaitAsync(
+            _ => names.Exists(name => name.IsDue) || _reporter.NewRecords(names) is not null || HaveChanged(names, main),
+            wait < Instant ? Instant : wait + Instant, Time, lost).ConfigureAwait(false);
         lost.ThrowIfCancellationRequested();
-        await due.CancelAsync().ConfigureAwait(false);
     }
 
     private void LogFailure(DnsException failure, TimeSpan delay)

@@ -62,7 +62,7 @@ internal sealed class FleetRequests(FleetState state, FleetProposer proposer, Ti
     public Task<bool> WaitAsync(Func<FleetData, bool> holds, TimeSpan limit, CancellationToken cancellationToken) =>
         RequestContext.Current?.SimulatedFleet is { } simulated
             ? Task.FromResult(holds(simulated))
-            : state.WaitAsync(holds, limit, cancellationToken);
+            : state.WaitAsync(holds, limit, time, cancellationToken);
 
     /// <summary>Has a command carried out.</summary>
     /// <exception cref="OperatorException">It was refused, or no leader took it in time.</exception>

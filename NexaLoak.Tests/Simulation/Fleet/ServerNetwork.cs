@@ -1,0 +1,29 @@
+using System.Net;
+using NexaLoak.Orchestrator.Features;
+using NexaLoak.Orchestrator.Features.ControlChannel;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Tests.Simulation.Fleet;
+
+/// <summary>A node's calls to other servers, apart from Raft.</summary>
+internal sealed class ServerNetwork(World world, Server server) : IVoterClocks, IVoterObservers, IWayCheck, IPackageSource
+{
+    public Task<ClockReading?[]> ReadAsync(CancellationToken cancellationToken) =>
+        Task.FromResult<ClockReading?[]>([.. world.Log.Voters.Where(voter => voter != server).Select(ReadClock)]);
+
+    /// <summary>An observer that fails does so for all voters.</summary>
+    public Task<ObserveReply?> AskAsync(string voter, ObserveRequest request, CancellationToken cancellationToken) =>
+        Task.FromResult<ObserveReply?>(null);
+
+    public Task<bool> GetsThroughAsync(IPEndPoint place, CancellationToken cancellationToken) => throw new NotSupportedException();
+
+    public Task<Stream> OpenAsync(string hash, CancellationToken cancellationToken) => throw new NotSupportedException();
+
+    public Task ResumeAsync(string hash, long size, Stream target, CancellationToken cancellationToken) =>
+        throw new NotSupportedException();
+
+    private ClockReading? ReadClock(Server voter) =>
+        server is { CanTalk: true, Process.Clock: var clock } && voter.CanTalk && VoterClocks.Answer(voter.Process!.Clock) is var reply
+            ? new ClockReading(clock.EpochOf(reply.SystemUnixMs), reply.ConfirmedUnixMs == 0 ? null : clock.EpochOf(reply.ConfirmedUnixMs))
+            : null;
+}
