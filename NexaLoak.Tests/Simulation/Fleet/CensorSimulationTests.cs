@@ -11,6 +11,7 @@ internal sealed class CensorSimulationTests
     private const double RequiredAccuracy = 0.99;
 
     [Test]
+    [Long]
     public void A_fleet_whose_addresses_are_all_blocked_recovers_and_a_shutdown_costs_nothing([Values(1, 3)] int networks)
     {
         var shutdown = new Block(BlockKind.Shutdown, Network: 0, TimeSpan.FromHours(26), TimeSpan.FromHours(4), Pick: 0);

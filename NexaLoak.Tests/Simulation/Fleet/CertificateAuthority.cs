@@ -5,36 +5,47 @@ using NexaLoak.Orchestrator.Providers.Certificates;
 
 namespace NexaLoak.Tests.Simulation.Fleet;
 
-/// <summary>Issues certificates that outlast every run, without a challenge.</summary>
-internal sealed class CertificateAuthority : ICertificateAuthority
+/// <summary>Issues certificates after a DNS challenge. Those that the operator brings outlast every run.</summary>
+internal sealed class CertificateAuthority(World world) : ICertificateAuthority
 {
     public static string Account { get; } = CertificateAccount.Create(new Uri("https://authority.invalid/"), "").ToString();
 
-    public static string FirstCertificate { get; } = IssueWithKey([World.FirstDomain, $"*.{World.FirstDomain}"]);
+    public static string ClusterCertificate { get; } = IssueWithKey(["authority.invalid"]);
 
     public static string IssueWithKey(IReadOnlyList<string> names)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        return $"{Issue(names, key)}\n{key.ExportPkcs8PrivateKeyPem()}\n";
+        return $"{Issue(names, key, World.StartUnixMs, days: 7_000)}\n{key.ExportPkcs8PrivateKeyPem()}\n";
     }
 
-    public Task<string> IssueAsync(
+    public async Task<string> IssueAsync(
         CertificateOrder order,
         Func<string, IReadOnlyCollection<string>, Task> prove,
         CancellationToken cancellationToken
-    ) => Task.FromResult(Issue(order.Names, order.Key));
+    )
+    {
+        if (world.Faults.Has(FaultKind.AuthorityOutage))
+        {
+            throw new CertificateAuthorityException("The CA does not answer.") { IsTransient = true };
+        }
+
+        world.Change();
+        await prove($"_acme-challenge.{order.Names[0]}", ["proof"]);
+        world.Note("the fleet gets a certificate");
+        return Issue(order.Names, order.Key, world.UnixMs, world.Scenario.CertificateDays);
+    }
 
     public Task<RenewalWindow?> GetRenewalWindowAsync(Uri authority, string certificateId, CancellationToken cancellationToken) =>
         Task.FromResult<RenewalWindow?>(null);
 
-    private static string Issue(IReadOnlyList<string> names, ECDsa key)
+    private static string Issue(IReadOnlyList<string> names, ECDsa key, long unixMs, int days)
     {
         var request = new CertificateRequest("CN=simulated", key, HashAlgorithmName.SHA256);
         var alternatives = new SubjectAlternativeNameBuilder();
         names.ToList().ForEach(alternatives.AddDnsName);
         request.CertificateExtensions.Add(alternatives.Build());
-        var start = DateTimeOffset.FromUnixTimeMilliseconds(World.StartUnixMs);
-        using X509Certificate2 certificate = request.CreateSelfSigned(start.AddYears(-1), start.AddYears(20));
+        var start = DateTimeOffset.FromUnixTimeMilliseconds(unixMs);
+        using X509Certificate2 certificate = request.CreateSelfSigned(start.AddHours(-1), start.AddDays(days));
         return certificate.ExportCertificatePem();
     }
 }

@@ -14,6 +14,7 @@ internal sealed class ControllerCoverageTests
         using var world = new World(new FleetScenario(Seed: 1, Days: 1, Servers: 1));
         Server voter = world.AddServer();
         voter.Found(raftId: 1);
+        voter.Start();
         IEnumerable<Type> all = typeof(FeatureModules)
             .Assembly.GetReferencedAssemblies()
             .Where(name => name.Name!.StartsWith("NexaLoak", StringComparison.Ordinal))

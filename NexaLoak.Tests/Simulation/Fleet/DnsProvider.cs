@@ -32,7 +32,7 @@ internal sealed class DnsProvider(World world, Server caller, IProviderToken tok
     public Task<IReadOnlyList<DomainRecord>> ListAsync(CancellationToken cancellationToken)
     {
         Connect();
-        return Task.FromResult<IReadOnlyList<DomainRecord>>([.. Records]);
+        return Task.FromResult<IReadOnlyList<DomainRecord>>([.. Records, .. world.Ipv6RecordsOf(domain)]);
     }
 
     public Task SetAsync(string name, string purpose, IReadOnlyCollection<string> texts, CancellationToken cancellationToken)
@@ -45,17 +45,21 @@ internal sealed class DnsProvider(World world, Server caller, IProviderToken tok
     public Task AssignAsync(string address, RecordOwner owner, CancellationToken cancellationToken) =>
         Write(() =>
         {
-            Records.Add(new DomainRecord($"r{world.Changes}", address, owner, TtlSeconds));
+            ListOf(address).Add(new DomainRecord($"r{world.Changes}", address, owner, TtlSeconds));
             world.At(address)?.WasPublished = true;
         });
 
     public Task AmendAsync(DomainRecord record, RecordOwner owner, CancellationToken cancellationToken) =>
-        Write(() => Records[Records.IndexOf(record)] = record with { Owner = owner });
+        Write(() => ListOf(record.Address)[ListOf(record.Address).IndexOf(record)] = record with { Owner = owner });
 
     public Task UnassignAsync(DomainRecord record, ulong term, CancellationToken cancellationToken) =>
         Write(() =>
         {
-            if (Records.RemoveAll(other => other.Id == record.Id) == 0 || world.Fleet.Names.Retiring.Contains(domain))
+            if (
+                ListOf(record.Address).RemoveAll(other => other.Id == record.Id) == 0
+                || IsIpv6(record.Address)
+                || world.Fleet.Names.Retiring.Contains(domain)
+            )
             {
                 return;
             }
@@ -76,6 +80,10 @@ internal sealed class DnsProvider(World world, Server caller, IProviderToken tok
 
     private static string RequireZone(string name) =>
         World.ZoneOf(name) ?? throw new DnsException(DnsFailure.NotFound, $"No zone contains {name}.");
+
+    private static bool IsIpv6(string address) => address.Contains(':', StringComparison.Ordinal);
+
+    private List<DomainRecord> ListOf(string address) => IsIpv6(address) ? world.Ipv6RecordsOf(domain) : Records;
 
     private bool MayLeave(Server server, DomainRecord record) =>
         world.Now - server.TroubledAt < TroubleMemory

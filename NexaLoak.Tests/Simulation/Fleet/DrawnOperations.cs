@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Features.Dns;
 using NexaLoak.Orchestrator.Features.Membership.Leaving;
+using NexaLoak.Orchestrator.Features.Relays;
 using NexaLoak.Orchestrator.Features.Secrets;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
@@ -44,6 +45,8 @@ internal static class DrawnOperations
         (SecretOperations.Delete, (_, input) => new() { ["name"] = input.Type(SecretNames.DomainTls, SecretNames.Acme) }),
         (LeavingOperations.Drain, NameServer),
         (LeavingOperations.Undrain, NameServer),
+        (RelayOperations.EnableServer, NameRelay),
+        (RelayOperations.DisableServer, NameRelay),
     ];
 
     public static IEnumerable<ApiOperation> All => Table.Select(row => row.Operation).Distinct();
@@ -58,7 +61,10 @@ internal static class DrawnOperations
 
     /// <summary>Forcing a config past its checks stops every server, as the operator has asked.</summary>
     public static bool HasBrokenCandidate(FleetData fleet) =>
-        VpnTemplates.IsBroken(fleet.VpnRollout.Document?.Text) || VpnTemplates.IsBroken(fleet.VpnRollout.QueuedDocument?.Text);
+        VpnTemplates.IsBroken(fleet.VpnRollout.Document?.Text)
+        || VpnTemplates.IsBroken(fleet.VpnRollout.QueuedDocument?.Text)
+        || EngineModel.IsBroken(fleet.VpnRollout.Engine)
+        || EngineModel.IsBroken(fleet.Engine.Requested);
 
     private static JsonObject EditTemplate(FleetData fleet, OperatorInput input) =>
         new() { ["content"] = VpnTemplates.Edit(fleet.LatestDocument.Text, input) };
@@ -75,6 +81,8 @@ internal static class DrawnOperations
         new() { ["name"] = SecretNames.DomainTls, ["value"] = CertificateAuthority.IssueWithKey([input.Choose(World.Domains)]) };
 
     private static JsonObject NameServer(FleetData fleet, OperatorInput input) => new() { ["name"] = input.Type([.. fleet.Nodes.Keys]) };
+
+    private static JsonObject NameRelay(FleetData fleet, OperatorInput input) => new() { ["server"] = input.Type([.. fleet.Nodes.Keys]) };
 
     private static string TypeUser(FleetData fleet, OperatorInput input) => input.Type([.. fleet.Users.Users.Keys.DefaultIfEmpty("user0")]);
 

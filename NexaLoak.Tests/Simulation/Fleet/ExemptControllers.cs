@@ -45,8 +45,7 @@ internal static class ExemptControllers
                 typeof(VpnStepRunner),
                 typeof(RestartDrain),
                 typeof(ServiceSteering),
-                typeof(AppliedReporter),
-                typeof(DocumentAnnouncer)
+                typeof(AppliedReporter)
             ),
             .. Because(
                 "It reads counters of the engine or the kernel. UserModel and ServerAgents report traffic and load.",

@@ -8,7 +8,9 @@ internal static class ExemptOperations
             .. Because(
                 "A fault kind or an operator's chore sends its command, or calls its service.",
                 "createUser deleteUser removeServer createOrder scaleFleet setCloudConfig setObserverConfig createJoinToken confirmServers",
-                "confirmBan clearBan resumeProvisioning allowDeletions deleteCloudServer forgetCloudServer"
+                "confirmBan clearBan resumeProvisioning allowDeletions deleteCloudServer forgetCloudServer startUpgrade finishUpgrade",
+                "enableEntryServer disableEntryServer pinEngine installEngineFile installEngineRelease issueCertificate",
+                "stopCertificateRenewal"
             ),
             .. Because(
                 "No link, URL, record or engine config depends on it.",
@@ -16,24 +18,18 @@ internal static class ExemptOperations
                 "deleteWebhook createAnnouncement withdrawAnnouncement updateBranding runSpeedTest createProbe deleteProbe testCloud",
                 "keepCloudServer renameUser"
             ),
-            .. Because("The simulation runs no edge proxy.", "enableEntryServer disableEntryServer"),
             .. Because("The simulation runs no site.", "setAdminName enableDashboard disableDashboard logOut"),
             .. Because("It edits a part of a config.", "setTelegramBot setCloudAccount deleteCloudAccount createBackupKey"),
             .. Because("The runs with a leaker call it.", "updateContainment updateSuspect"),
             .. Because("It only changes the expiry, the quota or the usage.", "extendUser resetUserUsage"),
             .. Because("It replaces the credentials that identify users in the simulation's own record.", "rotateUserLinks importUsers"),
-            .. Because(
-                "The simulation starts no engine and installs no package.",
-                "startVpnService stopVpnService restartVpnService pinEngine installEngineFile installEngineRelease startUpgrade",
-                "finishUpgrade"
-            ),
-            .. Because("The simulated CA always issues, and its certificates outlast a run.", "issueCertificate stopCertificateRenewal"),
+            .. Because("The simulated engines cannot be stopped by hand.", "startVpnService stopVpnService restartVpnService"),
             .. Because("The simulated DNS provider has no proxy and no foreign records.", "setCdnName adoptDnsRecords"),
             .. Because("The simulated servers have no country.", "updateCountry deleteCountry"),
             .. Because(
-                "The simulation has no mesh, relays or NAT.",
+                "The simulation has no mesh or NAT.",
                 "enableMesh disableMesh updateMeshSettings setMeshCost setMeshLatency setMeshRoutes sendMeshMessage setEtherGuardConfig",
-                "createExternalPeer moveExternalPeer deleteExternalPeer enableRelayServer disableRelayServer requestRelays setPublicAddress"
+                "createExternalPeer moveExternalPeer deleteExternalPeer requestRelays setPublicAddress"
             ),
         ];
 

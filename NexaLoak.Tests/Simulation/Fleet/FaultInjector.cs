@@ -34,6 +34,7 @@ internal sealed class FaultInjector(World world, UserModel users, OperatorModel 
             fault.Target switch
             {
                 _ when fault.Kind is FaultKind.LeaderLinkCut or FaultKind.UpdatesStall => !world.Log.Voters.Contains(server),
+                _ when fault.Kind is FaultKind.ServerVanishes => server.Account is not null,
                 FaultTarget.Leader => server == world.Log.Leader,
                 FaultTarget.Voter => world.Log.Voters.Contains(server),
                 FaultTarget.Own => server.Account is null,
@@ -50,9 +51,10 @@ internal sealed class FaultInjector(World world, UserModel users, OperatorModel 
         CloudAccount account = world.Accounts[fault.Pick % world.Accounts.Count];
         return fault.Kind switch
         {
-            FaultKind.ObserverOutage or FaultKind.DnsOutage or FaultKind.DnsLosesAnswers or FaultKind.Surge => () =>
-                Begin(fault, world.Faults, "the fleet"),
-            >= FaultKind.CloudOutage and <= FaultKind.CloudServersNeverBoot => () => Begin(fault, account.Faults, account.Name),
+            FaultKind.ObserverOutage or FaultKind.AuthorityOutage or FaultKind.DnsOutage or FaultKind.DnsLosesAnswers or FaultKind.Surge =>
+                () => Begin(fault, world.Faults, "the fleet"),
+            >= FaultKind.CloudOutage and <= FaultKind.CloudServersNeverBoot when world.Scenario.HasCloud => () =>
+                Begin(fault, account.Faults, account.Name),
             FaultKind.RecordDeleted when world.Records.Count > 1 => Once(fault, "", () =>
                 world.Records.RemoveAt(fault.Pick % world.Records.Count)
             ),
@@ -72,6 +74,16 @@ internal sealed class FaultInjector(World world, UserModel users, OperatorModel 
                 FaultKind.ServerVanishes when server.Account is { } account => Once(fault, server.Name, () => account.Destroy(server)),
                 FaultKind.Partition or FaultKind.OneWayPartition or FaultKind.DnsBlocked => () => Begin(fault, server.Faults, server.Name),
                 FaultKind.LeaderLinkCut or FaultKind.UpdatesStall => () => Begin(fault, server.Faults, server.Name),
+                FaultKind.Ipv6Loss when server.Ipv6 is not null => () => Begin(fault, server.Faults, server.Name),
+                FaultKind.SealKeyLost when world.Log.Voters.Any(other => other != server && other.ReadsSecrets) => Once(
+                    fault,
+                    $"by {server.Name}",
+                    () =>
+                    {
+                        File.Delete(Path.Combine(server.Directory, "seal.key"));
+                        server.Restart();
+                    }
+                ),
                 FaultKind.Ban => () => Ban(fault, server, server.Member!.Address),
 
                 // The fleet takes a check that fails on several servers for a fault of its settings, and leaves it to the operator.
@@ -82,7 +94,7 @@ internal sealed class FaultInjector(World world, UserModel users, OperatorModel 
                     : () => Begin(fault, server.Faults, server.Name, () => server.FailedUntil = world.Now),
 
                 // The fleet cannot detect a majority of wrong clocks.
-                FaultKind.ClockJump when world.Log.Voters.Count >= FleetScenario.Founders && !world.Faults.Has(fault.Kind) => () =>
+                FaultKind.ClockJump when world.Log.Voters.Count >= FleetScenario.UsualVoters && !world.Faults.Has(fault.Kind) => () =>
                     JumpClock(fault, server),
                 _ => null,
             };
@@ -94,11 +106,14 @@ internal sealed class FaultInjector(World world, UserModel users, OperatorModel 
             return null;
         }
 
-        int servers = Math.Max(FleetScenario.Founders, world.Scenario.Servers + fault.Variant(-2, -1, 1, 2));
+        int servers = Math.Max(world.Scenario.Founders, world.Scenario.Servers + fault.Variant(-2, -1, 1, 2));
         return fault.Kind switch
         {
             FaultKind.Overuse when server.IsConnected => Once(fault, $"at {server.Name}", () => users.Overuse(leader, server)),
             FaultKind.FalseTrafficReport when server.IsConnected => Once(fault, $"by {server.Name}", () => users.ReportFalsely(server)),
+            (>= FaultKind.RenameProvider and <= FaultKind.BadCloudConfig)
+            or FaultKind.ReplaceServer
+            or FaultKind.Scale when !world.Scenario.HasCloud => null,
             FaultKind.RenameProvider => Configure(fault, () => admin.Configs.Rename(fault.Pick)),
             FaultKind.RotateCloudToken => Configure(fault, world.Accounts[fault.Pick % world.Accounts.Count].RotateToken),
             FaultKind.DuplicateProvider => Configure(fault, () => admin.Configs.Duplicate(fault.Pick)),
@@ -108,6 +123,13 @@ internal sealed class FaultInjector(World world, UserModel users, OperatorModel 
             FaultKind.BadCloudConfig => () => Misconfigure(fault),
             FaultKind.GoodVpnConfig => Once(fault, "", () => admin.ReviseVpnConfig(isBroken: false)),
             FaultKind.BadVpnConfig => Once(fault, "", () => admin.ReviseVpnConfig(isBroken: true)),
+            FaultKind.GoodEngine or FaultKind.BadEngine => Once(fault, "", () =>
+                admin.Upgrades.UpgradeEngine(fault.Kind is FaultKind.BadEngine, isDistributed: fault.Variant(true, false))
+            ),
+            FaultKind.GoodPackage => Once(fault, "", () => admin.Upgrades.Upgrade(PackageDefect.None, victim: null)),
+            FaultKind.BadPackage => Once(fault, "", () =>
+                admin.Upgrades.Upgrade(fault.Variant(Enum.GetValues<PackageDefect>().AsSpan(1)), fault.IsPermanent ? null : server)
+            ),
             FaultKind.EditUsers => Once(fault, "", () =>
                 users.Edit(world.Log.Voters.Where(voter => voter.IsConnected).Select(voter => voter.Process!))
             ),
@@ -116,9 +138,14 @@ internal sealed class FaultInjector(World world, UserModel users, OperatorModel 
                 admin.ChangeDomain(fault.Variant(World.Domains))
             ),
             FaultKind.DryRun => Once(fault, "", () => users.DryRun(leader)),
-            FaultKind.JoinByHand when world.Servers.Count(other => other is { Account: null, IsGone: false }) <= FleetScenario.Founders =>
-                Once(fault, "", admin.JoinByHand),
-            FaultKind.RemoveServer when MachinePlanner.Count(world.Fleet) > FleetScenario.Founders => Once(fault, node.Name, () =>
+            FaultKind.JoinByHand
+                when world.Servers.Count(other => other is { Account: null, IsGone: false }) <= FleetScenario.UsualVoters => Once(
+                fault,
+                "",
+                () => admin.JoinByHand()
+            ),
+            FaultKind.AddEntryServer => Once(fault, "", admin.SwitchEntryServer),
+            FaultKind.RemoveServer when MachinePlanner.Count(world.Fleet) > world.Scenario.Founders => Once(fault, node.Name, () =>
                 admin.Remove(node)
             ),
             FaultKind.ReplaceServer => Once(fault, node.Name, () => admin.Replace(node)),

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Features.Dns;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
@@ -18,6 +19,7 @@ internal sealed class FleetChecks(World world, UserModel users, UserApps apps, O
     // Five rounds of the observers confirm a ban or its end, and a step may delay each round by one interval.
     private const int BanRounds = 12;
 
+    private static readonly TimeSpan FoundingLimit = TimeSpan.FromHours(1);
     private static readonly TimeSpan StatusLimit = TimeSpan.FromSeconds(60);
 
     // A service that has failed repeatedly must serve for ten minutes before it is published again.
@@ -29,6 +31,10 @@ internal sealed class FleetChecks(World world, UserModel users, UserApps apps, O
     // The fleet waits up to six hours before it orders again after failures, and deletes three servers an hour.
     private static readonly TimeSpan RepairLimit = TimeSpan.FromHours(12);
 
+    private readonly UpgradeCheck _upgrades = new(world);
+    private readonly SecretsCheck _secrets = new(world);
+    private readonly WaitCheck _waits = new(world);
+    private readonly RouteCheck _routes = new(world);
     private Dictionary<(Invariant Invariant, string Subject), TimeSpan> _open = [];
     private Dictionary<(Invariant Invariant, string Subject), TimeSpan> _previous = [];
 
@@ -47,6 +53,11 @@ internal sealed class FleetChecks(World world, UserModel users, UserApps apps, O
         !world.Faults.Has(FaultKind.DnsOutage)
         && world.Log.Voters.Any(voter => voter.IsConnected && !voter.Faults.Has(FaultKind.DnsBlocked));
 
+    private bool HasWorkingRecord =>
+        world.Records.Exists(record =>
+            world.At(record.Address) is { ServesLatest: true, IsEntry: false } && world.GivesPages(record.Address)
+        );
+
     private bool CanObserve => !world.Faults.Has(FaultKind.ObserverOutage) && world.Censor.Active.Count == 0;
 
     private bool CanProvision =>
@@ -58,11 +69,14 @@ internal sealed class FleetChecks(World world, UserModel users, UserApps apps, O
     {
         (_previous, _open, MaxStep, Unsettled) = (_open, [], TimeSpan.MaxValue, null);
         users.Check();
-        if (world.Servers.FindAll(server => server is { IsConnected: true, IsSound: true, Works: false }) is { Count: > 1 } stopped)
+        if (
+            world.Servers.FindAll(server => server is { IsConnected: true, IsSound: true, IsStoppedByConfig: true }) is
+            { Count: > 1 } stopped
+        )
         {
             world.Fail(
                 Invariant.OneConfigStopsOneServer,
-                $"A VPN config has stopped {string.Join(", ", stopped.Select(server => server.Name))}."
+                $"A VPN config or an engine has stopped {string.Join(", ", stopped.Select(server => server.Name))}."
             );
         }
 
@@ -71,9 +85,18 @@ internal sealed class FleetChecks(World world, UserModel users, UserApps apps, O
             world.Fail(Invariant.FleetSettles, "The fleet keeps changing its state without a cause.");
         }
 
-        if (world.Log.Leader is { } leader)
+        Watch(_upgrades.Find());
+        if (world.Log.Leader is { Process: { } node } leader)
         {
-            CheckStatus(leader);
+            CheckStatus(node);
+            Watch(_secrets.Find(leader));
+            Watch(_waits.Find(node));
+        }
+
+        if (!world.IsFounded)
+        {
+            Watch(Invariant.FleetSettles, "founding", FoundingLimit, "The fleet has no first config.");
+            return;
         }
 
         if (world.Log.ReadyLeader is null || !world.Fleet.Membership.Unconfirmed.IsEmpty || !CanChangeDns || !CanObserve)
@@ -100,6 +123,14 @@ internal sealed class FleetChecks(World world, UserModel users, UserApps apps, O
         MaxStep = TimeSpan.FromTicks(Math.Min(MaxStep.Ticks, 2 * TimeSpan.TicksPerHour));
     }
 
+    private void Watch(IEnumerable<Lapse> lapses)
+    {
+        foreach (Lapse lapse in lapses)
+        {
+            Watch(lapse.Invariant, lapse.Subject, lapse.Limit, lapse.Problem);
+        }
+    }
+
     private void Watch(Invariant invariant, string subject, TimeSpan limit, string problem)
     {
         TimeSpan since = _open[(invariant, subject)] = _previous.GetValueOrDefault((invariant, subject), world.Now);
@@ -112,7 +143,7 @@ internal sealed class FleetChecks(World world, UserModel users, UserApps apps, O
     }
 
     /// <summary>Also beside other findings, the status must not show a failing published server as plainly healthy.</summary>
-    private void CheckStatus(Server leader)
+    private void CheckStatus(NodeProcess leader)
     {
         FleetSummary? status = null;
         foreach (DomainRecord record in world.Records)
@@ -123,6 +154,7 @@ internal sealed class FleetChecks(World world, UserModel users, UserApps apps, O
                 : isBanned
                     ? world.Faults.Has(FaultKind.ObserverOutage) ? null
                         : "is banned"
+                : server.IsEntry ? null
                 : users.FindWrongAccess(server) is { } user ? $"has the wrong access for {user}"
                 : apps.FindRefusedLinks(server) is { } reason ? $"refuses the current links ({reason})"
                 : null;
@@ -131,7 +163,7 @@ internal sealed class FleetChecks(World world, UserModel users, UserApps apps, O
                 continue;
             }
 
-            status ??= FleetSummary.Of(world.Fleet, ViewOf(leader));
+            status ??= leader.Get<StatusReader>().Summarize();
             bool isHealthy = status.Servers.Any(one => one.Address == record.Address && one is { State: ServerState.Healthy, Why: "" });
             if (status.Verdict.Level == VerdictLevel.Well || isHealthy)
             {
@@ -142,26 +174,15 @@ internal sealed class FleetChecks(World world, UserModel users, UserApps apps, O
         }
     }
 
-    private NodeView ViewOf(Server leader) =>
-        new()
-        {
-            Name = leader.Name,
-            Leader = leader.Name,
-            IsFresh = true,
-            Term = world.Log.Term,
-            NowUnixMs = leader.Process!.Proposer.NowUnixMs,
-            MostPublished = ReconcilerOptions.UsualMostPublished,
-            Members = world.Log.Voters.ToImmutableSortedDictionary(voter => voter.RaftId, voter => voter.Name),
-        };
-
     private void CheckDns()
     {
         FleetData fleet = world.Fleet;
         bool isLeaderBlocked = world.Log.Leader!.Faults.Has(FaultKind.DnsBlocked);
         TimeSpan limit = PublishingLimit;
 
-        // The fleet holds removals back while too few servers would be left, so these wait for the successors.
-        bool isHeld = fleet.Domain.Frozen.Length > 0 || fleet.Bans.Bans.Values.Any(ban => ban.State == BanState.Held);
+        // While no published address works, the others wait for a successor.
+        bool isHeld = !HasWorkingRecord;
+        Watch(isHeld ? [] : _routes.Find(limit));
         foreach (DomainRecord record in world.Records.Where(record => IsDetectablyBad(record.Address) && (!isHeld || CanProvision)))
         {
             Watch(
@@ -200,10 +221,7 @@ internal sealed class FleetChecks(World world, UserModel users, UserApps apps, O
     /// <summary>Links and URLs with a name depend on its records, so they get as much time as DNS.</summary>
     private void CheckAccess()
     {
-        if (
-            world.Log.Leader!.IsConnected
-            && world.Records.Exists(record => world.At(record.Address) is { ServesLatest: true } && world.GivesPages(record.Address))
-        )
+        if (HasWorkingRecord)
         {
             foreach ((string subject, string problem) in access.FindUnannounced())
             {
@@ -225,7 +243,7 @@ internal sealed class FleetChecks(World world, UserModel users, UserApps apps, O
         {
             if (Serves(server) is not null)
             {
-                serving++;
+                serving += server.IsEntry ? 0 : 1;
             }
             else if (server.Account is not null)
             {
@@ -254,7 +272,7 @@ internal sealed class FleetChecks(World world, UserModel users, UserApps apps, O
         }
 
         int voters = world.Log.Voters.Count(voter => !voter.IsGone);
-        if (voters < Math.Min(serving, FleetScenario.Founders))
+        if (voters < Math.Min(serving, FleetScenario.UsualVoters))
         {
             Watch(Invariant.VotesRecover, "", RepairLimit, $"{voters} voters are left among {serving} servers.");
         }

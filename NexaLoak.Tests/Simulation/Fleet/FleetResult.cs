@@ -22,11 +22,15 @@ internal sealed record FleetResult(
     public string Describe(int maxLines = 60)
     {
         TimeSpan first = Scenario.Faults.Count > 0 && Scenario.Faults[0].At <= Violation?.At ? Scenario.Faults[0].At : TimeSpan.Zero;
+        string supply =
+            Scenario.Autoscales ? "autoscaling"
+            : Scenario.HasCloud ? "with a cloud"
+            : "bought by hand";
         return string.Join(
             '\n',
             [
                 $"Seed {Scenario.Seed}: {(Violation is null ? "passed" : $"{Violation.Invariant}: {Violation.Detail}")}",
-                $"{Scenario.Servers} servers, autoscaling {(Scenario.Autoscales ? "on" : "off")}, {Scenario.Faults.Count} faults:",
+                $"{Scenario.Servers} servers, {supply}, {Scenario.Faults.Count} faults:",
                 .. Scenario.Faults.Select(fault => Line(fault.At, fault.Kind.ToString())).TakeLast(maxLines),
                 "Timeline:",
                 .. Timeline.Where(line => line.At >= first).TakeLast(maxLines).Select(line => Line(line.At, line.Text)),

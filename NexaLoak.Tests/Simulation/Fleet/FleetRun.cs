@@ -58,10 +58,10 @@ internal sealed class FleetRun
 
     private void Execute()
     {
-        _operator.Found();
+        _operator.Founding.Begin();
         foreach (Fault fault in _world.Scenario.Faults)
         {
-            _world.After(fault.At - _world.Now, () => _injector.Inject(fault));
+            _world.After(fault.At, () => _injector.Inject(fault));
         }
 
         while (_world.Violation is null && (_world.Now.TotalDays < _world.Scenario.Days || _world.NextEvent is not null))
@@ -115,6 +115,7 @@ internal sealed class FleetRun
         _apps.Update();
         long changes = _world.Changes;
         _world.RunDueEvents();
+        _world.Servers.ForEach(server => server.Installer.Step());
         log.Elect();
         ExchangeIfChanged();
         _world.RunNodes(() =>

@@ -6,14 +6,35 @@ namespace NexaLoak.Tests.Simulation.Fleet;
 /// <summary>Everything that determines a run.</summary>
 internal sealed record FleetScenario(int Seed, int Days, int Servers)
 {
-    public const int Founders = 3;
+    public const int UsualVoters = 3;
 
     private const double DaysBetweenEpisodes = 3;
     private const int MaxFaultsPerEpisode = 5;
+    private const int MaxServersByHand = 5;
 
     // These make the fleet act. Every episode has one, so that the other faults meet work in progress.
     private static readonly FaultKind[] Common = [FaultKind.Crash, FaultKind.Ban];
-    private static readonly int[] Sizes = [3, 3, 4, 5, 6, 8, 12, 25];
+
+    // Every fleet is upgraded, and a package has many ways to fail.
+    private static readonly FaultKind[] Packages = [FaultKind.GoodPackage, FaultKind.BadPackage, FaultKind.BadPackage];
+
+    // Most fleets are small, and a large one costs as much as ten of them.
+    private static readonly int[] Sizes = [1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 4, 5];
+    private static readonly int[] LargeSizes = [6, 6, 8, 8, 12, 25];
+    private static readonly FaultKind[] DuringFounding = [FaultKind.Election, FaultKind.Crash, FaultKind.Partition, FaultKind.DnsOutage];
+
+    public int Founders => Math.Min(Servers, UsualVoters);
+
+    /// <summary>Without a cloud provider, the operator buys each server.</summary>
+    public bool HasCloud { get; init; } = true;
+
+    /// <summary>Whether the founders may relay to banned servers.</summary>
+    public bool HasRelays { get; init; }
+
+    /// <summary>One in this many of the operator's own servers has an IPv6 address; 0 for none.</summary>
+    public int Ipv6Interval { get; init; }
+
+    public int CertificateDays { get; init; } = 90;
 
     public bool Autoscales { get; init; }
 
@@ -27,14 +48,19 @@ internal sealed record FleetScenario(int Seed, int Days, int Servers)
     {
         // Neighbouring seeds of Random give similar first values.
         var random = new Random(BinaryPrimitives.ReadInt32LittleEndian(SHA256.HashData(BitConverter.GetBytes(seed))));
-        int size = Sizes[random.Next(Sizes.Length)];
+        int size = random.GetItems(random.Next(8) == 0 ? LargeSizes : Sizes, 1)[0];
+        bool hasCloud = random.Next(2) == 0 || (servers ?? size) > MaxServersByHand;
         var scenario = new FleetScenario(seed, days, servers ?? size)
         {
-            Autoscales = random.Next(3) == 0,
+            HasCloud = hasCloud,
+            HasRelays = random.Next(3) == 0,
+            Ipv6Interval = random.Next(4),
+            CertificateDays = random.Next(2) == 0 ? 15 : 90,
+            Autoscales = random.Next(3) == 0 && hasCloud,
             Spares = random.Next(4) == 0 ? 4 : 2,
         };
-        FaultKind[] kinds = [.. Enum.GetValues<FaultKind>().Where(_ => random.Next(2) == 0), .. Common];
-        List<Fault> faults = [];
+        FaultKind[] kinds = [.. Enum.GetValues<FaultKind>().Where(_ => random.Next(2) == 0), .. Common, .. Packages];
+        List<Fault> faults = random.Next(3) == 0 ? [DrawForFounding(random)] : [];
         for (var at = TimeSpan.FromHours(6); at.TotalDays < days; at += TimeSpan.FromDays(2 * DaysBetweenEpisodes * random.NextDouble()))
         {
             Fault? last = null;
@@ -77,6 +103,16 @@ internal sealed record FleetScenario(int Seed, int Days, int Servers)
             Faults = faults,
         };
     }
+
+    private static Fault DrawForFounding(Random random) =>
+        new(
+            Between(random, TimeSpan.FromSeconds(10), TimeSpan.FromMinutes(3)),
+            DuringFounding[random.Next(DuringFounding.Length)],
+            FaultTarget.Any,
+            random.Next(),
+            Between(random, TimeSpan.FromSeconds(10), TimeSpan.FromMinutes(30)),
+            IsPermanent: false
+        );
 
     /// <summary>Log-uniform, so that seconds are as likely as hours.</summary>
     private static TimeSpan Between(Random random, TimeSpan least, TimeSpan most) =>

@@ -17,9 +17,9 @@ internal static class FleetShrinker
                 RemoveChunks(size);
             }
 
-            if (best.Scenario.Servers > FleetScenario.Founders)
+            if (best.Scenario.Servers > 1)
             {
-                Try(best.Scenario with { Servers = Math.Max(FleetScenario.Founders, best.Scenario.Servers / 2) });
+                Try(best.Scenario with { Servers = (best.Scenario.Servers + 1) / 2 });
             }
         } while (!ReferenceEquals(before, best));
 

@@ -8,7 +8,7 @@ namespace NexaLoak.Tests.Simulation.Fleet;
 [Slow]
 internal sealed class FleetSimulationTests
 {
-    private const int FixedSeeds = 16;
+    private const int FixedSeeds = 24;
     private const int ShrunkFailures = 3;
 
     private static readonly string[] Reactions =
@@ -37,6 +37,14 @@ internal sealed class FleetSimulationTests
         nameof(ReportClock),
         nameof(ReportAddresses),
         nameof(LeadershipTransfer),
+        nameof(ReplaceStateKey),
+        nameof(OpenRelay),
+        nameof(CloseRelay),
+        nameof(SetEntry),
+        nameof(ReportIpv6),
+        nameof(ReportInstall),
+        nameof(EndRollout),
+        nameof(RequestEngine),
         AccessCheck.OldLinksWork,
     ];
 
@@ -45,7 +53,7 @@ internal sealed class FleetSimulationTests
     [TestCaseSource(nameof(SmallFleetSeeds))]
     public void A_small_fleet_keeps_its_invariants(int seed)
     {
-        FleetResult result = FleetRun.Run(FleetScenario.Draw(seed, days: 30, servers: 5));
+        FleetResult result = FleetRun.Run(FleetScenario.Draw(seed, days: 8, servers: 3));
 
         Assert.That(result.Violation, Is.Null, result.Describe());
     }
@@ -58,7 +66,7 @@ internal sealed class FleetSimulationTests
             CampaignSetting.Read("FLEET_SEEDS", 1),
             CampaignSetting.Read("FLEET_START", 0),
             CampaignSetting.Read("FLEET_DAYS", 1),
-            CampaignSetting.Read("FLEET_SERVERS", FleetScenario.Founders)
+            CampaignSetting.Read("FLEET_SERVERS", 1)
         );
         HashSet<string> seen = [];
         List<string> failures = [];
@@ -100,6 +108,7 @@ internal sealed class FleetSimulationTests
 
     /// <summary>None of the fixed seeds scales down on request.</summary>
     [Test]
+    [Long]
     public void The_operator_scales_down()
     {
         var fewer = new Fault(TimeSpan.FromDays(1), FaultKind.Scale, FaultTarget.Any, Pick: 0, TimeSpan.Zero, IsPermanent: false);
@@ -111,6 +120,7 @@ internal sealed class FleetSimulationTests
 
     /// <summary>Exit nodes restart, and repeat their last report to a fleet that was restored from an earlier backup.</summary>
     [Test]
+    [Long]
     public void A_report_that_a_restore_has_lost_counts_once()
     {
         var crash = new Fault(TimeSpan.FromHours(47), FaultKind.Crash, FaultTarget.Rented, 0, TimeSpan.FromMinutes(5), IsPermanent: false);

@@ -51,6 +51,7 @@ internal static class NodeEnvironment
             Self = self,
             Members = [self],
             Address = address,
+            Ipv6 = server.Ipv6 is { } ipv6 ? IPAddress.Parse(ipv6) : null,
             DataDirectory = server.Directory,
             RuntimeDirectory = world.Directory,
             Shared = [],
@@ -81,7 +82,7 @@ internal static class NodeEnvironment
             .Use<IDnsZones>(all => all.GetRequiredService<DnsProvider>())
             .Use<ITextRecords>(all => all.GetRequiredService<DnsProvider>())
             .Use(_ => new TokenFile(server.IsFounder ? new FoundersToken() : null))
-            .Use<ICertificateAuthority>(_ => new CertificateAuthority())
+            .Use<ICertificateAuthority>(_ => new CertificateAuthority(world))
             .Use<IReachSourceReader>(_ => world.Censor)
             .Use<ICloudReader>(_ => new CloudProvider(world))
             .Use<IServerShells>(_ => new ServerShells(world));
@@ -96,6 +97,7 @@ internal static class NodeEnvironment
             .Use(_ => world.Log.Contacts)
             .Use<IVoterClocks>(_ => network)
             .Use<IVoterObservers>(_ => network)
+            .Use<IIpv6Probe>(_ => network)
             .Use<IWayCheck>(_ => network)
             .Use<IPackageSource>(_ => network);
         return isVoter ? services : services.Use<IDomainCertificate>(_ => server.Delivered).Use<IRealityKey>(_ => server.Delivered);
@@ -114,6 +116,8 @@ internal static class NodeEnvironment
             .Use(_ => new DataDisk(server.Directory, () => long.MaxValue))
             .Use(all => ActivatorUtilities.CreateInstance<ServerDescriber>(all, ProfileOf(server, all)))
             .Use(all => ActivatorUtilities.CreateInstance<ServerWays>(all, new StoppedClock()))
+            .Use<IVpnReporter>(_ => server.Engine)
+            .Use<IInstallFiles>(_ => server.Installer)
             .Use<IEngineSupply>(_ => new InstalledEngine())
             // There is no engine that could test a template.
             .Use(all => ActivatorUtilities.CreateInstance<VpnTemplateService>(all, EngineModel.Settings with { Run = VpnRun.Elsewhere }));
@@ -137,7 +141,8 @@ internal static class NodeEnvironment
             Certificate = isVoter ? "certificate" : "",
             Revocation = isVoter && server.IsFounder ? $"revocation {server.Number}" : "",
         };
-        return () => profile;
+        InstallFolder installs = services.GetRequiredService<InstallFolder>();
+        return () => profile with { Package = installs.Confirmed };
     }
 
     private sealed class FoundersToken : IProviderToken

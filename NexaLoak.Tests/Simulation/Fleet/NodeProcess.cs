@@ -5,7 +5,6 @@ using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Traffic;
-using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Hosting;
 using NexaLoak.Orchestrator.Protos;
@@ -15,6 +14,8 @@ namespace NexaLoak.Tests.Simulation.Fleet;
 /// <summary>One running node, built from the production modules. A restart loses it, and keeps the <see cref="Server"/>.</summary>
 internal sealed class NodeProcess
 {
+    private static readonly TimeSpan UnorderedStart = TimeSpan.FromMinutes(1);
+
     private readonly World _world;
     private readonly Server _server;
     private readonly SystemClock _system;
@@ -64,8 +65,6 @@ internal sealed class NodeProcess
 
     public TrafficBook Book { get; }
 
-    public EngineModel Engine => field ??= new EngineModel(_server, Get<VpnConfigurator>(), Clock);
-
     public T Get<T>()
         where T : notnull => Services.GetRequiredService<T>();
 
@@ -73,9 +72,20 @@ internal sealed class NodeProcess
     public void Follow()
     {
         StepDownIfDeposed();
+
+        // Controllers have timers of their own, so the first reports of the founders arrive in any order.
         foreach (ControllerDriver driver in _local)
         {
-            driver.Step(term: 0);
+            if (_world.Now > UnorderedStart || _world.Random.Next(2) == 0)
+            {
+                driver.Step(term: 0);
+            }
+        }
+
+        if (Get<IHostApplicationLifetime>().ApplicationStopping.IsCancellationRequested)
+        {
+            _server.Restart();
+            return;
         }
 
         if (_world.Log.Leader != _server)

@@ -16,12 +16,12 @@ internal sealed class OperatorApi(World world)
     public TimeSpan ChangedAt { get; private set; }
 
     /// <summary>Sends a dry run, and then the change. An operator who insists forces a change that locks out everyone.</summary>
-    public void Call(ApiOperation operation, JsonObject fields, bool insists = false)
+    public void Call(ApiOperation operation, JsonObject fields, bool insists = false, byte[]? upload = null)
     {
         string before = world.Log.State.View.StateHash;
         try
         {
-            ImpactNotice? preview = ImpactNotice.In(Send(operation, fields, isDryRun: true));
+            ImpactNotice? preview = ImpactNotice.In(Send(operation, fields, upload, isDryRun: true));
             if (world.Log.State.View.StateHash != before)
             {
                 world.Fail(Invariant.DryRunChangesNothing, $"A dry run of {operation.Id} has changed the state.");
@@ -32,7 +32,7 @@ internal sealed class OperatorApi(World world)
                 fields["force"] = true;
             }
 
-            if ((Send(operation, fields, isDryRun: false) is { } response ? ImpactNotice.In(response) : preview) is { } notice)
+            if ((Send(operation, fields, upload, isDryRun: false) is { } response ? ImpactNotice.In(response) : preview) is { } notice)
             {
                 world.Note($"the operator is told: {notice}");
                 Notices.Add(notice);
@@ -48,10 +48,11 @@ internal sealed class OperatorApi(World world)
     }
 
     /// <returns>Null if the handler waits for the change to take effect. The operator then hangs up.</returns>
-    private JsonNode? Send(ApiOperation operation, JsonObject fields, bool isDryRun)
+    private JsonNode? Send(ApiOperation operation, JsonObject fields, byte[]? upload, bool isDryRun)
     {
         using var hangUp = new CancellationTokenSource();
         RequestContext context = Internals.Request(world.Log.Leader!.Process!.Services, isDryRun, hangUp.Token);
+        context.Http.Request.Body = new MemoryStream(upload ?? []);
         context.CommandIdSeed = BitConverter.GetBytes(++_requests);
         Task<object> call = operation.RunAsync(RequestBinder.Bind(fields, operation.RequestType), context);
         if (!call.IsCompleted)

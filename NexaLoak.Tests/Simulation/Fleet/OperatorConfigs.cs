@@ -44,7 +44,7 @@ internal sealed class OperatorConfigs(World world)
             { "everySeconds": {{(int)ObserverInterval.TotalSeconds}}, "controls": "{{Censor.Control}}",
               "observers": [{{string.Join(',', sources)}}] }
             """;
-        return Upload(voter, SecretNames.Clouds, Clouds()) | Upload(voter, SecretNames.Observers, observers);
+        return (world.Scenario.HasCloud && Upload(voter, SecretNames.Clouds, Clouds())) | Upload(voter, SecretNames.Observers, observers);
     }
 
     private static bool Upload(NodeProcess voter, string name, string text)

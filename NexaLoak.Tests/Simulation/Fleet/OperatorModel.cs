@@ -1,18 +1,19 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator;
+using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features;
+using NexaLoak.Orchestrator.Features.Edge;
 using NexaLoak.Orchestrator.Features.Membership.Leaving;
 using NexaLoak.Orchestrator.Features.Provisioning;
 using NexaLoak.Orchestrator.Features.Vpn;
-using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Provisioning;
-using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Protos;
 
@@ -27,37 +28,20 @@ internal sealed class OperatorModel(World world, UserModel users, UserApps apps,
     private static readonly TimeSpan RestartInterval = TimeSpan.FromSeconds(30);
 
     private readonly List<Backup> _backups = [];
-    private TimeSpan _visitAt = TimeSpan.FromMinutes(1);
+    private TimeSpan _visitAt;
     private bool _owesScaling = true;
     private int _serial;
 
     public OperatorConfigs Configs { get; } = new(world);
 
+    public Founding Founding => field ??= new(world, users, api, Configs);
+
+    public OperatorUpgrades Upgrades { get; } = new(world, api);
+
     /// <summary>How many servers should serve. Null after the operator has changed the number, until the fleet has settled.</summary>
     public int? Wanted { get; set; }
 
     private NodeProcess Leader => world.Log.Leader!.Process!;
-
-    public void Found()
-    {
-        Server[] founders = [.. Enumerable.Range(1, FleetScenario.Founders).Select(id => AddOwnVoter((ulong)id))];
-        world.Log.SetVoters(founders);
-        while (world.Fleet.Secrets.Boxes.Count < founders.Length)
-        {
-            world.Now += world.Now < _visitAt ? TimeSpan.FromSeconds(1) : throw new TimeoutException("The founders get no state key.");
-            world.Log.Elect();
-            world.Log.Exchange();
-            world.RunNodes();
-        }
-
-        SetSecret(SecretNames.Acme, CertificateAuthority.Account);
-        SetSecret(SecretNames.DomainTls, CertificateAuthority.FirstCertificate);
-        api.Call(RealityKeyOperations.Import, new() { ["privateKey"] = DrawnOperations.FirstRealityKey });
-
-        api.Call(VpnOperations.SetTemplate, new() { ["content"] = VpnTemplates.First });
-        Configs.Upload(Leader);
-        users.AddAll(Leader);
-    }
 
     public void ReviseVpnConfig(bool isBroken) =>
         api.Call(
@@ -95,14 +79,12 @@ internal sealed class OperatorModel(World world, UserModel users, UserApps apps,
             {
                 world.Disturb($"the operator restarts {server.Name} with the domain {world.Domain}");
                 server.Domain = world.Domain;
-                server.Stop(isFinal: false);
-                world.Log.Elect();
-                server.Start();
+                server.Restart();
             });
         }
     }
 
-    public void JoinByHand()
+    public Server JoinByHand()
     {
         var shells = new ServerShells(world);
         Server server = world.AddServer();
@@ -110,6 +92,14 @@ internal sealed class OperatorModel(World world, UserModel users, UserApps apps,
         Task<string> token = Leader.Get<IJoinTokens>().MakeAsync(name, "", TimeSpan.FromMinutes(5), secret: null, CancellationToken.None);
         token.Finish();
         shells.Join(server, name, token.Result);
+        return server;
+    }
+
+    /// <summary>Adds an entry server, or turns the one that the fleet has into an exit node.</summary>
+    public void SwitchEntryServer()
+    {
+        Server? entry = world.Servers.Find(server => server.IsEntry);
+        api.Call(entry is null ? EntryOperations.Enable : EntryOperations.Disable, new() { ["name"] = (entry ?? JoinByHand()).Name });
     }
 
     public void Remove(FleetNode node)
@@ -143,7 +133,7 @@ internal sealed class OperatorModel(World world, UserModel users, UserApps apps,
     {
         foreach (FleetNode node in world.Fleet.Nodes.Values.Where(node => world.Fleet.Machines.Of(node.Name) is null))
         {
-            if (world.At(node.Address) is not { IsGone: false } || world.Censor.Banned.Contains(node.Address))
+            if (IsLost(node) && node.RemovalDueUnixMs == 0 && world.Exits.Any(exit => exit.ServesLatest))
             {
                 Remove(node);
             }
@@ -189,6 +179,12 @@ internal sealed class OperatorModel(World world, UserModel users, UserApps apps,
 
     public void Visit()
     {
+        if (!world.IsFounded)
+        {
+            Founding.Advance();
+            _visitAt = world.Now + TimeSpan.FromMinutes(1);
+        }
+
         if (world.Now < _visitAt)
         {
             return;
@@ -200,7 +196,10 @@ internal sealed class OperatorModel(World world, UserModel users, UserApps apps,
             BackUp();
             DoChores();
         }
-        else if (2 * world.Log.Voters.Count(voter => !voter.IsGone) <= world.Log.Voters.Count)
+        else if (
+            2 * world.Log.Voters.Count(voter => !voter.IsGone) <= world.Log.Voters.Count
+            || world.Log.Voters.All(voter => voter.IsGone || voter is { Process: not null, ReadsSecrets: false })
+        )
         {
             Restore(age: 0);
         }
@@ -210,11 +209,9 @@ internal sealed class OperatorModel(World world, UserModel users, UserApps apps,
     {
         Server server = world.AddServer();
         server.Found(raftId);
+        server.Start();
         return server;
     }
-
-    private void SetSecret(string name, string text) =>
-        Leader.Get<IFleetSecrets>().SetAsync(name, text, "operator", CancellationToken.None).Finish();
 
     private void Release(FleetNode node) => world.Servers.Find(server => server.Key == node.Profile.Key)?.IsReleased = true;
 
@@ -255,10 +252,36 @@ internal sealed class OperatorModel(World world, UserModel users, UserApps apps,
         RemoveMoved();
         ForgetStuckDeletions();
         AdmitSpares();
-        if (_owesScaling && !world.Faults.Has(FaultKind.BadCloudConfig))
+        Upgrades.Finish();
+        if (!world.Scenario.HasCloud)
+        {
+            BuyServers();
+        }
+        else if (_owesScaling && !world.Faults.Has(FaultKind.BadCloudConfig))
         {
             world.Disturb($"the operator scales to {world.Scenario.Servers}");
             _owesScaling = !Scale(world.Scenario.Servers) && MachinePlanner.Count(world.Fleet) < world.Scenario.Servers;
+        }
+    }
+
+    private bool IsLost(FleetNode node) => world.At(node.Address) is not { IsGone: false } || world.Censor.Banned.Contains(node.Address);
+
+    /// <summary>The operator believes a status that says that there is nothing to do.</summary>
+    private void BuyServers()
+    {
+        FleetNode[] staying = [.. world.Fleet.Nodes.Values.Where(node => node.RemovalDueUnixMs == 0)];
+        int missing = world.Scenario.Servers - staying.Count(node => !node.IsEntry && !IsLost(node));
+        if (
+            _owesScaling
+            || ((missing > 0 || staying.Any(IsLost)) && Leader.Get<StatusReader>().Summarize().Verdict.You != Wait.NothingToDo.Text)
+        )
+        {
+            world.Disturb($"the operator removes lost servers, and buys {Math.Max(0, missing)}");
+            CleanUp();
+            for (_owesScaling = false; missing > 0; missing--)
+            {
+                JoinByHand();
+            }
         }
     }
 

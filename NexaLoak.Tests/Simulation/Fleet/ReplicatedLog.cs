@@ -99,7 +99,10 @@ internal sealed class ReplicatedLog(World world)
         {
             bool isVoter = Voters.Contains(server);
             bool isHeard =
-                Leader is not null && server.Process is not null && !server.Faults.Has(FaultKind.Partition) && (isVoter || server.CanTalk);
+                Leader is not null
+                && server.Process is not null
+                && !server.Faults.Has(FaultKind.Partition)
+                && (server.CanTalk || (isVoter && server.Faults.Has(FaultKind.OneWayPartition)));
             bool isMember = isHeard && (isVoter || server.Member is not null);
             server.IsConnected = isMember && !world.Fleet.Membership.Unconfirmed.Contains(server.Name);
             if (isHeard && !isMember && !DeletionRules.MayBeYoungerThanState(world.Fleet, server.Key, Term))

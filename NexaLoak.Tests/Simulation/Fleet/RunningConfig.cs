@@ -16,15 +16,19 @@ internal sealed class RunningConfig(string text)
 
     private readonly JsonNode _root = JsonNode.Parse(text)!;
     private readonly Dictionary<(string File, string Name), bool> _covered = [];
+    private readonly Dictionary<(ShareLink Link, int Port), string?> _refusals = [];
 
     private JsonNode? Site => _root["nexaloakSite"];
 
     /// <summary>Why the engine refuses a link; null if it accepts it.</summary>
-    public string? WhyRefused(ShareLink link)
+    public string? WhyRefused(ShareLink link, int port) =>
+        _refusals.TryGetValue((link, port), out string? known) ? known : _refusals[(link, port)] = FindRefusal(link, port);
+
+    private string? FindRefusal(ShareLink link, int port)
     {
-        if (InboundAt(link.Port) is not { } outer)
+        if (InboundAt(port) is not { } outer)
         {
-            return $"port {link.Port} is closed";
+            return $"port {port} is closed";
         }
 
         IEnumerable<JsonNode> behind =

@@ -10,6 +10,7 @@ namespace NexaLoak.Tests.Simulation.Fleet;
 /// <summary>A machine with its disk, its clock and its faults.</summary>
 internal sealed class Server(World world, int number)
 {
+    private bool _hasConfig;
     private bool _hasBadConfig;
 
     public int Number => number;
@@ -26,6 +27,15 @@ internal sealed class Server(World world, int number)
     public CloudAccount? Account { get; set; }
 
     public ServerOrder? Order { get; set; }
+
+    public string? Ipv6 =>
+        Account is null && world.Scenario.Ipv6Interval is > 0 and var interval && (number - 1) % interval == 0
+            ? field ??= $"2001:db8::{number}"
+            : null;
+
+    public EngineModel Engine => field ??= new EngineModel(this);
+
+    public RootInstaller Installer => field ??= new RootInstaller(world, this);
 
     public bool HasBooted { get; set; }
 
@@ -76,9 +86,18 @@ internal sealed class Server(World world, int number)
 
     public bool IsSound => Process is not null && !Faults.Has(FaultKind.EngineHang) && !Faults.Has(FaultKind.EgressLoss);
 
-    public bool Works => IsSound && !_hasBadConfig;
+    public bool IsEntry => Process is { Description.IsEntry: true };
 
-    public bool AnswersProbes => Process is not null && !Faults.Has(FaultKind.EngineHang) && !_hasBadConfig;
+    public bool IsStoppedByConfig => _hasBadConfig && !IsEntry;
+
+    public bool Works => IsSound && AnswersProbes && Installer.Defect is PackageDefect.None && (!IsEntry || world.Exits.Any());
+
+    public bool AnswersProbes =>
+        Process is not null
+        && !Faults.Has(FaultKind.EngineHang)
+        && _hasConfig
+        && !IsStoppedByConfig
+        && Installer.Defect is not (PackageDefect.ClosesPort or PackageDefect.ReachesNobody);
 
     /// <summary>Whether it has the secrets for the config that it knows.</summary>
     public bool HasSecrets =>
@@ -90,7 +109,11 @@ internal sealed class Server(World world, int number)
     public bool ReadsSecrets =>
         Process is { Description.IsExit: false } && Process.Get<SecretStore>().KeyIn(world.Fleet.Secrets) is not null;
 
-    public bool CanTalk => Process is not null && !Faults.Has(FaultKind.Partition) && !Faults.Has(FaultKind.OneWayPartition);
+    public bool CanTalk =>
+        Process is not null
+        && !Faults.Has(FaultKind.Partition)
+        && !Faults.Has(FaultKind.OneWayPartition)
+        && Installer.Defect is not PackageDefect.ReachesNobody;
 
     /// <summary>Whether the server exchanges state and reports with a leader. <see cref="ReplicatedLog.Exchange"/> sets it.</summary>
     public bool IsConnected
@@ -112,11 +135,7 @@ internal sealed class Server(World world, int number)
     /// <summary>These faults affect only the control channel, which a voter does not use.</summary>
     public bool HasAsExitNode(FaultKind fault) => Faults.Has(fault) && !world.Log.Voters.Contains(this);
 
-    public void Found(ulong raftId)
-    {
-        IsFounder = true;
-        Join($"own{number}", raftId);
-    }
+    public void Found(ulong raftId) => (IsFounder, Name, RaftId) = (true, $"own{number}", raftId);
 
     public void Join(string name, ulong raftId)
     {
@@ -126,7 +145,7 @@ internal sealed class Server(World world, int number)
 
     public void Start()
     {
-        if (!IsGone && RaftId != 0 && !Faults.Has(FaultKind.Crash))
+        if (!IsGone && RaftId != 0 && !Faults.Has(FaultKind.Crash) && Installer.Defect is not PackageDefect.DoesNotStart)
         {
             Process ??= new NodeProcess(world, this);
         }
@@ -136,8 +155,14 @@ internal sealed class Server(World world, int number)
 
     public void Restart()
     {
+        if (world.Log.Leader == this)
+        {
+            world.Log.Depose();
+        }
+
         Stop(isFinal: false);
         Start();
+        world.Change();
     }
 
     /// <summary>A node restarts when it gets or loses its vote.</summary>
@@ -167,7 +192,8 @@ internal sealed class Server(World world, int number)
         {
             Internals.ViewOf(Replica) = view;
             Internals.AnnouncementsOf(Replica) = world.Log.State.Announcements;
-            _hasBadConfig = VpnTemplates.IsBroken(view.Fleet.DocumentOn(Name).Text);
+            _hasConfig = view.Fleet.DocumentOn(Name).Version > 0;
+            _hasBadConfig = VpnTemplates.IsBroken(view.Fleet.DocumentOn(Name).Text) || EngineModel.IsBroken(view.Fleet.EngineOn(Name));
         }
 
         if (Replica.View == view && Process is { Description.IsExit: true } && world.Log.Leader?.Process is { } voter)

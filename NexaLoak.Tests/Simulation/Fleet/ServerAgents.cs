@@ -4,6 +4,7 @@ using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Protos;
 
@@ -25,7 +26,13 @@ internal sealed class ServerAgents(World world)
         bool hasChanged = _changes != world.Changes;
         _changes = world.Changes;
 
-        foreach (Server server in world.Servers.Where(server => server.IsConnected && (hasChanged || world.Scenario.Autoscales)))
+        foreach (
+            Server server in world.Servers.Where(server =>
+                server is { IsConnected: true, Member: not null }
+                && CommandKinds.IsEstablished(world.Fleet)
+                && (hasChanged || world.Scenario.Autoscales)
+            )
+        )
         {
             foreach (Command? report in hasChanged ? [.. News(server, world.Fleet), Load(server)] : (Command?[])[Load(server)])
             {
@@ -39,11 +46,21 @@ internal sealed class ServerAgents(World world)
 
     private static Command? Checks(Server server, FleetData fleet)
     {
-        var round = new CheckRound([
-            new CheckResult("", CheckResult.Engine, server.Faults.Has(FaultKind.EngineHang) ? CheckStage.Engine : CheckStage.None),
-            new CheckResult("", CheckResult.Users),
-            new CheckResult("main", "http://target.invalid/", server.Works ? CheckStage.None : CheckStage.Egress),
-        ]);
+        if (fleet.Vpn.Version == 0)
+        {
+            return null;
+        }
+
+        var round = new CheckRound(
+            server.IsEntry
+                ? [new CheckResult("", "edge proxy", server.Works ? CheckStage.None : CheckStage.Egress)]
+                :
+                [
+                    new CheckResult("", CheckResult.Engine, server.Faults.Has(FaultKind.EngineHang) ? CheckStage.Engine : CheckStage.None),
+                    new CheckResult("", CheckResult.Users),
+                    new CheckResult("main", "http://target.invalid/", server.Works ? CheckStage.None : CheckStage.Egress),
+                ]
+        );
         return CheckReporter.ReportOf(round, fleet.ChecksOf(server.Name)) is { } report ? new Command { ReportChecks = report } : null;
     }
 
@@ -67,21 +84,31 @@ internal sealed class ServerAgents(World world)
 
     private Command?[] News(Server server, FleetData fleet)
     {
-        ulong version = server.Replica.View.Fleet.DocumentOn(server.Name).Version;
         AppliedState applied = AppliedState.WantedOn(server.Replica.View.Fleet, server.Name);
         return
         [
             ServiceNews.Of(fleet, server.Name, world.Log.Term, Watchers.TargetsOf(fleet, server.Name).Select(Probe)),
             Checks(server, fleet),
-            (fleet.DocumentUses.GetValueOrDefault(server.Name)?.Version ?? 0) != version
-                ? new Command { ReportDocument = new ReportDocument { Version = version } }
-                : null,
-            fleet.ChecksOf(server.Name).Applied != applied ? new Command { ReportApplied = applied.ToReport() } : null,
+            server.IsEntry ? null : Engines(server, fleet.Engine),
+            !server.IsEntry && fleet.ChecksOf(server.Name).Applied != applied ? new Command { ReportApplied = applied.ToReport() } : null,
             server.HasAsExitNode(FaultKind.UpdatesStall) ? null : RolloutStep(server, fleet),
             server.Addresses.Count > 1 && fleet.Machines.Of(server.Name) is { NextAddress: var next } && server.Addresses.Contains(next)
                 ? new Command { TakeAddress = new TakeAddress { Address = next } }
                 : null,
         ];
+    }
+
+    private Command? Engines(Server server, FleetEngine engine)
+    {
+        if (engine.Offers.GetValueOrDefault(server.Name) != world.InstalledEngine)
+        {
+            return new Command { OfferEngine = new OfferEngine { Name = world.InstalledEngine } };
+        }
+
+        string[] stock = [.. server.Replica.View.Fleet.Engine.Builds.Select(build => build.Name)];
+        return stock.Except(engine.StockOf(server.Name).Names).Any()
+            ? new Command { ReportEngines = new ReportEngines { Names = { stock } } }
+            : null;
     }
 
     private ProbedService Probe(FleetNode target)

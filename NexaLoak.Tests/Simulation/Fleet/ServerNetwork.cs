@@ -1,12 +1,14 @@
 using System.Net;
+using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.ControlChannel;
+using NexaLoak.Orchestrator.Features.Health;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Tests.Simulation.Fleet;
 
 /// <summary>A node's calls to other servers, apart from Raft.</summary>
-internal sealed class ServerNetwork(World world, Server server) : IVoterClocks, IVoterObservers, IWayCheck, IPackageSource
+internal sealed class ServerNetwork(World world, Server server) : IVoterClocks, IVoterObservers, IWayCheck, IIpv6Probe, IPackageSource
 {
     public Task<ClockReading?[]> ReadAsync(CancellationToken cancellationToken) =>
         Task.FromResult<ClockReading?[]>([.. world.Log.Voters.Where(voter => voter != server).Select(ReadClock)]);
@@ -15,9 +17,20 @@ internal sealed class ServerNetwork(World world, Server server) : IVoterClocks, 
     public Task<ObserveReply?> AskAsync(string voter, ObserveRequest request, CancellationToken cancellationToken) =>
         Task.FromResult<ObserveReply?>(null);
 
-    public Task<bool> GetsThroughAsync(IPEndPoint place, CancellationToken cancellationToken) => throw new NotSupportedException();
+    public Task<bool> GetsThroughAsync(IPEndPoint place, CancellationToken cancellationToken) =>
+        Task.FromResult(world.Routes(place.Address.ToString(), place.Port).Any());
 
-    public Task<Stream> OpenAsync(string hash, CancellationToken cancellationToken) => throw new NotSupportedException();
+    /// <summary>A server with a broken IPv6 route still reaches itself.</summary>
+    public Task<bool> AnswersAsync(IPEndPoint address, CancellationToken cancellationToken) =>
+        Task.FromResult(
+            world.AtIpv6(address.Address.ToString()) is { AnswersProbes: true } target
+                && (target == server || !(server.Faults.Has(FaultKind.Ipv6Loss) || target.Faults.Has(FaultKind.Ipv6Loss)))
+        );
+
+    public Task<Stream> OpenAsync(string hash, CancellationToken cancellationToken) =>
+        server.CanTalk && world.Log.Voters.Any(voter => voter.CanTalk && voter.Process!.Get<PackageShelf>().Has(hash))
+            ? Task.FromResult<Stream>(new MemoryStream(world.Packages[hash].Content))
+            : throw new OperatorException("No voter has the package.");
 
     public Task ResumeAsync(string hash, long size, Stream target, CancellationToken cancellationToken) =>
         throw new NotSupportedException();

@@ -3,6 +3,7 @@ using System.Text;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Fleet.Relays;
 
 namespace NexaLoak.Tests.Simulation.Fleet;
 
@@ -16,6 +17,7 @@ internal sealed class UserApps(World world, UserModel users)
 
     private readonly SortedDictionary<string, UserApp> _byId = new(StringComparer.Ordinal);
     private readonly Dictionary<string, ShareLink> _parsed = [];
+    private readonly Dictionary<Uri, (long Changes, ShareLink[] Links)> _downloads = [];
     private int _installed;
 
     /// <summary>Without the users whom the operator has removed or disabled since the last update.</summary>
@@ -43,17 +45,28 @@ internal sealed class UserApps(World world, UserModel users)
     /// <summary>The operator hands out all URLs again.</summary>
     public void Reinstall() => _byId.Clear();
 
-    public bool Answers(Uri url) => ServersAt(url.Host).Any(server => server.Process!.Engine.Config?.Serves(url) is true);
+    public bool Answers(Uri url) => Routes(url.Host, url.Port).Any(route => route.Exit.Engine.Config?.Serves(url) is true);
 
-    public bool Connects(ShareLink link) => ServersAt(link.Host).Any(server => WhyRefused(server, link) is null);
+    public bool Connects(ShareLink link) => Routes(link.Host, link.Port).Any(route => WhyRefused(route.Exit, link, route.Port) is null);
 
     /// <summary>Why none of the links loads a page.</summary>
     public string Diagnose(IEnumerable<ShareLink> links) =>
-        links.SelectMany(link => ServersAt(link.Host).Select(server => WhyRefused(server, link))).FirstOrDefault()
+        links.SelectMany(link => Routes(link.Host, link.Port).Select(route => WhyRefused(route.Exit, link, route.Port))).FirstOrDefault()
         ?? "no link leads to a working server";
 
     /// <summary>The links that the fleet gives a user now. It needs a leader.</summary>
     public ShareLink[] Download(Uri url)
+    {
+        // Writing a subscription is costly, and the checks ask for the same one in every step.
+        if (!_downloads.TryGetValue(url, out var last) || last.Changes != world.Changes)
+        {
+            _downloads[url] = last = (world.Changes, Fetch(url));
+        }
+
+        return last.Links;
+    }
+
+    private ShareLink[] Fetch(Uri url)
     {
         var query = new SubscriptionQuery(url.AbsolutePath[1..]) { Form = "links", Host = url.Authority };
         Task<Subscription?> request = Leader.Get<ISubscriptions>().FindAsync(query, CancellationToken.None);
@@ -71,21 +84,21 @@ internal sealed class UserApps(World world, UserModel users)
         }
 
         return All.Where(app => app.HasUrlWorked)
-            .Select(app => Array.FindAll(Download(app.Url!), link => server.Addresses.Contains(link.Host)))
-            .Where(links => links.All(link => WhyRefused(server, link) is not null))
-            .Select(links => links.Select(link => WhyRefused(server, link)).FirstOrDefault())
+            .Select(app => Array.FindAll(Download(app.Url!), link => server.Addresses.Contains(link.Host) && link.Port < PortTable.First))
+            .Where(links => links.All(link => WhyRefused(server, link, link.Port) is not null))
+            .Select(links => links.Select(link => WhyRefused(server, link, link.Port)).FirstOrDefault())
             .FirstOrDefault(reason => reason is not null);
     }
 
     private NodeProcess Leader => world.Log.Leader!.Process!;
 
-    private static string? WhyRefused(Server server, ShareLink link) =>
-        server.Process!.Engine.Config is { } config ? config.WhyRefused(link) : "the server has no config";
+    private static string? WhyRefused(Server server, ShareLink link, int port) =>
+        server.Engine.Config is { } config ? config.WhyRefused(link, port) : "the server has no config";
 
-    private IEnumerable<Server> ServersAt(string host) =>
+    private IEnumerable<(Server Exit, int Port)> Routes(string host, int port) =>
         (IPAddress.TryParse(host, out _) ? [host] : world.RecordsOf(host).Select(record => record.Address))
-            .Where(world.GivesPages)
-            .Select(address => world.At(address)!);
+            .Where(address => !world.Censor.Hinders(address))
+            .SelectMany(address => world.Routes(address, port));
 
     private void Update(UserApp app)
     {
@@ -98,7 +111,7 @@ internal sealed class UserApps(World world, UserModel users)
 
         if (app.Url is not null && Answers(app.Url))
         {
-            (app.Links, app.UpdatedAt, app.HasUrlWorked) = (Download(app.Url), world.Now, true);
+            (app.Links, app.UpdatedAt, app.HasUrlWorked) = (Fetch(app.Url), world.Now, true);
         }
 
         while (app.UpdatesAt <= world.Now)

@@ -231,7 +231,7 @@ internal sealed class UserModel(World world)
     {
         // A stated limit: a server that is cut off may have no way to tell that its clock is wrong.
         if (
-            server.Works
+            server is { Works: true, IsEntry: false }
             && (server.IsConnected || server.ClockOffset == TimeSpan.Zero)
             && server.Replica.View.Fleet.Users.Users.GetValueOrDefault(user.Name) is { } known
             && known.Id == user.Id

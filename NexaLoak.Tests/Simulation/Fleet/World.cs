@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Relays;
 using NexaLoak.Orchestrator.Providers.Dns;
 
 namespace NexaLoak.Tests.Simulation.Fleet;
@@ -21,7 +22,7 @@ internal sealed class World : IDisposable
     public World(FleetScenario scenario)
     {
         Scenario = scenario;
-        File.WriteAllText(AuthorityFile, CertificateAuthority.FirstCertificate);
+        File.WriteAllText(AuthorityFile, CertificateAuthority.ClusterCertificate);
         Random = new Random(scenario.Seed);
         Log = new ReplicatedLog(this);
         Censor = new Censor(this);
@@ -59,6 +60,18 @@ internal sealed class World : IDisposable
 
     /// <summary>The machines that exist, members or not.</summary>
     public List<Server> Servers { get; } = [];
+
+    /// <summary>The working servers to which an entry server can forward.</summary>
+    public IEnumerable<Server> Exits => Servers.Where(server => !server.IsEntry && server.Works && server.Member is not null);
+
+    /// <summary>Whether the operator has set the first config.</summary>
+    public bool IsFounded { get; set; }
+
+    /// <summary>The packages that the operator has uploaded, by hash.</summary>
+    public Dictionary<string, Package> Packages { get; } = [];
+
+    /// <summary>The version of the engine that the servers' package managers have installed.</summary>
+    public string InstalledEngine { get; set; } = EngineModel.VersionOf(0, isBroken: false);
 
     public ActiveFaults Faults { get; } = new();
 
@@ -106,6 +119,8 @@ internal sealed class World : IDisposable
 
     public List<DomainRecord> RecordsOf(string name) => _records.GetValueOrDefault(name) ?? (_records[name] = []);
 
+    public List<DomainRecord> Ipv6RecordsOf(string name) => RecordsOf($"{name} AAAA");
+
     public void After(TimeSpan delay, Action action) => _events.Enqueue(action, (Now + delay, _scheduled++));
 
     public void RunDueEvents()
@@ -133,7 +148,22 @@ internal sealed class World : IDisposable
 
     public Server? At(string address) => _byAddress.GetValueOrDefault(address);
 
+    public Server? AtIpv6(string address) => Servers.Find(server => server.Ipv6 == address);
+
     public bool GivesPages(string address) => At(address) is { Works: true } && !Censor.Hinders(address);
+
+    /// <summary>The working engines at which a connection may end: directly, through a relay or through an entry server.</summary>
+    public IEnumerable<(Server Exit, int Port)> Routes(string address, int port) =>
+        At(address) switch
+        {
+            not { Process: not null } => [],
+            { IsEntry: true } entry => entry.Works && port == EngineModel.Settings.Port ? Exits.Select(exit => (exit, port)) : [],
+            var relaying when port >= PortTable.First => from relay in relaying.Replica.View.Fleet.Relays.Relays.Values
+            from mapped in relay.Ports
+            where relay.Entry == relaying.Name && mapped.Public == port && At(relay.ExitAddress) is { Works: true, IsEntry: false }
+            select (At(relay.ExitAddress)!, mapped.Target),
+            var server => server.Works ? [(server, port)] : [],
+        };
 
     public Server AddServer(string? address = null)
     {

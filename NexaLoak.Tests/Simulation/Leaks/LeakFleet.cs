@@ -31,7 +31,13 @@ internal sealed class LeakFleet : IDisposable
         (_api, _agents) = (new OperatorApi(World), new ServerAgents(World));
         Operator = new OperatorModel(World, model, new UserApps(World, model), _api);
         Operator.Configs.OrdersPerDay = (int)FleetContainment.None.AddressesPerDay;
-        Operator.Found();
+        Operator.Founding.Begin();
+        while (!World.IsFounded)
+        {
+            Assert.That(World.Now, Is.LessThan(TimeSpan.FromHours(1)));
+            Run(MinStep);
+        }
+
         Leader.Request(new Command { RemoveUsers = new RemoveUsers { Names = { Fleet.Users.Users.Keys } } });
         if (hidesDomain)
         {

@@ -18,6 +18,7 @@ internal sealed class LeakSimulationTests
     private static IReadOnlyList<LeakScenario> Scenarios => LeakScenario.All;
 
     [Test]
+    [Long]
     public void A_leaker_is_found_although_the_leader_changes_and_the_fleet_is_restored()
     {
         using var fleet = new LeakFleet(seed: 1, Users);

@@ -50,7 +50,7 @@ internal sealed class PackageShelf(string dataDirectory)
             }
 
             hash.AppendData(part, 0, read);
-            await target.WriteAsync(part.AsMemory(0, read), cancellationToken);
+            target.Write(part, 0, read);
         }
 
         return Convert.ToHexStringLower(hash.GetHashAndReset());
