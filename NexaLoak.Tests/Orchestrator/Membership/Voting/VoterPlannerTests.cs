@@ -101,6 +101,22 @@ public sealed class VoterPlannerTests
         Assert.That(Settle(fleet, [1]), Is.EqualTo(new ulong[] { 1, 4, 5 }));
     }
 
+    [Test]
+    public void When_all_voters_leave_the_one_with_the_state_key_goes_last([Values("n1", "n2")] string holder)
+    {
+        FleetData fleet = Fleet(2, admitted: 0);
+        fleet = fleet with
+        {
+            Nodes = fleet.Nodes.SetItems(fleet.Nodes.ToDictionary(node => node.Key, node => node.Value with { RemovalDueUnixMs = Now })),
+            Secrets = fleet.Secrets with
+            {
+                Secrets = fleet.Secrets.Secrets.Add("token", new(ByteString.Empty, "", Now)),
+                Boxes = fleet.Secrets.Boxes.Add(holder, new(fleet.Nodes[holder].Profile.SealKey, ByteString.Empty)),
+            },
+        };
+        Assert.That(Settle(fleet, [1, 2]), Is.EqualTo(new[] { fleet.Nodes[holder].RaftId }));
+    }
+
     private ImmutableSortedSet<ulong> Settle(FleetData fleet, ImmutableSortedSet<ulong> voters)
     {
         fleet = fleet with

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.Membership.Voting;
@@ -28,7 +29,8 @@ internal static class VoterPlanner
         FleetData fleet, ImmutableSortedSet<ulong> voters, Func<FleetNode, TimeSpan> silentFor, long nowUnixMs, VotingOptions options)
     {
         FleetNode[] voting = [.. fleet.Nodes.Values.Where(node => voters.Contains(node.RaftId))];
-        FleetNode? leaving = voting.FirstOrDefault(node => fleet.Server(node).LeavesAt <= nowUnixMs);
+        // Of several that leave, only the leader keeps the state key. It goes last, because the others would hand the leadership back.
+        FleetNode? leaving = voting.Where(node => fleet.Server(node).LeavesAt <= nowUnixMs).MinBy(node => KeyHolders.CanRead(fleet, node));
         FleetNode? lost = voting.Where(node => silentFor(node) >= options.ReplaceAfter).MaxBy(silentFor);
         FleetNode? goes = leaving ?? lost;
         FleetNode[] spares = [.. fleet.Nodes.Values.Where(node => !voters.Contains(node.RaftId) && IsSpare(fleet, node, nowUnixMs, options))];
