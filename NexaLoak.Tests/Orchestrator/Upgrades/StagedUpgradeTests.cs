@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator.Features.Upgrades;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Health;
@@ -184,6 +185,40 @@ public sealed class StagedUpgradeTests : IDisposable
 
         Assert.That((Fleet.Rollout!.Current, own.Rollout!.Current), Is.EqualTo(("n3", "")));
         Assert.That(StagedChange.Judge(own, own.Nodes["n2"], own.Rollout.TurnUnixMs, Now).Result, Is.EqualTo(TurnResult.Waiting));
+    }
+
+    [Test]
+    public async Task Another_package_waits_for_the_server_that_is_installing_the_last_one()
+    {
+        Begin(3);
+        FakeRaft raft = _servers[1].Raft;
+        raft.Lead(1);
+        using var controller = new RolloutController(
+            raft,
+            _log.State,
+            new FleetProposer(raft, _time),
+            _time,
+            NullLogger<RolloutController>.Instance
+        );
+        Assert.That(await NextTurnAsync(), Is.EqualTo("n2"));
+
+        Send(
+            new Command
+            {
+                BeginRollout = new BeginRollout { Hash = new string('b', 64), Version = "3" },
+            }
+        );
+        Break(2, Fault.Down);
+        Assert.That(await NextTurnAsync(), Is.Empty);
+
+        _time.Advance(Ample);
+        Assert.That(await NextTurnAsync(), Is.EqualTo("n3"));
+
+        async Task<string> NextTurnAsync()
+        {
+            await Simulation.Fleet.Internals.ReconcileAsync(controller, 1, CancellationToken.None);
+            return Fleet.Rollout!.Current;
+        }
     }
 
     private void Begin(int servers)

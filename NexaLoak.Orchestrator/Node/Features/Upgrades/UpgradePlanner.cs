@@ -44,6 +44,13 @@ internal static class UpgradePlanner
         return isWaiting ? null : Advance(fleet, rollout, leader, isOverdue);
     }
 
+    /// <summary>Whether a server may still be testing or rolling back the package of an upgrade that another one has replaced.</summary>
+    public static bool IsStillInstalling(FleetData fleet, Rollout replaced, long nowUnixMs) =>
+        replaced.State is RolloutState.Running
+        && fleet.Nodes.TryGetValue(replaced.Current, out FleetNode? node)
+        && !replaced.IsSettled(node)
+        && nowUnixMs - replaced.TurnUnixMs < StagedChange.Limit.TotalMilliseconds + RollbackMs;
+
     // A server that does not serve would keep a bad package, so it comes after those that can test it.
     private static StepRollout? Advance(FleetData fleet, Rollout rollout, ulong leader, bool isOverdue)
     {
