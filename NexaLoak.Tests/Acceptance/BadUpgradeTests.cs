@@ -8,7 +8,7 @@ public sealed class BadUpgradeTests
 {
     private const string Bad = "9.1";
     private const string Cause = "stopped serving after the upgrade";
-    private const string Leads = "nexaloak status --json | jq -e '.role == \"leader\"'";
+    private const string Leads = "nexaloak status --json | jq -r .role | grep -x leader";
 
     [Test]
     public async Task The_only_server_rolls_back()
