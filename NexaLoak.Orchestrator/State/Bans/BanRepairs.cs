@@ -1,4 +1,3 @@
-using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Provisioning;
 using NexaLoak.Orchestrator.Protos;

@@ -1,5 +1,3 @@
-using NexaLoak.Orchestrator.Protos;
-
 namespace NexaLoak.Orchestrator.Fleet.Relays;
 
 /// <summary>Says who tries a relay: one of the servers that vote, and a third one where there is any, for it sees what users see.</summary>

@@ -1,5 +1,4 @@
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
-using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Vpn;
 

@@ -1,5 +1,4 @@
 using NexaLoak.Orchestrator.Features.Bans;
-using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Orchestrator.State;
 using NUnit.Framework;

@@ -2,11 +2,9 @@ using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Countries;
-using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Vitals;
 using NexaLoak.Orchestrator.Fleet.Traffic;
-using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Compatibility.ExitController;
 

@@ -2,7 +2,6 @@ using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Users;
-using NexaLoak.Orchestrator.Protos;
 using Raft.Core.Membership;
 using Raft.Core.Node;
 

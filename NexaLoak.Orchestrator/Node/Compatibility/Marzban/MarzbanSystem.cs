@@ -3,7 +3,6 @@ using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet;
-using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Vitals;
 using NexaLoak.Orchestrator.Fleet.Traffic;
 

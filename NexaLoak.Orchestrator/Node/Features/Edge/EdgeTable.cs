@@ -3,7 +3,6 @@ using System.Globalization;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Countries;
-using NexaLoak.Orchestrator.Fleet.Health;
 
 namespace NexaLoak.Orchestrator.Features.Edge;
 

@@ -1,7 +1,6 @@
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Provisioning;
-using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Providers.Clouds;
 
 namespace NexaLoak.Orchestrator.Features.Provisioning;

@@ -1,6 +1,5 @@
 using System.Globalization;
 using NexaLoak.Orchestrator.Fleet;
-using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Provisioning;

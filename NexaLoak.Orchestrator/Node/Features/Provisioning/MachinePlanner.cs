@@ -3,7 +3,6 @@ using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Countries;
-using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Provisioning;
 using NexaLoak.Orchestrator.Protos;

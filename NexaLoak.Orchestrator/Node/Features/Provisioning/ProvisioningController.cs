@@ -1,6 +1,5 @@
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Fleet;
-using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;

@@ -4,7 +4,6 @@ using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Countries;
 using NexaLoak.Orchestrator.Fleet.Dns.Operations;
-using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Mesh;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;

@@ -1,5 +1,3 @@
-using NexaLoak.Orchestrator.Protos;
-
 namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 
 /// <summary>Finds the servers whose system clock is wrong.</summary>

@@ -6,7 +6,6 @@ using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Fleet.Vpn.Keys;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
-using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 

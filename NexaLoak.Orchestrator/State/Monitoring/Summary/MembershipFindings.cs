@@ -1,5 +1,4 @@
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
-using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 

@@ -1,6 +1,5 @@
 using NexaLoak.Orchestrator.Fleet.Membership.Leadership;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
-using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 

@@ -1,7 +1,6 @@
 using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Fleet.Secrets.Exposure;
 using NexaLoak.Orchestrator.Fleet.Traffic;
-using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 

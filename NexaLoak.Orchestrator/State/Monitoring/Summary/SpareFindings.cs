@@ -3,7 +3,6 @@ using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
-using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
-using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet;
 

@@ -1,5 +1,4 @@
 using NexaLoak.Orchestrator.Fleet.Countries;
-using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Protos;
 

@@ -1,6 +1,5 @@
 using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
-using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Orchestrator.State;
 using NUnit.Framework;

@@ -2,7 +2,6 @@ using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership.Leadership;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Secrets;
-using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.Membership.Leadership;
 

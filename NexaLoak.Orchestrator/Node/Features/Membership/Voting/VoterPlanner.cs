@@ -3,7 +3,6 @@ using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Secrets;
-using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.Membership.Voting;
 
