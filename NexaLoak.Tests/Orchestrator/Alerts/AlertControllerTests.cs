@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator.Api;
@@ -92,7 +93,7 @@ public sealed class AlertControllerTests
     public async Task The_controller_is_degraded_while_no_alert_can_arrive([Values] bool isConfigValid)
     {
         await using WebApplication webhook = StubServer.Build();
-        webhook.Run(context => Task.FromResult(context.Response.StatusCode = context.Request.Path == "/hook" ? 200 : 404));
+        webhook.Run(context => Results.StatusCode(context.Request.Path == "/hook" ? 200 : 404).ExecuteAsync(context));
         await webhook.StartAsync();
         (var time, var log, var secrets) = (new ManualTimeProvider(), new FakeLog(), new FakeSecrets());
         log.AddHealthyNodes(3);

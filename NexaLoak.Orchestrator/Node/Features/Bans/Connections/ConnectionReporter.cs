@@ -43,6 +43,7 @@ internal sealed partial class ConnectionReporter(
             }
 
             _isUnable = true;
+            Health.ReportTransient(error);
             return Task.CompletedTask;
         }
 
