@@ -39,8 +39,19 @@ internal static class Diagnosis
     /// <summary>Whether two addresses are in one /16.</summary>
     public static bool ShareProvider(string one, string other) => SharePrefix(one, other, ProviderOctets);
 
-    /// <summary>Whether observers test a server. One that the fleet itself cannot reach is down, not banned.</summary>
+    /// <summary>
+    /// Whether observers test a server. One that the fleet itself cannot reach is down, not banned. One that has only lost contact with the
+    /// leader stays in DNS while other servers reach its port, so it is tested too.
+    /// </summary>
     public static bool IsTested(FleetData fleet, FleetNode node) =>
+        IsConnectedAndTested(fleet, node)
+        || (
+            fleet.Server(node) is { HasPublicAddress: true, Condition: NodeCondition.ControlUnreachable }
+            && ServiceElectorate.Judge(fleet, node.Name) == ServiceState.Up
+        );
+
+    /// <summary>The same without the servers that have lost contact. A command handler reads it, so it must not change.</summary>
+    public static bool IsConnectedAndTested(FleetData fleet, FleetNode node) =>
         !node.IsBehindNat && fleet.Server(node).Condition is NodeCondition.Healthy or NodeCondition.Banned;
 
     // Globalping picks other networks from round to round, so one that is silent may never be asked again.

@@ -21,7 +21,7 @@ internal static class OutsideCheck
             .. from sight in sights
             let node = fleet.Nodes.GetValueOrDefault(sight.Node)
             where node is not null && sight.Reach != ReachClass.Unknown
-            where Diagnosis.IsTested(fleet, node) && !Diagnosis.IsDomestic(node, report.Country)
+            where Diagnosis.IsConnectedAndTested(fleet, node) && !Diagnosis.IsDomestic(node, report.Country)
             select (node, sight.Reach),
         ];
         (FleetNode Node, ReachClass Reach)[] answering = [.. abroad.Where(one => one.Reach != ReachClass.Dark)];

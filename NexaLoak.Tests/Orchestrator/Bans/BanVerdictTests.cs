@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Features.Bans;
+using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Orchestrator.State;
 using NUnit.Framework;
@@ -32,6 +33,16 @@ public sealed class BanVerdictTests
         Assert.That(fleet.Banned, Is.Empty);
         Assert.That(fleet.Fleet.Incidents.TakeLast(2).Select(incident => incident.Kind), Is.EqualTo([IncidentKind.Banned, IncidentKind.Unbanned]));
         Assert.That(fleet.Fleet.Incidents[^2].Note, Is.EqualTo("out of reach from a, b and c: answers 0"));
+    }
+
+    [Test]
+    public void A_server_without_contact_to_the_leader_is_tested_while_others_reach_its_port([Values] bool answers)
+    {
+        var fleet = new BannedFleet(servers: 2);
+        fleet.State.Send(FleetBuilder.Judge(2, NodeHealth.Healthy, ControlState.Unreachable));
+        fleet.State.Send(FleetBuilder.See(2, answers ? ServiceState.Up : ServiceState.Down));
+
+        Assert.That(Diagnosis.IsTested(fleet.Fleet, fleet.Fleet.Nodes["n2"]), Is.EqualTo(answers));
     }
 
     [Test]

@@ -230,9 +230,10 @@ internal sealed class FleetChecks(World world, UserModel users, UserApps apps, O
         }
     }
 
-    /// <summary>During a partition the fleet can only probe a server's port. The status must show the partition meanwhile.</summary>
+    /// <summary>During a partition only a server's port can be tested. The status must show the partition meanwhile.</summary>
     private bool IsDetectablyBad(string address) =>
-        !world.GivesPages(address) && world.At(address) is not { CanTalk: false, AnswersProbes: true };
+        world.Censor.Banned.Contains(address)
+        || (!world.GivesPages(address) && world.At(address) is not { CanTalk: false, AnswersProbes: true });
 
     private FleetNode? Serves(Server server) => server.Member is { DrainedUnixMs: 0 } node && world.GivesPages(node.Address) ? node : null;
 
