@@ -1,6 +1,7 @@
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
+using NexaLoak.Orchestrator.Fleet.Provisioning;
 
 namespace NexaLoak.Orchestrator.Fleet.Membership;
 
@@ -34,7 +35,20 @@ internal static class Spares
     public static bool CanDoWithout(FleetData fleet, FleetNode member) =>
         !fleet.Membership.Votes(member)
         || !fleet.Server(member).IsConnected
-        || Of(fleet).Count() > fleet.Nodes.Values.Count(node => fleet.Membership.Votes(node) && IsGoing(fleet.Server(node)));
+        || Of(fleet).Count() > fleet.Nodes.Values.Count(node => fleet.Membership.Votes(node) && IsGoing(fleet.Server(node)))
+        || HasVotingSuccessor(fleet, member);
+
+    // In a fleet of one or two, the successor gets a vote of its own, and no further server is coming that could become a spare.
+    private static bool HasVotingSuccessor(FleetData fleet, FleetNode member) =>
+        fleet.Machines.Shortage is null
+        && !fleet.Machines.Machines.Values.Any(machine => machine.IsComing)
+        && !Candidates(fleet).Any()
+        && !fleet.Nodes.Values.Any(node => fleet.Membership.Votes(node) && IsGoing(fleet.Server(node)))
+        && fleet.Machines.Machines.Values.Any(machine =>
+            MachineMembers.ReplacedBy(fleet, machine) == member
+            && MachineMembers.MemberOf(fleet, machine) is { } successor
+            && fleet.Membership.Votes(successor)
+        );
 
     private static bool IsGoing(ServerView voter) => voter.IsLeaving || voter.IsDisconnected;
 }
