@@ -1,5 +1,6 @@
 using Google.Protobuf;
 using Microsoft.Extensions.Logging.Abstractions;
+using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Upgrades;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Health;
@@ -8,6 +9,7 @@ using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Upgrades;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Orchestrator.State;
+using NexaLoak.Tests.Support;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Upgrades;
@@ -219,6 +221,49 @@ public sealed class StagedUpgradeTests : IDisposable
             await Simulation.Fleet.Internals.ReconcileAsync(controller, 1, CancellationToken.None);
             return Fleet.Rollout!.Current;
         }
+    }
+
+    [Test]
+    public async Task After_a_rollback_the_next_package_waits_until_the_server_serves_or_the_limit_ends([Values] bool recovers)
+    {
+        Begin(1);
+        using var data = new TempDirectory();
+        (UpgradingServer server, var shelf) = (_servers[1], new PackageShelf(data.Path));
+        string hash = await shelf.TakeInAsync(Stream.Null, CancellationToken.None);
+        using var installer = new PackageInstaller(
+            server.Folder,
+            shelf,
+            source: null!,
+            new Standing(data.Path, isFounder: true, ""),
+            server.Raft,
+            _log.State,
+            new FleetProposer(server.Raft, _time),
+            _time,
+            NullLogger<PackageInstaller>.Instance
+        );
+        Break(1, Fault.Down);
+        server.Write("outcome", "failed its VPN service is down");
+        Send(
+            new Command
+            {
+                BeginRollout = new BeginRollout { Hash = hash, Version = "3" },
+            }
+        );
+        Send(new Command { StepRollout = new StepRollout { Next = "n1" } });
+        await Simulation.Fleet.Internals.ReconcileAsync(installer, CancellationToken.None);
+        Assert.That(server.Folder.IsBusy, Is.False);
+
+        if (recovers)
+        {
+            Send(FleetBuilder.JudgeService(1, isDown: false));
+        }
+        else
+        {
+            _time.Advance(StagedChange.Limit);
+        }
+
+        await Simulation.Fleet.Internals.ReconcileAsync(installer, CancellationToken.None);
+        Assert.That(server.Folder.IsBusy, Is.True);
     }
 
     private void Begin(int servers)

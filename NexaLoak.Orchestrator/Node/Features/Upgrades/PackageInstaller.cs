@@ -1,4 +1,6 @@
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Upgrades;
 using NexaLoak.Orchestrator.Protos;
 using Raft.Core.Node;
@@ -13,6 +15,7 @@ internal sealed partial class PackageInstaller(
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
+    private readonly long _startedAt = time.GetTimestamp();
     private string _told = "";
 
     /// <inheritdoc/>
@@ -26,7 +29,8 @@ internal sealed partial class PackageInstaller(
         {
             try
             {
-                await FollowAsync(rollout, isTurn: rollout.Current == self.Name && !rollout.IsSettled(self), cancellationToken);
+                bool isTurn = rollout.Current == self.Name && !rollout.IsSettled(self);
+                await FollowAsync(rollout, isTurn && (folder.HasAsked(rollout.Id) || !IsRecovering(fleet, self)), cancellationToken);
             }
             catch (Exception error) when (error is OperatorException or IOException or UnauthorizedAccessException)
             {
@@ -58,6 +62,10 @@ internal sealed partial class PackageInstaller(
             LogAsked(rollout.Version);
         }
     }
+
+    // Until the fleet sees the server serve after a rollback, the old outage would excuse a failure of the next package.
+    private bool IsRecovering(FleetData fleet, FleetNode self) =>
+        folder.HasRolledBack && !StagedChange.CanProve(fleet, self) && Time.GetElapsedTime(_startedAt) < StagedChange.Limit;
 
     private void Tell(string trouble)
     {

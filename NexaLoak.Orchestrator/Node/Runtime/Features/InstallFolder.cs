@@ -22,6 +22,9 @@ internal sealed class InstallFolder(IInstallFiles files)
     /// <summary>Whether the package on trial has to be rolled back.</summary>
     public bool HasFailed => Verdict.StartsWith(Failed, StringComparison.Ordinal);
 
+    /// <summary>Whether the last package was refused or rolled back.</summary>
+    public bool HasRolledBack => FailureOf(Asked) is not null;
+
     /// <summary>Whether the system is at work, or has not begun yet.</summary>
     public bool IsBusy => files.Read("request").Length > 0;
 
@@ -61,7 +64,7 @@ internal sealed class InstallFolder(IInstallFiles files)
     /// <summary>Starts the installer for the rollback of a rejected package, unless it runs or has tried that.</summary>
     public void RequestRollback()
     {
-        if (!IsBusy && FailureOf(Asked) is null)
+        if (!IsBusy && !HasRolledBack)
         {
             files.Write("request", "roll-back");
         }
