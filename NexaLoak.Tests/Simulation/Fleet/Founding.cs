@@ -6,7 +6,7 @@ using NexaLoak.Orchestrator.Fleet.Secrets;
 
 namespace NexaLoak.Tests.Simulation.Fleet;
 
-/// <summary>The fleet's first minutes. The founders start in any order, and the operator takes each step as soon as it is possible.</summary>
+/// <summary>The fleet's first minutes. The founders start in any order, and the operator takes each step as soon as possible.</summary>
 internal sealed class Founding(World world, UserModel users, OperatorApi api, OperatorConfigs configs)
 {
     private const int MaxStartSeconds = 12;

@@ -8,6 +8,7 @@ namespace NexaLoak.Tests.Simulation.Fleet;
 internal sealed class OperationCoverageTests
 {
     [Test]
+    [Long]
     public async Task Every_write_of_the_API_is_either_drawn_or_exempt()
     {
         await using EmbeddedFleet fleet = await EmbeddedFleet.StartAsync();
