@@ -110,6 +110,19 @@ internal sealed class UpgradeFinishTests
         Assert.That(Data.AgreedKinds, Is.EqualTo(CommandKinds.Known));
     }
 
+    [TestCase(true, "The upgrade is over.")]
+    [TestCase(false, "The failed rollout is abandoned. Each server keeps")]
+    public async Task Without_new_commands_the_finish_also_waits_for_the_outcome_and_reports_it(bool succeeds, string output)
+    {
+        _log.Send(FleetBuilder.Agree());
+        BeginRollout();
+        Assert.That(FinishAsync, Throws.TypeOf<OperatorException>().With.Message.Contains("still being installed"));
+        _log.Send(new Command { StepRollout = succeeds ? new StepRollout { Done = true } : new StepRollout { Failure = "disk full" } });
+
+        Assert.That(await FinishAsync(), Does.StartWith(output));
+        Assert.That(Data.Rollout, Is.Null);
+    }
+
     [Test]
     public async Task A_failed_rollout_is_abandoned_without_activating_anything()
     {

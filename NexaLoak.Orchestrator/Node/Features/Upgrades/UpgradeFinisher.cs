@@ -24,11 +24,11 @@ internal sealed class UpgradeFinisher(IRaft raft, FleetRequests requests, FleetU
         // A stale state could still show the new version for a server that was rolled back.
         if (CommandKinds.AwaitsFinish(await updates.ReadAsync(cancellationToken)))
         {
-            if (await WaitForServersAsync(cancellationToken) is { } obstacle)
+            if (await WaitForServersAsync(FindObstacle, cancellationToken) is { } obstacle)
             {
                 if (requests.Fleet.Rollout is not { State: RolloutState.Stopped })
                 {
-                    throw new OperatorException($"The upgrade cannot be finished: {obstacle}, then {Repeat}");
+                    throw CannotFinish(obstacle);
                 }
 
                 await SendAsync(new Command { EndRollout = new EndRollout() }, cancellationToken);
@@ -41,6 +41,15 @@ internal sealed class UpgradeFinisher(IRaft raft, FleetRequests requests, FleetU
         {
             throw new OperatorException("No upgrade is under way.");
         }
+        else if (await WaitForServersAsync(FindInstallation, cancellationToken) is { } installation)
+        {
+            throw CannotFinish(installation);
+        }
+        else if (requests.Fleet.Rollout is { State: RolloutState.Stopped })
+        {
+            await SendAsync(new Command { EndRollout = new EndRollout() }, cancellationToken);
+            return new UpgradeFinishResponse(Activated: false, Reason: null);
+        }
 
         if (requests.Fleet.Rollout is not null)
         {
@@ -50,10 +59,17 @@ internal sealed class UpgradeFinisher(IRaft raft, FleetRequests requests, FleetU
         return new UpgradeFinishResponse(Activated: true, Reason: null);
     }
 
-    private async Task<string?> WaitForServersAsync(CancellationToken cancellationToken)
+    private static OperatorException CannotFinish(string obstacle) => new($"The upgrade cannot be finished: {obstacle}, then {Repeat}");
+
+    // Ending the rollout would skip the remaining servers, and end the trial that rolls a bad package back.
+    private static string? FindInstallation(FleetData fleet) => fleet.Rollout is { State: RolloutState.Running } rollout
+        ? $"version {rollout.Version} is still being installed. Wait until 'nexaloak status' shows it on all servers"
+        : null;
+
+    private async Task<string?> WaitForServersAsync(Func<FleetData, string?> findObstacle, CancellationToken cancellationToken)
     {
         long begun = time.GetTimestamp();
-        while (FindObstacle(requests.Fleet) is { } obstacle)
+        while (findObstacle(requests.Fleet) is { } obstacle)
         {
             if (time.GetElapsedTime(begun) >= SettleTimeout)
             {
@@ -74,9 +90,9 @@ internal sealed class UpgradeFinisher(IRaft raft, FleetRequests requests, FleetU
         }
 
         // The package may be the previous one, and a server whose installation fails returns to the previous one.
-        if (fleet.Rollout is { State: RolloutState.Running } rollout)
+        if (FindInstallation(fleet) is { } installation)
         {
-            return $"version {rollout.Version} is still being installed. Wait until 'nexaloak status' shows it on all servers";
+            return installation;
         }
 
         // A voter that is down may return with the old program, and would then apply the log differently.
