@@ -27,6 +27,26 @@ public sealed class BadUpgradeTests
     }
 
     [Nightly]
+    [Test]
+    public async Task A_rollback_replaces_a_data_plane_of_the_rejected_version()
+    {
+        await using World world = await World.StartAsync();
+        Server n1 = await world.ServerAsync("n1");
+        await n1.InstallAsync("v2ray");
+        using VpnClient client = await SingleVoter.SetUpAsync(world);
+        string version = await n1.InstalledVersionAsync();
+        const string Edit =
+            "echo PrivateNetwork=yes >>repack/usr/lib/systemd/system/nexaloak-data-plane.service; "
+            + "sed -i 's/daemon-reload/&; systemctl stop nexaloak-data-plane.service/' repack/DEBIAN/postinst";
+
+        await n1.RunAsync($"nexaloak upgrade {await n1.RepackAsync(Bad, edit: Edit)}");
+        await WaitForRollbackAsync(n1, version);
+
+        await n1.WaitAsync("grep -E '^n1 +[0-9.]+ +healthy' <(nexaloak status)");
+        Assert.That(await client.LoadPageAsync(), Is.EqualTo(n1.Address));
+    }
+
+    [Nightly]
     [TestCase("tcp dport 443", "its VPN service is down")]
     [TestCase("tcp dport != 22", "it has no contact with the fleet")]
     public async Task The_first_of_three_servers_rolls_back_and_no_other_installs_it(string closed, string symptom)
