@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Google.Protobuf;
 using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator.Features;
@@ -9,7 +10,6 @@ using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Upgrades;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Orchestrator.State;
-using NexaLoak.Tests.Support;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Upgrades;
@@ -150,6 +150,29 @@ public sealed class StagedUpgradeTests : IDisposable
 
         Assert.That(RolledBack, Is.Empty);
         Assert.That(Fleet.Rollout!.State, Is.EqualTo(RolloutState.Installed));
+    }
+
+    [Test]
+    public void Only_the_upgrade_is_blamed_for_an_outage_in_its_turn()
+    {
+        Begin(2);
+        Run(StagedChange.Limit - Tick, id => Break(id, Fault.Down));
+        FleetData fleet = Fleet with { DocumentUses = Fleet.DocumentUses.SetItem("n2", new(1, "bind: permission denied")) };
+        var view = new NodeView
+        {
+            Name = "n1",
+            Members = ImmutableSortedDictionary<ulong, string>.Empty,
+            NowUnixMs = Now,
+            IsFresh = true,
+        };
+
+        Assert.That(
+            FleetSummary
+                .Of(fleet, view)
+                .Problems.Select(finding => finding.Headline)
+                .Where(text => text.Contains("n2", StringComparison.Ordinal)),
+            Is.EqualTo([Finding.Headline])
+        );
     }
 
     [Test]

@@ -21,8 +21,10 @@ internal static class Findings
     /// <summary>Every finding, the gravest first.</summary>
     public static ImmutableArray<Verdict> All(FleetData fleet, NodeView view, ImmutableArray<ServerSummary> servers)
     {
+        List<string> interrupted = UpgradeFindings.Interrupted(fleet, view);
+        ImmutableArray<ServerSummary> others = servers.RemoveAll(server => interrupted.Contains(server.Name));
         IEnumerable<Verdict> found = view.IsFresh
-            ? [.. ServerFindings.Of(fleet, view, servers), .. Beside(fleet, view, servers)]
+            ? [.. ServerFindings.Of(fleet, view, others), .. Beside(fleet, view, servers)]
             : [WithoutLeader(view)];
 
         // Unreadable secrets cause most other findings, whose own remedies would not help.

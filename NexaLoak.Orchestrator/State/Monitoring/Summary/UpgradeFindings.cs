@@ -40,6 +40,10 @@ internal static class UpgradeFindings
         ];
     }
 
+    /// <summary>The servers that a running upgrade keeps from serving. They roll back, so advice to repair them would mislead.</summary>
+    public static List<string> Interrupted(FleetData fleet, NodeView view) =>
+        view.IsFresh && fleet.Rollout is { State: RolloutState.Running } rollout ? Failing(fleet, rollout, view.NowUnixMs) : [];
+
     private static Verdict Running(FleetData fleet, Rollout rollout, Message progress, long nowUnixMs)
     {
         List<string> failing = Failing(fleet, rollout, nowUnixMs);

@@ -101,6 +101,6 @@ internal static class VpnFindings
         .Where(use => view.IsFresh && use.Key != view.Name && fleet.Server(fleet.Nodes[use.Key]).IsConnected)
         .Select(use => (Server: use.Key, Why: use.Value.Refusal))
         .Append((Server: view.Name, Why: view.Vpn.DocumentError))
-        .Where(refusal => refusal.Why.Length > 0)
+        .Where(refusal => refusal.Why.Length > 0 && !UpgradeFindings.Interrupted(fleet, view).Contains(refusal.Server))
         .OrderBy(refusal => refusal.Server, StringComparer.Ordinal);
 }
