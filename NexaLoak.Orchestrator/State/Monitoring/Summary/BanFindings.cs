@@ -68,6 +68,8 @@ internal static class BanFindings
             Message.Join(" ",
                 isManual ? Message.Of("removed_until_cleared", $"No observer reports this ban, so it lasts until you clear it.") :
                 servers.TrueForAll(server => Disclosure.IsPrivate(fleet, server.Node)) ? ContainmentReview.UsersMove :
+                fleet.Domain.Frozen.Length > 0 && servers.TrueForAll(server => fleet.Published.ContainsKey(server.Node.Address)) ?
+                    Message.Of("stays_in_dns", $"{names:servers} {(isOne ? "stays" : "stay")} in DNS: {fleet.Domain.Frozen:reason}") :
                 Message.Of("removed_while_banned",
                     $"{names:servers} {(isOne ? "is" : "are")} removed from DNS until {(isOne ? "it is" : "they are")} reachable again, "
                 + $"or you clear the ban."), meanwhile),
