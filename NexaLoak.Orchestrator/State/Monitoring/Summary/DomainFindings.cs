@@ -113,8 +113,7 @@ internal static class DomainFindings
 
     private static Verdict Refused(DomainStatus domain, Operation? failed, long nowUnixMs)
     {
-        // The leader reports the start of a failure right after its text.
-        long since = domain.FailingSinceUnixMs != 0 ? domain.FailingSinceUnixMs : failed?.BegunUnixMs ?? nowUnixMs;
+        long since = domain.FailingSinceUnixMs != 0 ? domain.FailingSinceUnixMs : failed?.BegunUnixMs ?? 0;
         Message doing = Message.Of("leader_retrying",
             $"The leader keeps retrying: {Words.Sentence(domain.Error.Length > 0 ? domain.Error : failed!.Note):error}");
         Message remedy = Message.Of("fix_dns_error", $"Fix the error that the DNS provider reports.");
@@ -123,6 +122,10 @@ internal static class DomainFindings
             OverdueProblem = Message.Of("dns_failing", $"DNS cannot be updated"),
             Advice = Message.Of("wait_minutes", $"Nothing, if it recovers within minutes. Otherwise: {remedy:remedy}"),
         };
-        return domain.NeedsOperator ? new Verdict(VerdictLevel.NeedsYou, wait.OverdueProblem, since, doing, remedy) : wait.At(nowUnixMs);
+
+        // The leader reports the start of a failure right after its text. Until then, no time has passed.
+        return domain.NeedsOperator
+            ? new Verdict(VerdictLevel.NeedsYou, wait.OverdueProblem, since, doing, remedy)
+            : wait.At(since == 0 ? since : nowUnixMs);
     }
 }
