@@ -46,7 +46,7 @@ internal sealed class FirewallCheck : IDoctorCheck
             ?? Finding.Ok(
                 ufw?.IsActive == true || nft?.FiltersInput == true
                     ? $"No rule of ufw or nftables is known to block {string.Join(", ", ports)}."
-                    : "Neither ufw nor nftables filters incoming packets."
+                    : "Neither ufw nor nftables filters incoming IPv4 packets."
             );
     }
 
