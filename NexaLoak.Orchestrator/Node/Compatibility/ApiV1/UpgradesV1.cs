@@ -25,8 +25,7 @@ internal static class UpgradesV1
 
     /// <summary>The output of <c>nexaloak upgrade finish</c>.</summary>
     public static string Describe(UpgradeFinishResponse finish) =>
-        finish.Activated
-            ? "The upgrade is over. New features are active: do not start the previous version on any server again."
-            : finish.Reason is null ? "The failed rollout is abandoned. Each server keeps the version that it runs."
-            : $"The failed rollout is abandoned. New features stay off: {finish.Reason}, then run 'nexaloak upgrade finish' again.";
+        finish.Activated ? "The upgrade is over. New features are active: do not start the previous version on any server again."
+        : finish.Reason is null ? "The failed rollout is abandoned. Each server keeps the version that it runs."
+        : $"The failed rollout is abandoned. New features stay off: {finish.Reason}, then run 'nexaloak upgrade finish' again.";
 }
