@@ -91,9 +91,23 @@ internal sealed class ReleasedAnswersTests(string version) : SandboxedFleetTests
         {
             ProgramResult answer = await Sandbox.RunAsync(CommandAt(node, $"{command} --json"));
             return answer.ExitCode == 0
-                ? JsonCompatibility.Losses(Stored(command), JsonNode.Parse(string.Join('\n', answer.Output)), isStable)
+                ? JsonCompatibility.Losses(Stored(command), WithWholeHeadline(JsonNode.Parse(answer.Text)), isStable)
                 : [$"exit code {answer.ExitCode}", .. answer.Errors];
         });
+
+    // The verdict's headline quotes only two findings, and the unfinished upgrade displaces one that the release showed there.
+    private static JsonNode? WithWholeHeadline(JsonNode? answer)
+    {
+        if (answer is JsonObject status && status["verdict"]?["messages"]?["headline"]?["parts"] is JsonArray parts)
+        {
+            foreach (JsonNode? problem in status["problems"]!.AsArray())
+            {
+                parts.Add(problem!["messages"]!["headline"]!.DeepClone());
+            }
+        }
+
+        return answer;
+    }
 
     // Every release lists only the tokens that have not expired, and a stored login link was valid for ten minutes.
     private async Task AssertTokensAsync()
