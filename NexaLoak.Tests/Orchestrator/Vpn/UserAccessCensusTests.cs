@@ -94,15 +94,18 @@ internal sealed class UserAccessCensusTests
         };
     }
 
-    private AccessSetup Setup(FleetData fleet)
-    {
-        _parses++;
-        return new AccessSetup(fleet.Vpn.Text, ["vpn.test"], "", ServerEngine.LatestXray, fleet.Users)
+    public static AccessSetup SetupOf(FleetData fleet) =>
+        new AccessSetup(fleet.Vpn.Text, ["vpn.test"], "", ServerEngine.LatestXray, fleet.Users)
         {
             Address = "192.0.2.1",
             Port = 443,
             ServesSubscriptions = true,
             Value = name => $"${{{name}}}",
         };
+
+    private AccessSetup Setup(FleetData fleet)
+    {
+        _parses++;
+        return SetupOf(fleet);
     }
 }

@@ -2,6 +2,7 @@ using System.Net.Sockets;
 using System.Runtime.Versioning;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
+using NexaLoak.Orchestrator.Features.Vpn.Impact;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Fleet;
@@ -121,8 +122,10 @@ public sealed class VpnStepRunnerTests : IDisposable
         await UntilAsync(() => IsSettled(isForced ? 3ul : 2) && _servers[0].Reporter.Report.AcceptsUsers != isForced, "the rollout ends");
         Assert.That(Fleet.VpnRollout.Rollback?.Cause, isForced ? Is.Null : Does.EndWith("any active user"));
         Assert.That(Fleet.VpnRollout.PreviousDocument?.Version, Is.EqualTo(isForced ? 2 : 1));
+        var census = new UserAccessCensus(UserAccessCensusTests.SetupOf);
+        NodeView view = census.AddToView(RolloutLog.LeaderView with { Vpn = _servers[0].Reporter.Report }, Fleet);
         Assert.That(
-            VpnFindings.Of(Fleet, RolloutLog.LeaderView with { Vpn = _servers[0].Reporter.Report }).Select(finding => finding.Doing),
+            VpnFindings.Of(Fleet, view).Concat(VpnFindings.UsersWithoutLink(view)).Select(finding => finding.Doing),
             isForced ? Has.One.Contains("only users in premuim") : Is.Empty
         );
     }
