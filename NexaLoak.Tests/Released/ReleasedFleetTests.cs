@@ -19,6 +19,7 @@ public sealed class ReleasedFleetTests
     [TestCase("a0c6518", "n1", 4ul, 263ul, 262ul)]
     [TestCase("a0c6518", "n2", 4ul, 263ul, 262ul)]
     [TestCase("a0c6518", "n3", 4ul, 263ul, 262ul)]
+    [Long]
     public async Task A_nodes_data_opens_whole(string version, string node, ulong term, ulong index, ulong commit)
     {
         using var fleet = new ReleasedFleet(version);

@@ -17,6 +17,7 @@ namespace NexaLoak.Tests.Orchestrator.Api;
 public sealed class OperationTourTests
 {
     [Test]
+    [Long]
     public async Task Every_operation_answers_as_documented_and_no_dry_run_changes_the_state()
     {
         IEnumerable<ITour> tours =

@@ -56,6 +56,7 @@ internal sealed class ClockFleetTests
     }
 
     [Test]
+    [Long]
     public async Task A_voter_that_starts_with_a_wrong_clock_takes_the_fleets_time([Values(2, 3)] int voters)
     {
         SkewedClock[] clocks = Clocks(voters);

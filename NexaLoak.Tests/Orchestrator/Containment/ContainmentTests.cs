@@ -56,6 +56,7 @@ internal sealed class ContainmentTests
     }
 
     [Test]
+    [Long]
     public void New_accounts_cannot_block_established_users_even_when_the_addresses_run_out()
     {
         using var fleet = new LeakFleet(seed: 1, users: 60);
@@ -163,6 +164,7 @@ internal sealed class ContainmentTests
     }
 
     [Test]
+    [Long]
     public void A_ban_stays_evidence_while_a_new_server_is_tested_at_the_same_address()
     {
         using var fleet = new LeakFleet(seed: 1, users: 12);
@@ -180,6 +182,7 @@ internal sealed class ContainmentTests
     }
 
     [Test]
+    [Long]
     public void A_ban_stays_evidence_when_the_censor_lifts_it_but_not_when_an_operator_clears_it([Values] bool isLifted)
     {
         using var fleet = new LeakFleet(seed: 1, users: 12);

@@ -43,6 +43,7 @@ public sealed class DeletionLimitTests(bool isUpgradeFinished)
     }
 
     [Test]
+    [Long]
     public async Task A_replaced_server_that_recovers_while_its_deletion_waits_stays()
     {
         await using var fleet = RentingFleet.StartEager(isUpgradeFinished);
@@ -63,6 +64,7 @@ public sealed class DeletionLimitTests(bool isUpgradeFinished)
     }
 
     [Test]
+    [Long]
     public async Task A_refused_deletion_backs_off_and_raises_an_alert()
     {
         await using var fleet = RentingFleet.StartEager(isUpgradeFinished);

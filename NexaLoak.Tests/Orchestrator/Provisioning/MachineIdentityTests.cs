@@ -16,6 +16,7 @@ public sealed class MachineIdentityTests(bool isUpgradeFinished)
     [TestCase("one=token second=rotated")]
     [TestCase("renamed=rotated")]
     [TestCase("one=other two=token")]
+    [Long]
     public async Task A_server_survives_a_changed_config_and_can_still_be_moved_and_deleted(string entries)
     {
         await using var fleet = new RentingFleet(isUpgradeFinished) { EndsMemberships = true };
@@ -39,6 +40,7 @@ public sealed class MachineIdentityTests(bool isUpgradeFinished)
 
     [TestCase("one=other", false)]
     [TestCase("two=other", true)]
+    [Long]
     public async Task A_server_whose_account_left_the_config_is_not_reported_as_deleted(string entries, bool forgets)
     {
         await using var fleet = RentingFleet.StartEager(isUpgradeFinished);
@@ -105,6 +107,7 @@ public sealed class MachineIdentityTests(bool isUpgradeFinished)
     }
 
     [Test]
+    [Long]
     public async Task A_server_that_has_served_is_not_deleted_because_its_new_address_stays_untested()
     {
         await using var fleet = RentingFleet.StartEager(isUpgradeFinished);

@@ -18,6 +18,7 @@ public sealed class RentingTests
         select new TestCaseData(fault, (int)stage).SetArgDisplayNames(fault.ToString(), stage.ToString());
 
     [TestCaseSource(nameof(Combinations))]
+    [Long]
     public async Task One_server_comes_of_one_need(CloudFault fault, int stage)
     {
         await using var fleet = new RentingFleet();

@@ -35,6 +35,7 @@ internal sealed class NodeProcessTests
     /// </summary>
     [TestCase("HUP")]
     [TestCase("INT")]
+    [Long]
     public async Task A_node_goes_on_when_the_shell_or_the_terminal_of_the_run_signals(string signal)
     {
         using var folder = new TempDirectory();

@@ -23,17 +23,17 @@ internal sealed class NodeSimulationTests
     }
 
     [Test]
-    [Slow]
+    [Long]
     public void A_rebuilt_replica_is_not_judged_by_its_former_checksum() =>
         Assert.That(new NodeRun(6_003_324, NodeMutant.None).Run(Duration).Failure, Is.Null);
 
     [Test]
-    [Slow]
+    [Long]
     public void Slow_snapshots_do_not_prolong_a_call_that_waits_for_the_disk() =>
         Assert.That(new NodeRun(8_002_387, NodeMutant.None).Run(Duration).Failure, Is.Null);
 
     [Test]
-    [Slow]
+    [Long]
     public void A_committed_change_ends_before_the_next_one_is_appended() =>
         Assert.That(new NodeRun(9_200_451, NodeMutant.None).Run(Duration).Failure, Is.Null);
 

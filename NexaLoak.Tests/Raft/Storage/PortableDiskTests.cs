@@ -15,6 +15,7 @@ namespace NexaLoak.Tests.Storage;
 public sealed class PortableDiskTests
 {
     [TestCaseSource(typeof(StorageConformance), nameof(StorageConformance.Checks))]
+    [Long]
     public async Task The_storage_conforms_on_the_real_file_system(StorageCheck check)
     {
         using var directory = new TempDirectory();

@@ -8,7 +8,7 @@ namespace NexaLoak.Tests.Testing;
 /// <summary>The testing package on bugs in batches, retries and on-disk state.</summary>
 internal sealed class BatchBugTests
 {
-    private static readonly int Seeds = int.TryParse(Environment.GetEnvironmentVariable("RAFT_TESTING_SEEDS"), out int seeds) ? seeds : 3;
+    private static readonly int Seeds = CampaignSetting.Read("RAFT_TESTING_SEEDS", 1) ?? SeedCount.Of(3);
 
     [TestCase(Bug.TokenRebuiltFromLiveLocks, IncorrectResume, "A restart changes the state: what OpenAsync loads")]
     [TestCase(Bug.LateCapture, IncompleteSnapshot, "Commands after Capture change the snapshot")]
@@ -19,6 +19,7 @@ internal sealed class BatchBugTests
     [TestCase(Bug.RestoreKeepsPosition, IncorrectResume, "RestoreAsync does not store the position")]
     [TestCase(Bug.RestoreKeepsMetadata, IncorrectResume, "RestoreAsync does not store the position")]
     [TestCase(Bug.RetryKeepsCounter, DivergedReplicas, "The results change when ApplyAsync reads a batch again")]
+    [Long]
     public void The_default_settings_find_a_bug_and_the_headline_names_it(Bug bug, SimulationFailureKind kind, string headline)
     {
         var simulation = new ClusterSimulation<FileLocks>(context => new(context, bug), NextCommand, static locks => locks.Describe());

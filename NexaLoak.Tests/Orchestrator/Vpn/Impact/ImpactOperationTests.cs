@@ -86,6 +86,7 @@ public sealed class ImpactOperationTests
     }
 
     [Test]
+    [Long]
     public async Task No_command_reports_success_for_a_server_that_is_down()
     {
         await using EmbeddedFleet fleet = await EmbeddedFleet.StartAsync(voters: 3);
