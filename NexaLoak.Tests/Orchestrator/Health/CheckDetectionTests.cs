@@ -145,6 +145,20 @@ internal sealed class CheckDetectionTests
     }
 
     [Test]
+    public async Task The_only_voter_leaves_when_its_check_passes_on_the_only_exit_node()
+    {
+        Send(new Command { SetVoters = new SetVoters { RaftIds = { 1 } } });
+        foreach (string name in (string[])["n2", "n3"])
+        {
+            Send(new Command { RemoveNode = new RemoveNode { Name = name } });
+            Send(new Command { ForgetNode = new ForgetNode { Name = name } });
+        }
+
+        Report(1, Failed);
+        await _time.AdvanceUntilAsync(() => Out is ["n1"], "it leaves");
+    }
+
+    [Test]
     public async Task A_starved_server_is_neither_removed_nor_evidence()
     {
         Array.ForEach([2, 3, 4], node => Report(node, Failed));

@@ -185,11 +185,10 @@ internal sealed class FleetChecks(World world, UserModel users, UserApps apps, O
         Watch(isHeld ? [] : _routes.Find(limit));
         foreach (DomainRecord record in world.Records.Where(record => IsDetectablyBad(record.Address) && (!isHeld || CanProvision)))
         {
-            bool awaitsRepair = isHeld || AwaitsSecondVoter(record.Address);
             Watch(
                 Invariant.DnsRecovers,
-                $"{record.Address} {awaitsRepair}",
-                awaitsRepair ? RepairLimit : limit,
+                $"{record.Address} {isHeld}",
+                isHeld ? RepairLimit : limit,
                 $"{record.Owner!.Node} gives no page, and is in DNS."
             );
         }
@@ -235,10 +234,6 @@ internal sealed class FleetChecks(World world, UserModel users, UserApps apps, O
     private bool IsDetectablyBad(string address) =>
         world.Censor.Banned.Contains(address)
         || (!world.GivesPages(address) && world.At(address) is not { CanTalk: false, AnswersProbes: true });
-
-    /// <summary>One exit node may be compromised, so its checks alone must not take the only voter out of DNS.</summary>
-    private bool AwaitsSecondVoter(string address) =>
-        world.Log.Voters is [{ AnswersProbes: true, Works: false } voter] && voter == world.At(address) && world.Exits.Count() == 1;
 
     private FleetNode? Serves(Server server) => server.Member is { DrainedUnixMs: 0 } node && world.GivesPages(node.Address) ? node : null;
 

@@ -46,8 +46,9 @@ internal static class CheckJudge
         {
             (List<FleetNode> passing, int failing) = Compare(fleet, server, current, failure);
 
-            // Exit nodes may be compromised, so a minority of them cannot have the others removed.
-            if (passing.Exists(fleet.Membership.Votes) || passing.Count > failing + 1)
+            // Exit nodes may be compromised, so a minority of them cannot have the others removed. One is enough against a server that
+            // reports a failure which no other server has.
+            if (passing.Exists(fleet.Membership.Votes) || passing.Count > (failing == 0 ? 0 : failing + 1))
             {
                 return failure.Fault;
             }
