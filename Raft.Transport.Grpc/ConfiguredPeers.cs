@@ -51,7 +51,7 @@ internal sealed partial class ConfiguredPeers(LocalNode self, IReadOnlyDictionar
             {
                 LogPeersApply(member, configured, text);
             }
-            else
+            else if (!self.Options.PeersAreSeeds)
             {
                 LogLogApplies(member, configured, text);
             }

@@ -66,6 +66,12 @@ public sealed class GrpcTransportOptions
     /// </summary>
     public bool PreferPeers { get; set; }
 
+    /// <summary>
+    /// The application's peers serve only the first start, so no warning is logged when the log has other addresses. For an application
+    /// that keeps the addresses up to date itself.
+    /// </summary>
+    public bool PeersAreSeeds { get; set; }
+
     /// <summary>Largest sum of <see cref="Raft.Core.Log.Entry.Size"/> for which <see cref="FrameFor"/> is at most <see cref="MaxFrameBytes"/>.</summary>
     internal long MaxEntriesBytes
     {

@@ -20,6 +20,7 @@ internal sealed class PeerDirectory : IAsyncDisposable
     private readonly ConcurrentDictionary<NodeId, PeerSender> _senders = new();
     private readonly Dictionary<NodeId, Uri> _known;
     private readonly Dictionary<NodeId, Uri> _learnt = [];
+    private readonly ConcurrentDictionary<NodeId, Uri> _redirected = new();
     private Dictionary<NodeId, string> _unusable = [];
     private ClusterConfiguration _members = ClusterConfiguration.Empty;
     private ITransportListener? _listener;
@@ -76,15 +77,40 @@ internal sealed class PeerDirectory : IAsyncDisposable
                 return;
             }
 
+            foreach ((NodeId member, string before) in _members.Addresses)
+            {
+                if (configuration.Addresses.GetValueOrDefault(member) != before)
+                {
+                    _redirected.TryRemove(member, out _);
+                }
+            }
+
             _members = configuration;
             ReadAddresses();
-            _self.Address = _known.GetValueOrDefault(_self.Identity.NodeId);
+            _self.Address = AddressOf(_self.Identity.NodeId);
             foreach (NodeId member in configuration.Members)
             {
                 Connect(member);
             }
         }
     }
+
+    /// <summary>Overrides a node's address until the configuration changes it.</summary>
+    public void Redirect(NodeId node, Uri address)
+    {
+        lock (_gate)
+        {
+            if (!_disposed)
+            {
+                _redirected[node] = address;
+                _self.Address = AddressOf(_self.Identity.NodeId);
+                Connect(node);
+            }
+        }
+    }
+
+    /// <summary>Whether a node's address is overridden with this one.</summary>
+    public bool IsRedirected(NodeId node, Uri address) => _redirected.GetValueOrDefault(node) == address;
 
     /// <summary>A node has called.</summary>
     /// <param name="peer">The node.</param>
@@ -149,6 +175,9 @@ internal sealed class PeerDirectory : IAsyncDisposable
     /// <summary>After a move, the log has old addresses. A node that the application does not list is reached where it says.</summary>
     private bool PrefersOwnAddress(NodeId peer) => _self.Options.PreferPeers && !_configured.ContainsKey(peer);
 
+    private Uri? AddressOf(NodeId node) =>
+        _redirected.GetValueOrDefault(node) ?? _learnt.GetValueOrDefault(node) ?? _known.GetValueOrDefault(node);
+
     private void ReadAddresses()
     {
         var unusable = new Dictionary<NodeId, string>();
@@ -198,7 +227,7 @@ internal sealed class PeerDirectory : IAsyncDisposable
     /// <summary>Makes sure that a node whose address is known has a sender for it. What waits for the address before is lost.</summary>
     private void Connect(NodeId peer)
     {
-        Uri? address = _learnt.GetValueOrDefault(peer) ?? _known.GetValueOrDefault(peer);
+        Uri? address = AddressOf(peer);
         PeerSender? before = Find(peer);
         if (address is null || address == before?.Address || peer == _self.Identity.NodeId)
         {
@@ -224,6 +253,7 @@ internal sealed class PeerDirectory : IAsyncDisposable
         _senders.TryRemove(peer, out _);
         _learnt.Remove(peer);
         _known.Remove(peer);
+        _redirected.TryRemove(peer, out _);
         if (_configured.TryGetValue(peer, out Uri? configured))
         {
             _known.Add(peer, configured);

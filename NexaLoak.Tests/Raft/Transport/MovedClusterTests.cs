@@ -8,6 +8,24 @@ namespace NexaLoak.Tests.Transport;
 internal sealed class MovedClusterTests
 {
     [Test]
+    public async Task Nodes_that_all_moved_find_each_other_when_they_are_redirected()
+    {
+        await using var cluster = new HostedCluster(2) { Configure = options => options.Transport.PeersAreSeeds = true };
+        await cluster.StartAsync();
+        await cluster.WriteAsync("before");
+        await Task.WhenAll(cluster.Ids.Select(cluster.StopAsync));
+        Array.ForEach(cluster.Ids, id => cluster.Addresses[id] = cluster.EndPoints[id] = LoopbackPort.Reserve());
+        await cluster.StartAsync();
+
+        cluster.Transport(1).Redirect(new NodeId(2), $"https://{cluster.Addresses[2]}");
+        cluster.Transport(2).Redirect(new NodeId(1), $"https://{cluster.Addresses[1]}");
+
+        await cluster.WriteAsync("after");
+        await cluster.AllHold(["before", "after"]);
+        Assert.That(cluster.Logs[1].Warnings, Has.None.Contains("Peers"));
+    }
+
+    [Test]
     public async Task Nodes_that_all_moved_warn_and_find_each_other_with_PreferPeers()
     {
         bool prefersPeers = false;
