@@ -113,6 +113,7 @@ internal static class CommandLine
         WebhooksCommand.Build(),
         TrafficCommand.Build(),
         SpeedCommand.Build(),
+        AddressCommand.Build(),
         EntryCommand.Build(),
         EdgeCommand.Build(),
         RelayCommand.Build(),

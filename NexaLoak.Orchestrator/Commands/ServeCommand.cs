@@ -35,7 +35,7 @@ internal static class ServeCommand
 
     private static async Task<int> RunAsync(ParseResult arguments, CancellationToken cancellationToken)
     {
-        NodeConfiguration node = NodeConfigurationReader.Read(arguments.GetRequiredValue(Config));
+        NodeConfiguration node = NodeConfigurationReader.ReadAsWritten(arguments.GetRequiredValue(Config));
         RequireReadableCredentials(node);
         await NodeHost.RunAsync(node with { LogLevel = LogLevels.Find(arguments.GetValue(Level)) ?? node.LogLevel }, arguments.GetValue(Logs));
         return 0;

@@ -127,6 +127,9 @@ internal sealed partial record FleetData
     public IEnumerable<string> CommonNames =>
         Names.Served.Where(name => name != Names.Proxied && name != Names.Admin && Pools.Named(name) is null);
 
+    /// <summary>Whether a server is a voter that the founders' configuration files name at its present address.</summary>
+    public bool IsAsFounded(FleetNode node) => Membership.Votes(node) && node is { RaftAddress: "", FormerAddress: "" };
+
     /// <summary>Whether a key is that of a server of the fleet.</summary>
     public bool HasServer(ByteString key) => Nodes.Values.Any(node => !node.Profile.Key.IsEmpty && node.Profile.Key == key);
 

@@ -14,7 +14,7 @@ internal static class CommandGroups
         ("Users and VPN", ["users", "announce", "branding", "webhooks", "vpn", "certificate"]),
         ("Servers", ["join-token", "join", "admit", "drain", "undrain", "remove", "upgrade"]),
         ("Provisioning and autoscaling", ["clouds", "provision", "replace", "scale"]),
-        ("Networking and censorship", ["dns", "countries", "ban", "probe", "containment", "relay", "entry", "edge", "mesh"]),
+        ("Networking and censorship", ["dns", "address", "countries", "ban", "probe", "containment", "relay", "entry", "edge", "mesh"]),
         ("Monitoring and troubleshooting", ["doctor", "logs", "traffic", "speed", "alerts"]),
         ("Security", ["secrets", "tokens", "audit"]),
         ("Backup and recovery", ["snapshot", "confirm", "recover", "rejoin"]),

@@ -17,4 +17,7 @@ internal sealed record MemberConfiguration(string Name, NodeId Id, IPEndPoint Ra
 
     /// <summary>The same as the transport takes it.</summary>
     public string RaftAddress => $"https://{Raft}";
+
+    /// <summary>The Raft address in the file. It stays when the member moves, so that all founders begin with the same log.</summary>
+    public string SeedAddress { get; } = $"https://{Raft}";
 }

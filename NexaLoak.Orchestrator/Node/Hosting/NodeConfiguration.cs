@@ -32,6 +32,9 @@ internal sealed record NodeConfiguration
     /// <summary>The address that the domain announces for this node.</summary>
     public required IPAddress Address { get; init; }
 
+    /// <summary>How the node came by <see cref="Address"/>; <c>null</c> in a configuration that is as its file says.</summary>
+    public SavedAddress? SavedAddress { get; init; }
+
     /// <summary>The IPv6 address that the domain announces beside it; <c>null</c> for none.</summary>
     public IPAddress? Ipv6 { get; init; }
 

@@ -2,6 +2,7 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Text;
 using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Bans.Connections;
 using NexaLoak.Orchestrator.Features.Edge;
 using NexaLoak.Orchestrator.Features.Health;
@@ -19,9 +20,17 @@ internal static class NodeConfigurationReader
 {
     private const int MostMembers = 9;
 
-    /// <summary>Reads <paramref name="file"/>.</summary>
+    /// <summary>Reads <paramref name="file"/>, and applies the present address of a node that has run here.</summary>
     /// <exception cref="OperatorException">It can't be used; the message says where and why.</exception>
     public static NodeConfiguration Read(string file)
+    {
+        NodeConfiguration written = ReadAsWritten(file);
+        return new AddressFile(written.DataDirectory).Read() is null ? written : written.Located(new LocalAddresses());
+    }
+
+    /// <summary>Reads only <paramref name="file"/>.</summary>
+    /// <exception cref="OperatorException">It can't be used; the message says where and why.</exception>
+    public static NodeConfiguration ReadAsWritten(string file)
     {
         ConfigurationSource source = ConfigurationSource.Read(file);
         var root = new SettingsSection(source, source.Root, "$");

@@ -18,16 +18,17 @@ internal static partial class NodeHost
 {
     /// <summary>Runs the node until the process is told to stop: as a voter or without a vote, and as the other one when the fleet wants that.</summary>
     /// <exception cref="OperatorException">It can't start, or could not go on.</exception>
-    public static async Task RunAsync(NodeConfiguration configuration, LogFormat logFormat)
+    public static async Task RunAsync(NodeConfiguration written, LogFormat logFormat)
     {
-        var standing = new Standing(configuration.DataDirectory, !configuration.Self.IsJoined, configuration.Tls.Certificate);
+        var standing = new Standing(written.DataDirectory, !written.Self.IsJoined, written.Tls.Certificate);
         string role;
         do
         {
-            role = standing.Role;
+            (role, standing.WantsRestart) = (standing.Role, false);
+            NodeConfiguration configuration = written.Located(new LocalAddresses());
             await RunAsync(configuration.For(standing), standing, logFormat);
         }
-        while (standing.Role != role);
+        while (standing.Role != role || standing.WantsRestart);
     }
 
     private static async Task RunAsync(NodeConfiguration configuration, Standing standing, LogFormat logFormat)
@@ -135,8 +136,8 @@ internal static partial class NodeHost
         catch (System.Net.Sockets.SocketException error)
         {
             throw new OperatorException(
-                $"A listen address cannot be bound: {error.Message}. Correct raft.listen or api.listen: "
-                    + $"both must be addresses of this machine.", error);
+                $"A listen address cannot be bound: {error.Message}. In the configuration, api.listen and this node's "
+                    + "\"raft\" in members (or raft.listen, if it is set) must be addresses of this machine.", error);
         }
         catch (OperationCanceledException) when (app.Lifetime.ApplicationStopping.IsCancellationRequested)
         {

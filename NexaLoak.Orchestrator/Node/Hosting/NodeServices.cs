@@ -188,9 +188,10 @@ internal static class NodeServices
         options.Join = configuration.Self.IsJoined;
         foreach (MemberConfiguration member in configuration.Members)
         {
-            options.Peers.Add(member.Id.ToString(), member.RaftAddress);
+            options.Peers.Add(member.Id.ToString(), member.SeedAddress);
         }
 
+        options.Transport.PeersAreSeeds = true;
         options.Listen = RaftHostOptions.ListenNowhere;
         (options.Tls.Certificate, options.Tls.Key, options.Tls.Authority) =
             (configuration.Tls.Certificate, configuration.Tls.Key, configuration.Tls.Authority);

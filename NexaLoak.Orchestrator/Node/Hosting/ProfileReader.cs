@@ -4,18 +4,19 @@ using System.Security.Cryptography.X509Certificates;
 using Google.Protobuf;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.ControlChannel;
+using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Sealing;
 
 namespace NexaLoak.Orchestrator.Hosting;
 
 /// <summary>Makes what a server tells the fleet of itself out of its configuration and files.</summary>
-internal sealed class ProfileReader(NodeConfiguration configuration, bool votes, SealKey sealKey, InstallFolder installs)
+internal sealed class ProfileReader(NodeConfiguration configuration, bool votes, SealKey sealKey, InstallFolder installs, FleetState state)
 {
     private readonly ServerProfile _steady = new()
     {
-        FleetAddress = votes ? configuration.Self.Fleet?.ToString() ?? "" : "",
         Country = configuration.Country,
         Provider = configuration.Provider,
         SealKey = ByteString.CopyFrom(sealKey.Public),
@@ -34,7 +35,14 @@ internal sealed class ProfileReader(NodeConfiguration configuration, bool votes,
     /// The profile as of now: an operator may put another certificate in place of the present one at any time, and a package counts as installed once the version in it has
     /// passed its trial.
     /// </summary>
-    public ServerProfile Read() => ReadIdentity() with { Package = installs.Confirmed };
+    public ServerProfile Read() => ReadIdentity() with { Package = installs.Confirmed, FleetAddress = votes ? FleetAddress() : "" };
+
+    // A port on the public address is where the fleet has verified the server, even while the node reports another address.
+    private string FleetAddress() =>
+        configuration.Self.Fleet is not { } port ? ""
+        : port.Address.Equals(configuration.Address) && state.View.Fleet.Nodes.TryGetValue(configuration.Self.Name, out FleetNode? self)
+            ? $"{self.Address}:{port.Port}"
+        : port.ToString();
 
     private ServerProfile ReadIdentity()
     {

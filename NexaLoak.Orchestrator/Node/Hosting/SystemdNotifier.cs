@@ -23,7 +23,7 @@ internal sealed partial class SystemdNotifier(string socket, Standing standing, 
 
     /// <summary>systemd ends a process that says this and then goes on.</summary>
     public Task StoppingAsync(CancellationToken cancellationToken) =>
-        standing.Role == _role ? TellAsync("STOPPING=1", cancellationToken) : Task.CompletedTask;
+        standing.Role == _role && !standing.WantsRestart ? TellAsync("STOPPING=1", cancellationToken) : Task.CompletedTask;
 
     /// <inheritdoc/>
     public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;

@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Fleet.Membership.Addresses;
 using NexaLoak.Orchestrator.Fleet.Membership.Leadership;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Protos;
@@ -39,6 +40,8 @@ internal sealed class MembershipStatePart : IStatePart
             Name = node.Name,
             RaftId = node.RaftId,
             Address = node.Address,
+            FormerAddress = node.FormerAddress,
+            Requested = node.Requested?.ToRecord(),
             ServicePort = (uint)node.ServicePort,
             FormerPort = (uint)node.FormerPort,
             PortChangedUnixMs = node.PortChangedUnixMs,
@@ -65,6 +68,8 @@ internal sealed class MembershipStatePart : IStatePart
             Name = record.Name,
             RaftId = record.RaftId,
             Address = record.Address,
+            FormerAddress = record.FormerAddress,
+            Requested = AddressRequest.From(record.Requested),
             ServicePort = (int)record.ServicePort,
             FormerPort = (int)record.FormerPort,
             PortChangedUnixMs = record.PortChangedUnixMs,

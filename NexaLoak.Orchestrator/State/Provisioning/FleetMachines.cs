@@ -44,9 +44,6 @@ internal sealed record FleetMachines
     /// <summary>The rented server that stands behind a name; <c>null</c> when the fleet has not rented it.</summary>
     public Machine? Of(string node) => StandingByName.Find(Machines, node);
 
-    /// <summary>The address that a rented server has; <c>null</c> for one that the fleet has not rented.</summary>
-    public string? AddressOf(string node) => Of(node) is { Address.Length: > 0 } machine ? machine.Address : null;
-
     /// <summary>Whether a server is rented, and not tested yet: nobody gets its address before.</summary>
     public bool IsTested(string node) => Of(node) is { Stage: not MachineStage.Serving };
 

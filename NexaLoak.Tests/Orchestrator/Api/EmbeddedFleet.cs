@@ -141,6 +141,17 @@ internal sealed class EmbeddedFleet : IAsyncDisposable
         await node.StartAsync();
     }
 
+    /// <summary>Stops all voters, and starts one for each address, as after an edit of <c>address</c>.</summary>
+    public async Task RestartAtAsync(string[] addresses)
+    {
+        await Task.WhenAll(Enumerable.Range(0, _nodes.Length).Select(StopNodeAsync));
+        foreach ((int voter, string address) in addresses.Index())
+        {
+            _configurations[voter] = (_configurations[voter] with { Address = IPAddress.Parse(address) }).Located(new LocalAddresses());
+            await StartNodeAsync(voter);
+        }
+    }
+
     public async Task StopNodeAsync(int voter)
     {
         if (_nodes[voter] is { } node)

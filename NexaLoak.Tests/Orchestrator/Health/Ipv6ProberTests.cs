@@ -40,7 +40,7 @@ internal sealed class Ipv6ProberTests : IIpv6Probe
         raft.Alter(status => status with { IsReady = true });
         _unreachable = Address(2);
         await using var running = RunningWork.Start(
-            new Ipv6Prober(Address(1), this, raft, _log.State, new FleetProposer(raft, time), time, NullLogger<Ipv6Prober>.Instance)
+            new Ipv6Prober(() => Address(1), this, raft, _log.State, new FleetProposer(raft, time), time, NullLogger<Ipv6Prober>.Instance)
         );
         await time.AdvanceUntilAsync(() => State == ServiceState.Down, "the route is reported as broken");
         _unreachable = "";

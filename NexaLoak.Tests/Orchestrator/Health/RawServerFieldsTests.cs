@@ -36,6 +36,7 @@ public sealed class RawServerFieldsTests
 
     private static readonly string[] CommandHandlers =
     [
+        "AddressCommands",
         "DeletionCommands",
         "EntryCommands",
         "GuestCommands",

@@ -59,7 +59,7 @@ internal static class CommandGenerator
             MembershipCommandGenerator.Join(), MembershipCommandGenerator.Leave(), MembershipCommandGenerator.Vote(), MembershipCommandGenerator.Secrets(),
             MembershipCommandGenerator.Upgrade(), Bans(), Bans(), MachineCommandGenerator.Rent(), MachineCommandGenerator.Rent(),
             MachineCommandGenerator.Delete(), MachineCommandGenerator.Refuse(), ExitReportGenerator.Reports(),
-            MachineCommandGenerator.Bill(),
+            MachineCommandGenerator.Bill(), Addresses(),
             UserCommandGenerator.Users(), AccessCommandGenerator.Access(), PoolCommandGenerator.Pools(), RelayCommandGenerator.Relays(), MeshCommandGenerator.Mesh())
         select Envelope(kind.Clone(), proposer, (ulong)term, time);
 
@@ -70,6 +70,18 @@ internal static class CommandGenerator
         command.TimeUnixMs = time;
         return command;
     }
+
+    private static Gen<Command> Addresses() =>
+        from kind in Gen.Choose(0, 2)
+        from name in Gen.Frequency((8, Gen.Elements("n1", "n2")), (1, Name))
+        from address in Gen.Frequency((8, Gen.Constant("10.0.0.9")), (1, Gen.Constant("10.0.0.2")), (1, Text))
+        let server = new ServerAddress { Name = name, Address = address }
+        select kind switch
+        {
+            0 => new Command { ClaimAddress = new() { Address = address } },
+            1 => new Command { RequestAddresses = new() { Servers = { server } } },
+            _ => new Command { MoveServers = new() { Servers = { server } } },
+        };
 
     private static Gen<Command> Register() =>
         from number in Gen.Choose(1, 3)

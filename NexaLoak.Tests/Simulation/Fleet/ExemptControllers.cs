@@ -2,6 +2,7 @@ using NexaLoak.Orchestrator.Compatibility.Marzban;
 using NexaLoak.Orchestrator.Features.Bans.Connections;
 using NexaLoak.Orchestrator.Features.ControlChannel.Admitting;
 using NexaLoak.Orchestrator.Features.ControlChannel.Exit;
+using NexaLoak.Orchestrator.Features.ControlChannel.Locating;
 using NexaLoak.Orchestrator.Features.Edge;
 using NexaLoak.Orchestrator.Features.Health;
 using NexaLoak.Orchestrator.Features.Health.Checks;
@@ -76,6 +77,9 @@ internal static class ExemptControllers
             .. Because(
                 "It is part of Raft's transport or the control channel. ReplicatedLog stands in.",
                 typeof(SessionController),
+                typeof(AddressResponder),
+                typeof(MemberLocator),
+                typeof(VoterLocator),
                 typeof(BootstrapController),
                 typeof(SavedUsersController),
                 typeof(ReplacedVoterController),

@@ -29,7 +29,7 @@ internal static class ExemptOperations
             .. Because(
                 "The simulation has no mesh or NAT.",
                 "enableMesh disableMesh updateMeshSettings setMeshCost setMeshLatency setMeshRoutes sendMeshMessage setEtherGuardConfig",
-                "createExternalPeer moveExternalPeer deleteExternalPeer requestRelays setPublicAddress"
+                "createExternalPeer moveExternalPeer deleteExternalPeer requestRelays setPublicAddress setServerAddresses"
             ),
         ];
 

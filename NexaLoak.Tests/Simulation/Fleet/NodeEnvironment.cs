@@ -98,6 +98,9 @@ internal static class NodeEnvironment
             .Use<IVoterClocks>(_ => network)
             .Use<IVoterObservers>(_ => network)
             .Use<IIpv6Probe>(_ => network)
+            .Use<ILocalAddresses>(_ => network)
+            .Use<IAddressVerifier>(_ => network)
+            .Use<IMemberAddresses>(_ => new MemberAddresses(world))
             .Use<IWayCheck>(_ => network)
             .Use<IPackageSource>(_ => network);
         return isVoter ? services : services.Use<IDomainCertificate>(_ => server.Delivered).Use<IRealityKey>(_ => server.Delivered);

@@ -30,7 +30,8 @@ internal sealed class NodeProcess
         Clock = new FleetClock(_system);
         Internals.WaitersOf(server.Replica) = new TaskCompletionSource();
         var services = new ServiceCollection();
-        NodeServices.AddFeatures(services, NodeEnvironment.ConfigurationOf(world, server).For(server.Standing), server.Standing, Clock);
+        NodeConfiguration configuration = NodeEnvironment.ConfigurationOf(world, server).Located(new ServerNetwork(world, server));
+        NodeServices.AddFeatures(services, configuration.For(server.Standing), server.Standing, Clock);
         Services = services
             .ReplaceProviders(world, server)
             .ReplaceNetwork(world, server, server.Standing.Votes)

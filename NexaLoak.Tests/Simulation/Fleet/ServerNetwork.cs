@@ -3,13 +3,27 @@ using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.ControlChannel;
 using NexaLoak.Orchestrator.Features.Health;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Tests.Simulation.Fleet;
 
 /// <summary>A node's calls to other servers, apart from Raft.</summary>
-internal sealed class ServerNetwork(World world, Server server) : IVoterClocks, IVoterObservers, IWayCheck, IIpv6Probe, IPackageSource
+internal sealed class ServerNetwork(World world, Server server)
+    : IVoterClocks,
+        IVoterObservers,
+        IWayCheck,
+        IIpv6Probe,
+        IPackageSource,
+        ILocalAddresses,
+        IAddressVerifier
 {
+    public IReadOnlyList<LocalAddress> Read() =>
+        [.. server.Addresses.Select(address => new LocalAddress(IPAddress.Parse(address), HasGateway: true))];
+
+    public Task<bool> AnswersAsync(FleetNode node, string address, CancellationToken cancellationToken) =>
+        Task.FromResult(world.Servers.Exists(other => other.CanTalk && other.Key == node.Profile.Key && other.Addresses.Contains(address)));
+
     public Task<ClockReading?[]> ReadAsync(CancellationToken cancellationToken) =>
         Task.FromResult<ClockReading?[]>([.. world.Log.Voters.Where(voter => voter != server).Select(ReadClock)]);
 

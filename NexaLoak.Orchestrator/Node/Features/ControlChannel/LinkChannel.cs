@@ -52,6 +52,15 @@ internal static class LinkChannel
         return GrpcChannel.ForAddress($"https://{name}", new GrpcChannelOptions { HttpHandler = handler, DisposeHttpClient = true, MaxReceiveMessageSize = MaxMessageBytes });
     }
 
+    /// <summary>Completes a handshake, in which the other end proves that it holds its certificate's key, and sends nothing.</summary>
+    public static async Task HandshakeAsync(
+        IPEndPoint server, IPAddress? from, string name, X509Certificate2 own, Func<X509Certificate2?, bool> trusts,
+        CancellationToken cancellationToken)
+    {
+        Stream connection = await ConnectAsync(server, from, cancellationToken);
+        await using Stream secured = await SecureAsync(connection, SecretServerName.Of(name), own, trusts, cancellationToken);
+    }
+
     private static async Task<Stream> SecureAsync(
         Stream connection, string serverName, X509Certificate2 own, Func<X509Certificate2?, bool> trusts, CancellationToken cancellationToken)
     {

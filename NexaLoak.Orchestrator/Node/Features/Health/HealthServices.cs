@@ -17,7 +17,8 @@ internal static class HealthServices
     /// <summary>Registers the probes of IPv6 addresses. A server without one only withdraws the address that it had before.</summary>
     public static IServiceCollection AddIpv6Probes(this IServiceCollection services, IPAddress? own) => services
         .AddSingleton<IIpv6Probe, Ipv6Probe>()
-        .AddController(all => ActivatorUtilities.CreateInstance<Ipv6Prober>(all, own?.ToString() ?? ""));
+        .AddController(all => ActivatorUtilities.CreateInstance<Ipv6Prober>(
+            all, () => LocalAddresses.Ipv6For(own, all.GetRequiredService<ILocalAddresses>())));
 
     /// <summary>Registers the checks of a server that runs its own engine.</summary>
     public static IServiceCollection AddEngineChecks(this IServiceCollection services, CheckSite site) => services

@@ -12,7 +12,7 @@ namespace NexaLoak.Orchestrator.Features.Health;
 /// the servers that it watches. Both reports are repeated until the state shows them.
 /// </summary>
 internal sealed class Ipv6Prober(
-    string ownAddress,
+    Func<string> readOwnAddress,
     IIpv6Probe probe,
     IRaft raft,
     FleetState state,
@@ -41,6 +41,7 @@ internal sealed class Ipv6Prober(
             return;
         }
 
+        string ownAddress = readOwnAddress();
         FleetNode[] targets = [.. Ipv6Probes.TargetsOf(fleet, self.Name)];
         IEnumerable<Task<(string, int)>> probes = targets
             .Select(node => (Address: fleet.Ipv6[node.Name], node.ServicePort))
@@ -49,7 +50,7 @@ internal sealed class Ipv6Prober(
             .DistinctBy(target => target.Address)
             .Select(target => CountFailuresAsync(target.Address, target.ServicePort, cancellationToken));
         _failures = (await Task.WhenAll(probes)).ToDictionary();
-        Announce(fleet.Ipv6.GetValueOrDefault(self.Name, ""));
+        Announce(fleet, ownAddress, fleet.Ipv6.GetValueOrDefault(self.Name, ""));
         Report(fleet, self.Name, targets);
     }
 
@@ -59,10 +60,12 @@ internal sealed class Ipv6Prober(
         return (address, answers ? 0 : _failures.GetValueOrDefault(address) + 1);
     }
 
-    private void Announce(string known)
+    private void Announce(FleetData fleet, string ownAddress, string known)
     {
         string current = _failures.GetValueOrDefault(ownAddress) switch
         {
+            // After a swap, each server has to release its old address before the other can have it.
+            0 when ownAddress != known && fleet.Ipv6.ContainsValue(ownAddress) => "",
             0 => ownAddress,
             < OwnFailuresUntilDown => known,
             _ => "",

@@ -3,6 +3,7 @@ using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.ControlChannel;
 using NexaLoak.Orchestrator.Features.ControlChannel.Exit;
+using NexaLoak.Orchestrator.Features.ControlChannel.Locating;
 using NexaLoak.Orchestrator.Features.ControlChannel.Voter;
 using NexaLoak.Orchestrator.Fleet;
 using Raft.Core.Node;
@@ -17,6 +18,7 @@ internal sealed class ControlChannelModule : IFeatureModule
     {
         NodeConfiguration configuration = node.Configuration;
         node.OnEveryNode(services => AddCommon(services, configuration));
+        AddLocating(node, configuration);
         node.OnVoters(services => AddVoter(services, configuration), StartOrder.VoterDiscovery);
         node.OnExitNodes(services => AddExitNode(services, configuration), StartOrder.ExitSession);
     }
@@ -31,9 +33,32 @@ internal sealed class ControlChannelModule : IFeatureModule
 
     private static void AddCommon(IServiceCollection services, NodeConfiguration configuration) =>
         services
+            .AddSingleton(
+                new ExitSite(configuration.Self.Name, configuration.Tls.Authority, configuration.Tls.Key, configuration.RevocationFile)
+            )
             .AddSingleton(new MeetingPlace(configuration.Tls.Authority, configuration.Dns.Zone, configuration.Dns.Resolver))
             .AddSingleton<IVoterClocks, VoterClocks>()
             .AddSingleton<IPackageSource, PackageFetcher>();
+
+    private static void AddLocating(NodeBuilder node, NodeConfiguration configuration)
+    {
+        var ports = new OwnPorts(
+            configuration.Self.Raft,
+            configuration.Self.Fleet,
+            node.IsVoter ? configuration.Raft.Listen.Address : null
+        );
+        node.OnEveryNode(services => services.AddSingleton(ports).AddSingleton<ServerDialer>().AddController<AddressResponder>());
+        node.OnExitNodes(services => services.AddController<VoterLocator>());
+        node.OnVoters(services =>
+            services
+                .AddSingleton<IAddressVerifier>(all => all.GetRequiredService<ServerDialer>())
+                .AddSingleton<MemberDirectory>()
+                .AddSingleton<IMemberAddresses>(all => all.GetRequiredService<MemberDirectory>())
+                .AddController<MemberLocator>()
+                .AddController<RaftAddressController>()
+                .AddController<ExitNodeCaller>()
+        );
+    }
 
     private static void AddVoter(IServiceCollection services, NodeConfiguration configuration) =>
         services
@@ -49,14 +74,13 @@ internal sealed class ControlChannelModule : IFeatureModule
 
     private static void AddExitNode(IServiceCollection services, NodeConfiguration configuration)
     {
-        var site = new ExitSite(configuration.Self.Name, configuration.Tls.Authority, configuration.Tls.Key, configuration.RevocationFile);
         IEnumerable<KnownVoter> configured = configuration
             .Members.Where(member => member != configuration.Self && member.Fleet is not null)
             .Select(member => new KnownVoter(member.Name, member.Id.Value, member.Fleet!));
         services
             .AddSingleton(all => new VoterList(configuration.DataDirectory, configured, all.GetRequiredService<AuxiliaryFiles>()))
             .AddSingleton(all => new SavedUsers(configuration.RuntimeDirectory, all.GetRequiredService<AuxiliaryFiles>()))
-            .AddSessions(site, configuration.Self.Id.Value)
+            .AddSessions(configuration.Self.Id.Value)
             .AddSingleton(all => CallsTo(() => all.GetRequiredService<VoterList>().Current.Select(voter => voter.Place), configuration))
             .AddSingleton<VoterConnections>()
             .AddSingleton<IVoterQuotas, RemoteQuotas>()

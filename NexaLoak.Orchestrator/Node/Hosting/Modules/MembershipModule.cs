@@ -1,3 +1,6 @@
+using NexaLoak.Orchestrator.Api.Pipeline;
+using NexaLoak.Orchestrator.Features;
+using NexaLoak.Orchestrator.Features.Membership.Addresses;
 using NexaLoak.Orchestrator.Features.Membership.Leaving;
 using NexaLoak.Orchestrator.Features.Membership.Registration;
 using NexaLoak.Orchestrator.Features.Membership.Versions;
@@ -20,6 +23,8 @@ internal sealed class MembershipModule : IFeatureModule
         );
         var files = new VoterFiles(configuration.Tls.Certificate, configuration.RevocationFile);
         node.OnEveryNode(services => services.AddAddressTaking(configuration.DataDirectory), StartOrder.Addresses);
+        node.OnEveryNode(services => AddOwnAddress(services, configuration), StartOrder.Addresses);
+        node.OnVoters(services => services.AddController<AddressController>(), StartOrder.Registration);
         node.OnVoters(services => services.AddVersions().AddRegistration(self), StartOrder.Registration);
         node.OnEveryNode(
             services =>
@@ -31,5 +36,20 @@ internal sealed class MembershipModule : IFeatureModule
     }
 
     /// <inheritdoc/>
-    public void MapVoterRoutes(IEndpointRouteBuilder routes) => routes.MapLeaving();
+    public void MapVoterRoutes(IEndpointRouteBuilder routes)
+    {
+        routes.MapLeaving();
+        routes.MapOperations(AddressOperations.Set);
+    }
+
+    private static void AddOwnAddress(IServiceCollection services, NodeConfiguration configuration) =>
+        services
+            .AddSingleton<ILocalAddresses, LocalAddresses>()
+            .AddSingleton(all =>
+            {
+                var machine = all.GetRequiredService<ILocalAddresses>();
+                SavedAddress saved = configuration.SavedAddress ?? SavedAddress.First(configuration.Address.ToString(), machine.Read());
+                return new OwnAddress(saved, new AddressFile(configuration.DataDirectory), machine);
+            })
+            .AddController<AddressReporter>();
 }

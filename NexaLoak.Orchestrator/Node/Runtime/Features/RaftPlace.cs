@@ -10,7 +10,7 @@ internal static class RaftPlace
     /// <summary>As <c>address:port</c>, also for a server that has no vote now.</summary>
     public static string Of(FleetNode node, ClusterConfiguration members) =>
         members.Addresses.TryGetValue(new NodeId(node.RaftId), out string? address) ? new Uri(address).Authority
-            : node.RaftAddress.Length > 0 ? node.RaftAddress
+            : node.RaftAddress.Length > 0 ? node.Address + node.RaftAddress[node.RaftAddress.LastIndexOf(':')..]
             : string.Create(CultureInfo.InvariantCulture, $"{node.Address}:{UsualPort(members)}");
 
     /// <summary>The Raft port of the servers that vote: that of all others too.</summary>

@@ -29,6 +29,9 @@ internal sealed class Standing(string dataDirectory, bool isFounder, string cert
     /// <summary>Whether the fleet has ever promoted or demoted it. It has then run before, even if its log is empty.</summary>
     public bool HasChanged => File.Exists(_file);
 
+    /// <summary>Whether the node starts again after it has stopped, even in the same role. It is not saved.</summary>
+    public bool WantsRestart { get; set; }
+
     /// <summary>From its next start it votes.</summary>
     /// <param name="certificate">The certificate for that, in PEM.</param>
     public void Rise(string certificate)

@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Fleet.Membership.Addresses;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Membership.Nodes;
@@ -13,6 +14,12 @@ internal sealed record FleetNode
 
     /// <summary>Public IPv4 address in dotted form; unique.</summary>
     public required string Address { get; init; }
+
+    /// <summary>Its address before the last verified change; empty if there was none.</summary>
+    public string FormerAddress { get; init; } = "";
+
+    /// <summary>The address that waits for the leader's verification; <c>null</c> for none.</summary>
+    public AddressRequest? Requested { get; init; }
 
     /// <summary>TCP port of its VPN service.</summary>
     public required int ServicePort { get; init; }
@@ -47,7 +54,7 @@ internal sealed record FleetNode
     /// <summary>What it tells of itself beyond its addresses.</summary>
     public ServerProfile Profile { get; init; } = ServerProfile.None;
 
-    /// <summary>Where its Raft port is once it votes, as <c>address:port</c>; empty for a server that the fleet was founded with.</summary>
+    /// <summary>Its Raft endpoint when it joined, of which only the port still counts; empty for a founder.</summary>
     public string RaftAddress { get; init; } = "";
 
     /// <summary>Since when an operator wants it out of the domain; 0 when he does not.</summary>

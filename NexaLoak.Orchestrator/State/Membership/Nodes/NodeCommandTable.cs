@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Fleet.Membership.Addresses;
 using NexaLoak.Orchestrator.Protos;
 using static NexaLoak.Orchestrator.Fleet.CommandDefinition;
 using Kind = NexaLoak.Orchestrator.Protos.Command.KindOneofCase;
@@ -22,5 +23,18 @@ internal static class NodeCommandTable
                     report => new Command { AnnounceIpv6 = new AnnounceIpv6 { Address = report.Ipv6 } }
                 )
             ),
+            FromAnyServer(
+                Kind.ClaimAddress,
+                (fleet, command, origin) => AddressCommands.Claim(fleet, command.ClaimAddress.Address, origin),
+                new ExitReport(
+                    RelayReport.ReportOneofCase.Claim,
+                    command => new RelayReport { Claim = command.ClaimAddress },
+                    report => new Command { ClaimAddress = report.Claim }
+                )
+            ),
+            FromVoter(Kind.RequestAddresses, (fleet, command, origin) =>
+                AddressCommands.Request(fleet, command.RequestAddresses.Servers, origin)
+            ),
+            FromLeader(Kind.MoveServers, (fleet, command, origin) => AddressCommands.Move(fleet, command.MoveServers.Servers, origin)),
         ];
 }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Fleet.Membership.Addresses;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Secrets;
@@ -30,7 +31,7 @@ internal static class Findings
         // Unreadable secrets cause most other findings, whose own remedies would not help.
         return
         [
-            .. Trouble(view).Concat(VpnFindings.Of(fleet, view)).Concat(found)
+            .. Trouble(view).Concat(VpnFindings.Of(fleet, view)).Concat(AddressFindings.WithHint(fleet, found))
                 .OrderByDescending(finding => (finding.Level, finding.Problem.Code == "secrets_unreadable")),
         ];
     }
@@ -70,6 +71,7 @@ internal static class Findings
         .. ObserverFindings.Of(fleet, view.NowUnixMs),
         .. DomainHealthFindings.Of(fleet, view.NowUnixMs),
         .. PortFindings.Of(fleet, view.NowUnixMs),
+        .. AddressFindings.Of(fleet, view.NowUnixMs),
         .. CheckFindings.Of(fleet, view.NowUnixMs, servers), .. CostFindings.Of(fleet, view),
         .. VpnRolloutFindings.Of(fleet, view), .. RealityKeyFindings.Of(fleet),
         .. ClockFindings.Of(fleet), .. TrafficFindings.Of(fleet, view.NowUnixMs), .. WebhookFindings.Of(fleet),

@@ -2,6 +2,7 @@ using NexaLoak.Orchestrator.Compatibility.EtherGuard;
 using NexaLoak.Orchestrator.Features.Alerts;
 using NexaLoak.Orchestrator.Features.Announcements;
 using NexaLoak.Orchestrator.Features.Bans;
+using NexaLoak.Orchestrator.Features.Membership.Addresses;
 using NexaLoak.Orchestrator.Features.Mesh;
 using NexaLoak.Orchestrator.Features.Mesh.Guests;
 using NexaLoak.Orchestrator.Features.Relays;
@@ -71,6 +72,10 @@ internal sealed class NetworkTour : ITour
             new(RelayOperations.ListServers) { Contains = "\"total\":1" },
             new(RelayOperations.List) { Contains = "\"total\":0" },
             new(RelayOperations.DisableServer, """{ "server": "n1" }""") { Contains = "\"enabled\":false" },
+            new(AddressOperations.Set, """{ "servers": [{ "name": "n1", "address": "127.0.0.1" }] }"""),
+            new(AddressOperations.Set, """{ "servers": [{ "name": "n1", "address": "nowhere" }] }""", Invalid),
+            new(AddressOperations.Set, """{ "servers": [{ "name": "n9", "address": "127.0.0.9" }] }""", NotFound),
+            new(AddressOperations.Set, """{ "servers": [] }""", Invalid),
             new(RelayOperations.SetPublicAddress, """{ "name": "n1", "address": "127.0.0.9" }""", Conflict),
             new(RelayOperations.SetPublicAddress, """{ "name": "n1", "address": "nowhere" }""", Invalid),
             new(RelayOperations.SetPublicAddress, """{ "name": "n9", "address": "127.0.0.9" }""", NotFound),

@@ -110,6 +110,8 @@ export type Operations = {
   "GET /secrets": { scope: "admin"; request: { limit?: number; cursor?: string }; response: SecretPage };
   "PUT /secrets/{name}": { scope: "admin"; request: { name: string; value: string }; response: Secret };
   "DELETE /secrets/{name}": { scope: "admin"; request: { name: string }; response: Removed };
+  "PUT /server-addresses": { scope: "operate"; request: { servers: ReadonlyArray<{ name: string; address: string }> };
+    response: ServerAddressList };
   "POST /server-confirmations": { scope: "admin"; request: { name?: string | null }; response: ServerConfirmation };
   "GET /servers": { scope: "read"; request: { limit?: number; cursor?: string }; response: ServerPage };
   "GET /servers/{name}": { scope: "read"; request: { name: string }; response: Server };
@@ -344,6 +346,7 @@ export type MeshSettings = { sendPingIntervalSeconds: number; peerAliveTimeoutSe
     additionalCostMs: number; staticMode: boolean };
 export type Message = { text: string; code: string | null; args: { [name: string]: Message } | null; parts: ReadonlyArray<Message> | null };
 export type MissingEngine = { server: string; name: string; error: string };
+export type NamedAddress = { name: string; address: string };
 export type Nat = { preferredRelay: string | null; preferredRelayAvailable: boolean | null; ports: ReadonlyArray<number> };
 export type Observer = { name: string; networks: ReadonlyArray<ObserverNetwork>; error: string | null; failureStartedAt: string | null;
     warning: string | null; quota: ObserverQuota | null };
@@ -390,6 +393,7 @@ export type Server = { name: string; address: string | null; ipv6Address: string
     cpuUsage: number | null; memoryUsage: number | null; latencyMs: number | null; megabitsPerSecond: number | null;
     reachableFrom: ReadonlyArray<string>; unreachableFrom: ReadonlyArray<string>; blockedFrom: ReadonlyArray<string> | null;
     entry: boolean | null };
+export type ServerAddressList = { servers: ReadonlyArray<NamedAddress> };
 export type ServerConfirmation = { all: boolean; confirmed: ReadonlyArray<string> };
 export type ServerLog = { name: string; lines: ReadonlyArray<string> };
 export type ServerPage = { items: ReadonlyArray<Server>; total: number; nextCursor: string | null };

@@ -8,8 +8,7 @@ namespace NexaLoak.Orchestrator.Features.ControlChannel.Exit;
 internal static class ExitServices
 {
     /// <summary>Registers it.</summary>
-    public static IServiceCollection AddSessions(this IServiceCollection services, ExitSite site, ulong raftId) => services
-        .AddSingleton(site)
+    public static IServiceCollection AddSessions(this IServiceCollection services, ulong raftId) => services
         .AddSingleton<IVoterReferral, VoterReferral>()
         .AddSingleton<IStartupFilter, VoterReferral>()
         .AddSingleton<FleetState>()

@@ -46,7 +46,8 @@ internal sealed class Joiner(JoinToken token, JoinWish wish, string key, string 
 
         throw new OperatorException(
             $"No server of the fleet can be reached ({string.Join("; ", troubles)}). "
-                + "Check that nexaloak is running there, and that this machine can reach their fleet ports.");
+                + "Check that nexaloak is running there, and that this machine can reach their fleet ports. "
+                + "If their addresses have changed, create a new token.");
     }
 
     private async Task<JoinedServer> AskAsync(IPEndPoint voter, X509Certificate2 certificate, CancellationToken cancellationToken)

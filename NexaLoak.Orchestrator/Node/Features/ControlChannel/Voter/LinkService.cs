@@ -1,5 +1,6 @@
 using System.Security.Cryptography.X509Certificates;
 using Grpc.Core;
+using NexaLoak.Orchestrator.Features.ControlChannel.Locating;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Protos;
@@ -10,6 +11,7 @@ namespace NexaLoak.Orchestrator.Features.ControlChannel.Voter;
 internal sealed class LinkService(
     JoinDesk joining, SessionHost sessions, BootstrapService bootstrap, AdmissionDesk admissions, PackageDesk packages,
     SubscriptionRelay subscriptions, LogService logs, FleetClock clock, FleetState state, IObserverHost observers,
+    MemberDirectory members,
     IHostApplicationLifetime lifetime)
     : FleetLink.FleetLinkBase
 {
@@ -64,6 +66,10 @@ internal sealed class LinkService(
     /// <inheritdoc/>
     public override Task<ReadClockReply> ReadClock(ReadClockRequest request, ServerCallContext context) =>
         Task.FromResult(VoterClocks.Answer(clock));
+
+    /// <inheritdoc/>
+    public override Task<LocateReply> Locate(LocateRequest request, ServerCallContext context) =>
+        Task.FromResult(members.Answer(request, LinkKey.Of(Caller(context)), context.GetHttpContext().Connection.RemoteIpAddress!));
 
     /// <inheritdoc/>
     public override Task<ListServersReply> ListServers(ListServersRequest request, ServerCallContext context) =>

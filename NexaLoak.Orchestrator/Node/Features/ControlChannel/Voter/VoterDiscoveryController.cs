@@ -31,7 +31,7 @@ internal sealed partial class VoterDiscoveryController(
     protected override async Task ReconcileAsync(ulong term, CancellationToken lost)
     {
         FleetData fleet = state.View.Fleet;
-        string[] texts = fleet.Nodes.Values.All(node => fleet.Membership.Votes(node) && node.RaftAddress.Length == 0)
+        string[] texts = fleet.Nodes.Values.All(fleet.IsAsFounded)
             ? _published
             :
             [

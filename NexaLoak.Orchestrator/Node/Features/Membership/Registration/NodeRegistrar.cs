@@ -30,8 +30,14 @@ internal sealed partial class NodeRegistrar(
             return Task.CompletedTask;
         }
 
+        // A change of address comes first, and is the AddressReporter's job.
+        if (fleet.NodeByRaftId(raft.Id.Value) is { } known && known.Name == self.Name && known.Address != self.Address)
+        {
+            return Task.CompletedTask;
+        }
+
         // The answer to a forwarded command does not come back, so the reason for a refusal is looked up here.
-        RegisterNode register = Registration(fleet);
+        RegisterNode register = Registration();
         string? refusal = NodeCommands.WhyNotRegister(fleet, register, raft.Id.Value);
         if (refusal is null)
         {
@@ -49,17 +55,14 @@ internal sealed partial class NodeRegistrar(
 
     private bool IsRegistered(FleetData fleet) => fleet.Nodes.TryGetValue(self.Name, out FleetNode? node)
         && node.RaftId == raft.Id.Value
-        && node.Address == AddressIn(fleet)
+        && node.Address == self.Address
         && node.ServicePort == self.ServicePort
         && node.ApiAddress == self.ApiAddress;
 
-    // The fleet may have rented another address for it since it was set up.
-    private string AddressIn(FleetData fleet) => fleet.Machines.AddressOf(self.Name) ?? self.Address;
-
-    private RegisterNode Registration(FleetData fleet) => new()
+    private RegisterNode Registration() => new()
     {
         Name = self.Name,
-        Address = AddressIn(fleet),
+        Address = self.Address,
         ServicePort = (uint)self.ServicePort,
         ApiAddress = self.ApiAddress,
     };

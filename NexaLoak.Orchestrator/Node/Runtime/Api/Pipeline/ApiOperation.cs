@@ -41,6 +41,9 @@ internal abstract class ApiOperation
     /// <summary>Whether it needs no token unless the configuration closes the API.</summary>
     public bool IsOpen { get; init; }
 
+    /// <summary>Whether it acts on a node that has no leader. It is then neither audited nor deduplicated.</summary>
+    public bool NeedsNoLeader { get; init; }
+
     /// <summary>Whether v2 answers 201.</summary>
     public bool Creates { get; init; }
 

@@ -124,7 +124,9 @@ internal sealed class FleetRequests(FleetState state, FleetProposer proposer, Ti
         };
     }
 
-    private static CommandReply Checked(CommandReply reply) =>
+    /// <summary>Returns the reply to an accepted command.</summary>
+    /// <exception cref="OperatorException">The command was refused.</exception>
+    public static CommandReply Checked(CommandReply reply) =>
         reply.Accepted
             ? reply
             : throw new OperatorException(ReasonOf(reply))

@@ -36,7 +36,7 @@ internal sealed partial class RequestPipeline(
         where TResponse : class
     {
         context.IsSecurityEvent = operation.IsSecurityEvent;
-        bool isLocal = node.IsExit || operation.Scope == Scopes.None;
+        bool isLocal = node.IsExit || operation.NeedsNoLeader || operation.Scope == Scopes.None;
         if (!isLocal && !context.IsCompatibility && !await updates.TryCatchUpAsync(context.Cancellation))
         {
             context.Http.Response.Headers[StaleHeader] = "true";

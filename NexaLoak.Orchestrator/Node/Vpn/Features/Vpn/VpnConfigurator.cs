@@ -49,16 +49,16 @@ internal sealed class VpnConfigurator(
     public IReadOnlyList<string> Inside(FleetData fleet) => Inside(fleet.Nodes.Values, fleet.Ipv6.Values);
 
     /// <summary>
-    /// Those for which a service that runs is started again. That a server has joined or got a vote is no reason: it would cut the users
-    /// of all the others.
+    /// Those for which a service that runs is started again. That a server has joined, moved or got a vote is no reason: it would cut the
+    /// users of all the others.
     /// </summary>
     public IReadOnlyList<string> Needed(FleetData fleet) =>
-        Inside(site.IsExit ? [] : fleet.Nodes.Values.Where(node => fleet.Membership.Votes(node) && node.RaftAddress.Length == 0), []);
+        Inside(site.IsExit ? [] : fleet.Nodes.Values.Where(fleet.IsAsFounded), []);
 
-    /// <summary>The address of this server: its configuration's, unless the fleet has rented another one for it.</summary>
+    /// <summary>The address of this server: the fleet's record, or its own until it has registered.</summary>
     public string AddressIn(FleetData fleet) =>
         fleet.FindServer(site.Node) is { HasPublicAddress: false } ? IPAddress.Loopback.ToString()
-        : (site.IsExit ? fleet.Nodes.GetValueOrDefault(site.Node)?.Address : fleet.Machines.AddressOf(site.Node)) ?? site.Address.ToString();
+        : fleet.Nodes.GetValueOrDefault(site.Node)?.Address ?? site.Address.ToString();
 
     /// <summary>Whether this is a private server, whose site answers only through the tunnel: it has the domain's certificate.</summary>
     public bool HidesSite(FleetData fleet) => Disclosure.HidesDomain(fleet, site.Node, site.IsExit);

@@ -1,0 +1,52 @@
+using System.Net;
+
+namespace NexaLoak.Orchestrator.Features;
+
+/// <summary>This node's address. When it changes, the node restarts within its process, so that every listener follows. Thread-safe.</summary>
+internal sealed class OwnAddress(SavedAddress atStart, AddressFile file, ILocalAddresses machine)
+{
+    private readonly Lock _gate = new();
+    private volatile SavedAddress? _saved;
+    private int _postponements;
+
+    public string Current => (_saved ?? atStart).Current;
+
+    /// <summary>Whether the node runs at a previous address, and may restart now.</summary>
+    public bool NeedsRestart => Current != atStart.Current && Volatile.Read(ref _postponements) == 0;
+
+    /// <summary>Where a port of this node is now. One on a private network stays where it was at the start.</summary>
+    public IPEndPoint Locate(IPEndPoint port) =>
+        port.Address.ToString() == atStart.Current ? new IPEndPoint(IPAddress.Parse(Current), port.Port) : port;
+
+    /// <summary>Adopts an address that the operator has named.</summary>
+    public void Assign(string address) => Update((saved, local) => saved.MoveTo(address, AddressChange.Assigned, local));
+
+    /// <summary>Applies a change, which gets the machine's addresses, and saves the result.</summary>
+    public void Update(Func<SavedAddress, IReadOnlyList<LocalAddress>, SavedAddress> change)
+    {
+        lock (_gate)
+        {
+            IReadOnlyList<LocalAddress> local = machine.Read();
+            SavedAddress next = change((_saved ?? atStart).Observe(local, file.ReadManaged()), local);
+            if (next != _saved)
+            {
+                file.Write(next);
+                _saved = next;
+            }
+        }
+    }
+
+    /// <summary>Runs a request that a restart would interrupt.</summary>
+    public async Task PostponeRestartAsync(Func<Task> request)
+    {
+        Interlocked.Increment(ref _postponements);
+        try
+        {
+            await request();
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _postponements);
+        }
+    }
+}

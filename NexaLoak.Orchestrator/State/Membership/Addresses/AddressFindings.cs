@@ -1,0 +1,58 @@
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+
+namespace NexaLoak.Orchestrator.Fleet.Membership.Addresses;
+
+/// <summary>Findings about changes of address.</summary>
+internal static class AddressFindings
+{
+    private const long VerificationMs = 45_000;
+
+    // What a change of address looks like if the server cannot detect or report it.
+    private static readonly string?[] Symptoms = ["servers_crashed", "vpn_down", "contact_lost", "no_majority", "voter_lost"];
+
+    /// <summary>One finding for each address that waits for its verification.</summary>
+    public static IEnumerable<Verdict> Of(FleetData fleet, long nowUnixMs) =>
+        from node in fleet.Nodes.Values
+        let request = node.Requested
+        where request is not null
+        select new Wait(
+            Message.Of("address_changing", $"{node.Name:server} is moving to {request.Address:address}"),
+            request.SinceUnixMs,
+            Message.Of("address_verifying", $"The leader checks that {node.Name:server} answers there."),
+            VerificationMs,
+            RemedyFor(fleet, node, request.Address)
+        ).At(nowUnixMs);
+
+    /// <summary>What to do about an address that the leader does not accept.</summary>
+    public static Message RemedyFor(FleetData fleet, FleetNode node, string address) =>
+        fleet.NodeByAddress(address) is { } owner && owner.Name != node.Name
+            ? Message.Of(
+                "address_taken",
+                $"The fleet still lists {owner.Name:server} at {address:address}. Start that server, give it its new address "
+                    + $"with 'nexaloak address set', or remove it."
+            )
+            : Message.Of(
+                "address_unverified",
+                $"Check that nexaloak is running on {node.Name:server}, and that TCP port {FleetEndpoints.PortOf(fleet, node):port} of "
+                    + $"{address:address} is open and leads to it. If the address is wrong, correct it with 'nexaloak address set'."
+            );
+
+    /// <summary>Names the command in the first finding that a changed public address would explain.</summary>
+    public static IEnumerable<Verdict> WithHint(FleetData fleet, IEnumerable<Verdict> findings)
+    {
+        List<Verdict> all = [.. findings];
+        int first = all.FindIndex(finding => finding.Level == VerdictLevel.NeedsYou && Symptoms.Contains(finding.Problem.Code));
+        if (first >= 0 && !fleet.Published.IsEmpty && fleet.Nodes.Values.Any(node => AddressRanges.IsPublic(node.Address)))
+        {
+            Message hint = Message.Of(
+                "address_hint",
+                $"If servers have new IP addresses, name them all in 'nexaloak address set NAME=ADDRESS ...'."
+            );
+            all[first] = all[first] with { Remedy = Message.Join(" ", all[first].Remedy, hint) };
+        }
+
+        return all;
+    }
+}
