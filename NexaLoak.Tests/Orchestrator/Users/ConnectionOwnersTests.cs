@@ -112,6 +112,23 @@ public sealed class ConnectionOwnersTests
     }
 
     [Test]
+    public void Each_failure_to_close_a_removed_users_connection_is_reported_once()
+    {
+        var connections = new ListedConnections { Error = new UnauthorizedAccessException() };
+        var sessions = new OpenSessions(TimeProvider.System, NullLogger<OpenSessions>.Instance);
+        sessions.Follow(connections);
+        connections.Open.Add(Entry(Anna, 1).Connection);
+
+        sessions.Revoke([Anna]);
+        Assert.That(sessions.TakeError(), Is.SameAs(connections.Error));
+
+        connections.Error = null;
+        sessions.EndRevoked();
+        Assert.That(sessions.TakeError(), Is.Null);
+        Assert.That(connections.Open, Is.Empty);
+    }
+
+    [Test]
     public void An_IPv6_network_is_one_device_and_an_address_that_only_tests_servers_is_none()
     {
         AccessEntry[] entries =
@@ -151,10 +168,12 @@ public sealed class ConnectionOwnersTests
     {
         public List<UserConnection> Open { get; } = [];
 
+        public Exception? Error { get; set; }
+
         public IReadOnlyList<UserConnection> Find(Func<UserConnection, bool> matches) => [.. Open.Where(matches)];
 
         public (int Ended, int Shared) Disconnect(IReadOnlyCollection<UserConnection> connections) =>
-            (Open.RemoveAll(connections.Contains), 0);
+            Error is null ? (Open.RemoveAll(connections.Contains), 0) : throw Error;
 
         public IReadOnlyList<DeviceUse> DevicesOf(Func<ulong, bool> isMeant) => throw new NotSupportedException();
 

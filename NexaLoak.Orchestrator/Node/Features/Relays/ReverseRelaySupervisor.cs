@@ -98,7 +98,7 @@ internal sealed partial class ReverseRelaySupervisor(
                 LogRunning(relay.Entry, relay.Exit);
                 if (isEntry)
                 {
-                    await _tunnels.RunAsync(relay, process, end);
+                    await _tunnels.RunAsync(relay, process, Health, end);
                 }
 
                 await process.Exited.WaitAsync(end);

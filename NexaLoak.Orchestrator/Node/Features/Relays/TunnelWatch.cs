@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Fleet.Relays;
 using NexaLoak.Orchestrator.Processes;
 
@@ -15,25 +16,31 @@ internal sealed partial class TunnelWatch(TimeProvider time, ILogger logger)
     private const uint MaxSilenceMs = 3_000;
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    /// <summary>Returns when the engine has exited, or when the system does not permit the watch.</summary>
-    public async Task RunAsync(Relay relay, ChildProcess engine, CancellationToken cancellationToken)
+    /// <summary>Returns when the engine has exited. Failures go to <paramref name="health"/>, and the first also to the log.</summary>
+    public async Task RunAsync(Relay relay, ChildProcess engine, ControllerHealth health, CancellationToken cancellationToken)
     {
-        try
+        bool hasFailed = false;
+        while (!engine.Exited.IsCompleted)
         {
-            while (!engine.Exited.IsCompleted)
+            try
             {
                 HashSet<ulong> lost = [.. TcpTable.Read(relay.JoinPort).Where(IsLost).Select(tunnel => tunnel.Inode)];
                 if (lost.Count > 0 && EngineSockets.Break(engine.Pid, lost) > 0)
                 {
                     LogClosed(relay.Exit);
                 }
-
-                await Task.Delay(Interval, time, cancellationToken);
             }
-        }
-        catch (Exception error) when (error is Win32Exception or IOException or InvalidDataException or UnauthorizedAccessException)
-        {
-            LogUnavailable(relay.Exit, error.Message);
+            catch (Exception error) when (error is Win32Exception or IOException or InvalidDataException or UnauthorizedAccessException)
+            {
+                health.ReportTransient(error);
+                if (!hasFailed)
+                {
+                    hasFailed = true;
+                    LogUnavailable(relay.Exit, error.Message);
+                }
+            }
+
+            await Task.Delay(Interval, time, cancellationToken);
         }
     }
 

@@ -30,6 +30,10 @@ internal sealed class DeviceWatch(
     protected override Task ReconcileAsync(CancellationToken cancellationToken)
     {
         sessions.EndRevoked();
+        if (sessions.TakeError() is { } error)
+        {
+            Health.ReportTransient(error);
+        }
 
         // A node that replays its log would disconnect devices that were refused long ago.
         _hasCaughtUp |= raft.Status.IsReady;

@@ -12,6 +12,10 @@ internal sealed partial class OpenSessions(TimeProvider time, ILogger<OpenSessio
     private readonly ConcurrentDictionary<string, bool> _revoked = new(StringComparer.Ordinal);
     private volatile IEngineConnections? _connections;
     private bool _isRefusing;
+    private Exception? _error;
+
+    /// <summary>The latest failure to list or close connections since the previous call; <c>null</c> if there was none.</summary>
+    public Exception? TakeError() => Interlocked.Exchange(ref _error, null);
 
     /// <summary>The engine was started as a child of this process.</summary>
     public void Follow(ChildProcess engine, ListenerPorts ports) => Follow(new ChildConnections(engine, ports, time));
@@ -35,6 +39,7 @@ internal sealed partial class OpenSessions(TimeProvider time, ILogger<OpenSessio
         }
         catch (Exception error) when (error is Win32Exception or IOException or UnauthorizedAccessException or OperatorException)
         {
+            Volatile.Write(ref _error, error);
             LogNotListed(error.Message);
             return [];
         }
@@ -105,6 +110,7 @@ internal sealed partial class OpenSessions(TimeProvider time, ILogger<OpenSessio
         }
         catch (Exception error) when (error is Win32Exception or IOException or UnauthorizedAccessException or OperatorException)
         {
+            Volatile.Write(ref _error, error);
             LogNotEnded(error.Message);
         }
 
