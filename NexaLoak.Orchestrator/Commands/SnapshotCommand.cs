@@ -126,7 +126,10 @@ internal static class SnapshotCommand
         };
         restore.WithExamples("nexaloak snapshot restore fleet.backup --key backup.key --authority fleet --node n9=203.0.113.9 --out n9");
         restore.SetAction(RestoreAsync);
-        return new Command("snapshot", "Back up the fleet, or restore a backup.") { key, schedule, save, inspect, restore }.WithExamples(
+        return new Command("snapshot", "Back up the fleet, or restore a backup.")
+        {
+            key, schedule, save, inspect, restore, RecoverySavedCommand.Build(),
+        }.WithExamples(
             "nexaloak snapshot key backup.key",
             "nexaloak snapshot save fleet.backup"
         );

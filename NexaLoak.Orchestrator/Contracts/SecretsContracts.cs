@@ -7,7 +7,7 @@ internal sealed record SecretRequest(string Name, [property: Sensitive, Descript
 
 internal sealed record SecretResponse(string Name, DateTimeOffset UpdatedAt, string UpdatedBy)
 {
-    [Description("After setting it: why a Cloudflare token may not work for all names, or that renewal may replace a certificate.")]
+    [Description("After setting it: why a token may not work, that renewal may replace a certificate, or a likely typo in the name.")]
     public string? Warning { get; init; }
 }
 

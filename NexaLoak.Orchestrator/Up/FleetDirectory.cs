@@ -125,9 +125,14 @@ internal sealed class FleetDirectory(string location)
         PrivateFile.Replace(PathOf("restored"), $"{backup.Id}\n");
     }
 
-    /// <summary>Records that the fleet runs.</summary>
+    /// <summary>Records that the fleet runs, and deletes the founder's empty token file.</summary>
     public void MarkFounded()
     {
+        if (new FileInfo(PathOf(Founder, FleetFolder.TokenFile)) is { Exists: true, Length: 0 } placeholder)
+        {
+            placeholder.Delete();
+        }
+
         if (!IsFounded)
         {
             PrivateFile.Write(PathOf("founded"), "");

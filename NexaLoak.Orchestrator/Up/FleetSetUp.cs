@@ -12,8 +12,8 @@ namespace NexaLoak.Orchestrator.Up;
 /// <summary>Runs the stages that follow the checks. Each does only what the servers' state shows to be left.</summary>
 internal sealed class FleetSetUp(UpPlan plan, FleetConnections connections, UpProgress progress)
 {
-    // Unlike the configuration, this directory is visible without root.
-    private static bool IsOnServer => Directory.Exists(PackageLayout.RuntimeDirectory);
+    /// <summary>Whether this machine has a node. Unlike the configuration, the runtime directory is visible without root.</summary>
+    public static bool IsOnServer => Directory.Exists(PackageLayout.RuntimeDirectory);
 
     /// <exception cref="OperatorException">A stage failed. The same command continues from there.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -102,6 +102,11 @@ internal sealed class FleetSetUp(UpPlan plan, FleetConnections connections, UpPr
         if (IsOnServer)
         {
             progress.Line("This server holds the key of the fleet's CA and the backup key, so a seizure exposes both.");
+            if (plan.Request.Token?.Source is { } file && new FileInfo(file) is { Exists: true, Length: > 0, LinkTarget: null } token
+                && token.DirectoryName != PackageLayout.ConfigurationDirectory)
+            {
+                progress.Line($"Delete {token.FullName}: the fleet stores its Cloudflare token encrypted, and later runs need no --token-file.");
+            }
         }
 
         if (plan.Request.Backup is { } backup)

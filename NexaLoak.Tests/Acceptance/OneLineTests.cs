@@ -35,7 +35,10 @@ public sealed class OneLineTests
         iptables -A INPUT -j REJECT --reject-with icmp-host-prohibited
         """;
 
-    private static string Line => Manual.Procedure(Page, "one-line", ("RELEASES", Releases.Page)).Single().Text.Trim();
+    private static string PromptingLine => Manual.Procedure(Page, "one-line", ("RELEASES", Releases.Page)).Single().Text.Trim();
+
+    /// <summary>The manual's line for a shell without a terminal.</summary>
+    internal static string Line => $"{PromptingLine} --token-file token";
 
     [Test]
     public async Task One_line_serves_a_client_and_a_second_run_keeps_the_fleet()
@@ -54,6 +57,7 @@ public sealed class OneLineTests
         await WaitForIpv6Async(world, "2001:db8:1::1");
 
         Assert.That(await server.RunAsync("nexaloak secrets list"), Does.Contain("ca-key-on-n1"));
+        await server.WaitAsync("test ! -e /etc/nexaloak/cloudflare.token");
 
         const string DescribeNode = "systemctl show --property=MainPID nexaloak; sha256sum /etc/nexaloak/*; pgrep -x xray";
         string before = await server.RunAsync(DescribeNode);
@@ -80,7 +84,7 @@ public sealed class OneLineTests
             $$"""
             await() { until grep -qsE "$1|Script done" terminal; do sleep 0.2; done; }
             { await 'API token:'; cat token; await 'y/N'; echo y; await 'Script done'; } |
-                script --flush --return --command '{{Line.Replace(" --token-file token --agree", "", StringComparison.Ordinal)}}' terminal
+                script --flush --return --command '{{PromptingLine.Replace(" --agree", "", StringComparison.Ordinal)}}' terminal
             """
         );
 
@@ -92,7 +96,8 @@ public sealed class OneLineTests
         await first.RunAsync("systemctl stop nexaloak; rm .config/nexaloak/fleets/*/founded; echo wrong >/etc/nexaloak/cloudflare.token");
         await first.CopyAsync(Prerequisites.Program("xray"), "xray");
         Uri subscription = FirstFleet.SubscriptionIn(await first.RunAsync($"{Line} --engine xray"));
-        await first.RunAsync("cmp token /etc/nexaloak/cloudflare.token; mv fleet.key .ssh/id_ed25519");
+        await first.WaitAsync("test ! -e /etc/nexaloak/cloudflare.token");
+        await first.RunAsync("mv fleet.key .ssh/id_ed25519");
 
         string printed = await first.RunAsync($"nexaloak up root@{servers[1].Address} root@{servers[2].Address} --domain {World.Domain}");
 
@@ -105,7 +110,7 @@ public sealed class OneLineTests
     internal static async Task<(TimeSpan Elapsed, string Printed)> FollowManualAsync(World world)
     {
         long began = Stopwatch.GetTimestamp();
-        string printed = await world.FollowAsync(Page, "one-line", ("RELEASES", Releases.Page));
+        string printed = await (await world.ServerAsync("n1")).RunAsync($"set -o pipefail; {Line}");
         using VpnClient client = await VpnClient.SubscribeAsync(world, FirstFleet.SubscriptionIn(printed));
         Assert.That((await client.LoadPageAsync(), client.UsesReality), Is.EqualTo(("203.0.113.1", true)));
         TimeSpan elapsed = Stopwatch.GetElapsedTime(began);

@@ -45,7 +45,10 @@ internal static class SecretNames
     /// <summary>Prefix of a record that the named server has the CA's key. The value is the CA's certificate.</summary>
     public const string AuthorityPrefix = "ca-key-on-";
 
-    /// <summary>The name of that record for a server.</summary>
+    /// <summary>A record that the operator has a copy of the recovery file off the servers. Its value means nothing.</summary>
+    public const string RecoverySaved = "recovery-saved";
+
+    /// <summary>The name of the <see cref="AuthorityPrefix"/> record for a server.</summary>
     public static string AuthorityOn(string server) => string.Concat((AuthorityPrefix + server).Take(FleetLimits.NameLength));
 
     /// <summary>Whether it holds keys by which another panel signed subscription URLs, one on each line.</summary>
@@ -60,6 +63,7 @@ internal static class SecretNames
         Alerts => "nexaloak alerts set FILE",
         Backup => "nexaloak snapshot schedule",
         Acme => "nexaloak certificate get --agree",
+        RecoverySaved => "nexaloak snapshot recovery-saved",
         ManageApi => "nexaloak mesh manage FILE",
         _ when IsPanelKey(name) => $"nexaloak secrets remove {name}",
         _ when name.StartsWith("webhook-", StringComparison.Ordinal) => "nexaloak webhooks set",

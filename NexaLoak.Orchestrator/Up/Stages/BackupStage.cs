@@ -26,10 +26,8 @@ internal sealed class BackupStage(UpPlan plan, ServerConnection voter, UpProgres
             await voter.StoreTokenAsync(token.Value, cancellationToken);
         }
 
-        if (
-            plan.Servers.FirstOrDefault(server => server.Facts.IsLocal) is { } local
-            && !secrets.Contains(SecretNames.AuthorityOn(local.Name))
-        )
+        PlannedServer? local = plan.Servers.FirstOrDefault(server => server.Facts.IsLocal);
+        if (local is not null && !secrets.Contains(SecretNames.AuthorityOn(local.Name)))
         {
             // If this server is seized, the status must name the keys in this directory.
             string authority = await File.ReadAllTextAsync(Path.Combine(directory, "ca.crt"), cancellationToken);
@@ -52,8 +50,15 @@ internal sealed class BackupStage(UpPlan plan, ServerConnection voter, UpProgres
 
         string file = Path.Combine(directory, RecoveryFile.Name);
         using ECDiffieHellman? key = OpenedBackup.FindKey(backup, RecoveryFile.In(directory));
+        bool wasOnServer = secrets.Any(name => name!.StartsWith(SecretNames.AuthorityPrefix, StringComparison.Ordinal));
+        if (key is not null && wasOnServer && !FleetSetUp.IsOnServer)
+        {
+            await voter.StoreSecretAsync(SecretNames.RecoverySaved, "yes", cancellationToken);
+        }
+
         return key is not null
             ? $"Copy {file} and a backup to a safe place. Together they rebuild the fleet after any loss, with 'nexaloak up --restore'."
+                + (local is null ? "" : " The status reminds you until you run 'nexaloak snapshot recovery-saved'.")
             : $"Warning: {file} does not open the fleet's backups, which are encrypted for a key from 'nexaloak snapshot key'. "
                 + "Run this command again with --recovery-file and that key's file. If it is lost, create and schedule a new one.";
     }

@@ -44,6 +44,27 @@ internal sealed class BackupScheduleTests
         Assert.That((BackupFile.WriteKey(plan.Key), plan.Kept), Is.EqualTo((key, 3)));
     }
 
+    [Test]
+    [Long]
+    public async Task The_status_reminds_of_the_recovery_file_until_a_copy_with_the_current_key_is_confirmed()
+    {
+        await using EmbeddedFleet fleet = await EmbeddedFleet.StartAsync();
+        Assert.That(await RemindsAsync(), Is.False);
+        await fleet.Connect().V2Async("PUT", "secrets/ca-key-on-n1", """{ "value": "certificate" }""");
+        foreach (string name in (string[])["first.key", "second.key"])
+        {
+            await ScheduleAsync(fleet, new JsonObject { ["key"] = BackupFile.MakeKey(Path.Combine(fleet.Files.Root, name)) });
+            Assert.That(await RemindsAsync(), Is.True, name);
+
+            (await ProgramRun.RunAsync("snapshot", "recovery-saved", "--config", fleet.Files.Config)).Require("confirming");
+            await ScheduleAsync(fleet, new JsonObject { ["keep"] = 3 });
+            Assert.That(await RemindsAsync(), Is.False, name);
+        }
+
+        async Task<bool> RemindsAsync() =>
+            (await fleet.Connect().V2Async("GET", "status")).ToString().Contains("may exist only on n1", StringComparison.Ordinal);
+    }
+
     private static Task<ApiReply> ScheduleAsync(EmbeddedFleet fleet, JsonObject plan) =>
         fleet.Connect().V2Async("PUT", "backup/schedule", new JsonObject { ["content"] = plan.ToJsonString() }.ToJsonString());
 }

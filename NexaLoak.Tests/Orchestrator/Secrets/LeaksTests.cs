@@ -30,6 +30,15 @@ internal sealed class LeaksTests
         string.Join('\n', SeizureFindings.Of(_fleet, RolloutLog.LeaderView with { NowUnixMs = _now }).Select(one => one.Headline));
 
     [Test]
+    public void The_record_of_a_saved_recovery_file_is_no_credential()
+    {
+        Set("recovery-saved", "yes");
+        Send(KeyLog.Seize("n3"));
+
+        Assert.That(Status, Does.Contain("n3").And.Not.Contain("recovery-saved"));
+    }
+
+    [Test]
     public void A_secret_is_named_whenever_it_has_a_value_that_the_voter_held()
     {
         Set("cloudflare", "earlier");

@@ -116,9 +116,10 @@ internal static class BackupOperations
         FleetData basis = context.Fleet;
         string content = OperatorException.Validate(() => context.Get<BackupPlanReader>().WithKey(request.Content));
         BackupPlan plan = OperatorException.Validate(() => BackupPlanReader.Parse(content));
+        bool isNewKey = !plan.Key.SequenceEqual(context.Get<BackupPlanReader>().Current.Key);
 
         // A caller who chooses the key can read all secrets in the next backup.
-        if (basis.Secrets.Secrets.ContainsKey(SecretNames.Backup) && !plan.Key.SequenceEqual(context.Get<BackupPlanReader>().Current.Key))
+        if (basis.Secrets.Secrets.ContainsKey(SecretNames.Backup) && isNewKey)
         {
             context.RequireMayRunPrograms("nexaloak snapshot schedule --key");
         }
@@ -130,6 +131,13 @@ internal static class BackupOperations
                 ? secrets.SetAsync(SecretNames.Backup, content, context.Caller.Name, context.Cancellation)
                 : secrets.ReplaceAsync(basis, SecretNames.Backup, content, context.Caller.Name, context.Cancellation)
         );
+
+        // The operator's copy of the recovery file lacks the new key.
+        if (isNewKey && basis.Secrets.Secrets.ContainsKey(SecretNames.RecoverySaved))
+        {
+            await secrets.SetAsync(SecretNames.RecoverySaved, "", context.Caller.Name, context.Cancellation);
+        }
+
         return ToResponse(plan);
     }
 

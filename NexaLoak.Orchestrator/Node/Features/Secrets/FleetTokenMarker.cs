@@ -8,10 +8,11 @@ namespace NexaLoak.Orchestrator.Features.Secrets;
 
 /// <summary>
 /// Keeps an empty file in the data directory while the fleet's DNS token overrides the node's token file.
-/// <c>nexaloak doctor</c> needs to know that even when the node is stopped.
+/// <c>nexaloak doctor</c> needs to know that even when the node is stopped. Also deletes a token file that is no longer needed.
 /// </summary>
 internal sealed class FleetTokenMarker(
-    IRaft raft, FleetState state, NodeDescription self, TokenFile file, TimeProvider time, ILogger<FleetTokenMarker> logger)
+    IRaft raft, FleetState state, NodeDescription self, TokenFile file, SecretStore store, TimeProvider time,
+    ILogger<FleetTokenMarker> logger)
     : Controller(time, logger)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
@@ -53,6 +54,11 @@ internal sealed class FleetTokenMarker(
         else if (!hasToken && File.Exists(path))
         {
             File.Delete(path);
+        }
+
+        if (File.Exists(file.TemporaryPath) && store.Read(SecretNames.Cloudflare) is not null)
+        {
+            File.Delete(file.TemporaryPath);
         }
     }
 }

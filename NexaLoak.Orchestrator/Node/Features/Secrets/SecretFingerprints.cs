@@ -30,6 +30,7 @@ internal static class SecretFingerprints
         name switch
         {
             SecretNames.DomainTls or SecretNames.AdminTls => [PublicKeyOf(text)],
+            SecretNames.RecoverySaved => [],
             SecretNames.Acme => Fingerprints.FieldsOf(text, "key").DefaultIfEmpty(text),
             SecretNames.Alerts => Fingerprints.FieldsOf(text, "token", "webhooks", "ping"),
             SecretNames.Clouds => CloudsOf(DocumentBundle.Parse(text)),

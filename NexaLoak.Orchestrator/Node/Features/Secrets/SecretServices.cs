@@ -7,8 +7,8 @@ namespace NexaLoak.Orchestrator.Features.Secrets;
 internal static class SecretServices
 {
     /// <summary>Registers the feature. The routes are added by <see cref="SecretOperations.MapSecrets"/>.</summary>
-    public static IServiceCollection AddSecrets(this IServiceCollection services, string dataDirectory, IProviderToken? tokenFile) => services
-        .AddSingleton(new TokenFile(tokenFile))
+    public static IServiceCollection AddSecrets(this IServiceCollection services, string dataDirectory, TokenFile tokenFile) => services
+        .AddSingleton(tokenFile)
         .AddSingleton<IProviderToken, ProviderToken>()
         .AddSingleton(_ => SealKey.In(dataDirectory))
         .AddSingleton<SecretStore>()

@@ -4,4 +4,5 @@ namespace NexaLoak.Orchestrator.Features.Secrets;
 
 /// <summary>The token that this server was founded with.</summary>
 /// <param name="Token">Reads it; <c>null</c> where no file is configured.</param>
-internal sealed record TokenFile(IProviderToken? Token);
+/// <param name="TemporaryPath">The file, if it is to be deleted once the fleet stores the token.</param>
+internal sealed record TokenFile(IProviderToken? Token, string? TemporaryPath = null);

@@ -75,6 +75,7 @@ internal static class Findings
         .. CheckFindings.Of(fleet, view.NowUnixMs, servers), .. CostFindings.Of(fleet, view),
         .. VpnRolloutFindings.Of(fleet, view), .. RealityKeyFindings.Of(fleet),
         .. ClockFindings.Of(fleet), .. TrafficFindings.Of(fleet, view.NowUnixMs), .. WebhookFindings.Of(fleet),
+        .. RecoveryFileFindings.Of(fleet),
     ];
 
     /// <summary>What the asked node complains about.</summary>
