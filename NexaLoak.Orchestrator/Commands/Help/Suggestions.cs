@@ -1,4 +1,5 @@
 using System.CommandLine;
+using NexaLoak.Orchestrator.Configuration;
 
 namespace NexaLoak.Orchestrator.Commands.Help;
 
@@ -6,7 +7,6 @@ namespace NexaLoak.Orchestrator.Commands.Help;
 internal static class Suggestions
 {
     private const int MinPrefixLength = 3;
-    private const int MaxLengthForOneEdit = 5;
 
     // The first meaning that exists below the current command wins. An empty one is that command itself.
     private static readonly (string[] Words, string[] Meanings)[] Synonyms =
@@ -68,33 +68,8 @@ internal static class Suggestions
     private static string? Closest(string typed, IEnumerable<string> names)
     {
         string word = typed.ToLowerInvariant();
-        int maxEdits = word.Length <= MaxLengthForOneEdit ? 1 : 2;
         string[] all = [.. names];
-        return all.Where(name => Math.Abs(name.Length - word.Length) <= maxEdits && Distance(word, name) <= maxEdits)
-            .MinBy(name => Distance(word, name))
+        return Spelling.Closest(word, all)
             ?? all.FirstOrDefault(name => word.Length >= MinPrefixLength && name.StartsWith(word, StringComparison.Ordinal));
-    }
-
-    // Optimal string alignment distance: insertions, deletions, substitutions, and swaps of adjacent letters.
-    private static int Distance(string from, string to)
-    {
-        int[][] edits = new int[from.Length + 1][];
-        edits[0] = [.. Enumerable.Range(0, to.Length + 1)];
-        for (int i = 1; i <= from.Length; i++)
-        {
-            edits[i] = new int[to.Length + 1];
-            edits[i][0] = i;
-            for (int j = 1; j <= to.Length; j++)
-            {
-                int substitution = edits[i - 1][j - 1] + (from[i - 1] == to[j - 1] ? 0 : 1);
-                edits[i][j] = Math.Min(substitution, Math.Min(edits[i - 1][j], edits[i][j - 1]) + 1);
-                if (i > 1 && j > 1 && from[i - 1] == to[j - 2] && from[i - 2] == to[j - 1])
-                {
-                    edits[i][j] = Math.Min(edits[i][j], edits[i - 2][j - 2] + 1);
-                }
-            }
-        }
-
-        return edits[from.Length][to.Length];
     }
 }

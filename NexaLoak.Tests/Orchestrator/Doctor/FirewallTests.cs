@@ -30,6 +30,13 @@ internal sealed class FirewallTests
         Assert.That(string.Join(' ', Ports.Where(Ufw(policy, rules).Blocks).Select(port => port.Number)), Is.EqualTo(blocked));
 
     [Test]
+    public void Nothing_is_claimed_about_IPv6() =>
+        Assert.That(
+            FirewallCheck.Evaluate(Ports, isRelay: false, null, null).Text,
+            Is.EqualTo("Neither ufw nor nftables filters incoming IPv4 packets.")
+        );
+
+    [Test]
     public void An_inactive_ufw_blocks_nothing() =>
         Assert.That(
             FirewallCheck.Evaluate(Ports, isRelay: true, new UfwStatus("Status: inactive\n"), null).State,

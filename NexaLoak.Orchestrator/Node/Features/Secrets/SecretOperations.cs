@@ -66,7 +66,7 @@ internal static class SecretOperations
             SecretNames.Cloudflare => await VerifyTokenAsync(value, context),
             SecretNames.DomainTls or SecretNames.AdminTls when context.Fleet.Secrets.Secrets.ContainsKey(SecretNames.Acme) =>
                 "Automatic renewal is on, and may replace this certificate at any time. To keep it, run 'nexaloak certificate stop'.",
-            _ => null,
+            _ => SecretNameRules.TypoWarning(request.Name),
         };
         await context.Get<IFleetSecrets>().SetAsync(request.Name, value, context.Caller.Name, context.Cancellation);
         return Describe(request.Name, context) with { Warning = warning };
