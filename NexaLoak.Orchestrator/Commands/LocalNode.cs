@@ -49,7 +49,7 @@ internal static class LocalNode
     /// <summary>The fleet of the operator's profile; <c>null</c> if there is none, or if another node takes precedence.</summary>
     /// <exception cref="OperatorException">The profile is invalid or ambiguous.</exception>
     public static RemoteFleet? FindFleet(ParseResult arguments, string? distrusted = null) => FindProfile(arguments) is { } profile
-        ? new RemoteFleet(profile.Without(distrusted), arguments.InvocationConfiguration.Error)
+        ? new RemoteFleet(profile.Without(distrusted), arguments.InvocationConfiguration.Error) { FollowsMoves = distrusted is null }
         : null;
 
     /// <summary>Deletes a compromised server from the profile in use, so that no later command is sent to it.</summary>

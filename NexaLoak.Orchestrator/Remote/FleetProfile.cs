@@ -12,8 +12,6 @@ internal sealed record FleetProfile(string Domain, IReadOnlyList<FleetServer> Se
 {
     private const string FleetVariable = "NEXALOAK_FLEET";
 
-    private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
-
     /// <summary><c>$XDG_CONFIG_HOME/nexaloak</c>, by default <c>~/.config/nexaloak</c>.</summary>
     public static string ConfigDirectory =>
         Path.Combine(
@@ -26,7 +24,11 @@ internal sealed record FleetProfile(string Domain, IReadOnlyList<FleetServer> Se
     /// <summary>Where this profile is saved.</summary>
     public string FilePath => PathOf(Domain);
 
-    private static string HomeDirectory =>
+    /// <summary>The fleet's main name when it was last reached; <c>null</c> if the file does not track it.</summary>
+    public string? CurrentDomain { get; init; }
+
+    /// <summary>The operator's home directory.</summary>
+    public static string HomeDirectory =>
         Environment.GetFolderPath(Environment.SpecialFolder.UserProfile, Environment.SpecialFolderOption.DoNotVerify);
 
     private static string ProfileDirectory => Path.Combine(ConfigDirectory, "profiles");
@@ -75,7 +77,10 @@ internal sealed record FleetProfile(string Domain, IReadOnlyList<FleetServer> Se
         {
             JsonNode? root = JsonNode.Parse(TextFile.Decode(File.ReadAllBytes(file)));
             JsonArray servers = root?["servers"] as JsonArray ?? throw new JsonException("It has no list 'servers'.");
-            return new FleetProfile(domain, [.. servers.Select(ReadServer)], (string?)root!["fleetDirectory"]);
+            return new FleetProfile(domain, [.. servers.Select(ReadServer)], (string?)root!["fleetDirectory"])
+            {
+                CurrentDomain = (string?)root["domain"],
+            };
         }
         catch (Exception error)
             when (error
@@ -100,6 +105,11 @@ internal sealed record FleetProfile(string Domain, IReadOnlyList<FleetServer> Se
     public void Save()
     {
         var root = new JsonObject { ["servers"] = new JsonArray([.. Servers.Select(WriteServer)]) };
+        if (CurrentDomain is not null)
+        {
+            root["domain"] = CurrentDomain;
+        }
+
         if (FleetDirectory is not null)
         {
             root["fleetDirectory"] = Path.GetFullPath(FleetDirectory);
@@ -108,7 +118,7 @@ internal sealed record FleetProfile(string Domain, IReadOnlyList<FleetServer> Se
         try
         {
             PrivateFile.CreateFolder(ProfileDirectory);
-            PrivateFile.Replace(FilePath, root.ToJsonString(Indented) + "\n");
+            PrivateFile.Replace(FilePath, root.ToJsonString(ReadableJson.Options) + "\n");
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -128,9 +138,14 @@ internal sealed record FleetProfile(string Domain, IReadOnlyList<FleetServer> Se
                 SshTarget.Parse(target) with
                 {
                     IdentityFile = (string?)server["identity"],
+                    HostKeys = server["hostKeys"]?.AsArray() is [_, ..] keys ? string.Join('\n', keys.Select(key => (string?)key)) : null,
+                    ConfigHost = (string?)server["sshConfigHost"] is { } alias ? SshTarget.Parse(alias).Host : null,
                 },
                 (string?)server["dataDirectory"] ?? PackageLayout.DataDirectory
             )
+            {
+                AddressWithoutSsh = (string?)server["addressWithoutSsh"],
+            }
             : throw new JsonException("Each server needs 'name' and 'ssh'.");
 
     private static JsonNode WriteServer(FleetServer server)
@@ -139,6 +154,21 @@ internal sealed record FleetProfile(string Domain, IReadOnlyList<FleetServer> Se
         if (server.Target.IdentityFile is { } key)
         {
             json["identity"] = Path.GetFullPath(key);
+        }
+
+        if (server.Target.HostKeys is { } keys)
+        {
+            json["hostKeys"] = new JsonArray([.. keys.Split('\n').Select(line => (JsonNode)line)]);
+        }
+
+        if (server.Target.ConfigHost is { } alias)
+        {
+            json["sshConfigHost"] = alias;
+        }
+
+        if (server.AddressWithoutSsh is { } address)
+        {
+            json["addressWithoutSsh"] = address;
         }
 
         if (server.DataDirectory != PackageLayout.DataDirectory)

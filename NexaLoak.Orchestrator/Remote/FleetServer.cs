@@ -6,4 +6,8 @@ namespace NexaLoak.Orchestrator.Remote;
 /// <param name="Name">Its name in the fleet.</param>
 /// <param name="Target">How to log in to it.</param>
 /// <param name="DataDirectory">Its node's data directory.</param>
-internal sealed record FleetServer(string Name, SshTarget Target, string DataDirectory = PackageLayout.DataDirectory);
+internal sealed record FleetServer(string Name, SshTarget Target, string DataDirectory = PackageLayout.DataDirectory)
+{
+    /// <summary>Its address in the fleet, if SSH does not reach it there. Commands try that again only when the target fails.</summary>
+    public string? AddressWithoutSsh { get; init; }
+}

@@ -10,17 +10,18 @@ namespace NexaLoak.Orchestrator.Remote;
 /// <param name="warnings">Gets one line for each server that was skipped because of an error.</param>
 internal sealed class RemoteFleet(FleetProfile profile, TextWriter warnings) : INodeChannel
 {
-    private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(15);
-    private static readonly Uri Api = new("http://operator/");
+    private readonly Dictionary<string, string> _failures = [];
+    private NodeLogin? _chosen;
 
-    private Candidate? _chosen;
+    /// <summary>Whether it may look for servers at addresses that are not in the profile.</summary>
+    public bool FollowsMoves { get; init; } = true;
 
     /// <summary>The login to the chosen server.</summary>
     public SshSession Session => Chosen.Session;
 
-    private Candidate Chosen => _chosen ?? throw new InvalidOperationException("No server has been chosen yet.");
+    private NodeLogin Chosen => _chosen ?? throw new InvalidOperationException("No server has been chosen yet.");
 
-    // A separate file, so that ordinary commands never rewrite the profile.
+    // A separate file, so that commands rewrite the profile only when the fleet has moved.
     private string LastServerFile => Path.ChangeExtension(profile.FilePath, "last");
 
     /// <inheritdoc/>
@@ -28,92 +29,46 @@ internal sealed class RemoteFleet(FleetProfile profile, TextWriter warnings) : I
         (_chosen ??= await ChooseAsync(cancellationToken)).Server.Name;
 
     /// <inheritdoc/>
-    public SocketsHttpHandler CreateHandler() => HandlerFor(() => (Session, Chosen.Server));
+    public SocketsHttpHandler CreateHandler() => NodeLogin.HandlerFor(() => (Session, Chosen.Server));
 
     /// <summary>A client for the chosen node's status, and the address to give it.</summary>
     public async Task<(StatusClient Client, Uri Api)> OpenStatusAsync(CancellationToken cancellationToken)
     {
         await OpenAsync(cancellationToken);
-        return (new StatusClient(CreateHandler(), StatusTimeout), Api);
+        return (new StatusClient(CreateHandler(), NodeLogin.StatusTimeout), NodeLogin.Api);
     }
 
     public void Dispose() => _chosen?.Session.Dispose();
 
-    private static SocketsHttpHandler HandlerFor(Func<(SshSession Session, FleetServer Server)> node) =>
-        new()
-        {
-            UseProxy = false,
-            ActivityHeadersPropagator = null,
-            ConnectCallback = async (_, cancellation) =>
-            {
-                (SshSession session, FleetServer server) = node();
-                return await session.ConnectAsync(OperatorSocket.PathIn(server.DataDirectory), cancellation);
-            },
-        };
-
-    private static async Task<Candidate> AskAsync(FleetServer server, CancellationToken cancellationToken)
-    {
-        SshSession session = await SshSession.OpenAsync(server.Target, cancellationToken);
-        Candidate? candidate = null;
-        try
-        {
-            using var client = new StatusClient(HandlerFor(() => (session, server)), StatusTimeout);
-            NodeStatus status = await client.GetAsync(Api, cancellationToken);
-            return candidate = new Candidate(server, session, status.Role != "exit", status.Ready && status.Leader is not null);
-        }
-        catch (IOException error)
-        {
-            throw error.InnerException?.InnerException as OperatorException
-                ?? OperatorException.Unavailable(
-                    $"The node on {server.Target} did not return its status. Run 'nexaloak doctor' on that server.",
-                    error
-                );
-        }
-        finally
-        {
-            if (candidate is null)
-            {
-                await session.DisposeAsync();
-            }
-        }
-    }
-
     // Without a voter that has a leader, the best other node still answers, so that 'status' can show the outage.
-    private async Task<Candidate> ChooseAsync(CancellationToken cancellationToken)
+    private async Task<NodeLogin> ChooseAsync(CancellationToken cancellationToken)
     {
         string? last = File.Exists(LastServerFile) ? await File.ReadAllTextAsync(LastServerFile, cancellationToken) : null;
-        List<(string Server, string Message)> failures = [];
-        Candidate? best = null;
-        foreach (FleetServer server in profile.Servers.OrderByDescending(server => server.Name == last))
+        string domain = profile.CurrentDomain ?? profile.Domain;
+        var finder = new ServerFinder(domain, line => warnings.WriteLine($"nexaloak: {line}"));
+        NodeLogin? best = await TryAsync(profile.Servers.OrderByDescending(server => server.Name == last), null, finder, cancellationToken);
+        if (FollowsMoves)
         {
-            try
-            {
-                Candidate next = await AskAsync(server, cancellationToken);
-                (best, Candidate? worse) = best is null || next.Rank > best.Rank ? (next, best) : (best, next);
-                worse?.Session.Dispose();
-            }
-            catch (OperatorException error)
-            {
-                failures.Add((server.Name, error.Message));
-            }
-
-            if (best is { IsVoter: true, HasLeader: true })
-            {
-                break;
-            }
+            NodeStatus? status = best is { IsCurrent: true } ? best.Status : null;
+            List<FleetServer> changed = await finder.FindAsync(profile.Servers, status, cancellationToken);
+            FleetServer[] moved = [.. changed.Where(server => server.AddressWithoutSsh is null)];
+            await UpdateProfileAsync(changed, moved, status?.Domain.Name ?? domain, cancellationToken);
+            Array.ForEach(moved, server => _failures.Remove(server.Name));
+            best = await TryAsync(moved, best, finder, cancellationToken);
         }
 
         if (best is null)
         {
             throw OperatorException.Unavailable(
-                failures.Count == 0
+                _failures.Count == 0
                     ? $"{profile.FilePath} lists no server to use. Add one, or run the command as root on a voter."
                     : $"No server of {profile.Domain} can be used. "
-                        + string.Join(' ', failures.Select(failure => $"{failure.Server}: {failure.Message}"))
+                        + string.Join(' ', _failures.Select(failure => $"{failure.Key}: {failure.Value}"))
+                        + $" If a server has a new address or host key, run 'nexaloak up USER@ADDRESS --domain {domain}'."
             );
         }
 
-        foreach ((string server, string message) in failures)
+        foreach ((string server, string message) in _failures)
         {
             await warnings.WriteLineAsync($"nexaloak: using {best.Server.Name} instead of {server}. {message}");
         }
@@ -126,6 +81,48 @@ internal sealed class RemoteFleet(FleetProfile profile, TextWriter warnings) : I
         return best;
     }
 
+    private async Task<NodeLogin?> TryAsync(IEnumerable<FleetServer> servers, NodeLogin? best, ServerFinder finder, CancellationToken cancellationToken)
+    {
+        foreach (FleetServer server in servers.TakeWhile(_ => best is not { IsCurrent: true }))
+        {
+            try
+            {
+                NodeLogin next = await NodeLogin.OpenAsync(server, cancellationToken);
+                (best, NodeLogin? worse) = best is null || next.Rank > best.Rank ? (next, best) : (best, next);
+                worse?.Dispose();
+            }
+            catch (OperatorException error)
+            {
+                _failures[server.Name] = error.Message;
+                finder.NoteFailure(server, error);
+            }
+        }
+
+        return best;
+    }
+
+    private async Task UpdateProfileAsync(List<FleetServer> changed, FleetServer[] moved, string domain, CancellationToken cancellationToken)
+    {
+        try
+        {
+            // Another command may have changed the file during the logins.
+            if ((changed.Count > 0 || (profile.CurrentDomain ?? domain) != domain) && FleetProfile.Load(profile.Domain) is { } saved)
+            {
+                FleetServer[] servers = [.. saved.Servers.Select(old => changed.Find(server => server.Name == old.Name) ?? old)];
+                (saved with { Servers = servers, CurrentDomain = saved.CurrentDomain is null ? null : domain }).Save();
+            }
+
+            foreach (FleetServer server in moved)
+            {
+                await SshHostKeys.AddAsync(server.Target, cancellationToken);
+            }
+        }
+        catch (OperatorException error)
+        {
+            await warnings.WriteLineAsync($"nexaloak: {error.Message}");
+        }
+    }
+
     private async Task RememberAsync(string server, CancellationToken cancellationToken)
     {
         try
@@ -136,10 +133,5 @@ internal sealed class RemoteFleet(FleetProfile profile, TextWriter warnings) : I
         {
             await warnings.WriteLineAsync($"nexaloak: cannot remember to try {server} first: {error.Message}");
         }
-    }
-
-    private sealed record Candidate(FleetServer Server, SshSession Session, bool IsVoter, bool HasLeader)
-    {
-        public int Rank => (IsVoter ? 2 : 0) + (HasLeader ? 1 : 0);
     }
 }

@@ -1,4 +1,3 @@
-using System.ComponentModel;
 using System.Security.Cryptography;
 using NexaLoak.Orchestrator.Configuration;
 
@@ -12,6 +11,9 @@ internal sealed class SshConnection : IDisposable
 {
     /// <summary>Separates our output from what the login shell's start-up files print.</summary>
     public const string Marker = "nexaloak-ssh-ready";
+
+    /// <summary>The name under which the client looks up <see cref="SshTarget.HostKeys"/>.</summary>
+    public const string PinnedAlias = "nexaloak-pinned";
 
     private const string Client = "ssh";
 
@@ -89,7 +91,7 @@ internal sealed class SshConnection : IDisposable
             throw new OperatorException($"The SSH key file {key} does not exist. Check the path.");
         }
 
-        Dictionary<string, string> config = await ReadConfigAsync(target, cancellationToken);
+        Dictionary<string, string> config = await SshConfig.ReadAsync(target, cancellationToken);
         var connection = new SshConnection { HostName = config.GetValueOrDefault("hostname", target.Host) };
         try
         {
@@ -127,46 +129,27 @@ internal sealed class SshConnection : IDisposable
         }
     }
 
-    private static string[] Destination(SshTarget target) =>
-        [
-            .. target.User is { } user ? ["-l", user] : Array.Empty<string>(),
-            .. target.Port is { } port ? ["-p", $"{port}"] : Array.Empty<string>(),
-            .. target.IdentityFile is { } key ? ["-i", key, "-o", "IdentitiesOnly=yes"] : Array.Empty<string>(),
-            "--",
-            target.Host,
-        ];
-
-    private static async Task<Dictionary<string, string>> ReadConfigAsync(SshTarget target, CancellationToken cancellationToken)
-    {
-        SshResult result;
-        try
-        {
-            await using var client = new PipedProcess([Client, "-G", .. Destination(target)]);
-            result = await client.FinishAsync([], cancellationToken);
-        }
-        catch (Win32Exception error)
-        {
-            throw new OperatorException(
-                "Cannot run ssh on this machine. Install the OpenSSH client, for example with 'apt install openssh-client'.",
-                error
-            );
-        }
-
-        return result.ExitCode != 0
-            ? throw new OperatorException($"ssh rejects its settings for {target}: {result.Reason} Check ~/.ssh/config.")
-            : result
-                .Output.Split('\n')
-                .Select(line => line.Split(' ', 2))
-                .Where(pair => pair.Length == 2)
-                .DistinctBy(pair => pair[0])
-                .ToDictionary(pair => pair[0], pair => pair[1]);
-    }
-
     // "no" would also let a changed key pass, so it becomes "accept-new".
     private static string HostKeyPolicy(SshTarget target, string configured) =>
-        target.AcceptNewHostKey || configured is "accept-new" or "false" or "no" or "off" ? "accept-new"
+        target.HostKeys is not null ? "yes"
+        : target.AcceptNewHostKey || configured is "accept-new" or "false" or "no" or "off" ? "accept-new"
         : configured is "ask" && SecretPrompt.HasTerminal ? "ask"
         : "yes";
+
+    // No entry of the operator's known_hosts has this alias, but its revocations for all hosts still apply.
+    private string[] Pin(string keys)
+    {
+        string file = $"{_socket}.keys";
+        File.WriteAllLines(file, keys.Split('\n').Select(key => $"{PinnedAlias} {key}"));
+        return
+        [
+            $"HostKeyAlias={PinnedAlias}",
+            $"GlobalKnownHostsFile=\"{file}\"",
+            "CheckHostIP=no",
+            "VerifyHostKeyDNS=no",
+            "NoHostAuthenticationForLocalhost=no",
+        ];
+    }
 
     private async Task LogInAsync(SshTarget target, string hostKeyChecking, CancellationToken cancellationToken)
     {
@@ -174,11 +157,12 @@ internal sealed class SshConnection : IDisposable
         string[] options =
         [
             .. MasterOptions,
+            .. target.HostKeys is { } keys ? Pin(keys) : [],
             $"StrictHostKeyChecking={HostKeyPolicy(target, hostKeyChecking)}",
             .. canPrompt ? Array.Empty<string>() : ["BatchMode=yes"],
         ];
         _master = new PipedProcess(
-            [Client, "-S", _socket, .. options.Select(option => $"-o{option}"), .. Destination(target), Greeting],
+            [Client, "-S", _socket, .. options.Select(option => $"-o{option}"), .. SshConfig.Destination(target), Greeting],
             SecretPrompt.UsesAskPass ? [("SSH_ASKPASS_REQUIRE", "force")] : []
         );
 

@@ -1,3 +1,4 @@
+using System.Security.Authentication;
 using System.Text.RegularExpressions;
 
 namespace NexaLoak.Orchestrator.Remote;
@@ -11,20 +12,29 @@ internal static partial class SshFailure
     public static OperatorException Explain(SshTarget target, SshResult result, bool couldPrompt)
     {
         string login = target.ToCommand();
+        if (Has(SshConnection.PinnedAlias) && Has("Host key verification failed"))
+        {
+            return HostKeyFailure(
+                $"The machine at {target} does not have the SSH host key in the fleet profile, so nothing was sent to it. "
+                    + "The address has a new owner, the server was reinstalled, or the connection is being intercepted."
+            );
+        }
+
         if (Has("REMOTE HOST IDENTIFICATION HAS CHANGED") || Has("REVOKED HOST KEY"))
         {
             string fingerprint = Fingerprint().Match(result.Error) is { Success: true } key ? $" to {key.Value}" : "";
             string host = ChangedHost().Match(result.Error) is { Success: true } name ? name.Groups[1].Value : target.Host;
             string file = KnownHostsFile().Match(result.Error) is { Success: true } path ? $"-f \"{path.Groups[1].Value}\" " : "";
-            return new OperatorException(
-                $"The SSH host key of {host} has changed{fingerprint}. The server was reinstalled, or the connection is being intercepted. "
+            return HostKeyFailure(
+                $"The SSH host key of {host} has changed{fingerprint}. "
+                    + "The server was reinstalled, the address has a new owner, or the connection is being intercepted. "
                     + $"If the provider's console shows this fingerprint, remove the old key with 'ssh-keygen {file}-R \"{host}\"'."
             );
         }
 
         if (Has("Host key verification failed"))
         {
-            return new OperatorException(
+            return HostKeyFailure(
                 $"The SSH host key of {target} is unknown and was not confirmed. Run '{login}' once and check the fingerprint, "
                     + "or give 'nexaloak up' the option --accept-new-host-keys."
             );
@@ -53,6 +63,11 @@ internal static partial class SshFailure
 
         bool Has(string text) => result.Error.Contains(text, StringComparison.Ordinal);
     }
+
+    /// <summary>Whether a login failed because of the host key, and so before any credential was sent.</summary>
+    public static bool IsHostKey(OperatorException failure) => failure.InnerException is AuthenticationException;
+
+    private static OperatorException HostKeyFailure(string message) => new(message, new AuthenticationException());
 
     [GeneratedRegex("SHA256:[A-Za-z0-9+/]+")]
     private static partial Regex Fingerprint();

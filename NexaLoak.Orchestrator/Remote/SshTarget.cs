@@ -20,6 +20,12 @@ internal sealed record SshTarget(string? User, string Host, int? Port = null, st
     /// <summary>Whether to trust and save an unknown host key without asking. A changed key is still refused.</summary>
     public bool AcceptNewHostKey { get; init; }
 
+    /// <summary>The only host keys to accept, one on each line as in a <c>.pub</c> file; <c>null</c> to use <c>known_hosts</c>.</summary>
+    public string? HostKeys { get; init; }
+
+    /// <summary>The server's former name, whose settings in the operator's SSH config still apply; <c>null</c> for none.</summary>
+    public string? ConfigHost { get; init; }
+
     /// <summary>Reads <c>[USER@]HOST[:PORT]</c>. An IPv6 address needs brackets if a port follows.</summary>
     /// <exception cref="OperatorException">The text has another form.</exception>
     public static SshTarget Parse(string text)
@@ -64,7 +70,9 @@ internal sealed record SshTarget(string? User, string Host, int? Port = null, st
             : "ssh "
                 + (IdentityFile is null ? "" : $"-i {IdentityFile} ")
                 + (Port is null ? "" : $"-p {Port} ")
-                + (User is null ? Host : $"{User}@{Host}");
+                + (ConfigHost is null ? "" : $"-o HostName={Host} ")
+                + (User is null ? "" : $"{User}@")
+                + (ConfigHost ?? Host);
 
     // The SSH client would read a leading hyphen as an option, and passes names to a shell in ProxyCommand.
     private static bool IsName(string text, string punctuation) =>

@@ -1,21 +1,11 @@
 using System.Net;
+using NexaLoak.Orchestrator.Remote;
 
 namespace NexaLoak.Orchestrator.Up.Preflight;
 
 /// <summary>Finds the address at which users reach a server: a pure function.</summary>
 internal static class PublicAddress
 {
-    private static readonly IPNetwork[] Private =
-    [
-        IPNetwork.Parse("0.0.0.0/8"),
-        IPNetwork.Parse("10.0.0.0/8"),
-        IPNetwork.Parse("100.64.0.0/10"),
-        IPNetwork.Parse("127.0.0.0/8"),
-        IPNetwork.Parse("169.254.0.0/16"),
-        IPNetwork.Parse("172.16.0.0/12"),
-        IPNetwork.Parse("192.168.0.0/16"),
-    ];
-
     private static readonly IPNetwork GlobalIpv6 = IPNetwork.Parse("2000::/3");
 
     /// <summary>The named address if the server has it, else the server's own, else the named one through NAT.</summary>
@@ -25,7 +15,7 @@ internal static class PublicAddress
         IEnumerable<IPAddress> candidates = server is { IsLocal: true, Resolved: [_] }
             ? server.Resolved
             : server.Resolved.Intersect(server.Interfaces).Concat(server.Interfaces).Concat(server.Resolved);
-        return candidates.FirstOrDefault(IsPublic)
+        return candidates.FirstOrDefault(AddressRanges.IsPublicIpv4)
             ?? throw new OperatorException(
                 $"No public IPv4 address of {server.Host} is known. "
                     + (server.IsLocal ? "Name it with --address. " : "Name the server by that address. ")
@@ -35,6 +25,4 @@ internal static class PublicAddress
 
     /// <summary>The server's first public IPv6 address; <c>null</c> for none.</summary>
     public static IPAddress? Ipv6Of(ServerFacts server) => server.Addresses("address6").FirstOrDefault(GlobalIpv6.Contains);
-
-    private static bool IsPublic(IPAddress address) => !Private.Any(network => network.Contains(address));
 }

@@ -12,6 +12,7 @@ namespace NexaLoak.Tests.Orchestrator.Remote;
 [Long]
 public sealed class RemoteCommandTests
 {
+    private const string OldAddress = "127.0.0.2";
     private const string Password = "correct horse";
 
     // It asks for the password only on its first use, as sudo does when a rule changes. The acceptance tests use the real one.
@@ -72,6 +73,44 @@ public sealed class RemoteCommandTests
         Assert.That(added.Errors.Single(), Does.StartWith("nexaloak: using n2 instead of n1. Cannot reach").And.Contain("firewall"));
         Assert.That(status.Errors, Is.Empty);
         Assert.That(status.Output, Has.Some.Contains("\"role\": \"leader\""));
+    }
+
+    [Test]
+    public async Task The_only_server_is_found_in_DNS_and_keeps_its_ssh_settings_while_a_stranger_has_its_old_address()
+    {
+        File.AppendAllText(_machine.PathOf("config"), $"StrictHostKeyChecking no\nHost {OldAddress}\nPort {_machine.Port}\n");
+        _machine.WriteProfile(Workstation.Domain, _files.Data, OldAddress);
+        _machine.Trust(Workstation.HostKey, OldAddress);
+        await _machine.StartStrangerAsync(OldAddress, Workstation.KeyOf(3));
+
+        ProgramResult first = await _machine.RunAsync("status");
+        ProgramResult second = await _machine.RunAsync("status");
+
+        Assert.That(first.Errors.Single(), Does.Contain($"n1 has moved from {OldAddress} to 127.0.0.1"));
+        Assert.That((first.ExitCode, second.ExitCode, second.ErrorText), Is.EqualTo((0, 0, "")));
+        Assert.That(File.ReadAllText(_machine.PathOf("known_hosts")), Does.Contain($"[127.0.0.1]:{_machine.Port} ssh-"));
+        Assert.That(_machine.PathOf("stranger/visited"), Does.Not.Exist);
+    }
+
+    [Test]
+    public async Task An_address_in_DNS_needs_the_host_key_of_the_server_whatever_ssh_trusts_there()
+    {
+        _machine.WriteProfile(Workstation.Domain, _files.Data, $"{OldAddress}:{_machine.Port}");
+        File.AppendAllText(_machine.PathOf("config"), "StrictHostKeyChecking no\n");
+        File.AppendAllText(_machine.PathOf("known_hosts"), $"[{OldAddress}]:{_machine.Port} {Workstation.KeyOf(3).PublicLine}\n");
+
+        await AssertRefusedAsync($"Cannot reach {OldAddress}", "'nexaloak up USER@ADDRESS");
+    }
+
+    [Test]
+    public async Task A_host_key_in_the_profile_overrides_known_hosts()
+    {
+        _machine.Write(
+            $"nexaloak/profiles/{Workstation.Domain}.json",
+            $$"""{ "servers": [{ "name": "n1", "ssh": "{{_machine.Address}}", "hostKeys": ["{{Workstation.KeyOf(3).PublicLine}}"] }] }"""
+        );
+
+        await AssertRefusedAsync("does not have the SSH host key in the fleet profile", "'nexaloak up USER@ADDRESS");
     }
 
     [Test]
@@ -144,7 +183,7 @@ public sealed class RemoteCommandTests
     {
         _machine.WriteProfile("other.example.com", _files.Data);
 
-        await AssertRefusedAsync("NEXALOAK_FLEET", "other.example.com, vpn.example.com");
+        await AssertRefusedAsync("NEXALOAK_FLEET", "localhost, other.example.com");
         Assert.That((await _machine.RunAsync([$"NEXALOAK_FLEET={Workstation.Domain}"], "status")).ExitCode, Is.Zero);
         Assert.That((await _machine.RunAsync("status", "--config", _files.Config)).ExitCode, Is.Zero);
     }

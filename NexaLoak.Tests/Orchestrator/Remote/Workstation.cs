@@ -14,9 +14,10 @@ namespace NexaLoak.Tests.Orchestrator.Remote;
 [UnsupportedOSPlatform("windows")]
 internal sealed class Workstation : IDisposable
 {
-    public const string Domain = "vpn.example.com";
+    /// <summary>Commands look this name up when no server answers, so it must stay on this machine.</summary>
+    public const string Domain = "localhost";
 
-    private static readonly SshKey HostKey = KeyOf(1);
+    public static readonly SshKey HostKey = KeyOf(1);
     private static readonly SshKey OwnKey = KeyOf(2);
 
     private readonly ChildLauncher _launcher = new();
@@ -67,9 +68,18 @@ internal sealed class Workstation : IDisposable
         return self;
     }
 
+    /// <summary>Starts a server at another address that has another host key, and would let the operator in.</summary>
+    public async Task StartStrangerAsync(string address, SshKey hostKey)
+    {
+        var endpoint = new IPEndPoint(IPAddress.Parse(address), Port);
+        await SshServer.StartAsync(_launcher, endpoint, PathOf("stranger"), hostKey.ToPrivateText(), OwnKey.PublicLine);
+        WriteScript("stranger/bin/id", $"touch '{PathOf("stranger/visited")}'; echo 0");
+        await Eventually.HoldsAsync(() => IsListeningAsync(endpoint), "the stranger listens");
+    }
+
     public string PathOf(string file) => Path.Combine(_directory.Path, file);
 
-    public void Trust(SshKey key) => Write("known_hosts", $"[127.0.0.1]:{Port} {key.PublicLine}\n");
+    public void Trust(SshKey key, string host = "127.0.0.1") => Write("known_hosts", $"[{host}]:{Port} {key.PublicLine}\n");
 
     /// <summary>Names the servers <c>n1</c>, <c>n2</c> and so on.</summary>
     public void WriteProfile(string domain, string dataDirectory, params string[] servers)
