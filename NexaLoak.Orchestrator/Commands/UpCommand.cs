@@ -72,7 +72,9 @@ internal static class UpCommand
 
     private static readonly Option<string?> Address = new("--address")
     {
-        Description = $"The public IPv4 address of {SshTarget.LocalHost}, if none of its interfaces has it.",
+        Description =
+            "The public IPv4 address of a server behind NAT, also a changed one. "
+            + $"With several servers, that of {SshTarget.LocalHost}.",
         HelpName = "IP",
     };
 
@@ -225,9 +227,11 @@ internal static class UpCommand
                     AcceptNewHostKey = arguments.GetValue(AcceptNewHostKeys),
                 }
             );
-        if (arguments.GetValue(Address) is not null && !targets.Any(target => target.IsLocal))
+        if (arguments.GetValue(Address) is not null && targets.Count() > 1 && !targets.Any(target => target.IsLocal))
         {
-            throw OperatorException.Invalid($"--address is for {SshTarget.LocalHost}. Name other servers by their public addresses.");
+            throw OperatorException.Invalid(
+                $"--address is for {SshTarget.LocalHost} or a single server. Name several servers by their public addresses."
+            );
         }
 
         if (arguments.GetValue(AllowV2Ray) && arguments.GetValue(Preset) == "reality")

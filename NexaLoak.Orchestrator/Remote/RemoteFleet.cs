@@ -45,7 +45,7 @@ internal sealed class RemoteFleet(FleetProfile profile, TextWriter warnings) : I
     {
         string? last = File.Exists(LastServerFile) ? await File.ReadAllTextAsync(LastServerFile, cancellationToken) : null;
         string domain = profile.CurrentDomain ?? profile.Domain;
-        var finder = new ServerFinder(domain, line => warnings.WriteLine($"nexaloak: {line}"));
+        var finder = new ServerFinder(domain, Warn);
         NodeLogin? best = await TryAsync(profile.Servers.OrderByDescending(server => server.Name == last), null, finder, cancellationToken);
         if (FollowsMoves)
         {
@@ -81,7 +81,12 @@ internal sealed class RemoteFleet(FleetProfile profile, TextWriter warnings) : I
         return best;
     }
 
-    private async Task<NodeLogin?> TryAsync(IEnumerable<FleetServer> servers, NodeLogin? best, ServerFinder finder, CancellationToken cancellationToken)
+    private async Task<NodeLogin?> TryAsync(
+        IEnumerable<FleetServer> servers,
+        NodeLogin? best,
+        ServerFinder finder,
+        CancellationToken cancellationToken
+    )
     {
         foreach (FleetServer server in servers.TakeWhile(_ => best is not { IsCurrent: true }))
         {
@@ -101,7 +106,12 @@ internal sealed class RemoteFleet(FleetProfile profile, TextWriter warnings) : I
         return best;
     }
 
-    private async Task UpdateProfileAsync(List<FleetServer> changed, FleetServer[] moved, string domain, CancellationToken cancellationToken)
+    private async Task UpdateProfileAsync(
+        List<FleetServer> changed,
+        FleetServer[] moved,
+        string domain,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
@@ -114,14 +124,16 @@ internal sealed class RemoteFleet(FleetProfile profile, TextWriter warnings) : I
 
             foreach (FleetServer server in moved)
             {
-                await SshHostKeys.AddAsync(server.Target, cancellationToken);
+                await SshHostKeys.AddAsync(server.Target, Warn, cancellationToken);
             }
         }
         catch (OperatorException error)
         {
-            await warnings.WriteLineAsync($"nexaloak: {error.Message}");
+            Warn(error.Message);
         }
     }
+
+    private void Warn(string line) => warnings.WriteLine($"nexaloak: {line}");
 
     private async Task RememberAsync(string server, CancellationToken cancellationToken)
     {

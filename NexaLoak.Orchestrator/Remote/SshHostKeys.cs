@@ -9,14 +9,21 @@ internal static class SshHostKeys
     public static async Task<SshTarget> PinAsync(SshTarget target, CancellationToken cancellationToken) =>
         target.IsLocal || target.HostKeys is not null
             ? target
-            : target with { HostKeys = await FindAsync(await SshConfig.ReadAsync(target, cancellationToken), cancellationToken) };
+            : target with
+            {
+                HostKeys = await FindAsync(await SshConfig.ReadAsync(target, cancellationToken), cancellationToken),
+            };
 
     /// <summary>Lets plain <c>ssh</c> trust a target's pinned keys, unless it has an entry for that address.</summary>
-    /// <exception cref="OperatorException">The file can't be written.</exception>
-    public static async Task AddAsync(SshTarget target, CancellationToken cancellationToken)
+    public static async Task AddAsync(SshTarget target, Action<string> warn, CancellationToken cancellationToken)
     {
+        if (target.HostKeys is not { } keys)
+        {
+            return;
+        }
+
         Dictionary<string, string> config = await SshConfig.ReadAsync(target, cancellationToken);
-        if (target.HostKeys is not { } keys || FilesOf(config, "user") is not [var file, ..] || await FindAsync(config, cancellationToken) is not null)
+        if (FilesOf(config, "user") is not [var file, ..] || await FindAsync(config, cancellationToken) is not null)
         {
             return;
         }
@@ -24,21 +31,28 @@ internal static class SshHostKeys
         try
         {
             string start = await File.ReadAllTextAsync(file, cancellationToken) is [.., not '\n'] ? "\n" : "";
-            await File.AppendAllTextAsync(file, start + string.Concat(keys.Split('\n').Select(key => $"{NameOf(config)} {key}\n")), cancellationToken);
+            await File.AppendAllTextAsync(
+                file,
+                start + string.Concat(keys.Split('\n').Select(key => $"{NameOf(config)} {key}\n")),
+                cancellationToken
+            );
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new OperatorException($"Cannot add {target.Host} to {file}: {error.Message} Plain ssh will ask for its host key.", error);
+            warn($"Cannot add {target.Host} to {file}: {error.Message} Plain ssh will ask for its host key.");
         }
     }
 
     private static string NameOf(Dictionary<string, string> config) =>
-        config.GetValueOrDefault("hostkeyalias") ?? (config["port"] == "22" ? config["hostname"] : $"[{config["hostname"]}]:{config["port"]}");
+        config.GetValueOrDefault("hostkeyalias")
+        ?? (config["port"] == "22" ? config["hostname"] : $"[{config["hostname"]}]:{config["port"]}");
 
     // Older clients do not expand the tilde in their output.
     private static string[] FilesOf(Dictionary<string, string> config, string scope) =>
         [
-            .. config.GetValueOrDefault($"{scope}knownhostsfile", "").Split(' ')
+            .. config
+                .GetValueOrDefault($"{scope}knownhostsfile", "")
+                .Split(' ')
                 .Select(file => file is ['~', '/', ..] ? FleetProfile.HomeDirectory + file[1..] : file)
                 .Where(File.Exists),
         ];
@@ -60,7 +74,9 @@ internal static class SshHostKeys
             }
         }
 
-        IEnumerable<string> keys = entries.Where(entry => entry is [[not ('#' or '@'), ..], _, _, ..]).Select(entry => $"{entry[1]} {entry[2]}")
+        IEnumerable<string> keys = entries
+            .Where(entry => entry is [[not ('#' or '@'), ..], _, _, ..])
+            .Select(entry => $"{entry[1]} {entry[2]}")
             .Except(entries.Where(entry => entry is ["@revoked", _, _, _, ..]).Select(entry => $"{entry[2]} {entry[3]}"));
         return string.Join('\n', keys) is { Length: > 0 } found ? found : null;
     }

@@ -23,11 +23,11 @@ internal sealed class FleetSetUp(UpPlan plan, FleetConnections connections, UpPr
             await new InstallStage(plan, connections, progress).RunAsync(cancellationToken);
             plan = await new PortCheck(connections, progress).RunAsync(plan, hasUfw: true, cancellationToken);
             (ServerConnection voter, NodeStatus status) = await new ClusterStage(plan, connections, progress).RunAsync(cancellationToken);
-            SaveProfile(plan.Servers.Where(server => !server.IsNew || server.Founds), status);
+            await SaveProfileAsync(plan.Servers.Where(server => !server.IsNew || server.Founds), status, cancellationToken);
             await new CertificateStage(plan, voter, progress).RunAsync(cancellationToken);
             await new VpnStage(plan, connections, voter, progress).RunAsync(status, cancellationToken);
             await new JoinStage(plan, connections, voter, progress).RunAsync(cancellationToken);
-            FleetProfile profile = SaveProfile(plan.Servers, status);
+            FleetProfile profile = await SaveProfileAsync(plan.Servers, status, cancellationToken);
             (FirstUser? user, status) = await new VerifyStage(plan, voter, progress).RunAsync(cancellationToken);
             if (user?.Subscription is { } subscription)
             {
@@ -52,18 +52,38 @@ internal sealed class FleetSetUp(UpPlan plan, FleetConnections connections, UpPr
         }
     }
 
-    private FleetProfile SaveProfile(IEnumerable<PlannedServer> members, NodeStatus status)
+    private async Task<FleetProfile> SaveProfileAsync(
+        IEnumerable<PlannedServer> members,
+        NodeStatus status,
+        CancellationToken cancellationToken
+    )
     {
-        FleetServer[] named = [.. members.Select(server => new FleetServer(server.Name, connections[server.Facts.Host].Target))];
+        List<FleetServer> named = [];
+        foreach (PlannedServer server in members)
+        {
+            SshTarget target = connections[server.Facts.Host].Target;
+            await SshHostKeys.AddAsync(target, progress.Detail, cancellationToken);
+            named.Add(new FleetServer(server.Name, await SshHostKeys.PinAsync(target, cancellationToken)));
+        }
+
+        // A server whose address has passed to another can still be found by its host key.
         IEnumerable<FleetServer> others = plan.KnownServers.Where(known =>
             status.Nodes.Any(node => node.Name == known.Name)
-            && !named.Any(server => server.Name == known.Name || server.Target.ToString() == known.Target.ToString())
+            && (known.Target.HostKeys is not null || !named.Any(server => server.Target.ToString() == known.Target.ToString()))
         );
         var profile = new FleetProfile(
             plan.ProfileName,
-            [.. named.Concat(others).OrderBy(server => server.Name.Length).ThenBy(server => server.Name, StringComparer.Ordinal)],
+            [
+                .. named
+                    .UnionBy(others, server => server.Name)
+                    .OrderBy(server => server.Name.Length)
+                    .ThenBy(server => server.Name, StringComparer.Ordinal),
+            ],
             plan.Directory.Location
-        );
+        )
+        {
+            CurrentDomain = status.Domain.Name,
+        };
         plan.Directory.MarkNamed(plan.KnownServers.Concat(named).Select(server => server.Name));
         profile.Save();
         return profile;
@@ -102,10 +122,15 @@ internal sealed class FleetSetUp(UpPlan plan, FleetConnections connections, UpPr
         if (IsOnServer)
         {
             progress.Line("This server holds the key of the fleet's CA and the backup key, so a seizure exposes both.");
-            if (plan.Request.Token?.Source is { } file && new FileInfo(file) is { Exists: true, Length: > 0, LinkTarget: null } token
-                && token.DirectoryName != PackageLayout.ConfigurationDirectory)
+            if (
+                plan.Request.Token?.Source is { } file
+                && new FileInfo(file) is { Exists: true, Length: > 0, LinkTarget: null } token
+                && token.DirectoryName != PackageLayout.ConfigurationDirectory
+            )
             {
-                progress.Line($"Delete {token.FullName}: the fleet stores its Cloudflare token encrypted, and later runs need no --token-file.");
+                progress.Line(
+                    $"Delete {token.FullName}: the fleet stores its Cloudflare token encrypted, and later runs need no --token-file."
+                );
             }
         }
 

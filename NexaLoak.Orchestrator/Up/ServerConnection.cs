@@ -26,9 +26,9 @@ internal sealed class ServerConnection(SshSession session) : IDisposable
     public string Host => Target.ToString();
 
     /// <summary>Reads the server's facts, and changes nothing.</summary>
-    /// <param name="localAddress">The public address of this machine, if the operator has named it.</param>
+    /// <param name="address">Its public address, if the operator has named it.</param>
     /// <param name="cancellationToken">Ends the wait.</param>
-    public async Task<ServerFacts> InspectAsync(IPAddress? localAddress, CancellationToken cancellationToken)
+    public async Task<ServerFacts> InspectAsync(IPAddress? address, CancellationToken cancellationToken)
     {
         SshResult facts = await session.RunAsRootAsync(ServerScripts.Inspect, input: null, cancellationToken);
         long before = DateTimeOffset.UtcNow.ToUnixTimeSeconds();
@@ -38,10 +38,8 @@ internal sealed class ServerConnection(SshSession session) : IDisposable
         return new ServerFacts(Host, facts.Output)
         {
             ClockOffset = TimeSpan.FromSeconds(time - Math.Clamp(time, before, Math.Max(before, after))),
-            Resolved =
-                !Target.IsLocal ? await ResolveAsync(cancellationToken)
-                : localAddress is null ? []
-                : [localAddress],
+            Resolved = Target.IsLocal ? [] : await ResolveAsync(cancellationToken),
+            GivenAddress = address,
         };
     }
 

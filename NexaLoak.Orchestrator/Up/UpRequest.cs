@@ -29,7 +29,7 @@ internal sealed record UpRequest(IReadOnlyList<SshTarget> Targets, string Domain
     /// <summary>Whether the distribution's V2Ray may replace an Xray that can't be downloaded.</summary>
     public bool AllowsV2Ray { get; init; }
 
-    /// <summary>The public address of this machine.</summary>
+    /// <summary>The public address of the only server, or else of this machine.</summary>
     public IPAddress? Address { get; init; }
 
     /// <summary>Whether the ports of new servers stay untested.</summary>

@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Remote;
 
 namespace NexaLoak.Orchestrator.Up.Preflight;
 
@@ -11,6 +12,9 @@ internal sealed record KnownFleet(string Directory, FleetIdentity? Identity, boo
 {
     /// <summary>The names of present and former members, such as the voters that were lost before a restore.</summary>
     public IReadOnlyList<string> UsedNames { get; init; } = [];
+
+    /// <summary>The servers of earlier runs.</summary>
+    public IReadOnlyList<FleetServer> Profile { get; init; } = [];
 
     /// <summary>Whether the first server gets the state of a backup.</summary>
     public bool IsToBeRestored { get; init; }

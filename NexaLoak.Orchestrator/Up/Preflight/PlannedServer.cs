@@ -14,6 +14,9 @@ internal sealed record PlannedServer(ServerFacts Facts, string Name, IPAddress A
     /// <summary>Whether the fleet has accepted it once, but the answer never arrived. That member must be removed first.</summary>
     public bool IsHalfJoined { get; init; }
 
+    /// <summary>Whether it is a member that the fleet lists at another address.</summary>
+    public bool HasMoved { get; init; }
+
     /// <summary>The IPv6 address that a new server publishes; <c>null</c> for none.</summary>
     public IPAddress? Ipv6 { get; init; } = PublicAddress.Ipv6Of(Facts);
 

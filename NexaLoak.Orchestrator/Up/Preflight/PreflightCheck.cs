@@ -18,11 +18,7 @@ internal sealed class PreflightCheck(FleetConnections connections, UpProgress pr
     public async Task<UpPlan> RunAsync(UpRequest request, CancellationToken cancellationToken)
     {
         progress.Begin("check", $"checking {request.Domain} and {string.Join(", ", request.Targets)}");
-        ServerFacts[] facts = await Task.WhenAll(
-            request.Targets.Select(async target =>
-                await (await connections.OpenAsync(target, cancellationToken)).InspectAsync(request.Address, cancellationToken)
-            )
-        );
+        ServerFacts[] facts = await Task.WhenAll(request.Targets.Select(target => InspectAsync(request, target, cancellationToken)));
         IEnumerable<string?> clusters = request.Cluster is null ? facts.Select(server => server.Node?.Cluster) : [request.Cluster];
         (FleetDirectory directory, FleetProfile? profile) = FleetLocator.Find(request, clusters);
         OpenedBackup? backup = request.Backup;
@@ -43,9 +39,13 @@ internal sealed class PreflightCheck(FleetConnections connections, UpProgress pr
                 ? profile.Servers
                 : [];
         IEnumerable<SshTarget> nodes = request.Targets.Where((_, index) => facts[index].Node is not null);
-        (ServerConnection Connection, NodeStatus Status)? voter = identity is null
-            ? null
-            : await connections.FindVoterAsync(nodes.Concat(known.Select(server => server.Target)), identity.Cluster, cancellationToken);
+        (ServerConnection Connection, NodeStatus Status)? voter = await FindVoterAsync();
+        if (voter is not { Status.Picture.Fresh: true })
+        {
+            known = await connections.FollowMovesAsync(known, request.Domain, cancellationToken);
+            voter = await FindVoterAsync();
+        }
+
         if (backup is null)
         {
             RequireName(request.Domain, directory, identity, voter?.Status);
@@ -54,6 +54,7 @@ internal sealed class PreflightCheck(FleetConnections connections, UpProgress pr
         bool isFounded = directory.IsFounded || domain?.HasRecordOf(identity?.Cluster) == true;
         var fleet = new KnownFleet(directory.Location, identity, isFounded, voter?.Status)
         {
+            Profile = known,
             UsedNames =
             [
                 .. directory.ServerNames,
@@ -92,6 +93,38 @@ internal sealed class PreflightCheck(FleetConnections connections, UpProgress pr
             NeedsConfig = voter?.Status.Vpn?.Document is null && backup?.Fleet.Vpn.Version is null or 0,
         };
         return await new PortCheck(connections, progress).RunAsync(plan, hasUfw: false, cancellationToken);
+
+        async Task<(ServerConnection, NodeStatus)?> FindVoterAsync()
+        {
+            IEnumerable<SshTarget> others = known
+                .ExceptBy(facts.Select(server => server.Node?.Name), server => server.Name)
+                .Select(server => server.Target);
+            return identity is null ? null : await connections.FindVoterAsync(nodes.Concat(others), identity.Cluster, cancellationToken);
+        }
+    }
+
+    private async Task<ServerFacts> InspectAsync(UpRequest request, SshTarget target, CancellationToken cancellationToken)
+    {
+        ServerConnection? server;
+        try
+        {
+            server = await connections.OpenAsync(target, cancellationToken);
+        }
+        catch (OperatorException failure) when (SshFailure.IsHostKey(failure))
+        {
+            IEnumerable<FleetServer> known = FleetProfile
+                .ListNames()
+                .Select(FleetProfile.Load)
+                .Where(profile => request.Domain == profile?.Domain || request.Domain == profile?.CurrentDomain)
+                .SelectMany(profile => profile!.Servers);
+            server = await connections.RecognizeAsync(target, known, cancellationToken);
+            if (server is null)
+            {
+                throw;
+            }
+        }
+
+        return await server.InspectAsync(target.IsLocal || request.Targets.Count == 1 ? request.Address : null, cancellationToken);
     }
 
     // A running fleet knows its names. Until then, the founder's files have the only one.

@@ -1,4 +1,5 @@
 using System.Net;
+using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Remote;
 
 namespace NexaLoak.Orchestrator.Up.Preflight;
@@ -10,19 +11,47 @@ internal static class PublicAddress
 
     /// <summary>The named address if the server has it, else the server's own, else the named one through NAT.</summary>
     /// <exception cref="OperatorException">None of them is public.</exception>
-    public static IPAddress Of(ServerFacts server)
+    public static IPAddress Of(ServerFacts server) =>
+        Find(server)
+        ?? throw new OperatorException(
+            $"No public IPv4 address of {server.Host} is known. "
+                + (server.IsLocal || server.GivenAddress is not null ? "Name it with --address. " : "Name the server by that address. ")
+                + "If it has none, add it later with 'nexaloak join --behind-nat'."
+        );
+
+    /// <summary>The address that the fleet has for a member, and the one that it should have.</summary>
+    /// <param name="server">A server with a node.</param>
+    /// <param name="status">A voter's status; <c>null</c> if none has answered.</param>
+    /// <param name="profile">The servers of earlier runs.</param>
+    /// <exception cref="OperatorException"><c>--address</c> is not public.</exception>
+    public static (IPAddress Listed, IPAddress Wanted) OfMember(ServerFacts server, NodeStatus? status, IEnumerable<FleetServer> profile)
     {
-        IEnumerable<IPAddress> candidates = server is { IsLocal: true, Resolved: [_] }
-            ? server.Resolved
-            : server.Resolved.Intersect(server.Interfaces).Concat(server.Interfaces).Concat(server.Resolved);
-        return candidates.FirstOrDefault(AddressRanges.IsPublicIpv4)
-            ?? throw new OperatorException(
-                $"No public IPv4 address of {server.Host} is known. "
-                    + (server.IsLocal ? "Name it with --address. " : "Name the server by that address. ")
-                    + "If it has none, add it later with 'nexaloak join --behind-nat'."
-            );
+        NodeSummary node = server.Node!;
+        ServerStatus? member = status?.Servers?.FirstOrDefault(one => one.Id == node.Name);
+        IPAddress listed = IPAddress.TryParse(member?.Address, out IPAddress? address) ? address : node.Address;
+
+        // A server may have one address for SSH, and another that is forwarded or relayed to it.
+        bool isUsualLogin = profile.Any(known => known.Name == node.Name && known.Target.ToString() == server.Host);
+        bool stays =
+            server.Interfaces.Concat(server.Resolved).Contains(listed)
+            || !listed.IsPublicIpv4()
+            || (isUsualLogin && member is { State: "healthy" or "drained" } or { Through.Count: > 0 });
+        return (
+            listed,
+            server.GivenAddress is not null ? Of(server)
+            : stays ? listed
+            : Find(server) ?? listed
+        );
     }
 
     /// <summary>The server's first public IPv6 address; <c>null</c> for none.</summary>
     public static IPAddress? Ipv6Of(ServerFacts server) => server.Addresses("address6").FirstOrDefault(GlobalIpv6.Contains);
+
+    private static IPAddress? Find(ServerFacts server)
+    {
+        IEnumerable<IPAddress> candidates = server.GivenAddress is { } given
+            ? [given]
+            : server.Resolved.Intersect(server.Interfaces).Concat(server.Interfaces).Concat(server.Resolved);
+        return candidates.FirstOrDefault(AddressRanges.IsPublicIpv4);
+    }
 }

@@ -42,8 +42,11 @@ internal sealed class ServerFacts
     /// <summary>The node that is configured there; <c>null</c> for none.</summary>
     public NodeSummary? Node { get; }
 
-    /// <summary>The IPv4 addresses that the host's name has on the operator's machine. For this machine, <c>--address</c>.</summary>
+    /// <summary>The IPv4 addresses that the host's name has on the operator's machine.</summary>
     public IReadOnlyList<IPAddress> Resolved { get; init; } = [];
+
+    /// <summary>Its public address according to <c>--address</c>; <c>null</c> without that option.</summary>
+    public IPAddress? GivenAddress { get; init; }
 
     /// <summary>By how much its clock is at least ahead of the operator's; negative if it is behind.</summary>
     public TimeSpan ClockOffset { get; init; }

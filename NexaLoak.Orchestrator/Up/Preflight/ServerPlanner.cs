@@ -12,7 +12,7 @@ internal static class ServerPlanner
     {
         Refuse(servers.Select(server => ProblemOf(server, fleet)));
         Refuse([ServerRequirements.ClockProblemOf(servers)]);
-        IPAddress[] addresses = [.. servers.Select(server => server.Node?.Address ?? PublicAddress.Of(server))];
+        IPAddress[] addresses = [.. servers.Select(server => server.Node is null ? PublicAddress.Of(server) : Locate(server).Wanted)];
         Refuse(servers.Select((_, index) => Repetition(servers, addresses, index)));
 
         IPAddress? founder = FounderOf(servers, addresses, fleet);
@@ -26,13 +26,15 @@ internal static class ServerPlanner
         ];
         return [.. servers.Zip(addresses, Place)];
 
+        (IPAddress Listed, IPAddress Wanted) Locate(ServerFacts member) => PublicAddress.OfMember(member, fleet.Status, fleet.Profile);
+
         string TakeName() => Enumerable.Range(1, int.MaxValue).Select(n => $"n{n}").First(taken.Add);
 
         PlannedServer Place(ServerFacts server, IPAddress address)
         {
             if (server.Node is { } node)
             {
-                return new PlannedServer(server, node.Name, address);
+                return new PlannedServer(server, node.Name, address) { HasMoved = !address.Equals(Locate(server).Listed) };
             }
 
             if (address.Equals(founder))
@@ -40,13 +42,17 @@ internal static class ServerPlanner
                 return new PlannedServer(server, fleet.IsToBeRestored ? TakeName() : FleetDirectory.Founder, address) { Founds = true };
             }
 
-            return fleet.Status?.Nodes.FirstOrDefault(member => member.Address == address.ToString()) switch
+            IEnumerable<FleetNodeStatus>? unnamed = fleet.Status?.Nodes.ExceptBy(servers.Select(one => one.Node?.Name), member =>
+                member.Name
+            );
+            return unnamed?.FirstOrDefault(member => member.Address == address.ToString()) switch
             {
                 null => new PlannedServer(server, TakeName(), address),
                 { Api.Length: 0 } unreported => new PlannedServer(server, unreported.Name, address) { IsHalfJoined = true },
                 var lost => throw new OperatorException(
                     $"The fleet lists {server.Host} as {lost.Name}, but the server has no node. If you have reinstalled it, "
-                        + $"run 'nexaloak remove {lost.Name} --wait 0', and then this command again."
+                        + $"run 'nexaloak remove {lost.Name} --wait 0', and then this command again. "
+                        + $"If {lost.Name} has moved, name it by its new address too."
                 ),
             };
         }
@@ -70,14 +76,15 @@ internal static class ServerPlanner
                 $"{server.Host} is already the node {node.Name} of the fleet {node.Cluster} for {node.Domain}, whose CA is not in "
                     + $"{fleet.Directory}. To extend that fleet, name its directory with --out, or add --recovery-file. "
                     + $"To discard the node and its backups, run '{ServerRequirements.Reset}' there.",
-            var node when fleet.Status is { Picture.Fresh: true, Servers: { } members } && !Lists(members, node) =>
+            var node when fleet.Status is { Picture.Fresh: true, Servers: not null } status && !Lists(status, node) =>
                 $"{server.Host} was removed from the fleet, and still has the files of {node.Name}. "
                     + $"Leave it out, or run '{ServerRequirements.Reset}' there to let it join again.",
             _ => null,
         };
 
-    private static bool Lists(IReadOnlyList<ServerStatus> members, NodeSummary node) =>
-        members.Any(member => member.Id == node.Name && (member.Address.Length == 0 || member.Address == node.Address.ToString()));
+    private static bool Lists(NodeStatus status, NodeSummary node) =>
+        status.Servers!.Any(member => member.Id == node.Name)
+        && status.Nodes.All(member => member.Name != node.Name || member.RaftId == (node.RaftId ?? member.RaftId));
 
     private static string? Repetition(IReadOnlyList<ServerFacts> servers, IPAddress[] addresses, int index)
     {
@@ -106,7 +113,8 @@ internal static class ServerPlanner
         if (fleet.IsFounded || fleet.Identity.Founder is null || servers.Any(server => server.Node is not null))
         {
             throw new OperatorException(
-                $"The fleet {fleet.Identity.Cluster} exists, but none of its voters answers. Name a running voter too. "
+                $"The fleet {fleet.Identity.Cluster} exists, but none of its voters answers. "
+                    + "Name a running voter too, by its current address. "
                     + $"If all are lost, keep {fleet.Directory}, and rebuild the fleet with --restore BACKUP. "
                     + "To start a fleet without its users instead, name a new directory with --out."
             );

@@ -65,7 +65,9 @@ internal sealed record UpPlan
                 server.Founds ? (Request.Backup is { } backup ? $"restore {backup.Title} and the engine" : "found the fleet")
                 : server.IsNew ? "join the fleet"
                 : server.IsStopped ? "start its node"
+                : server.HasMoved ? null
                 : "keep as it is",
+                server.HasMoved ? "make this its address in the fleet" : null,
             ];
             yield return $"{server.Name} ({server.Address}): {string.Join("; ", steps.OfType<string>())}";
         }

@@ -28,25 +28,15 @@ internal sealed class ClusterStage(UpPlan plan, FleetConnections connections, Up
         }
 
         await Task.WhenAll(plan.Servers.Where(server => server.IsStopped).Select(server => StartAsync(server, cancellationToken)));
-        SshTarget[] candidates =
-        [
-            .. plan.Servers.Where(server => !server.IsNew || server.Founds).Select(server => connections[server.Facts.Host].Target),
-            .. plan.KnownServers.Select(server => server.Target),
-        ];
-        string cluster = plan.Directory.Read()!.Cluster;
-        (ServerConnection Connection, NodeStatus Status)? voter = await Polling.UntilAsync(
-            () => connections.FindVoterAsync(candidates, cluster, cancellationToken),
-            found => found is { Status.Picture.Fresh: true },
-            ElectionTimeout,
-            cancellationToken
-        );
-        if (voter is not { Status.Picture.Fresh: true })
+        if (plan.Servers.Any(server => server.HasMoved))
         {
-            throw new OperatorException(
-                "The fleet has no leader, or none of these servers is a voter. Run 'nexaloak status' and 'nexaloak doctor' on them."
-            );
+            await MoveAsync(cancellationToken);
         }
 
+        (ServerConnection Connection, NodeStatus Status) voter = await WaitForVoterAsync(
+            status => status.Picture?.Fresh == true,
+            cancellationToken
+        );
         plan.Directory.MarkFounded();
 
         // A backup of an older version leaves the new features off. Only its exit nodes may still run that version.
@@ -54,13 +44,63 @@ internal sealed class ClusterStage(UpPlan plan, FleetConnections connections, Up
             founder is not null
             && plan.Request.Backup is { Fleet: var saved }
             && CommandKinds.AwaitsFinish(saved)
-            && voter.Value.Status.Nodes.All(node => node.Name == founder.Name)
+            && voter.Status.Nodes.All(node => node.Name == founder.Name)
         )
         {
-            await voter.Value.Connection.ChangeAsync("activate this version's features", ["upgrade", "finish"], cancellationToken);
+            await voter.Connection.ChangeAsync("activate this version's features", ["upgrade", "finish"], cancellationToken);
         }
 
-        return voter.Value;
+        return voter;
+    }
+
+    private async Task<(ServerConnection, NodeStatus)> WaitForVoterAsync(Predicate<NodeStatus> isReady, CancellationToken cancellationToken)
+    {
+        SshTarget[] candidates =
+        [
+            .. plan.Servers.Where(server => !server.IsNew || server.Founds).Select(server => connections[server.Facts.Host].Target),
+            .. plan
+                .KnownServers.ExceptBy(plan.Servers.Select(server => server.Name), server => server.Name)
+                .Select(server => server.Target),
+        ];
+        string cluster = plan.Directory.Read()!.Cluster;
+        (ServerConnection Connection, NodeStatus Status)? voter = await Polling.UntilAsync(
+            () => connections.FindVoterAsync(candidates, cluster, cancellationToken),
+            found => found is { Status: var status } && isReady(status),
+            ElectionTimeout,
+            cancellationToken
+        );
+        return voter is { } last && isReady(last.Status)
+            ? last
+            : throw new OperatorException(
+                voter?.Status.Verdict is { } verdict
+                    ? UpProgress.Printable($"{verdict.Headline}. {verdict.You}")
+                    : "The fleet has no leader, or none of these servers is a voter. Run 'nexaloak status' and 'nexaloak doctor' on them."
+            );
+    }
+
+    // This needs no leader, which the old addresses may prevent. A node that was stopped during the checks reports its address only now.
+    private async Task MoveAsync(CancellationToken cancellationToken)
+    {
+        (ServerConnection voter, NodeStatus status) = await WaitForVoterAsync(status => status.Nodes.Count > 0, cancellationToken);
+        string[] moves =
+        [
+            .. from server in plan.Servers
+            where server.HasMoved
+            let address = PublicAddress.OfMember(server.Facts, status, plan.KnownServers)
+            where !address.Wanted.Equals(address.Listed)
+            select $"{server.Name}={address.Wanted}",
+        ];
+        if (moves.Length > 0)
+        {
+            progress.Detail($"setting new addresses: {string.Join(", ", moves)}");
+            await voter.ChangeAsync("set the addresses", ["address", "set", .. moves], cancellationToken);
+
+            // A node restarts at its new address.
+            await WaitForVoterAsync(
+                now => now.Picture?.Fresh == true && now.Servers!.Any(server => server.Id == now.Node && server.State != "new"),
+                cancellationToken
+            );
+        }
     }
 
     private async Task FoundAsync(PlannedServer founder, CancellationToken cancellationToken)
@@ -89,10 +129,10 @@ internal sealed class ClusterStage(UpPlan plan, FleetConnections connections, Up
     private async Task StartAsync(PlannedServer server, CancellationToken cancellationToken)
     {
         ServerConnection connection = connections[server.Facts.Host];
-        if (server.Name == FleetDirectory.Founder && !plan.Directory.IsFounded)
+        if (server.Name == FleetDirectory.Founder && !plan.Directory.IsFounded && plan.Request.Token is { } token)
         {
             // A node's first start fails if Cloudflare refuses the token there, and the operator may have a new one by now.
-            await connection.StepAsync("store the token", ["replace_token"], plan.Request.Token!.Value, cancellationToken);
+            await connection.StepAsync("store the token", ["replace_token"], token.Value, cancellationToken);
         }
 
         await connection.StepAsync("start its node", ["start_node"], "", cancellationToken);

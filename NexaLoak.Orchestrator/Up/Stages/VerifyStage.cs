@@ -1,3 +1,4 @@
+using System.Net;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Up.Preflight;
 
@@ -82,10 +83,9 @@ internal sealed class VerifyStage(UpPlan plan, ServerConnection voter, UpProgres
         bool isFetched = subscription is not null && IsActive(server) && server.Through.Count == 0;
         if (isFetched)
         {
-            PlannedServer planned = plan.Servers.First(one => one.Name == server.Id);
             string remedy = $"{FirewallRemedy} Check that this machine's network does not block the server.";
             string? problem = await Polling.UntilAsync(
-                () => SubscriptionCheck.ProblemOfAsync(subscription!, planned.Address, remedy, cancellationToken),
+                () => SubscriptionCheck.ProblemOfAsync(subscription!, IPAddress.Parse(server.Address), remedy, cancellationToken),
                 problem => problem is null,
                 SettlingTimeout,
                 cancellationToken
@@ -93,7 +93,7 @@ internal sealed class VerifyStage(UpPlan plan, ServerConnection voter, UpProgres
             if (problem is not null)
             {
                 throw new OperatorException(
-                    $"This machine can't fetch the subscription from {server.Id} at {planned.Address}:{subscription!.Port}: {problem}"
+                    $"This machine can't fetch the subscription from {server.Id} at {server.Address}:{subscription!.Port}: {problem}"
                 );
             }
         }

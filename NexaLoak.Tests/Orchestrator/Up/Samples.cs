@@ -30,13 +30,19 @@ internal static class Samples
         new($"h{number}", Output(number, [.. lines, $"address 203.0.113.{number}"]));
 
     /// <summary>A server with the node nNUMBER.</summary>
-    public static ServerFacts Member(int number, bool isActive = true, string cluster = Cluster)
+    public static ServerFacts Member(int number, bool isActive = true, string cluster = Cluster) =>
+        isActive
+            ? Empty(number, Configuration(number, number, cluster), "active yes", "listener 443 xray", "process xray")
+            : Empty(number, Configuration(number, number, cluster));
+
+    /// <summary>The line with the configuration of the node nNUMBER, which began at 203.0.113.NUMBER.</summary>
+    public static string Configuration(int number, int raftId, string cluster = Cluster)
     {
         string json = $$"""
-            { "cluster": "{{cluster}}", "node": "n{{number}}", "address": "203.0.113.{{number}}", "dns": { "domain": "vpn.example.com" } }
+            { "cluster": "{{cluster}}", "node": "n{{number}}", "address": "203.0.113.{{number}}", "dns": { "domain": "vpn.example.com" },
+              "members": [{ "name": "other", "id": 99 }, { "name": "n{{number}}", "id": {{raftId}} }] }
             """;
-        string configuration = $"configuration {Convert.ToBase64String(Encoding.UTF8.GetBytes(json))}";
-        return isActive ? Empty(number, configuration, "active yes", "listener 443 xray", "process xray") : Empty(number, configuration);
+        return $"configuration {Convert.ToBase64String(Encoding.UTF8.GetBytes(json))}";
     }
 
     /// <summary>A running fleet of the servers with these numbers. A negative number stands for one that has never reported.</summary>

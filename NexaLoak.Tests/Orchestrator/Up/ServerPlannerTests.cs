@@ -1,5 +1,6 @@
 using System.Net;
 using NexaLoak.Orchestrator;
+using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Up.Preflight;
 using NUnit.Framework;
 using static NexaLoak.Tests.Orchestrator.Up.Samples;
@@ -63,6 +64,37 @@ public sealed class ServerPlannerTests
     }
 
     [Test]
+    public void A_member_is_recognized_by_its_identity_and_not_by_its_address()
+    {
+        ServerFacts moved = Empty(33, Configuration(2, raftId: 2), "active yes");
+        NodeStatus status = Fleet(1, 2).Status!;
+        KnownFleet followed = Fleet(1, 2) with
+        {
+            Status = status with { Servers = [status.Servers![1] with { Address = "203.0.113.33" }] },
+        };
+
+        Assert.That(Plan(followed, moved), Is.EqualTo("n2 stays"));
+        Assert.That(Plan(Fleet(1, 2), moved, Empty(2)), Is.EqualTo("n2 moves to 203.0.113.33, n3 joins"));
+        Assert.That(Refusal(Fleet(1, 2), Empty(2, Configuration(2, raftId: 7))), Does.Contain("was removed"));
+    }
+
+    [TestCase("localhost", null, "n1 stays")]
+    [TestCase("localhost", "203.0.113.9", "n1 moves to 203.0.113.9")]
+    [TestCase("203.0.113.1", null, "n1 stays")]
+    [TestCase("203.0.113.9", null, "n1 moves to 203.0.113.9")]
+    [TestCase("198.51.100.1", null, "n1 stays")]
+    [TestCase("198.51.100.1", "203.0.113.9", "n1 moves to 203.0.113.9")]
+    public void A_member_behind_NAT_moves_to_the_named_address_unless_that_is_its_usual_login(string host, string? option, string expected)
+    {
+        var server = new ServerFacts(host, Output(1, Configuration(1, raftId: 1), "active yes", "address 10.0.0.5"))
+        {
+            Resolved = IPAddress.TryParse(host, out IPAddress? address) ? [address] : [],
+            GivenAddress = option is null ? null : IPAddress.Parse(option),
+        };
+        Assert.That(Plan(Fleet(1) with { Profile = [new("n1", new(null, "198.51.100.1"))] }, server), Is.EqualTo(expected));
+    }
+
+    [Test]
     public void One_machine_or_one_address_is_not_used_twice()
     {
         Assert.That(Refusal(NoFleet, Empty(1), Empty(2, "machine m1")), Does.StartWith("h1 and h2 are the same machine"));
@@ -119,7 +151,7 @@ public sealed class ServerPlannerTests
     {
         Assert.That(Refusal(NoFleet, new ServerFacts("localhost", Output(1, "address 10.0.0.5"))), Does.Contain("Name it with --address"));
 
-        var named = new ServerFacts("localhost", Output(1, "address 203.0.113.1")) { Resolved = [IPAddress.Parse("203.0.113.9")] };
+        var named = new ServerFacts("localhost", Output(1, "address 203.0.113.1")) { GivenAddress = IPAddress.Parse("203.0.113.9") };
         Assert.That(PublicAddress.Of(named).ToString(), Is.EqualTo("203.0.113.9"));
     }
 
@@ -160,6 +192,7 @@ public sealed class ServerPlannerTests
             { IsHalfJoined: true } => "rejoins",
             { IsNew: true } => "joins",
             { IsStopped: true } => "starts",
+            { HasMoved: true } => $"moves to {server.Address}",
             _ => "stays",
         };
 }
