@@ -6,9 +6,11 @@ namespace NexaLoak.Tests.Acceptance;
 /// <summary>A Debian machine of a <see cref="World"/>. Scripts run over SSH as root in <c>/root</c>, with <c>set -e</c>.</summary>
 internal sealed class Server(World world, string name, string address, string image = "")
 {
+    private string? _movedTo;
+
     public string Name => name;
 
-    public string Address => address;
+    public string Address => _movedTo ?? address;
 
     /// <summary>Runs a script, whatever its exit code.</summary>
     public Task<ProgramResult> TryAsync(string script) => world.TryAsync(Command("ssh", script));
@@ -65,6 +67,15 @@ internal sealed class Server(World world, string name, string address, string im
 
     public Task BootAsync() => world.RunAsync(Command("boot"));
 
+    /// <summary>Cuts the power, and gives the machine another address for its next boot.</summary>
+    /// <param name="publicAddress">The new address.</param>
+    /// <param name="privateAddress">The address of its interface behind the provider's NAT; <c>null</c> without NAT.</param>
+    public async Task MoveAsync(string publicAddress, string? privateAddress = null)
+    {
+        await world.RunAsync(Command("move", privateAddress is null ? [publicAddress] : [publicAddress, privateAddress]));
+        _movedTo = publicAddress;
+    }
+
     public async Task RebootAsync()
     {
         await RunAsync("touch /run/before-reboot; systemd-run --on-active=1 --timer-property=AccuracySec=100ms systemctl reboot");
@@ -74,6 +85,7 @@ internal sealed class Server(World world, string name, string address, string im
     /// <summary>Boots the machine with an empty disk.</summary>
     public async Task WipeAsync()
     {
+        _movedTo = null;
         await world.RunAsync(Command("create", name, image));
         await world.RunAsync(Command("equip"));
         if (Environment.GetEnvironmentVariable($"NEXALOAK_{name.ToUpperInvariant()}_BUILD") is { Length: > 0 } build)

@@ -77,7 +77,8 @@ internal sealed class VpnClient : IDisposable
     private static Task<string[]> ResolveAsync(World world, string name) =>
         Eventually.UntilAsync(() => world.ResolveAsync(name), addresses => addresses.Length > 0, $"{name} is in DNS");
 
-    private static async Task<string> FetchLinksAsync(World world, Uri subscription)
+    /// <summary>The links of a subscription, one on each line.</summary>
+    public static async Task<string> FetchLinksAsync(World world, Uri subscription)
     {
         return Encoding.UTF8.GetString(Convert.FromBase64String(await Eventually.SucceedsAsync(FetchAsync, $"{subscription} answers")));
 

@@ -102,7 +102,7 @@ internal sealed class World : IAsyncDisposable
     /// <summary>Waits until the domain has the addresses of exactly these machines.</summary>
     public Task WaitForDnsAsync(params string[] machines)
     {
-        string expected = string.Join(' ', machines.Select(AddressOf).Order(StringComparer.Ordinal));
+        string expected = string.Join(' ', machines.Select(CurrentAddressOf).Order(StringComparer.Ordinal));
         return Eventually.UntilAsync(async () => string.Join(' ', await ResolveAsync()), found => found == expected, $"DNS has {expected}");
     }
 
@@ -138,6 +138,9 @@ internal sealed class World : IAsyncDisposable
             .Require($"creating the Debian {release} image").Trim();
 
     private static string AddressOf(string machine) => $"203.0.113.{(machine == "workstation" ? "100" : machine[1..])}";
+
+    private string CurrentAddressOf(string machine) =>
+        _servers.GetValueOrDefault(machine)?.Value is { IsCompletedSuccessfully: true } booted ? booted.Result.Address : AddressOf(machine);
 
     private string[] Enter(string[] command)
     {
