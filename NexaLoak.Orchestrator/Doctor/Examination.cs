@@ -29,7 +29,7 @@ internal static class Examination
             new VpnCheck(time),
             new MemoryCheck(),
             .. patient.Configuration.Connections.Networks is { } table ? (IDoctorCheck[])[new NetworksCheck(table)] : [],
-            .. IPAddress.IsLoopback(patient.Configuration.Address) ? [] : (IDoctorCheck[])[new FirewallCheck()],
+            .. IPAddress.IsLoopback(patient.Configuration.Address) ? [] : (IDoctorCheck[])[new AddressCheck(), new FirewallCheck()],
             .. ofPackage,
         ];
         return await Task.WhenAll(checks.Select(async check => (check.Name, await LookAsync(check, patient, cancellationToken))));

@@ -28,7 +28,8 @@ internal sealed class MembersCheck : IDoctorCheck
             .. obstacles
                 .OfType<string>()
                 .Select(obstacle =>
-                    Finding.Wrong($"{obstacle}. Start nexaloak there, and open that port in the firewalls of both servers.")
+                    Finding.Wrong($"{obstacle}. Start nexaloak there, and open that port in the firewalls of both servers. "
+                        + "If it has a new address, run 'nexaloak address set NAME=ADDRESS' on a voter.")
                 ),
             .. exits
                 .Where(exit => exit.State is "silent" or "crashed")
@@ -40,6 +41,11 @@ internal sealed class MembersCheck : IDoctorCheck
         string remark = patient.Votes && servers is null ? " The node is not running, so only the members in its configuration were tried."
             : exits.Length > 0 ? $" The fleet reports no lost contact with its exit nodes ({exits.Length})."
             : "";
+        if (patient.Votes && servers is null && problems.Length > 0)
+        {
+            problems = [.. problems, Finding.Hint($"{remark.Trim()} The fleet may know newer addresses.")];
+        }
+
         return Finding.Combine(problems) ?? Finding.Ok(voters + remark);
     }
 
