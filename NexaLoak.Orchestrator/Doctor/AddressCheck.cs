@@ -1,6 +1,6 @@
 using System.Net;
-using System.Net.NetworkInformation;
 using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Features;
 
 namespace NexaLoak.Orchestrator.Doctor;
 
@@ -40,7 +40,7 @@ internal sealed class AddressCheck : IDoctorCheck
     public Task<Finding> LookAsync(Patient patient, CancellationToken cancellationToken)
     {
         (string name, IPAddress own) = (patient.Configuration.Self.Name, patient.Configuration.Address);
-        bool isLocal = IPGlobalProperties.GetIPGlobalProperties().GetUnicastAddresses().Any(local => local.Address.Equals(own));
+        bool isLocal = LocalAddresses.Contain(new LocalAddresses().Read(), own);
         return Task.FromResult(
             Evaluate(name, own.ToString(), isLocal, patient.Status?.Servers?.FirstOrDefault(server => server.Id == name))
         );

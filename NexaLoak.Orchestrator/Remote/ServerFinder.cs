@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Fleet.Membership.Addresses;
 
 namespace NexaLoak.Orchestrator.Remote;
 
@@ -48,7 +49,8 @@ internal sealed class ServerFinder(string domain, Action<string> report)
                 && listed != server.Target.Host
                 && listed != server.AddressWithoutSsh
                 && IPAddress.TryParse(server.Target.Host, out IPAddress? host)
-                && host.IsPublicIpv4();
+                && host.AddressFamily == AddressFamily.InterNetwork
+                && AddressRanges.IsPublic(host);
             if (!hasFailed && !isOutdated)
             {
                 continue;

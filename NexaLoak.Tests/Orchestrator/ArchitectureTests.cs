@@ -32,7 +32,7 @@ public sealed partial class ArchitectureTests
             "Recovery", "Remote", "Sealing", "Up",
         ],
         ["Recovery"] = ["Configuration", "Features", "Fleet", "Hosting", "Sealing"],
-        ["Remote"] = ["Api", "Configuration", "Processes"],
+        ["Remote"] = ["Api", "Configuration", "Fleet.Membership.Addresses", "Processes"],
         ["Hosting"] = ["Api", "Compatibility", "Configuration", "Dashboard", "Features", "Fleet", "Processes", "Providers", "Sealing"],
         ["Up"] = ["Api", "Configuration", "Features", "Fleet", "Processes", "Providers", "Recovery", "Remote", "Sealing"],
         ["Demo.Emulators"] = ["Providers"],

@@ -1,5 +1,6 @@
 using System.Net;
 using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Fleet.Membership.Addresses;
 using NexaLoak.Orchestrator.Remote;
 
 namespace NexaLoak.Orchestrator.Up.Preflight;
@@ -7,8 +8,6 @@ namespace NexaLoak.Orchestrator.Up.Preflight;
 /// <summary>Finds the address at which users reach a server: a pure function.</summary>
 internal static class PublicAddress
 {
-    private static readonly IPNetwork GlobalIpv6 = IPNetwork.Parse("2000::/3");
-
     /// <summary>The named address if the server has it, else the server's own, else the named one through NAT.</summary>
     /// <exception cref="OperatorException">None of them is public.</exception>
     public static IPAddress Of(ServerFacts server) =>
@@ -34,7 +33,7 @@ internal static class PublicAddress
         bool isUsualLogin = profile.Any(known => known.Name == node.Name && known.Target.ToString() == server.Host);
         bool stays =
             server.Interfaces.Concat(server.Resolved).Contains(listed)
-            || !listed.IsPublicIpv4()
+            || !AddressRanges.IsPublic(listed)
             || (isUsualLogin && member is { State: "healthy" or "drained" } or { Through.Count: > 0 });
         return (
             listed,
@@ -45,13 +44,13 @@ internal static class PublicAddress
     }
 
     /// <summary>The server's first public IPv6 address; <c>null</c> for none.</summary>
-    public static IPAddress? Ipv6Of(ServerFacts server) => server.Addresses("address6").FirstOrDefault(GlobalIpv6.Contains);
+    public static IPAddress? Ipv6Of(ServerFacts server) => server.Addresses("address6").FirstOrDefault(AddressRanges.IsPublic);
 
     private static IPAddress? Find(ServerFacts server)
     {
         IEnumerable<IPAddress> candidates = server.GivenAddress is { } given
             ? [given]
             : server.Resolved.Intersect(server.Interfaces).Concat(server.Interfaces).Concat(server.Resolved);
-        return candidates.FirstOrDefault(AddressRanges.IsPublicIpv4);
+        return candidates.FirstOrDefault(AddressRanges.IsPublic);
     }
 }
