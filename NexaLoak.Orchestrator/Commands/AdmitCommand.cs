@@ -118,7 +118,10 @@ internal static class AdmitCommand
 
         foreach (ServerEntry server in chosen)
         {
-            string state = names.Length > 0 ? "may vote" : server.Votes ? "votes" : server.IsAdmitted ? "may vote" : "does not vote";
+            string state = names.Length > 0 ? "may vote"
+                : server.IsStandby ? "standby"
+                : server.Votes ? "votes"
+                : server.IsAdmitted ? "may vote" : "does not vote";
             await output.WriteLineAsync($"{server.Name}  {server.Address}  {state}  key {Fingerprint(server)}");
         }
 
@@ -138,7 +141,9 @@ internal static class AdmitCommand
             string[] voters = [.. servers.Where(server => server.Votes).Select(server => server.Name)];
             if (voters.Length >= FaultTolerantVoters || names.All(voters.Contains))
             {
-                return $"Voters: {string.Join(", ", voters)}.";
+                return servers.FirstOrDefault(server => server.IsStandby) is { } standby
+                    ? $"Voter: {voters.First(name => name != standby.Name)}. Standby: {standby.Name}."
+                    : $"Voters: {string.Join(", ", voters)}.";
             }
 
             if (Stopwatch.GetElapsedTime(started) > VoteTimeout)

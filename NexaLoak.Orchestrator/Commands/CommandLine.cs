@@ -122,6 +122,7 @@ internal static class CommandLine
         DnsCommand.Build(),
         SnapshotCommand.Build(),
         SnapshotCommand.BuildConfirm(),
+        TakeoverCommand.Build(),
         RecoverCommand.Build(),
         RejoinCommand.Build(),
         DemoCommand.Build(),

@@ -2,10 +2,7 @@ using System.CommandLine;
 using NexaLoak.Orchestrator.Commands.Help;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Hosting;
-using Raft.Core.Membership;
 using Raft.Core.Node.Recovery;
-using Raft.Core.Storage;
-using Raft.Storage.Faster;
 
 namespace NexaLoak.Orchestrator.Commands;
 
@@ -46,7 +43,7 @@ internal static class RecoverCommand
         NodeConfiguration node = NodeConfigurationReader.Read(arguments.GetRequiredValue(Config));
         TextWriter output = arguments.InvocationConfiguration.Output;
         bool confirmed = arguments.GetValue(Confirmed);
-        QuorumRecoveryPlan plan = await RecoverAsync(node, confirmed);
+        QuorumRecoveryPlan plan = await LocalRecovery.RecoverAsync(node, confirmed);
         await output.WriteLineAsync(Describe(node, plan));
 
         // The files that root has just written into the log's directory are not the service user's.
@@ -57,38 +54,6 @@ internal static class RecoverCommand
             ? $"Done: {node.Self.Name} is now the only member. Start it with '{start}'."
             : $"Nothing was changed. To recover, run the command again with {Consent}.");
         return confirmed ? 0 : NotConfirmed;
-    }
-
-    private static async Task<QuorumRecoveryPlan> RecoverAsync(NodeConfiguration node, bool confirmed)
-    {
-        FasterStorageOptions options = NodeServices.Storage(node);
-        if (!Directory.Exists(options.Directory))
-        {
-            throw new OperatorException($"{options.Directory} does not exist, so {node.Self.Name} has no log to recover from. "
-                + "Choose a node that has run before.");
-        }
-
-        NodeId id = node.Self.Id;
-        var alone = new ClusterConfiguration([id], addresses: [KeyValuePair.Create(id, node.Self.RaftAddress)]);
-        try
-        {
-            FasterRaftStorage storage = FasterRaftStorage.Open(options);
-            await using (storage.ConfigureAwait(false))
-            {
-                return confirmed ? await QuorumRecovery.RecoverAsync(storage, id, alone) : QuorumRecovery.Plan(storage, id, alone);
-            }
-        }
-        catch (Exception error) when (error is StorageOpenException or StorageCorruptedException or RecoveryRefusedException)
-        {
-            throw new OperatorException(error.Message, error);
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            throw new OperatorException(
-                $"{options.Directory} can't be used: {error.Message} Check the directory, its permissions and the disk.",
-                error
-            );
-        }
     }
 
     private static string Describe(NodeConfiguration node, QuorumRecoveryPlan plan) => $"""

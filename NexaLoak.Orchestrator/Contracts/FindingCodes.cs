@@ -7,5 +7,6 @@ internal static class FindingCodes
     public const string NetworkIsolated = "network_isolated";
     public const string TrafficCollapsed = "traffic_collapsed";
     public const string UpgradeUnfinished = "upgrade_unfinished";
+    public const string VoterLost = "voter_lost";
     public const string VoterNotReplaced = "voter_not_replaced";
 }

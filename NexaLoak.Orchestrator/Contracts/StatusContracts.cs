@@ -33,7 +33,7 @@ internal sealed record ServerResponse(
     string Name,
     [property: Description("Null for a member that has never reported.")] string? Address,
     string? Ipv6Address,
-    [property: OneOf("leader", "voter", "exit")] string? Role,
+    [property: OneOf("leader", "voter", "standby", "exit")] string? Role,
     [property: OneOf("unknown", "new", "healthy", "down", "silent", "crashed", "banned", "drained")] string State,
     DateTimeOffset? StateChangedAt,
     [property: Description("Whether DNS has its address.")] bool Published,

@@ -17,7 +17,7 @@ internal static class CommandGroups
         ("Networking and censorship", ["dns", "address", "countries", "ban", "probe", "containment", "relay", "entry", "edge", "mesh"]),
         ("Monitoring and troubleshooting", ["doctor", "logs", "traffic", "speed", "alerts"]),
         ("Security", ["secrets", "tokens", "audit"]),
-        ("Backup and recovery", ["snapshot", "confirm", "recover", "rejoin"]),
+        ("Backup and recovery", ["snapshot", "confirm", "takeover", "recover", "rejoin"]),
         ("Manual setup and testing", ["init", "install", "serve", "emulate"]),
         ("Help", ["help", "completion"]),
     ];

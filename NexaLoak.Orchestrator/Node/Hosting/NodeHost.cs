@@ -24,9 +24,10 @@ internal static partial class NodeHost
         string role;
         do
         {
-            (role, standing.WantsRestart) = (standing.Role, false);
+            (role, standing.WantsRestart, standing.TakeoverEpoch) = (standing.Role, false, 0);
             NodeConfiguration configuration = written.Located(new LocalAddresses());
             await RunAsync(configuration.For(standing), standing, logFormat);
+            await LocalRecovery.TakeOverAsync(configuration, standing.TakeoverEpoch);
         }
         while (standing.Role != role || standing.WantsRestart);
     }

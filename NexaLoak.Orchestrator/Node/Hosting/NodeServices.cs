@@ -43,7 +43,7 @@ internal static class NodeServices
         // Raft starts first, because controllers may call it as soon as they start.
         if (isVoter)
         {
-            AddRaft(builder.Services, configuration);
+            AddRaft(builder.Services, configuration, joins: configuration.Self.IsJoined || standing.HasChanged);
         }
 
         AddFeatures(builder.Services.AddSingleton(log), configuration, standing, clock);
@@ -68,7 +68,7 @@ internal static class NodeServices
     /// <summary>Where the node keeps its log, and how it tells it from another node's.</summary>
     public static FasterStorageOptions Storage(NodeConfiguration configuration) => new()
     {
-        Directory = Path.Combine(configuration.DataDirectory, "raft"),
+        Directory = Path.Combine(configuration.DataDirectory, Standing.LogDirectory),
         Identity = $"{configuration.Cluster}/{configuration.Self.Name}",
     };
 
@@ -167,11 +167,11 @@ internal static class NodeServices
         }
     }
 
-    private static void AddRaft(IServiceCollection services, NodeConfiguration configuration)
+    private static void AddRaft(IServiceCollection services, NodeConfiguration configuration, bool joins)
         => services
             .AddSingleton(all => CreateGate(configuration, all.GetRequiredService<FleetState>()))
             .AddSingleton<ITlsGate>(all => all.GetRequiredService<PortGate>())
-            .AddRaft(options => Describe(configuration, options))
+            .AddRaft(options => Describe(configuration, options, joins))
             .UseGrpcTransport()
             .UseFasterStorage(_ => Storage(configuration))
             .UseStateMachine<FleetState>();
@@ -181,11 +181,11 @@ internal static class NodeServices
         [.. configuration.Members.Select(member => member.Raft.Address)],
         () => state.View.Fleet);
 
-    private static void Describe(NodeConfiguration configuration, RaftHostOptions options)
+    private static void Describe(NodeConfiguration configuration, RaftHostOptions options, bool joins)
     {
         options.ClusterId = configuration.Cluster;
         options.NodeId = configuration.Self.Id.Value;
-        options.Join = configuration.Self.IsJoined;
+        options.Join = joins;
         foreach (MemberConfiguration member in configuration.Members)
         {
             options.Peers.Add(member.Id.ToString(), member.SeedAddress);

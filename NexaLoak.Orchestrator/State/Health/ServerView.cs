@@ -18,6 +18,9 @@ internal readonly partial struct ServerView(FleetData fleet, FleetNode node)
         : fleet.Membership.Votes(node) ? ServerRole.Voter
         : ServerRole.Exit;
 
+    /// <summary>The server has the role of a voter, but no vote: it is the second of two members.</summary>
+    public bool IsStandby => fleet.Membership.Standby == node.RaftId;
+
     /// <summary>The most serious thing that is known about the server.</summary>
     public NodeCondition Condition =>
         HasCrashed ? NodeCondition.Crashed

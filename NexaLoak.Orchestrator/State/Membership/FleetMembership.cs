@@ -10,8 +10,14 @@ internal sealed record FleetMembership
     /// <summary>Before the fleet has said anything about it: all registered servers vote.</summary>
     public static FleetMembership None { get; } = new();
 
-    /// <summary>Raft ids of the servers that vote; empty before the fleet has said who does.</summary>
+    /// <summary>Raft ids of the voters and the <see cref="Standby"/>; empty before the fleet has named them.</summary>
     public ImmutableSortedSet<ulong> Voters { get; init; } = [];
+
+    /// <summary>
+    /// The Raft ID of the second of two members; 0 for none. It is a Raft learner, so it is part of no quorum. In every other respect it
+    /// is a voter: it has the state and the secrets, serves the API, and is trusted as much.
+    /// </summary>
+    public ulong Standby { get; init; }
 
     /// <summary>The highest Raft id that was given to a server that joined, or that left.</summary>
     public ulong HighestId { get; init; }
@@ -31,7 +37,7 @@ internal sealed record FleetMembership
     /// <summary>Names of servers that a backup has brought back, and that hear nothing until the operator says that they are still his.</summary>
     public ImmutableSortedSet<string> Unconfirmed { get; init; } = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
 
-    /// <summary>Whether a registered server votes.</summary>
+    /// <summary>Whether a registered server is a voter or the <see cref="Standby"/>.</summary>
     public bool Votes(FleetNode node) => Voters.IsEmpty || Voters.Contains(node.RaftId);
 
     /// <summary>Whether a seized voter held the keys of a server that was ordered at a time.</summary>
@@ -45,7 +51,7 @@ internal sealed record FleetMembership
             return null;
         }
 
-        var record = new MembershipRecord { HighestId = HighestId };
+        var record = new MembershipRecord { HighestId = HighestId, Standby = Standby };
         record.Voters.AddRange(Voters);
         record.Offers.AddRange(Offers.Select(offer => offer.Value.ToRecord(offer.Key)));
         record.Admissions.AddRange(Admissions.Select(admission => admission.Value.ToRecord(admission.Key)));
@@ -60,6 +66,7 @@ internal sealed record FleetMembership
     public static FleetMembership From(MembershipRecord? record) => record is null ? None : new FleetMembership
     {
         Voters = [.. record.Voters],
+        Standby = record.Standby,
         HighestId = record.HighestId,
         Offers = None.Offers.AddRange(record.Offers.Select(offer => KeyValuePair.Create(Convert.ToHexStringLower(offer.SecretHash.Span), JoinOffer.From(offer)))),
         Admissions = None.Admissions.AddRange(record.Admissions.Select(admission => KeyValuePair.Create(admission.Node, Admission.From(admission)))),

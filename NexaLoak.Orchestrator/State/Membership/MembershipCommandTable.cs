@@ -39,6 +39,7 @@ internal static class MembershipCommandTable
             FromVoter(Kind.RemoveNode, (fleet, command, origin) => LeaveCommands.Remove(fleet, command.RemoveNode, origin)),
             FromLeader(Kind.ForgetNode, (fleet, command, origin) => LeaveCommands.Forget(fleet, command.ForgetNode, origin)),
             FromLeader(Kind.SetVoters, (fleet, command, origin) => MembershipCommands.SetVoters(fleet, command.SetVoters, origin)),
+            FromLeader(Kind.SetMembers, (fleet, command, origin) => Standbys.SetMembers(fleet, command.SetMembers, origin)),
             FromVoter(Kind.AdmitNodes, (fleet, command, _) => MembershipCommands.Admit(fleet, command.AdmitNodes)),
             FromLeader(Kind.SummonNode, (fleet, command, origin) => MembershipCommands.Summon(fleet, command.SummonNode, origin)),
             FromVoter(Kind.ConfirmNodes, (fleet, command, _) => MembershipCommands.Confirm(fleet, command.ConfirmNodes)),

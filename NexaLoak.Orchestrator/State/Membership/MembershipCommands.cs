@@ -51,7 +51,7 @@ internal static class MembershipCommands
     }
 
     /// <summary>The leader tells who votes.</summary>
-    public static Transition SetVoters(FleetData fleet, SetVoters voters, CommandOrigin origin)
+    public static Transition SetVoters(FleetData fleet, SetVoters voters, CommandOrigin origin, ulong standby = 0)
     {
         ImmutableSortedSet<ulong> ids = [.. voters.RaftIds];
         if (ids.IsEmpty || ids.Contains(0) || ids.Count > FleetLimits.Nodes)
@@ -61,7 +61,10 @@ internal static class MembershipCommands
 
         FleetData next = fleet with
         {
-            Membership = fleet.Membership with { Voters = ids, HighestId = Math.Max(fleet.Membership.HighestId, ids.Max) },
+            Membership = fleet.Membership with
+            {
+                Voters = ids, Standby = standby, HighestId = Math.Max(fleet.Membership.HighestId, ids.Max),
+            },
             Nodes = fleet.Nodes.SetItems(fleet.Nodes
                 .Where(node => node.Value.SummonedUnixMs != 0 && ids.Contains(node.Value.RaftId))
                 .Select(node => KeyValuePair.Create(node.Key, node.Value with { SummonedUnixMs = 0 }))),
@@ -69,8 +72,9 @@ internal static class MembershipCommands
 
         // The first time nobody's vote is news.
         ImmutableSortedSet<ulong> before = fleet.Membership.Voters.IsEmpty ? ids : fleet.Membership.Voters;
-        next = Tell(KeepAdmitted(next, before.Except(ids)), ids.Except(before), IncidentKind.VoteGiven);
-        return Transition.Accepted(Tell(next, before.Except(ids), IncidentKind.VoteTaken));
+        (ImmutableSortedSet<ulong> voted, ImmutableSortedSet<ulong> vote) = (before.Remove(fleet.Membership.Standby), ids.Remove(standby));
+        next = Tell(KeepAdmitted(next, before.Except(ids)), vote.Except(voted), IncidentKind.VoteGiven);
+        return Transition.Accepted(Tell(next, voted.Except(vote), IncidentKind.VoteTaken));
 
         FleetData Tell(FleetData told, ImmutableSortedSet<ulong> changed, IncidentKind kind) => changed
             .Select(fleet.NodeByRaftId)

@@ -25,16 +25,26 @@ internal static class Restoration
         FleetData left = lost.Aggregate(alone, (state, node) => LeaveCommands.Forget(
             state with { Nodes = state.Nodes.SetItem(node.Name, node with { RemovalDueUnixMs = 1 }) }, new ForgetNode { Name = node.Name }, origin).Fleet);
         left = lost.Aggregate(left, (state, node) => Leaks.NoteDeparture(state, LeaveCommands.Access(fleet, node, nowUnixMs)));
-        return WebhookCommands.AfterRestore(left, nowUnixMs) with
+        return SkipLostNumbers(left, nowUnixMs) with
         {
             // A promotion in progress would give the new state key to a server that is not confirmed yet.
             Nodes = left.Nodes.SetItems(left.Nodes.Select(node => KeyValuePair.Create(node.Key, node.Value with { SummonedUnixMs = 0 }))),
             Machines = DeletionRules.AfterRestore(left),
 
-            // Exit nodes still report traffic by the numbers of users who were added after the backup, so no new user may get those.
-            // The time also exceeds the numbers that were given after an earlier restore of the same backup.
-            Users = left.Users with { NumbersGiven = Math.Max(left.Users.NumbersGiven, (ulong)nowUnixMs) },
-            Membership = left.Membership with { HighestId = Math.Max(left.Membership.HighestId, voter), Unconfirmed = FleetMembership.None.Unconfirmed.Union(left.Nodes.Keys) },
+            Membership = left.Membership with
+            {
+                Standby = 0,
+                HighestId = Math.Max(left.Membership.HighestId, voter),
+                Unconfirmed = FleetMembership.None.Unconfirmed.Union(left.Nodes.Keys),
+            },
         };
     }
+
+    /// <summary>Keeps a state that has lost changes from reusing the numbers of their users and webhook events.</summary>
+    public static FleetData SkipLostNumbers(FleetData fleet, long nowUnixMs) => WebhookCommands.AfterRestore(fleet, nowUnixMs) with
+    {
+        // Servers still report traffic by the numbers of lost users. The time also exceeds the numbers that were given after an earlier
+        // restore of the same backup.
+        Users = fleet.Users with { NumbersGiven = Math.Max(fleet.Users.NumbersGiven, (ulong)nowUnixMs) },
+    };
 }

@@ -12,9 +12,10 @@ public sealed class NoLeaderTests
     [Test]
     public async Task Writes_are_retryable_and_reads_are_marked_as_stale()
     {
-        await using EmbeddedFleet fleet = await EmbeddedFleet.StartAsync(voters: 2);
+        await using EmbeddedFleet fleet = await EmbeddedFleet.StartAsync(voters: 3);
         ApiClient api = fleet.Connect();
         await fleet.StopNodeAsync(1);
+        await fleet.StopNodeAsync(2);
         await Eventually.HoldsAsync(async () => (await api.SendAsync("GET", "readyz")).Status == 503, "the voter has no leader");
 
         ApiReply[] replies = await Task.WhenAll(

@@ -55,7 +55,7 @@ public sealed class OperationTourTests
         }
     }
 
-    // These need WireGuard, HAProxy, an engine or an exit node. Their tours show the refusal.
+    // These need WireGuard, HAProxy, an engine, an exit node or a lost voter. Their tours show the refusal.
     private static string[] NeedMoreServers =>
         [
             "enableDashboard",
@@ -69,6 +69,7 @@ public sealed class OperationTourTests
             "setAdminName",
             "setMeshRoutes",
             "setPublicAddress",
+            "takeOver",
             "updateSuspect",
         ];
 

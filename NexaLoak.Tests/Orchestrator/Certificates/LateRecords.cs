@@ -14,6 +14,9 @@ internal sealed class LateRecords(ITextRecords records, EmulatedZone zone, TimeS
 
     public override long GetTimestamp() => _clock.GetTimestamp();
 
+    public Task<IReadOnlyList<string>> ReadAsync(string name, string purpose, CancellationToken cancellationToken) =>
+        records.ReadAsync(name, purpose, cancellationToken);
+
     public async Task SetAsync(string name, string purpose, IReadOnlyCollection<string> texts, CancellationToken cancellationToken)
     {
         await records.SetAsync(name, purpose, texts, cancellationToken);

@@ -59,7 +59,8 @@ internal static class MembershipCommandGenerator
         from flag in Gen.Elements(true, false)
         select kind switch
         {
-            0 or 1 => new Command { SetVoters = new SetVoters { RaftIds = { ids } } },
+            1 => new Command { SetMembers = new SetMembers { RaftIds = { ids }, Standby = flag ? 2UL : 0 } },
+            0 => new Command { SetVoters = new SetVoters { RaftIds = { ids } } },
             2 => new Command { AdmitNodes = new AdmitNodes { Admissions = { new AdmissionRecord { Node = name, Certificate = "c", Revocation = "r" } } } },
             3 => new Command
             {

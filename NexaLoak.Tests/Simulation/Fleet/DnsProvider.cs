@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Features.ControlChannel.Takeovers;
 using NexaLoak.Orchestrator.Features.Dns;
 using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Providers.Dns;
@@ -39,7 +40,20 @@ internal sealed class DnsProvider(World world, Server caller, IProviderToken tok
     {
         Connect();
         RequireZone(name);
+        TakeoverCheck.OnChange(world, caller, "a TXT record");
+        world.Texts[(name, purpose)] = [.. texts];
+        if (purpose == TakeoverRecord.Purpose)
+        {
+            world.After(TimeSpan.FromSeconds(1), () => world.AnnouncedEpoch = TakeoverClaim.Parse(texts.Single())!.Epoch);
+        }
+
         return Task.CompletedTask;
+    }
+
+    public Task<IReadOnlyList<string>> ReadAsync(string name, string purpose, CancellationToken cancellationToken)
+    {
+        Connect();
+        return Task.FromResult<IReadOnlyList<string>>(world.Texts.GetValueOrDefault((name, purpose), []));
     }
 
     public Task AssignAsync(string address, RecordOwner owner, CancellationToken cancellationToken) =>
@@ -109,6 +123,7 @@ internal sealed class DnsProvider(World world, Server caller, IProviderToken tok
     private Task Write(Action write)
     {
         Connect();
+        TakeoverCheck.OnChange(world, caller, "an address record");
         write();
         world.Change();
         return world.Faults.Has(FaultKind.DnsLosesAnswers)

@@ -58,6 +58,7 @@ internal sealed class FaultInjector(World world, UserModel users, OperatorModel 
             FaultKind.RecordDeleted when world.Records.Count > 1 => Once(fault, "", () =>
                 world.Records.RemoveAt(fault.Pick % world.Records.Count)
             ),
+            FaultKind.Takeover when world.Log is { Standby: not null, Leader: { } voter } => () => LoseVoter(fault, voter),
             FaultKind.Election => Once(fault, "", () => world.Log.Depose()),
             FaultKind.LeaderDiesMidway => Once(fault, "is armed", () => world.Log.ProposalsUntilDeath = 1 + (fault.Pick % 30)),
             _ => null,
@@ -184,6 +185,24 @@ internal sealed class FaultInjector(World world, UserModel users, OperatorModel 
             faults.End(fault.Kind);
             onEnd?.Invoke();
         });
+    }
+
+    /// <summary>The voter is down, cut off, or back before its network. The operator takes over soon.</summary>
+    private void LoseVoter(Fault fault, Server voter)
+    {
+        (bool isDown, bool isCutOff) = fault.Variant((true, false), (false, true), (true, true));
+        TimeSpan reaction = TimeSpan.FromSeconds(30 + (fault.Pick % 300));
+        if (isDown)
+        {
+            Reboot(fault with { Kind = FaultKind.Crash, Duration = reaction + (fault.Duration / 2) }, voter);
+        }
+
+        if (isCutOff)
+        {
+            Begin(fault with { Kind = FaultKind.Partition, Duration = reaction + fault.Duration }, voter.Faults, voter.Name);
+        }
+
+        world.After(reaction, () => admin.TryTakeOver());
     }
 
     private void Reboot(Fault fault, Server server)

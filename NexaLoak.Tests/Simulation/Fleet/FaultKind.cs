@@ -16,6 +16,7 @@ internal enum FaultKind
     ClockJump,
     Election,
     LeaderDiesMidway,
+    Takeover,
     Ban,
     ObserverOutage,
     AuthorityOutage,

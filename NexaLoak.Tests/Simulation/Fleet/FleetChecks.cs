@@ -86,6 +86,7 @@ internal sealed class FleetChecks(World world, UserModel users, UserApps apps, O
         }
 
         Watch(_upgrades.Find());
+        Watch(TakeoverCheck.Find(world));
         if (world.Log.Leader is { Process: { } node } leader)
         {
             CheckStatus(node);

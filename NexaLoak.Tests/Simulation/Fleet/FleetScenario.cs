@@ -60,6 +60,9 @@ internal sealed record FleetScenario(int Seed, int Days, int Servers)
             Spares = random.Next(4) == 0 ? 4 : 2,
         };
         FaultKind[] kinds = [.. Enum.GetValues<FaultKind>().Where(_ => random.Next(2) == 0), .. Common, .. Packages];
+
+        // Only a fleet of two has a standby for long.
+        kinds = scenario.Servers == 2 ? [.. kinds, .. Enumerable.Repeat(FaultKind.Takeover, kinds.Length / 4)] : kinds;
         List<Fault> faults = random.Next(3) == 0 ? [DrawForFounding(random)] : [];
         for (var at = TimeSpan.FromHours(6); at.TotalDays < days; at += TimeSpan.FromDays(2 * DaysBetweenEpisodes * random.NextDouble()))
         {

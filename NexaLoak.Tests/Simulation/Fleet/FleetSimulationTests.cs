@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Features.ControlChannel.Takeovers;
 using NexaLoak.Orchestrator.Features.Membership.Leadership;
 using NexaLoak.Orchestrator.Protos;
 using NUnit.Framework;
@@ -46,6 +47,7 @@ internal sealed class FleetSimulationTests
         nameof(EndRollout),
         nameof(RequestEngine),
         AccessCheck.OldLinksWork,
+        TakeoverOperations.TakeOver.Id,
     ];
 
     private static IEnumerable<int> SmallFleetSeeds => Enumerable.Range(FixedSeeds + 1, SeedCount.Of(4));
@@ -116,6 +118,21 @@ internal sealed class FleetSimulationTests
 
         Assert.That(result.Violation, Is.Null, result.Describe());
         Assert.That(result.Seen, Does.Contain(nameof(ScaleDown)));
+    }
+
+    /// <summary>The second voter is only cut off, and has a takeover record of its own to maintain.</summary>
+    [Test]
+    [Long]
+    public void Two_servers_take_over_from_each_other()
+    {
+        var first = new Fault(TimeSpan.FromHours(7), FaultKind.Takeover, FaultTarget.Any, 2_000, TimeSpan.FromHours(1), IsPermanent: false);
+        Fault second = first with { At = TimeSpan.FromHours(14), Pick = 1_000 };
+        FleetResult result = FleetRun.Run(new FleetScenario(Seed: 1, Days: 1, Servers: 2) { HasCloud = false, Faults = [first, second] });
+        Assert.That(result.Violation, Is.Null, result.Describe());
+        Assert.That(
+            result.Timeline.Count(line => line.At.Days == 0 && line.Text.Contains("takes over", StringComparison.Ordinal)),
+            Is.EqualTo(2)
+        );
     }
 
     /// <summary>Exit nodes restart, and repeat their last report to a fleet that was restored from an earlier backup.</summary>

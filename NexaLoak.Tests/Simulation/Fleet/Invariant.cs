@@ -11,6 +11,8 @@ internal enum Invariant
     OnePackageStopsOneServer,
     UpgradeEnds,
     LeaderReadsSecrets,
+    OldVoterYields,
+    NeverTwoVoters,
     CertificateIsRenewed,
     WaitsEnd,
     RelaysRecover,

@@ -9,6 +9,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.ControlChannel;
+using NexaLoak.Orchestrator.Features.ControlChannel.Takeovers;
 using NexaLoak.Orchestrator.Features.Health;
 using NexaLoak.Orchestrator.Features.Membership.Registration;
 using NexaLoak.Orchestrator.Features.Secrets;
@@ -92,7 +93,9 @@ internal static class NodeEnvironment
         var network = new ServerNetwork(world, server);
         services
             .RemoveAll<VoterCalls>()
-            .Use<IRaft>(_ => new SimulatedRaft(world, server))
+            .Use<IRaft>(all => isVoter ? new FencedRaft(all.GetRequiredService<TakeoverFence>()) : new SimulatedRaft(world, server))
+            .Use(all => ActivatorUtilities.CreateInstance<TakeoverFence>(all, new SimulatedRaft(world, server)))
+            .Use<IMemberHistories>(_ => new HistoryCalls(world, server))
             .Use(_ => server.Replica)
             .Use(_ => world.Log.Contacts)
             .Use<IVoterClocks>(_ => network)

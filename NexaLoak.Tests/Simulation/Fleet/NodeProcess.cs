@@ -4,6 +4,7 @@ using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Features;
+using NexaLoak.Orchestrator.Features.ControlChannel.Takeovers;
 using NexaLoak.Orchestrator.Features.Traffic;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Hosting;
@@ -66,6 +67,11 @@ internal sealed class NodeProcess
 
     public TrafficBook Book { get; }
 
+    private ulong? LeadingTerm =>
+        _server.Fork is { Leads: true } fork ? fork.Term
+        : _world.Log.Leader == _server ? _world.Log.Term
+        : null;
+
     public T Get<T>()
         where T : notnull => Services.GetRequiredService<T>();
 
@@ -99,10 +105,17 @@ internal sealed class NodeProcess
     public void Lead()
     {
         StepDownIfDeposed();
-        _term = _world.Log.Term;
-        foreach (ControllerDriver driver in _leading.TakeWhile(_ => _world.Log.Leader == _server))
+        // A leader's controllers start after a read barrier, which fails while the node is fenced.
+        if (Get<TakeoverFence>().IsClosed)
         {
-            driver.Step(_term.Value);
+            Resume();
+            return;
+        }
+
+        _term = LeadingTerm;
+        foreach (ControllerDriver driver in _leading.TakeWhile(_ => LeadingTerm is not null))
+        {
+            driver.Step(_term!.Value);
         }
 
         Resume();
@@ -125,7 +138,7 @@ internal sealed class NodeProcess
 
     private void StepDownIfDeposed()
     {
-        if (_term is { } term && (_world.Log.Leader != _server || term != _world.Log.Term))
+        if (_term is { } term && term != LeadingTerm)
         {
             Array.ForEach(_leading, driver => driver.StepDown(term));
             _term = null;

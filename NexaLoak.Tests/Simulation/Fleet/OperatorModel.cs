@@ -4,6 +4,7 @@ using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features;
+using NexaLoak.Orchestrator.Features.ControlChannel.Takeovers;
 using NexaLoak.Orchestrator.Features.Edge;
 using NexaLoak.Orchestrator.Features.Membership.Leaving;
 using NexaLoak.Orchestrator.Features.Provisioning;
@@ -150,7 +151,7 @@ internal sealed class OperatorModel(World world, UserModel users, UserApps apps,
         Backup backup = _backups[^(1 + (age % _backups.Count))];
         (FleetData fleet, _, ulong term, TimeSpan at) = backup;
         IEnumerable<string> names = world.Fleet.Names.Served;
-        foreach (Server lost in world.Log.Voters)
+        foreach (Server lost in world.Log.Voters.Concat(world.Servers.Where(server => server.Fork is not null)))
         {
             lost.Stop(isFinal: true);
         }
@@ -161,17 +162,41 @@ internal sealed class OperatorModel(World world, UserModel users, UserApps apps,
         world.Log.Elect();
         world.Log.Exchange();
         voter.Process!.Follow();
-        users.FollowRestore(at);
+        FollowLoss(fleet, at, names);
+        BeginHistory();
+    }
 
-        // A stated loss: the backup may lack a change that the apps have followed since.
-        if (api.ChangedAt >= at || fleet.VpnRollout.IsActive || !fleet.Names.Served.SetEquals(names))
+    /// <summary>Takes over on a server whose status advises it.</summary>
+    public bool TryTakeOver()
+    {
+        if (
+            world.Log.Voters.FirstOrDefault(AdvisesTakeover) is not { Process: { } node } member
+            || !Try(
+                TakeoverOperations.TakeOver.RunAsync(
+                    new EmptyRequest(),
+                    Internals.Request(node.Services, isDryRun: false, CancellationToken.None)
+                )
+            )
+        )
         {
-            apps.Reinstall();
+            return false;
         }
 
-        _backups.Clear();
-        BackUpNow();
-        (Wanted, _owesScaling) = (null, true);
+        (FleetView lost, FleetView kept, TimeSpan heardAt) = (world.Log.State.View, member.Replica.View, member.ReceivedAt);
+        world.Disturb($"the operator takes over on {member.Name}, which loses {lost.AppliedIndex - kept.AppliedIndex} entries");
+        world.Seen.Add(TakeoverOperations.TakeOver.Id);
+        world.Log.TakeOver(member, node.Get<Standing>().TakeoverEpoch);
+        member.Restart();
+        world.Log.Elect();
+        world.Log.Exchange();
+        member.Process!.Follow();
+        if (kept.AppliedIndex < lost.AppliedIndex)
+        {
+            FollowLoss(kept.Fleet, heardAt, lost.Fleet.Names.Served);
+        }
+
+        BeginHistory();
+        return true;
     }
 
     /// <summary>Only the operator ends a ban that the operator has confirmed and no observer has seen.</summary>
@@ -197,12 +222,36 @@ internal sealed class OperatorModel(World world, UserModel users, UserApps apps,
             DoChores();
         }
         else if (
-            2 * world.Log.Voters.Count(voter => !voter.IsGone) <= world.Log.Voters.Count
-            || world.Log.Voters.All(voter => voter.IsGone || voter is { Process: not null, ReadsSecrets: false })
+            !TryTakeOver()
+            && (
+                2 * world.Log.Electors.Count(voter => !voter.IsGone) <= world.Log.Electors.Count()
+                || world.Log.Voters.All(voter => voter.IsGone || voter is { Process: not null, ReadsSecrets: false })
+            )
         )
         {
             Restore(age: 0);
         }
+    }
+
+    private static bool AdvisesTakeover(Server server) =>
+        server.CanTalk
+        && server.Process!.Get<StatusReader>().Summarize().Verdict.You.Contains("'nexaloak takeover'", StringComparison.Ordinal);
+
+    /// <summary>A stated loss: the state of an earlier time may lack a change that the apps have followed since.</summary>
+    private void FollowLoss(FleetData kept, TimeSpan at, IEnumerable<string> names)
+    {
+        users.FollowRestore(at);
+        if (api.ChangedAt >= at || kept.VpnRollout.IsActive || !kept.Names.Served.SetEquals(names))
+        {
+            apps.Reinstall();
+        }
+    }
+
+    private void BeginHistory()
+    {
+        _backups.Clear();
+        BackUpNow();
+        (Wanted, _owesScaling) = (null, true);
     }
 
     private Server AddOwnVoter(ulong raftId)

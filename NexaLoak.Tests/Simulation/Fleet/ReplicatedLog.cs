@@ -31,7 +31,13 @@ internal sealed class ReplicatedLog(World world)
     /// <summary>The leader's node, if it can answer the operator and the users.</summary>
     public NodeProcess? ReadyLeader => Leader is { IsConnected: true, ReadsSecrets: true } ? Leader.Process : null;
 
+    /// <summary>The voters and the standby.</summary>
     public IReadOnlyList<Server> Voters { get; private set; } = [];
+
+    public Server? Standby { get; private set; }
+
+    /// <summary>The members that count toward a quorum.</summary>
+    public IEnumerable<Server> Electors => Voters.Where(voter => voter != Standby);
 
     public ClusterConfiguration Configuration { get; private set; } = ClusterConfiguration.Empty;
 
@@ -49,18 +55,19 @@ internal sealed class ReplicatedLog(World world)
     /// <summary>A hash of the time, kind and proposer of each accepted command. Their content includes random keys.</summary>
     public int History { get; private set; }
 
-    private bool HasMajority => 2 * Voters.Count(voter => voter.CanTalk) > Voters.Count;
+    private bool HasMajority => 2 * Electors.Count(voter => voter.CanTalk) > Electors.Count();
 
-    public void SetVoters(IEnumerable<Server> voters)
+    public void SetVoters(IEnumerable<Server> voters, Server? standby = null)
     {
-        Voters = [.. voters];
+        (Voters, Standby) = ([.. voters], standby);
         foreach (Server voter in Voters)
         {
             voter.TakeRole(isVoter: true);
         }
 
         Configuration = new ClusterConfiguration(
-            Voters.Select(voter => new NodeId(voter.RaftId)),
+            Electors.Select(voter => new NodeId(voter.RaftId)),
+            learners: standby is null ? [] : [new NodeId(standby.RaftId)],
             addresses: Voters.Select(voter => KeyValuePair.Create(new NodeId(voter.RaftId), $"https://voter{voter.RaftId}.invalid:7400"))
         );
         world.Change();
@@ -81,7 +88,7 @@ internal sealed class ReplicatedLog(World world)
         }
         else if (Leader is null && HasMajority)
         {
-            Server[] candidates = [.. Voters.Where(voter => voter.CanTalk)];
+            Server[] candidates = [.. Electors.Where(voter => voter.CanTalk)];
             Leader =
                 _successor is not null && candidates.Contains(_successor) ? _successor : candidates[world.Random.Next(candidates.Length)];
             (Term, ElectedAt, _successor) = (Term + 1, world.Now, null);
@@ -100,7 +107,7 @@ internal sealed class ReplicatedLog(World world)
             bool isVoter = Voters.Contains(server);
             bool isHeard =
                 Leader is not null
-                && server.Process is not null
+                && server is { Process: not null, Fork: null }
                 && !server.Faults.Has(FaultKind.Partition)
                 && (server.CanTalk || (isVoter && server.Faults.Has(FaultKind.OneWayPartition)));
             bool isMember = isHeard && (isVoter || server.Member is not null);
@@ -154,6 +161,17 @@ internal sealed class ReplicatedLog(World world)
         byte[] snapshot = FleetSnapshotCodec.Encode(new FleetView(++_index, restored)).ToByteArray();
         Load(State, snapshot);
         Load(_twin, snapshot);
+    }
+
+    /// <summary>Continues with the state that a member has received, as 'nexaloak takeover' does. The other one keeps its own.</summary>
+    public void TakeOver(Server member, ulong epoch)
+    {
+        foreach (Server former in Voters.Where(voter => voter != member))
+        {
+            former.Fork = new ForkedLog(world, former, Term, Configuration);
+        }
+
+        Restore(member.Replica.View.Fleet, (epoch - 1) * QuorumRecovery.TermGap, member);
     }
 
     public void CheckSnapshot()

@@ -49,6 +49,9 @@ internal sealed class Server(World world, int number)
     /// <summary>The state as this server last received it.</summary>
     public FleetState Replica { get; } = new();
 
+    /// <summary>Its own log, from a takeover by its standby until it gives up its vote.</summary>
+    public ForkedLog? Fork { get; set; }
+
     public DeliveredSecrets Delivered { get; } = new();
 
     /// <summary>Its data directory.</summary>
@@ -75,6 +78,8 @@ internal sealed class Server(World world, int number)
 
     /// <summary>The last step that began without <see cref="ServesLatest"/>.</summary>
     public TimeSpan TroubledAt { get; set; } = world.Now;
+
+    public TimeSpan ReceivedAt { get; private set; }
 
     public TimeSpan? HeardAt { get; set; }
 
@@ -147,6 +152,7 @@ internal sealed class Server(World world, int number)
     {
         if (!IsGone && RaftId != 0 && !Faults.Has(FaultKind.Crash) && Installer.Defect is not PackageDefect.DoesNotStart)
         {
+            Fork = Fork is not null && Standing.Votes ? Fork : null;
             Process ??= new NodeProcess(world, this);
         }
     }
@@ -191,6 +197,7 @@ internal sealed class Server(World world, int number)
         if (Replica.View != view && !HasAsExitNode(FaultKind.UpdatesStall))
         {
             Internals.ViewOf(Replica) = view;
+            ReceivedAt = world.Now;
             Internals.AnnouncementsOf(Replica) = world.Log.State.Announcements;
             _hasConfig = view.Fleet.DocumentOn(Name).Version > 0;
             _hasBadConfig = VpnTemplates.IsBroken(view.Fleet.DocumentOn(Name).Text) || EngineModel.IsBroken(view.Fleet.EngineOn(Name));

@@ -12,7 +12,7 @@ internal sealed class SimulatedRaft(World world, Server server) : IRaft
 {
     public NodeId Id => new(server.RaftId);
 
-    public RaftStatus Status => Log.StatusOf(server);
+    public RaftStatus Status => server.Fork?.Status ?? Log.StatusOf(server);
 
     public Task Completion => throw new NotSupportedException();
 
@@ -24,6 +24,11 @@ internal sealed class SimulatedRaft(World world, Server server) : IRaft
 
     public ValueTask<ProposalResult> ProposeAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken = default)
     {
+        if (server.Fork is { Leads: true } fork)
+        {
+            return ValueTask.FromResult(fork.Commit(command));
+        }
+
         Require(Log.Leader == server);
         if (Log.ProposalsUntilDeath == 0 || --Log.ProposalsUntilDeath > 0)
         {
@@ -42,6 +47,11 @@ internal sealed class SimulatedRaft(World world, Server server) : IRaft
 
     public ValueTask<ProposalResult> ForwardAsync(ReadOnlyMemory<byte> command, CancellationToken cancellationToken = default)
     {
+        if (server.Fork is { Leads: true } fork)
+        {
+            return ValueTask.FromResult(fork.Commit(command));
+        }
+
         Require(server.IsConnected);
         ProposalResult result = Log.Commit(command);
         server.Receive();
@@ -51,6 +61,12 @@ internal sealed class SimulatedRaft(World world, Server server) : IRaft
     /// <summary>An exit node's report goes through a voter, which wraps it and stamps it with its own time.</summary>
     public bool TryForward(ReadOnlyMemory<byte> command)
     {
+        if (server.Fork is { Leads: true } fork)
+        {
+            fork.Commit(command);
+            return true;
+        }
+
         if (!server.IsConnected)
         {
             return false;
@@ -71,6 +87,11 @@ internal sealed class SimulatedRaft(World world, Server server) : IRaft
 
     public ValueTask ReadBarrierAsync(ReadConsistency consistency, CancellationToken cancellationToken = default)
     {
+        if (server.Fork is { Leads: true })
+        {
+            return ValueTask.CompletedTask;
+        }
+
         Require(consistency == ReadConsistency.Leader ? Log.Leader == server : server.IsConnected);
         server.Receive();
         return ValueTask.CompletedTask;
@@ -80,7 +101,7 @@ internal sealed class SimulatedRaft(World world, Server server) : IRaft
     {
         Require(Log.Leader == server);
         Log.Depose(
-            Log.Voters.FirstOrDefault(voter => voter != server && voter.IsConnected && (target.IsNone || voter.RaftId == target.Value))
+            Log.Electors.FirstOrDefault(voter => voter != server && voter.IsConnected && (target.IsNone || voter.RaftId == target.Value))
                 ?? throw new LeadershipTransferException("No such voter answers.")
         );
         world.Seen.Add(nameof(LeadershipTransfer));
@@ -95,19 +116,25 @@ internal sealed class SimulatedRaft(World world, Server server) : IRaft
     {
         Require(Log.Leader == server);
         List<Server> voters = [.. Log.Voters];
+        Server? standby = Log.Standby;
         foreach (ConfigurationOperation operation in change.Operations)
         {
-            voters.RemoveAll(voter => voter.RaftId == operation.Id.Value);
-            if (operation.Kind == ConfigurationOperationKind.AddVoter)
+            Server? member = voters.Find(voter => voter.RaftId == operation.Id.Value);
+            voters.RemoveAll(voter => voter == member);
+            standby = standby == member ? null : standby;
+            if (operation.Kind != ConfigurationOperationKind.Remove)
             {
+                bool isLearner = operation.Kind == ConfigurationOperationKind.AddLearner;
                 voters.Add(
-                    world.Servers.Find(other => other.RaftId == operation.Id.Value && other.IsConnected)
-                        ?? throw new MembershipChangeException(default, "The new voter does not catch up.")
+                    (isLearner ? member : null)
+                        ?? world.Servers.Find(other => other.RaftId == operation.Id.Value && other.IsConnected)
+                        ?? throw new MembershipChangeException(default, "The new member does not catch up.")
                 );
+                standby = isLearner ? voters[^1] : standby;
             }
         }
 
-        Log.SetVoters(voters);
+        Log.SetVoters(voters, standby);
         return ValueTask.FromResult(Log.Configuration);
     }
 

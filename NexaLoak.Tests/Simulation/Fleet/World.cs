@@ -73,6 +73,12 @@ internal sealed class World : IDisposable
     /// <summary>The version of the engine that the servers' package managers have installed.</summary>
     public string InstalledEngine { get; set; } = EngineModel.VersionOf(0, isBroken: false);
 
+    /// <summary>The TXT records, by name and purpose.</summary>
+    public Dictionary<(string Name, string Purpose), string[]> Texts { get; } = [];
+
+    /// <summary>The latest epoch that has been in the takeover record for the second that a node may cache it.</summary>
+    public ulong AnnouncedEpoch { get; set; }
+
     public ActiveFaults Faults { get; } = new();
 
     public List<(TimeSpan At, string Text)> Timeline { get; } = [];
@@ -115,6 +121,7 @@ internal sealed class World : IDisposable
         Servers.ForEach(server => server.Process?.Follow());
         report?.Invoke();
         Log.Leader?.Process?.Lead();
+        Servers.FindAll(server => server.Fork is { Leads: true }).ForEach(server => server.Process?.Lead());
     }
 
     public List<DomainRecord> RecordsOf(string name) => _records.GetValueOrDefault(name) ?? (_records[name] = []);

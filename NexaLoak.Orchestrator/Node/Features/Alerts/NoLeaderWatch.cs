@@ -47,7 +47,9 @@ internal sealed class NoLeaderWatch(
             await messenger.TellAsync(
                 plan,
                 $"{self.Name} reports that the cluster has no leader. DNS records stay unchanged, and running servers keep serving. "
-                    + "Bring a majority of the voters back online.",
+                    + (status.Configuration.Learners.Contains(status.Id)
+                    ? $"Bring the voter back online, or run 'nexaloak takeover' on {self.Name}."
+                    : "Bring a majority of the voters back online."),
                 cancellationToken).ConfigureAwait(false);
         }
     }

@@ -90,7 +90,7 @@ internal sealed partial class StateKeyController(
         LogTransfer(target.Name);
         try
         {
-            await Raft.TransferLeadershipAsync(new NodeId(target.RaftId), lost).ConfigureAwait(false);
+            await Raft.HandOverAsync(new NodeId(target.RaftId), Time, lost).ConfigureAwait(false);
         }
         catch (LeadershipTransferException error)
         {

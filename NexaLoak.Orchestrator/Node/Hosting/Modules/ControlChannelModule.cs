@@ -4,6 +4,7 @@ using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.ControlChannel;
 using NexaLoak.Orchestrator.Features.ControlChannel.Exit;
 using NexaLoak.Orchestrator.Features.ControlChannel.Locating;
+using NexaLoak.Orchestrator.Features.ControlChannel.Takeovers;
 using NexaLoak.Orchestrator.Features.ControlChannel.Voter;
 using NexaLoak.Orchestrator.Fleet;
 using Raft.Core.Node;
@@ -29,6 +30,7 @@ internal sealed class ControlChannelModule : IFeatureModule
         routes.MapLink();
         routes.MapJoining();
         routes.MapLogs();
+        routes.MapTakeover();
     }
 
     private static void AddCommon(IServiceCollection services, NodeConfiguration configuration) =>

@@ -100,6 +100,7 @@ internal sealed class StatusReader(
             ReplaceAfterMs = (long)node.ReplaceAfter.TotalMilliseconds,
             WantedSpares = node.WantedSpares,
             Members = Members(status).ToImmutableSortedDictionary(member => member.Value, member => NameOf(member)!),
+            HasStandby = state.View.Fleet.Membership.Standby != 0,
             NowUnixMs = now,
             StartedUnixMs = now - (long)time.GetElapsedTime(_started).TotalMilliseconds,
             Term = status.Term,
@@ -170,6 +171,7 @@ internal sealed class StatusReader(
             Leaving = node is { RemovalDueUnixMs: not 0 },
             Role = server.Name == NameOf(status.Leader) ? "leader"
                 : Members(status).Any(member => NameOf(member) == server.Name) ? "voter"
+                : node is not null && fleet.Server(node).IsStandby ? "standby"
                 : node is not null ? "exit" : null,
             RaftAddress = raftUrl?.Split("://")[^1].TrimEnd('/'),
             FleetAddress = raftUrl is null ? null : node!.Profile.FleetAddress.NullIfEmpty(),

@@ -11,6 +11,9 @@ namespace NexaLoak.Orchestrator.Features;
 /// <param name="certificateFile">Where the certificate lies that a voter needs.</param>
 internal sealed class Standing(string dataDirectory, bool isFounder, string certificateFile)
 {
+    /// <summary>The directory of the Raft log, in the data directory.</summary>
+    public const string LogDirectory = "raft";
+
     private const string Voter = "voter";
     private const string Exit = "exit";
     private const string Entry = "entry";
@@ -32,10 +35,20 @@ internal sealed class Standing(string dataDirectory, bool isFounder, string cert
     /// <summary>Whether the node starts again after it has stopped, even in the same role. It is not saved.</summary>
     public bool WantsRestart { get; set; }
 
+    /// <summary>If not 0, the node starts again as the only voter of this epoch. It is not saved, so a crash cancels it.</summary>
+    public ulong TakeoverEpoch { get; set; }
+
     /// <summary>From its next start it votes.</summary>
     /// <param name="certificate">The certificate for that, in PEM.</param>
     public void Rise(string certificate)
     {
+        // A log from an earlier time as a voter may belong to a history that a takeover has ended. The leader would refuse it.
+        string log = Path.Combine(dataDirectory, LogDirectory);
+        if (Directory.Exists(log))
+        {
+            Directory.Delete(log, recursive: true);
+        }
+
         PrivateFile.Replace(certificateFile, certificate);
         PrivateFile.Replace(_file, Voter + "\n");
     }

@@ -26,7 +26,7 @@ internal static class Findings
         ImmutableArray<ServerSummary> others = servers.RemoveAll(server => interrupted.Contains(server.Name));
         IEnumerable<Verdict> found = view.IsFresh
             ? [.. ServerFindings.Of(fleet, view, others), .. Beside(fleet, view, servers)]
-            : [WithoutLeader(view)];
+            : [TakeoverFindings.Of(fleet, view) ?? WithoutLeader(view)];
 
         // Unreadable secrets cause most other findings, whose own remedies would not help.
         return
@@ -99,7 +99,7 @@ internal static class Findings
 
     // Admitted servers get their votes only after a while, and until then the fleet does not survive the loss of a voter.
     private static Message FewVoters(NodeView view, ImmutableArray<ServerSummary> servers) =>
-        view.Members.Count is 1 or 2 && servers.Length > view.Members.Count
+        view.Members.Count is 1 or 2 && servers.Length > view.Members.Count + (view.HasStandby ? 1 : 0)
             ? Message.Of("few_voters",
                 $"only {Message.List([.. view.Members.Values]):servers} {(view.Members.Count == 1 ? "votes" : "vote")}")
             : "";

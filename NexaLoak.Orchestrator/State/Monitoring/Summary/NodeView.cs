@@ -41,6 +41,15 @@ internal sealed record NodeView
     /// <summary>Names of the cluster's members, by Raft id.</summary>
     public required ImmutableSortedDictionary<ulong, string> Members { get; init; }
 
+    /// <summary>Whether the fleet has a standby besides the <see cref="Members"/>.</summary>
+    public bool HasStandby { get; init; }
+
+    /// <summary>The voter from which this node could take over; <c>null</c> for none.</summary>
+    public string? MayTakeOverFrom { get; init; }
+
+    /// <summary>The server that has taken over from this one; <c>null</c> for none.</summary>
+    public string? SupersededBy { get; init; }
+
     /// <summary>Its clock, in milliseconds since 1970-01-01 UTC.</summary>
     public required long NowUnixMs { get; init; }
 

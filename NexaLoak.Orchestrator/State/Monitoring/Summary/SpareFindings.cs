@@ -26,6 +26,7 @@ internal static class SpareFindings
         FleetNode[] chosen = [.. candidates.Take(view.WantedSpares - spares)];
         if (admitted < missing && chosen.Length > 0)
         {
+            voters = Array.FindAll(voters, node => !fleet.Server(node).IsStandby);
             string verb = voters.Length == 1 ? "votes" : "vote";
             yield return new Verdict(
                 VerdictLevel.NeedsYou,

@@ -27,7 +27,8 @@ internal static class Story
             IncidentKind.VoteGiven =>
                 new Episode(incident.TimeUnixMs, incident.Kind, $"{incident.Node} became a voter", "Promoted automatically"),
             IncidentKind.VoteTaken =>
-                new Episode(incident.TimeUnixMs, incident.Kind, $"{incident.Node} is no longer a voter", "Replaced or removed"),
+                new Episode(incident.TimeUnixMs, incident.Kind, $"{incident.Node} is no longer a voter",
+                    "Replaced, removed or on standby"),
             IncidentKind.Rented => Begun($"was provisioned {incident.Note}", "serving", IncidentKind.Assigned),
             IncidentKind.Returned => new Episode(incident.TimeUnixMs, incident.Kind, $"{incident.Node} was deleted at its provider",
                 incident.Note.Length > 0 ? Words.Sentence(incident.Note) : "No longer needed"),

@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Features.ControlChannel.Takeovers;
 using NexaLoak.Orchestrator.Features.Membership.Leaving;
 
 namespace NexaLoak.Tests.Orchestrator.Api.Tours;
@@ -8,6 +9,7 @@ internal sealed class RemovalTour : ITour
 
     public IEnumerable<TourStep> Steps(EmbeddedFleet fleet) =>
         [
+            new(TakeoverOperations.TakeOver, Error: "409 conflict"),
             new(LeavingOperations.Remove, """{ "name": "n3", "waitSeconds": 900 }""")
             {
                 After = () => fleet.State.Membership.Voters.Count == 3,

@@ -131,6 +131,7 @@ export type Operations = {
   "GET /speed-tests": { scope: "read"; request: { limit?: number; cursor?: string }; response: SpeedTestPage };
   "GET /status": { scope: "read"; request: Record<string, never>; response: FleetStatus };
   "GET /status/changes": { scope: "read"; request: Record<string, never>; response: string };
+  "POST /takeover": { scope: "admin"; request: Record<string, never>; response: Takeover };
   "GET /tokens": { scope: "admin"; request: { limit?: number; cursor?: string }; response: TokenPage };
   "PUT /tokens/{name}": { scope: "admin"; request: { name: string; scopes?: ReadonlyArray<"read" | "operate" | "users" | "admin"> | null;
     validDays?: number | null; requestsPerSecond?: number | null }; response: Token };
@@ -387,7 +388,8 @@ export type Scale = { requestedServers: number; previousServers: number; orders:
     waitSeconds: number };
 export type Secret = { name: string; updatedAt: string; updatedBy: string; warning: string | null };
 export type SecretPage = { items: ReadonlyArray<Secret>; total: number; nextCursor: string | null };
-export type Server = { name: string; address: string | null; ipv6Address: string | null; role: "leader" | "voter" | "exit" | null;
+export type Server = { name: string; address: string | null; ipv6Address: string | null;
+    role: "leader" | "voter" | "standby" | "exit" | null;
     state: "unknown" | "new" | "healthy" | "down" | "silent" | "crashed" | "banned" | "drained"; stateChangedAt: string | null;
     published: boolean; reason: string | null; country: string | null; provider: string | null; connectedUsers: number | null;
     cpuUsage: number | null; memoryUsage: number | null; latencyMs: number | null; megabitsPerSecond: number | null;
@@ -408,6 +410,7 @@ export type Suspect = { name: string; status: "quarantined" | "suspected" | "tru
     since: string | null; bans: ReadonlyArray<SuspectBan>; waiting: boolean };
 export type SuspectBan = { address: string; bannedAt: string; knownSince: string; users: number };
 export type SuspectPage = { items: ReadonlyArray<Suspect>; total: number; nextCursor: string | null };
+export type Takeover = { voter: string; formerVoter: string; warning: string };
 export type Token = { name: string; scopes: ReadonlyArray<"read" | "operate" | "users" | "admin">; createdAt: string; createdBy: string;
     expiresAt: string | null; requestsPerSecond: number; token: string | null };
 export type TokenPage = { items: ReadonlyArray<Token>; total: number; nextCursor: string | null };

@@ -31,6 +31,7 @@ internal sealed class AdmissionDesk(LinkSite site, NodeDescription self, Majorit
             Address = node.Address,
             Key = node.Profile.Key,
             Votes = fleet.Membership.Votes(node),
+                IsStandby = fleet.Server(node).IsStandby,
             IsAdmitted = fleet.Membership.Admissions.ContainsKey(node.Name),
             Certificate = node.Profile.Certificate,
         }));

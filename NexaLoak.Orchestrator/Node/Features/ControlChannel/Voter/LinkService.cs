@@ -1,6 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
 using Grpc.Core;
 using NexaLoak.Orchestrator.Features.ControlChannel.Locating;
+using NexaLoak.Orchestrator.Features.ControlChannel.Takeovers;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Protos;
@@ -11,8 +12,7 @@ namespace NexaLoak.Orchestrator.Features.ControlChannel.Voter;
 internal sealed class LinkService(
     JoinDesk joining, SessionHost sessions, BootstrapService bootstrap, AdmissionDesk admissions, PackageDesk packages,
     SubscriptionRelay subscriptions, LogService logs, FleetClock clock, FleetState state, IObserverHost observers,
-    MemberDirectory members,
-    IHostApplicationLifetime lifetime)
+    MemberDirectory members, TakeoverFence fence, IHostApplicationLifetime lifetime)
     : FleetLink.FleetLinkBase
 {
     /// <inheritdoc/>
@@ -70,6 +70,10 @@ internal sealed class LinkService(
     /// <inheritdoc/>
     public override Task<LocateReply> Locate(LocateRequest request, ServerCallContext context) =>
         Task.FromResult(members.Answer(request, LinkKey.Of(Caller(context)), context.GetHttpContext().Connection.RemoteIpAddress!));
+
+    /// <inheritdoc/>
+    public override Task<ReadHistoryReply> ReadHistory(ReadHistoryRequest request, ServerCallContext context) =>
+        Task.FromResult(fence.History);
 
     /// <inheritdoc/>
     public override Task<ListServersReply> ListServers(ListServersRequest request, ServerCallContext context) =>

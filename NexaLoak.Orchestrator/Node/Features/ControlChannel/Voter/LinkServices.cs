@@ -1,3 +1,5 @@
+using NexaLoak.Orchestrator.Features.ControlChannel.Takeovers;
+
 namespace NexaLoak.Orchestrator.Features.ControlChannel.Voter;
 
 /// <summary>What a voter does for servers that don't vote.</summary>
@@ -22,6 +24,7 @@ internal static class LinkServices
             .AddSingleton<PackageDownload>()
             .AddSingleton<SubscriptionRelay>()
             .AddSingleton<LinkService>()
+            .AddTakeovers()
             .AddController<Admitting.ReplacedVoterController>()
             .AddController<VoterDiscoveryController>();
     }

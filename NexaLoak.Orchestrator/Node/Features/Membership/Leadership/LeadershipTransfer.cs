@@ -68,12 +68,12 @@ internal sealed partial class LeadershipTransfer(IRaft raft, TimeProvider time, 
 
         string[] Failures(long since) => [.. watches.Where(watch => watch.Value.HasFailed(required, since)).Select(watch => watch.Key)];
 
-        FleetNode? Choose(string[] failures) => LeaderChoice.Better(fleet, failures, providers, Followers(raft.Status));
+        FleetNode? Choose(string[] failures) => LeaderChoice.Better(fleet, failures, providers, Followers(fleet, raft.Status));
     }
 
-    private static IEnumerable<ulong> Followers(RaftStatus status) =>
+    private static IEnumerable<ulong> Followers(FleetData fleet, RaftStatus status) =>
         from peer in status.Peers
-        where status.Role == Role.Leader && status.Configuration.IsVoter(peer.Id)
+        where status.Role == Role.Leader && (status.Configuration.IsVoter(peer.Id) || peer.Id.Value == fleet.Membership.Standby)
         orderby peer.Match descending
         select peer.Id.Value;
 
@@ -82,7 +82,7 @@ internal sealed partial class LeadershipTransfer(IRaft raft, TimeProvider time, 
         LogTransfer(providers, target.Name);
         try
         {
-            await raft.TransferLeadershipAsync(new NodeId(target.RaftId), cancellationToken);
+            await raft.HandOverAsync(new NodeId(target.RaftId), time, cancellationToken);
             _transfers.Enqueue(time.GetTimestamp());
         }
         catch (Exception error) when (error is LeadershipTransferException or NotLeaderException)

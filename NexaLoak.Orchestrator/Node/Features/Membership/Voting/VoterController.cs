@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Protos;
@@ -22,7 +23,7 @@ internal sealed partial class VoterController(
     private readonly Dictionary<string, long> _failed = new(StringComparer.Ordinal);
 
     /// <inheritdoc/>
-    protected override Trigger Trigger => Trigger.Every(Interval);
+    protected override Trigger Trigger => Trigger.NowAndEvery(Interval);
 
     /// <inheritdoc/>
     protected override async Task ReconcileAsync(ulong term, CancellationToken lost)
@@ -33,26 +34,44 @@ internal sealed partial class VoterController(
             return;
         }
 
-        ImmutableSortedSet<ulong> voters = [.. status.Configuration.Voters.Select(voter => voter.Value)];
-        if (!voters.SetEquals(state.View.Fleet.Membership.Voters))
-        {
-            await proposer.ProposeAsync(new Command { SetVoters = new SetVoters { RaftIds = { voters } } }, term, lost).ConfigureAwait(false);
-        }
+        ImmutableSortedSet<ulong> voters = await RecordMembersAsync(newcomer: null, term, lost).ConfigureAwait(false);
+        VoterChange? demotion = status.Configuration.Voters.Count == 2 && Standbys.AreActive(state.View.Fleet) ? new(null, null) : null;
 
         // A failed change counts for as long as a change is needed, also while its candidate waits for the next attempt.
-        if (Health.DegradedSince is not null && VoterPlanner.Next(state.View.Fleet, voters, SilentFor, proposer.NowUnixMs, options) is null)
+        if (Health.DegradedSince is not null && demotion is null
+            && VoterPlanner.Next(state.View.Fleet, voters, SilentFor, proposer.NowUnixMs, options) is null)
         {
             Health.Report(null);
         }
 
-        if (VoterPlanner.Next(Candidates(), voters, SilentFor, proposer.NowUnixMs, options) is { } change)
+        if ((VoterPlanner.Next(Candidates(), voters, SilentFor, proposer.NowUnixMs, options) ?? demotion) is { } change)
         {
-            await ChangeAsync(change, term, lost).ConfigureAwait(false);
+            await ChangeAsync(voters, change, term, lost).ConfigureAwait(false);
         }
         else if (state.View.Fleet.Nodes.Values.FirstOrDefault(node => IsOverdue(node) && !voters.Contains(node.RaftId)) is { } absent)
         {
             await GiveUpAsync(absent, term, lost).ConfigureAwait(false);
         }
+    }
+
+    // A learner is the standby only once it has caught up, or if it was a voter. Any other one is still being promoted.
+    private async Task<ImmutableSortedSet<ulong>> RecordMembersAsync(FleetNode? newcomer, ulong term, CancellationToken lost)
+    {
+        ClusterConfiguration configuration = Raft.Status.Configuration;
+        FleetData fleet = state.View.Fleet;
+        ulong standby = configuration.Voters.Count == 1 && Standbys.AreActive(fleet)
+            ? configuration.Learners.FirstOrDefault(id => id.Value == newcomer?.RaftId || fleet.Membership.Voters.Contains(id.Value)).Value
+            : 0;
+        ImmutableSortedSet<ulong> members = [.. configuration.Voters.Select(voter => voter.Value).Append(standby).Where(id => id != 0)];
+        if (!members.SetEquals(fleet.Membership.Voters) || standby != fleet.Membership.Standby)
+        {
+            Command record = Standbys.AreActive(fleet)
+                ? new Command { SetMembers = new SetMembers { RaftIds = { members }, Standby = standby } }
+                : new Command { SetVoters = new SetVoters { RaftIds = { members } } };
+            await proposer.ProposeAsync(record, term, lost).ConfigureAwait(false);
+        }
+
+        return members;
     }
 
     // An earlier leader has begun the promotion, and was lost before it could give up.
@@ -80,7 +99,7 @@ internal sealed partial class VoterController(
         return node.RaftId == status.Id.Value ? TimeSpan.Zero : peer?.SinceContact ?? contacts.Since(node.RaftId) ?? status.LeadingFor;
     }
 
-    private async Task ChangeAsync(VoterChange change, ulong term, CancellationToken lost)
+    private async Task ChangeAsync(ImmutableSortedSet<ulong> members, VoterChange change, ulong term, CancellationToken lost)
     {
         if (change.Goes?.RaftId == Raft.Id.Value)
         {
@@ -89,19 +108,11 @@ internal sealed partial class VoterController(
             return;
         }
 
-        ConfigurationChange members = ConfigurationChange.Empty;
         if (change.Comes is { } comes)
         {
             await SummonAsync(comes.Name, isOver: false, term, lost).ConfigureAwait(false);
-            members = members.AddVoter(new NodeId(comes.RaftId), $"https://{RaftPlace.Of(comes, Raft.Status.Configuration)}");
         }
 
-        if (change.Goes is { } goes)
-        {
-            members = members.Remove(new NodeId(goes.RaftId));
-        }
-
-        LogChange(change.Comes?.Name ?? "none", change.Goes?.Name ?? "none");
         using var patience = new CancellationTokenSource(options.ChangeTimeout, Time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, lost);
         try
@@ -111,14 +122,22 @@ internal sealed partial class VoterController(
                 await WaitForKeyAsync(reader.Name, either.Token).ConfigureAwait(false);
             }
 
-            await Raft.ChangeMembershipAsync(members, cancellationToken: either.Token).ConfigureAwait(false);
+            ConfigurationChange steps = change.ToSteps(members, Raft.Status, Standbys.AreActive(state.View.Fleet));
+            if (steps.Operations.Count > 0)
+            {
+                LogChange(change.Comes?.Name ?? "none", change.Goes?.Name ?? "none", steps);
+                await Raft.ChangeMembershipAsync(steps, cancellationToken: either.Token).ConfigureAwait(false);
+            }
+
+            await WaitForStandbyAsync(change.Comes, either.Token).ConfigureAwait(false);
+            await RecordMembersAsync(change.Comes, term, lost).ConfigureAwait(false);
         }
         catch (Exception error) when (error is MembershipChangeException || (error is OperationCanceledException && !lost.IsCancellationRequested))
         {
             ReportNotChanged(
-                error is MembershipChangeException
+                error is MembershipChangeException || change.Comes is null
                     ? error.Message
-                    : $"{change.Comes?.Name} did not become a voter within {options.ChangeTimeout.TotalMinutes:0.#} minutes. "
+                    : $"{change.Comes.Name} did not become a voter within {options.ChangeTimeout.TotalMinutes:0.#} minutes. "
                         + "Run 'nexaloak doctor' there, and open its Raft port to the voters.");
             if (change.Comes is { } absent)
             {
@@ -134,6 +153,17 @@ internal sealed partial class VoterController(
         while (view.Fleet.Secrets.KeyNumber > 0 && !view.Fleet.Secrets.Boxes.ContainsKey(name))
         {
             view = await state.WaitForChangeAsync(view.AppliedIndex, cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    // Raft waits for a new voter to catch up, but not for a learner.
+    private async Task WaitForStandbyAsync(FleetNode? newcomer, CancellationToken cancellationToken)
+    {
+        RaftStatus added = Raft.Status;
+        while (added.Configuration.Learners.Any(id => id.Value == newcomer?.RaftId)
+            && !Raft.Status.Peers.Any(peer => peer.Id.Value == newcomer?.RaftId && peer.Match >= added.CommitIndex))
+        {
+            await Task.Delay(Interval, Time, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -155,7 +185,7 @@ internal sealed partial class VoterController(
     {
         try
         {
-            await Raft.TransferLeadershipAsync(cancellationToken: lost).ConfigureAwait(false);
+            await Raft.HandOverAsync(new NodeId(state.View.Fleet.Membership.Standby), Time, lost).ConfigureAwait(false);
         }
         catch (LeadershipTransferException error)
         {
@@ -169,8 +199,8 @@ internal sealed partial class VoterController(
         Health.Report(new OperatorException(reason));
     }
 
-    [LoggerMessage(LogLevel.Information, "Changing the voters: adding {Comes}, removing {Goes}.")]
-    private partial void LogChange(string comes, string goes);
+    [LoggerMessage(LogLevel.Information, "Changing the voters: adding {Comes}, removing {Goes} ({Steps}).")]
+    private partial void LogChange(string comes, string goes, ConfigurationChange steps);
 
     [LoggerMessage(LogLevel.Warning, "The voters were not changed: {Reason}")]
     private partial void LogNotChanged(string reason);

@@ -20,7 +20,7 @@ internal static class VoterPlanner
 
     /// <summary>The next change; <c>null</c> when all is as it should be, or nothing can be done.</summary>
     /// <param name="fleet">The state.</param>
-    /// <param name="voters">Raft ids of those that vote.</param>
+    /// <param name="voters">Raft ids of the voters and the standby.</param>
     /// <param name="silentFor">Tells how long the leader has not heard a server.</param>
     /// <param name="nowUnixMs">The leader's clock.</param>
     /// <param name="options">The times that matter.</param>
@@ -34,6 +34,20 @@ internal static class VoterPlanner
         FleetNode? goes = leaving ?? lost;
         FleetNode[] spares = [.. fleet.Nodes.Values.Where(node => !voters.Contains(node.RaftId) && IsSpare(fleet, node, nowUnixMs, options))];
         FleetNode? comes = spares.MinBy(node => (voting.Count(other => other != goes && node.Profile.IsNeighbourOf(other.Profile)), node.HealthSinceUnixMs));
+        // A standby is part of no quorum, so it can always go. It must be there to get a vote, which every other change gives it.
+        if (Array.Find(voting, node => fleet.Server(node).IsStandby) is { } standby)
+        {
+            if (standby == leaving || (standby == lost && comes is not null))
+            {
+                return new VoterChange(Comes: null, standby);
+            }
+
+            if (!fleet.Server(standby).IsConnected)
+            {
+                return null;
+            }
+        }
+
         if (goes is null)
         {
             return voters.Count < Wanted(voters.Count + spares.Length) && comes is not null ? new VoterChange(comes, null) : null;
@@ -55,7 +69,9 @@ internal static class VoterPlanner
         int heard = voting.Count(node => silentFor(node) < options.ReplaceAfter);
         int coming = comes is null ? 0 : 1;
         int after = voting.Count(node => node != goes && silentFor(node) < options.ReplaceAfter) + coming;
-        return heard > voters.Count / 2 && after > (voters.Count - 1 + coming) / 2 ? new VoterChange(comes, goes) : null;
+        int members = voters.Count - 1 + coming;
+        int votes = members == 2 && Standbys.AreActive(fleet) ? 1 : members;
+        return heard > voters.Count / 2 && after > votes / 2 ? new VoterChange(comes, goes) : null;
     }
 
     private static int Wanted(int able) => able < EnoughForMany ? Math.Min(able, Few) : Many;

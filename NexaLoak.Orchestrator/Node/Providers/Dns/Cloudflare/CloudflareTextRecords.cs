@@ -9,14 +9,15 @@ internal sealed class CloudflareTextRecords(CloudflareClient client, CloudflareS
     private const int ShortestTtl = 60;
 
     /// <inheritdoc/>
+    public async Task<IReadOnlyList<string>> ReadAsync(string name, string purpose, CancellationToken cancellationToken) =>
+        [.. (await ListAsync(name, purpose, cancellationToken)).Records.Select(record => record.Content.Trim('"'))];
+
+    /// <inheritdoc/>
     public async Task SetAsync(string name, string purpose, IReadOnlyCollection<string> texts, CancellationToken cancellationToken)
     {
-        string comment = $"nexaloak:{purpose}";
-        CloudflareZone zone = DomainName.IsWithin(name, settings.Zone) ? CloudflareZone.Named(client, settings.Zone, settings.ZoneId) : CloudflareZone.Of(client, name);
-        string id = await zone.FindAsync(cancellationToken);
-        CloudflareResult<IReadOnlyList<DnsRecord>> known = await client.Zones.DnsRecords.GetAsync(id, new DnsRecordFilter { Type = Type, Name = name }, cancellationToken);
-        Require(known, $"list the TXT records of {name}");
-        foreach (DnsRecord record in known.Value!.Where(record => record.Type == Type && record.Comment == comment))
+        string comment = CommentFor(purpose);
+        (string id, IEnumerable<DnsRecord> known) = await ListAsync(name, purpose, cancellationToken);
+        foreach (DnsRecord record in known)
         {
             CloudflareResult<ObjectId> deleted = await client.Zones.DnsRecords.DeleteAsync(id, record.Id, origin: null, cancellationToken);
             if (!deleted.HasError(CloudflareErrorCode.RecordDoesNotExist))
@@ -30,6 +31,21 @@ internal sealed class CloudflareTextRecords(CloudflareClient client, CloudflareS
             var record = new NewDnsRecord { Type = Type, Name = name, Content = $"\"{text}\"", Ttl = ShortestTtl, Comment = comment };
             Require(await client.Zones.DnsRecords.AddAsync(id, record, origin: null, cancellationToken), $"add a TXT record to {name}");
         }
+    }
+
+    private static string CommentFor(string purpose) => $"nexaloak:{purpose}";
+
+    private async Task<(string Zone, IEnumerable<DnsRecord> Records)> ListAsync(
+        string name, string purpose, CancellationToken cancellationToken)
+    {
+        CloudflareZone zone = DomainName.IsWithin(name, settings.Zone)
+            ? CloudflareZone.Named(client, settings.Zone, settings.ZoneId)
+            : CloudflareZone.Of(client, name);
+        string id = await zone.FindAsync(cancellationToken);
+        CloudflareResult<IReadOnlyList<DnsRecord>> known =
+            await client.Zones.DnsRecords.GetAsync(id, new DnsRecordFilter { Type = Type, Name = name }, cancellationToken);
+        Require(known, $"list the TXT records of {name}");
+        return (id, known.Value!.Where(record => record.Type == Type && record.Comment == CommentFor(purpose)));
     }
 
     private void Require<T>(CloudflareResult<T> result, string task)

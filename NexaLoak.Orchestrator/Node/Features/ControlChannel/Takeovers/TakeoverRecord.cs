@@ -1,0 +1,33 @@
+using NexaLoak.Orchestrator.Providers.Dns;
+
+namespace NexaLoak.Orchestrator.Features.ControlChannel.Takeovers;
+
+/// <summary>The TXT record with the latest <see cref="TakeoverClaim"/>. An old voter that could change DNS can also read it.</summary>
+internal sealed class TakeoverRecord(ITextRecords records, MeetingPlace place, TimeProvider time)
+{
+    public const string Purpose = "takeover";
+
+    private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(5);
+
+    private string Name => field ??= $"{Purpose}.{place.Name}";
+
+    /// <exception cref="DnsException">The provider did not answer in time.</exception>
+    public async Task<TakeoverClaim?> ReadAsync(CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(ReadTimeout, time);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            IReadOnlyList<string> texts = await records.ReadAsync(Name, Purpose, either.Token);
+            return texts.Select(TakeoverClaim.Parse).MaxBy(claim => claim?.Epoch);
+        }
+        catch (OperationCanceledException error) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new DnsException(DnsFailure.Transient, "The DNS provider did not answer in time.", null, error);
+        }
+    }
+
+    /// <exception cref="DnsException">The provider did not store it.</exception>
+    public Task WriteAsync(TakeoverClaim claim, CancellationToken cancellationToken) =>
+        records.SetAsync(Name, Purpose, [claim.ToString()], cancellationToken);
+}
