@@ -7,7 +7,7 @@ internal static class UnreachedServers
 {
     /// <summary>Their names.</summary>
     public static string[] In(FleetData fleet) =>
-        [.. fleet.Nodes.Values.Where(node => fleet.Server(node).IsLost).Select(node => node.Name)];
+        [.. fleet.Nodes.Values.Where(node => fleet.Server(node) is { IsLost: true, IsRecovering: false }).Select(node => node.Name)];
 
     /// <summary>A line that follows the outcome of a change; empty if there are none.</summary>
     public static string Warning(IReadOnlyList<string>? servers) =>

@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Orchestrator.State;
 using NexaLoak.Tests.Orchestrator.Vpn.Rollouts;
@@ -25,5 +26,15 @@ public sealed class StoppedServiceTests
         log.Require(FleetBuilder.JudgeService(3, isDown: true));
 
         Assert.That(FleetSummary.Of(log.State.View.Fleet, RolloutLog.LeaderView).Verdict.You, Does.Contain(remedy));
+    }
+
+    [TestCase(true, 0)]
+    [TestCase(false, 1)]
+    public void A_crashed_server_takes_commands_as_soon_as_its_node_is_back(bool isBack, int unreached)
+    {
+        FakeLog log = RolloutLog.Create(3);
+        log.Require(FleetBuilder.Judge(3, NodeHealth.Crashed, isBack ? ControlState.Reachable : ControlState.Unreachable));
+
+        Assert.That(UnreachedServers.In(log.State.View.Fleet), Has.Length.EqualTo(unreached));
     }
 }
