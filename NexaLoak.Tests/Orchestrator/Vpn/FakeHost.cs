@@ -8,6 +8,7 @@ internal sealed class FakeHost(string folder) : IServiceHost
 {
     private readonly Lock _gate = new();
     private readonly List<string> _starts = [];
+    private volatile bool _isRunning;
 
     public string File { get; } = Path.Combine(folder, "config.json");
 
@@ -26,6 +27,9 @@ internal sealed class FakeHost(string folder) : IServiceHost
     /// <summary>What a start by a configuration waits for, or fails by.</summary>
     public Func<string, Task> OnStart { get; set; } = _ => Task.CompletedTask;
 
+    /// <summary>Whether the service exits right after a start with a configuration.</summary>
+    public Predicate<string> Exits { get; set; } = _ => false;
+
     /// <summary>Called with each configuration, after it was written.</summary>
     public Action<string> OnConfigure { get; set; } = _ => { };
 
@@ -38,13 +42,14 @@ internal sealed class FakeHost(string folder) : IServiceHost
         OnConfigure(configuration);
     }
 
-    public Task<bool> IsRunningAsync(CancellationToken cancellationToken) => Task.FromResult(Starts.Count > 0);
+    public Task<bool> IsRunningAsync(CancellationToken cancellationToken) => Task.FromResult(_isRunning);
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         lock (_gate)
         {
             _starts.Add(System.IO.File.ReadAllText(File));
+            _isRunning = !Exits(_starts[^1]);
         }
 
         await OnStart(Starts[^1]).WaitAsync(cancellationToken);
@@ -54,8 +59,8 @@ internal sealed class FakeHost(string folder) : IServiceHost
 
     public async Task<string> WaitForEndAsync(CancellationToken cancellationToken)
     {
-        await Task.Delay(Timeout.Infinite, cancellationToken);
-        return "";
+        await Task.Delay(_isRunning ? Timeout.Infinite : 0, cancellationToken);
+        return "It has exited.";
     }
 
     public ValueTask DisposeAsync() => ValueTask.CompletedTask;

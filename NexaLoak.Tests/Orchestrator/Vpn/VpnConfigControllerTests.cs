@@ -92,6 +92,37 @@ public sealed class VpnConfigControllerTests
     }
 
     [Test]
+    public async Task A_configuration_that_failed_during_an_outage_is_applied_after_it()
+    {
+        using var engine = new Script(Engine);
+        FakeLog log = Fleet(out FakeRaft raft);
+        await using var node = new KeptService(engine, raft, log);
+        node.Host.Exits = _ => true;
+        File.WriteAllText(node.Host.File, Last);
+        await node.StartAsync();
+        await Eventually.Holds(() => node.Reporter.Report.DocumentError.Length > 0 && node.Host.Starts[^1] == Last, "both have failed");
+
+        node.Host.Exits = _ => false;
+        await node.Time.AdvanceUntilAsync(() => node.Reporter.Report is { DocumentVersion: 1, DocumentError: "" }, "it is in use");
+    }
+
+    [Test]
+    public async Task A_configuration_that_failed_does_not_interrupt_a_running_engine_again()
+    {
+        using var engine = new Script(Engine);
+        FakeLog log = Fleet(out FakeRaft raft);
+        await using var node = new KeptService(engine, raft, log);
+        node.Host.Exits = configuration => configuration != Last;
+        File.WriteAllText(node.Host.File, Last);
+        await node.StartAsync();
+        await Eventually.Holds(() => node.Host.Starts is [.., not Last, Last], "it has gone back");
+
+        await node.Time.AdvanceUntilAsync(
+            () => engine.Calls.Count(call => call.Contains("vpn-test-", StringComparison.Ordinal)) > 2, "it was considered again");
+        Assert.That(node.Host.Starts, Has.One.Not.EqualTo(Last));
+    }
+
+    [Test]
     public async Task The_trial_of_an_engine_that_starts_slowly_lasts_until_it_can_have_failed()
     {
         using var engine = new Script($"""

@@ -14,8 +14,10 @@ internal sealed class ConfigurationTrial(VpnSite site, IServiceHost host, Engine
 
     private readonly string _last = Path.Combine(site.DataDirectory, "vpn-last.json");
 
-    // It is not tried again: that would cut the users' connections each time.
+    // It is not tried again while the restored engine keeps running: that would cut the users' connections each time. If that engine
+    // exits too, the configuration may not have been the cause.
     private (string Configuration, string Why) _failed = ("", "");
+    private int _restoredRun;
 
     private volatile TaskCompletionSource<ulong> _rejected = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
@@ -58,7 +60,7 @@ internal sealed class ConfigurationTrial(VpnSite site, IServiceHost host, Engine
             return null;
         }
 
-        if (Core(configuration) == _failed.Configuration)
+        if (Core(configuration) == _failed.Configuration && service.Runs <= _restoredRun)
         {
             return _failed.Why;
         }
@@ -76,7 +78,7 @@ internal sealed class ConfigurationTrial(VpnSite site, IServiceHost host, Engine
             bool wasStarted = service.Runs != runs;
             if (wasStarted)
             {
-                _failed = (Core(configuration), $"{end} Fix the cause, then set a changed VPN config or restart the node.");
+                _failed = (Core(configuration), $"{end} Fix the cause, then run 'nexaloak vpn restart {site.Node}'.");
             }
 
             await GoBackAsync(stopping);
@@ -100,6 +102,7 @@ internal sealed class ConfigurationTrial(VpnSite site, IServiceHost host, Engine
         if (differs)
         {
             await host.ConfigureAsync(last.WriteTo, stopping);
+            _restoredRun = service.Runs + 1;
             service.Restart();
         }
 
