@@ -57,6 +57,17 @@ public sealed class InstallUpgradeTests : IDisposable
         Assert.That(await VersionOfAsync("installed.deb"), Is.EqualTo("1.0"));
     }
 
+    [TestCase("1.2", "1.1")]
+    [TestCase("1.0", "1.0")]
+    public async Task A_rollback_keeps_the_restored_package_unless_a_downgrade_has_failed(string rejected, string kept)
+    {
+        await _site.InstallManuallyAsync(await _site.PackageAsync("1.0", "well 1.0"));
+        await InstallAsync("1.1", "well 1.1");
+        await InstallAsync(rejected, "broken");
+
+        Assert.That(await VersionOfAsync("previous.deb"), Is.EqualTo(kept));
+    }
+
     [TestCase("1.1")]
     [TestCase("1.0")]
     public async Task The_first_upgrade_rolls_back(string version)

@@ -38,6 +38,7 @@ public sealed class UpgradeTrialTests : IDisposable
 
         Assert.That(_site.Outcome, Is.EqualTo("failed it serves nobody. 1.0 is installed again\n"));
         Assert.That((_site.Program, Node.Installed, Node.IsBusy), Is.EqualTo(("well 1.0", "", false)));
+        Assert.That(Path.Combine(_site.Root, "var/cache/nexaloak/previous.deb"), Does.Exist);
     }
 
     [Test]
