@@ -27,10 +27,8 @@ internal static class VpnRolloutCommand
             Wait,
             LocalNode.Config,
             LocalNode.Json,
-            End("force", "Apply the pending or rolled-back change on all servers at once, without checks.")
-                .WithExamples("nexaloak vpn rollout force"),
-            End("cancel", "Discard all pending changes, return all servers to the stable revision, and dismiss a rollback.")
-                .WithExamples("nexaloak vpn rollout cancel"),
+            BuildForce(),
+            BuildCancel(),
         };
         rollout.WithExamples("nexaloak vpn rollout --wait");
         rollout.Validators.Add(result =>
@@ -44,12 +42,44 @@ internal static class VpnRolloutCommand
         return rollout;
     }
 
-    private static Command End(string verb, string description)
+    private static Command BuildForce()
     {
-        var command = new Command(verb, description) { LocalNode.Config, LocalNode.Json };
-        command.SetPost(_ => $"vpn/rollout/{verb}");
-        return command;
+        var force = new Command("force", "Apply the pending or rolled-back change on all servers at once, without checks.")
+        {
+            LocalNode.Config,
+            LocalNode.Json,
+            ImpactOptions.DryRun,
+            Confirmation.Yes,
+        };
+        force.SetAction(ForceAsync);
+        return force.WithExamples("nexaloak vpn rollout force --dry-run");
     }
+
+    private static Command BuildCancel()
+    {
+        var cancel = new Command(
+            "cancel",
+            "Discard all pending changes, return all servers to the stable revision, and dismiss a rollback."
+        )
+        {
+            LocalNode.Config,
+            LocalNode.Json,
+        };
+        cancel.SetPost(_ => "vpn/rollout/cancel");
+        return cancel.WithExamples("nexaloak vpn rollout cancel");
+    }
+
+    private static Task<int> ForceAsync(ParseResult arguments, CancellationToken cancellationToken) =>
+        LocalNode.AskAsync(arguments, async node =>
+        {
+            await ImpactOptions.ConfirmAsync(
+                arguments,
+                async () =>
+                    (await node.CallAsync(VpnRolloutOperations.Force, new EmptyRequest(), cancellationToken, isDryRun: true)).Impact,
+                cancellationToken
+            );
+            return await node.PostAsync(V1Url.Of("vpn/rollout/force", ImpactOptions.ToParameters(arguments)), "", cancellationToken);
+        });
 
     private static async Task<int> ShowAsync(ParseResult arguments, CancellationToken cancellationToken)
     {

@@ -31,7 +31,8 @@ internal sealed record VpnRolloutResponse(
     [property: Description("Why it was rolled back.")] string? Cause,
     [property: Description("A text that changes whenever a change becomes stable.")] string? StableRevision = null,
     [property: Description("Servers that changes do not reach for now.")] IReadOnlyList<string>? UnreachedServers = null,
-    [property: Description("Whether no leader has confirmed this response. A rollout needs one.")] bool Stale = false
+    [property: Description("Whether no leader has confirmed this response. A rollout needs one.")] bool Stale = false,
+    [property: Description("Of a forced change. Null if no user is affected.")] AccessImpact? Impact = null
 );
 
 internal sealed record VpnConfigResponse([property: Description("The engine's JSON config, without secrets.")] string Content);

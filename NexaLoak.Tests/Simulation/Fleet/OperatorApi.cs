@@ -2,7 +2,6 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Api.Pipeline;
-using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 
 namespace NexaLoak.Tests.Simulation.Fleet;
 
@@ -20,7 +19,6 @@ internal sealed class OperatorApi(World world)
     public void Call(ApiOperation operation, JsonObject fields, bool insists = false, byte[]? upload = null)
     {
         string before = world.Log.State.View.StateHash;
-        long? rolledBackAt = world.Fleet.VpnRollout.Rollback?.TimeUnixMs - World.StartUnixMs;
         try
         {
             ImpactNotice? preview = ImpactNotice.In(Send(operation, fields, upload, isDryRun: true));
@@ -38,14 +36,6 @@ internal sealed class OperatorApi(World world)
             {
                 world.Note($"the operator is told: {notice}");
                 Notices.Add(notice);
-            }
-
-            if (operation == VpnRolloutOperations.Force)
-            {
-                // This applies the change that was rolled back, whose impact the operator was told.
-                Notices
-                    .FindAll(notice => notice.CompletedAt?.TotalMilliseconds >= rolledBackAt)
-                    .ForEach(notice => notice.CompletedAt = null);
             }
 
             ChangedAt = world.Now;

@@ -47,9 +47,12 @@ internal static class VpnV1
             new V1Route<EmptyRequest, VpnRolloutResponse>(VpnRolloutOperations.Get, "GET /vpn/rollout", (rollout, _) =>
                 VpnRolloutText.Describe(rollout)
             ),
-            new V1Route<EmptyRequest, VpnRolloutResponse>(VpnRolloutOperations.Force, "POST /vpn/rollout/force", (_, context) =>
-                $"The servers apply the change now, without checks.{WarnOfUnreached(context)}"
-            ),
+            new V1Route<EmptyRequest, VpnRolloutResponse>(VpnRolloutOperations.Force, "POST /vpn/rollout/force", (rollout, context) =>
+                $"The servers apply the change now, without checks.{ImpactText.Describe(rollout.Impact)}{WarnOfUnreached(context)}"
+            )
+            {
+                DryRunText = (rollout, _) => $"The change can be forced. Nothing was changed.{ImpactText.Describe(rollout.Impact)}",
+            },
             new V1Route<EmptyRequest, VpnRolloutResponse>(VpnRolloutOperations.Cancel, "POST /vpn/rollout/cancel", (_, context) =>
                 $"No change is pending now. The stable revision has version {context.Fleet.Vpn.Version} of the VPN config. "
                 + $"A rollout that had already finished is not undone.{WarnOfUnreached(context)}"

@@ -1,6 +1,9 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Microsoft.Extensions.DependencyInjection;
 using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Monitoring.Reporting;
+using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Orchestrator.Api;
 using NexaLoak.Tests.Orchestrator.Vpn.Keys;
@@ -83,6 +86,38 @@ public sealed class ImpactOperationTests
             Assert.That(reply.Status, Is.LessThan(300), $"{path}: {reply}");
             return reply.Json;
         }
+    }
+
+    [Test]
+    [Long]
+    public async Task Forcing_a_rollout_reports_its_impact()
+    {
+        await using EmbeddedFleet fleet = await EmbeddedFleet.StartAsync();
+        ApiClient api = fleet.Connect();
+        await api.SendAsync("POST", "api/v1/vpn", Encoding.UTF8.GetBytes(KeyLog.Template()));
+        await api.V2Async("POST", "users", """{ "name": "anna" }""");
+
+        // This node runs no engine. While it claims to, changes wait for a rollout.
+        await fleet.Node.Services.GetRequiredService<DocumentAnnouncer>().StopAsync(CancellationToken.None);
+        FleetProposer proposer = fleet.Node.Services.GetRequiredService<FleetProposer>();
+        await proposer.ForwardAsync(new Command { ReportDocument = new ReportDocument { Version = 1 } }, CancellationToken.None);
+        await api.V2Async("POST", "vpn/key/rotate", """{ "force": true }""");
+        await Eventually.Holds(() => !fleet.State.VpnRollout.Steps.IsEmpty, "the rollout begins");
+        foreach (VpnStepPhase phase in (VpnStepPhase[])[VpnStepPhase.Testing, VpnStepPhase.Failed])
+        {
+            Assert.That((int?)(await api.V2Async("POST", "vpn/rollout/force?dryRun=true")).Json["impact"]?["loseAccess"], Is.EqualTo(1));
+            var step = new ReportVpnStep { Number = fleet.State.VpnRollout.Number, Phase = phase };
+            await proposer.ForwardAsync(new Command { ReportVpnStep = step }, CancellationToken.None);
+        }
+
+        await Eventually.Holds(() => fleet.State.VpnRollout.Rollback is not null, "the key is rolled back");
+        foreach (string option in (string[])["--dry-run", "--yes"])
+        {
+            ProgramResult forced = await ProgramRun.RunAsync("vpn", "rollout", "force", option, "--config", fleet.Files.Config);
+            Assert.That(forced.Require(), Does.Contain("1 will lose all access").And.Not.Contain("--force"));
+        }
+
+        Assert.That(fleet.State.VpnRollout.Rollback, Is.Null);
     }
 
     [Test]

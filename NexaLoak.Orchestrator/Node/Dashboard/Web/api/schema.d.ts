@@ -440,7 +440,7 @@ export type VpnFeature = { works: boolean; detail: string | null };
 export type VpnInbound = { name: string; hasUsers: boolean; link: VpnFeature; subscription: VpnFeature; xray: VpnFeature;
     singBox: VpnFeature; clash: VpnFeature; quota: VpnFeature; devices: VpnFeature; disconnect: VpnFeature };
 export type VpnRollout = { change: string | null; progress: string | null; rolledBack: string | null; cause: string | null;
-    stableRevision: string | null; unreachedServers: ReadonlyArray<string> | null; stale: boolean };
+    stableRevision: string | null; unreachedServers: ReadonlyArray<string> | null; stale: boolean; impact: AccessImpact | null };
 export type VpnService = { server: string; stopped: boolean };
 export type VpnStatus = { templateError: string | null };
 export type VpnTemplate = { version: number; content: string; author: string; updatedAt: string };

@@ -5,7 +5,7 @@ import { linkTo } from "../servers/state.js";
 import { t } from "../texts/translate.js";
 import type { Child } from "../ui/dom.js";
 import { withIcon } from "../ui/icons.js";
-import { forceFor } from "../ui/impact.js";
+import { forceFor, impactPreview } from "../ui/impact.js";
 import { ask } from "../ui/task.js";
 import { actions, button, card, facts, loaded, paragraph, remarks } from "../ui/widgets.js";
 import { previewTemplate, started, unreached } from "./config.js";
@@ -60,4 +60,6 @@ const force = () => ask({
   confirm: t("Apply"),
   danger: true,
   request: () => ({}),
+  previewsOnlyRisks: true,
+  preview: ({ impact }) => impact ? impactPreview(impact) : undefined,
 });

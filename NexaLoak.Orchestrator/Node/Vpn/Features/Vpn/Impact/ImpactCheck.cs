@@ -71,6 +71,15 @@ internal sealed class ImpactCheck(
             : Require(Stable(fleet), after, force);
     }
 
+    /// <summary>The impact of forcing all pending and rolled-back changes. That is never refused.</summary>
+    public AccessImpact? OfForcedRollout(FleetData fleet)
+    {
+        string engine = fleet.Engine.Requested.NullIfEmpty() ?? fleet.VpnRollout.Engine.NullIfEmpty() ?? fleet.Engine.Name;
+        FleetData resumed = fleet with { VpnRollout = fleet.VpnRollout with { IsActive = true } };
+        AccessImpact? impact = Compare(Stable(fleet), Latest(resumed) with { Engine = configurator.EngineNamed(engine) });
+        return impact is null ? null : impact with { LocksOutEveryone = false };
+    }
+
     /// <summary>A warning if a pending rollout breaks the links that a user is given now; otherwise <c>null</c>.</summary>
     public string? WarnOfRollout(FleetData fleet, FleetUser user)
     {

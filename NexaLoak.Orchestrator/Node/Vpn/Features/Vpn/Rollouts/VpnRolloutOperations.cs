@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Vpn.Impact;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Fleet.Dns;
@@ -45,8 +46,9 @@ internal static class VpnRolloutOperations
     private static ApiOperation<EmptyRequest, VpnRolloutResponse> End(string verb, string summary, bool isForced) =>
         new(VpnOperations.Json, $"{verb}VpnRollout", $"POST /vpn/rollout/{verb}", Scopes.Admin, summary, async (_, context) =>
         {
+            AccessImpact? impact = isForced ? context.Get<ImpactCheck>().OfForcedRollout(context.Fleet) : null;
             await context.SendAsync(new Command { EndVpnRollout = new EndVpnRollout { IsForced = isForced } });
-            return ToResponse(context.Fleet, context.NowUnixMs);
+            return ToResponse(context.Fleet, context.NowUnixMs) with { Impact = impact };
         }) { Recover = (_, context) => ToResponse(context.Fleet, context.NowUnixMs) };
 
     /// <summary>A new name counts as about to be rolled out, until it needs the operator.</summary>
