@@ -40,6 +40,9 @@ internal sealed record Rollout
     /// <summary>Why it has stopped; empty when it has not.</summary>
     public string Failure { get; init; } = "";
 
+    /// <summary>The upgrade that this one has replaced during a server's turn, until the first turn of this one.</summary>
+    public Rollout? Replaced { get; init; }
+
     /// <summary>Distinguishes attempts with the same package. Servers store it across versions.</summary>
     public string Id => FormattableString.Invariant($"{Hash} {BegunUnixMs}");
 
@@ -56,7 +59,7 @@ internal sealed record Rollout
     public bool HasReached(FleetNode node) => node.Name == Current || node.Profile.Package == Hash;
 
     /// <summary>What an exit node needs for its installation and its trial. It names no other server.</summary>
-    public Rollout For(string server) => this with { Current = Current == server ? server : "", Author = "", Failure = "" };
+    public Rollout For(string server) => this with { Current = Current == server ? server : "", Author = "", Failure = "", Replaced = null };
 
     /// <summary>Whether a server has the package, or can't have it.</summary>
     public bool IsSettled(FleetNode node) => node.Profile.Package == Hash || (node.Profile.Architecture.Length > 0 && node.Profile.Architecture != Architecture);
@@ -73,6 +76,7 @@ internal sealed record Rollout
         Current = Current,
         CurrentUnixMs = CurrentUnixMs,
         Failure = Failure,
+        Replaced = Replaced?.ToRecord(),
     };
 
     /// <summary>The rollout that <see cref="ToRecord"/> was called on.</summary>
@@ -87,5 +91,6 @@ internal sealed record Rollout
         Current = record.Current,
         CurrentUnixMs = record.CurrentUnixMs,
         Failure = record.Failure,
+        Replaced = From(record.Replaced),
     };
 }

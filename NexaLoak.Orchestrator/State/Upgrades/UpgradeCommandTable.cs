@@ -11,6 +11,7 @@ internal static class UpgradeCommandTable
     public static CommandDefinition[] Rows =>
         [
             FromVoter(Kind.BeginRollout, (fleet, command, origin) => UpgradeCommands.Begin(fleet, command.BeginRollout, origin)),
+            FromVoter(Kind.ReplaceRollout, (fleet, command, origin) => UpgradeCommands.Replace(fleet, command.ReplaceRollout, origin)),
             FromLeader(Kind.StepRollout, (fleet, command, origin) => UpgradeCommands.Step(fleet, command.StepRollout, origin)),
             FromAnyServer(
                 Kind.ReportInstall,

@@ -90,7 +90,8 @@ internal static class MembershipCommandGenerator
         from text in Gen.Elements("", "no room", "two\nlines")
         select kind switch
         {
-            0 or 1 => new Command { BeginRollout = new BeginRollout { Hash = new string('a', 64), Version = "2", Architecture = "amd64" } },
+            0 => new Command { ReplaceRollout = new BeginRollout { Hash = new string('a', 64), Version = "3", Architecture = "amd64" } },
+            1 => new Command { BeginRollout = new BeginRollout { Hash = new string('a', 64), Version = "2", Architecture = "amd64" } },
             2 => new Command { StepRollout = new StepRollout { Next = name } },
             3 => new Command { StepRollout = text.Length > 0 ? new StepRollout { Failure = text } : new StepRollout { Done = true } },
             4 => new Command { ReportInstall = new ReportInstall { Hash = new string('a', 64), Error = text } },

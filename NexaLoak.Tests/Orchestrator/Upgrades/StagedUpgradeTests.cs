@@ -213,37 +213,21 @@ public sealed class StagedUpgradeTests : IDisposable
     }
 
     [Test]
-    public async Task Another_package_waits_for_the_server_that_is_installing_the_last_one()
+    public void Another_package_waits_for_the_server_that_is_installing_the_last_one([Values(1, 2)] int uploads)
     {
         Begin(3);
-        FakeRaft raft = _servers[1].Raft;
-        raft.Lead(1);
-        using var controller = new RolloutController(
-            raft,
-            _log.State,
-            new FleetProposer(raft, _time),
-            _time,
-            NullLogger<RolloutController>.Instance
-        );
-        Assert.That(await NextTurnAsync(), Is.EqualTo("n2"));
+        Run(Tick, id => Break(id, Fault.Down));
+        for (int upload = 0; upload < uploads; upload++)
+        {
+            Send(UpgradeCommands.ToCommand(Fleet, new BeginRollout { Hash = new string('b', 64), Version = "3" }));
+        }
 
-        Send(
-            new Command
-            {
-                BeginRollout = new BeginRollout { Hash = new string('b', 64), Version = "3" },
-            }
-        );
-        Break(2, Fault.Down);
-        Assert.That(await NextTurnAsync(), Is.Empty);
+        FleetData decoded = FleetSnapshotCodec.Decode(FleetSnapshotCodec.Encode(_log.State.View)).Fleet;
+        Assert.That(UpgradePlanner.Next(decoded, decoded.Rollout!, leader: 1, Now), Is.Null);
+        Assert.That(Extract.For(decoded, "n3").Rollout!.Replaced, Is.Null);
 
         _time.Advance(Ample);
-        Assert.That(await NextTurnAsync(), Is.EqualTo("n3"));
-
-        async Task<string> NextTurnAsync()
-        {
-            await Simulation.Fleet.Internals.ReconcileAsync(controller, 1, CancellationToken.None);
-            return Fleet.Rollout!.Current;
-        }
+        Assert.That(UpgradePlanner.Next(decoded, decoded.Rollout!, leader: 1, Now)?.Next, Is.EqualTo("n3"));
     }
 
     [Test]

@@ -1,5 +1,4 @@
 using NexaLoak.Orchestrator.Fleet;
-using NexaLoak.Orchestrator.Fleet.Upgrades;
 using NexaLoak.Orchestrator.Protos;
 using Raft.Core.Node;
 
@@ -12,9 +11,6 @@ internal sealed partial class RolloutController(
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
 
-    // A new upgrade overwrites the last one in the state, also in the middle of a server's turn.
-    private Rollout? _last;
-
     /// <inheritdoc/>
     protected override Trigger Trigger => Trigger.Every(Interval);
 
@@ -22,25 +18,15 @@ internal sealed partial class RolloutController(
     protected override async Task ReconcileAsync(ulong term, CancellationToken lost)
     {
         FleetData fleet = state.View.Fleet;
-        if (_last is not null && _last.Id != fleet.Rollout?.Id && UpgradePlanner.IsStillInstalling(fleet, _last, proposer.NowUnixMs))
-        {
-            return;
-        }
-
-        _last = fleet.Rollout;
         if (fleet.Rollout is { State: RolloutState.Running } rollout
             && UpgradePlanner.Next(fleet, rollout, Raft.Id.Value, proposer.NowUnixMs) is { } step)
         {
             await proposer.ProposeAsync(new Command { StepRollout = step }.BasedOn(fleet), term, lost).ConfigureAwait(false);
-            _last = state.View.Fleet.Rollout;
             LogStep(
                 rollout.Version,
                 step.Next.Length > 0 ? $"installing on {step.Next}." : step.Done ? "installed on all servers." : step.Failure);
         }
     }
-
-    /// <inheritdoc/>
-    protected override void OnLost(ulong term) => _last = null;
 
     [LoggerMessage(LogLevel.Information, "Upgrade to version {Version}: {Progress}")]
     private partial void LogStep(string version, string progress);

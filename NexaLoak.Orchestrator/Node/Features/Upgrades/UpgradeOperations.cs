@@ -66,7 +66,7 @@ internal static class UpgradeOperations
             Architecture = request.Architecture,
             Author = FleetRules.ToText(context.Caller.Name),
         };
-        await context.SendAsync(new Command { BeginRollout = begin });
+        await context.SendAsync(UpgradeCommands.ToCommand(context.Fleet, begin));
         return ToResponse(context.Fleet) with { Version = request.Version };
     }
 

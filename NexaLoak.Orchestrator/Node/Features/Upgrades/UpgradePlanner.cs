@@ -17,6 +17,11 @@ internal static class UpgradePlanner
     /// <summary>The next step; <c>null</c> to wait, which ends with <see cref="Rollout.TurnLimit"/>.</summary>
     public static StepRollout? Next(FleetData fleet, Rollout rollout, ulong leader, long nowUnixMs)
     {
+        if (rollout.Replaced is { } replaced && IsStillInstalling(fleet, replaced, nowUnixMs))
+        {
+            return null;
+        }
+
         bool isOverdue = nowUnixMs - rollout.TurnUnixMs >= Rollout.TurnLimit.TotalMilliseconds;
         bool isWaiting = false;
         foreach (FleetNode node in fleet.Nodes.Values.Where(rollout.HasReached))
@@ -45,9 +50,8 @@ internal static class UpgradePlanner
     }
 
     /// <summary>Whether a server may still be testing or rolling back the package of an upgrade that another one has replaced.</summary>
-    public static bool IsStillInstalling(FleetData fleet, Rollout replaced, long nowUnixMs) =>
-        replaced.State is RolloutState.Running
-        && fleet.Nodes.TryGetValue(replaced.Current, out FleetNode? node)
+    private static bool IsStillInstalling(FleetData fleet, Rollout replaced, long nowUnixMs) =>
+        fleet.Nodes.TryGetValue(replaced.Current, out FleetNode? node)
         && !replaced.IsSettled(node)
         && nowUnixMs - replaced.TurnUnixMs < StagedChange.Limit.TotalMilliseconds + RollbackMs;
 
