@@ -75,9 +75,18 @@ internal static class StagedChange
     /// <summary>Whether a server could prove a change. Such servers get their turns first.</summary>
     public static bool CanProve(FleetData fleet, FleetNode node) => Judge(fleet, node, long.MaxValue, 0).Result is TurnResult.Serves;
 
+    /// <summary>The order of turns: servers that can prove a change, then the last one that users can reach, then the rest.</summary>
+    public static int Rank(FleetData fleet, FleetNode node) =>
+        !CanProve(fleet, node) ? 2
+        : IsLastReachable(fleet, node) ? 1
+        : 0;
+
     /// <summary>Why a change has stopped, as a sentence without its period.</summary>
     public static string Cause(string server, string change, string symptom) =>
         FleetRules.ToText($"{server} stopped serving after {change}: {symptom}");
+
+    private static bool IsLastReachable(FleetData fleet, FleetNode node) =>
+        fleet.Nodes.Values.All(one => (fleet.Server(one) is { AcceptsUsers: true, HasPublicAddress: true }) == (one.Name == node.Name));
 
     // Failed checks mark a server as down only if another server passes them, so they are all the evidence that a single server has.
     // A new config may add an inbound that never worked, so with one, only a failure of all inbounds counts.

@@ -2,6 +2,7 @@ using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Provisioning;
 using NexaLoak.Orchestrator.Fleet.Secrets.Exposure;
+using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Fleet.Webhooks;
 using NexaLoak.Orchestrator.Protos;
 
@@ -22,7 +23,7 @@ internal static class Restoration
         FleetNode[] lost = [.. fleet.Nodes.Values.Where(fleet.Membership.Votes)];
         var origin = new CommandOrigin(voter, 1, nowUnixMs);
         FleetData alone = fleet with { Membership = fleet.Membership with { Voters = [voter], Offers = FleetMembership.None.Offers }, Rollout = null, Access = fleet.Access with { Tokens = FleetAccess.None.Tokens } };
-        FleetData left = lost.Aggregate(alone, (state, node) => LeaveCommands.Forget(
+        FleetData left = lost.Aggregate(VpnRevisions.BeforeRestore(alone), (state, node) => LeaveCommands.Forget(
             state with { Nodes = state.Nodes.SetItem(node.Name, node with { RemovalDueUnixMs = 1 }) }, new ForgetNode { Name = node.Name }, origin).Fleet);
         left = lost.Aggregate(left, (state, node) => Leaks.NoteDeparture(state, LeaveCommands.Access(fleet, node, nowUnixMs)));
         return SkipLostNumbers(left, nowUnixMs) with

@@ -129,6 +129,22 @@ public sealed class StagedUpgradeTests : IDisposable
     }
 
     [Test]
+    public void The_last_server_that_users_can_reach_comes_last()
+    {
+        Begin(3);
+        Send(
+            new Command
+            {
+                SettleBan = new SettleBan { Name = "n1", IsBanned = true },
+            }
+        );
+        Send(new Command { DrainNode = new DrainNode { Name = "n3" } });
+        Run(Ample);
+
+        Assert.That(_installed, Is.EqualTo([3, 1, 2]));
+    }
+
+    [Test]
     public void Check_targets_that_were_unreachable_do_not_excuse_a_closed_port()
     {
         Begin(1);

@@ -108,6 +108,18 @@ internal sealed class FleetSimulationTests
         }
     }
 
+    [Test]
+    [Long]
+    public void A_broken_engine_is_not_accepted_just_after_a_restore([Values(1, 4)] int servers, [Values(0, 1)] int seconds)
+    {
+        var restore = new Fault(TimeSpan.FromHours(6), FaultKind.Restore, FaultTarget.Any, Pick: 0, TimeSpan.Zero, IsPermanent: false);
+        Fault engine = restore with { At = restore.At + TimeSpan.FromSeconds(seconds), Kind = FaultKind.BadEngine };
+        FleetResult result = FleetRun.Run(new FleetScenario(Seed: 1, Days: 1, servers) { HasCloud = false, Faults = [restore, engine] });
+
+        Assert.That(result.Violation, Is.Null, result.Describe());
+        Assert.That(result.Seen, Does.Contain($"fault {FaultKind.BadEngine}"));
+    }
+
     /// <summary>None of the fixed seeds scales down on request.</summary>
     [Test]
     [Long]

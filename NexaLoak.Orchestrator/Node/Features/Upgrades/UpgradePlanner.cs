@@ -60,7 +60,7 @@ internal static class UpgradePlanner
     {
         FleetNode? next = fleet
             .Nodes.Values.Where(node => !rollout.IsSettled(node) && fleet.Server(node).IsConnected)
-            .MinBy(node => (!StagedChange.CanProve(fleet, node), node.RaftId == leader, fleet.Membership.Votes(node)));
+            .MinBy(node => (StagedChange.Rank(fleet, node), node.RaftId == leader, fleet.Membership.Votes(node)));
         List<string> missing = [.. ReplacedServers.Remaining(fleet).Where(node => !rollout.IsSettled(node)).Select(node => node.Name)];
         return next is not null ? new StepRollout { Next = next.Name }
             : missing.Count == 0 ? new StepRollout { Done = true }

@@ -18,7 +18,21 @@ internal static class VpnRevisions
     /// <summary>Whether changes are rolled out. They apply at once until the kinds are agreed and a server has run a template.</summary>
     public static bool NeedRollout(FleetData fleet) =>
         CommandKinds.IsAgreed(fleet, Command.KindOneofCase.StepVpnRollout)
-        && (fleet.VpnRollout.IsActive || HasQueued(fleet) || fleet.DocumentUses.Values.Any(use => use.Version > 0));
+        && (
+            fleet.VpnRollout.IsActive
+            || HasQueued(fleet)
+            || fleet.DocumentUses.Values.Any(use => use.Version > 0)
+            || (fleet.VpnRollout.IsRestored && fleet.DocumentUses.IsEmpty)
+        );
+
+    /// <summary>A restore forgets the voters' reports. Until the new voter reports, a change must not count as the fleet's first.</summary>
+    public static FleetData BeforeRestore(FleetData backup) =>
+        CommandKinds.IsAgreed(backup, Command.KindOneofCase.ReplaceRollout) && NeedRollout(backup)
+            ? backup with
+            {
+                VpnRollout = backup.VpnRollout with { IsRestored = true },
+            }
+            : backup;
 
     /// <summary>Whether a change waits for the next rollout.</summary>
     public static bool HasQueued(FleetData fleet) =>

@@ -46,6 +46,9 @@ internal sealed record VpnRollout
     /// <summary>The last rollback, until an operator dismisses it or a later change of the same input succeeds.</summary>
     public VpnRollback? Rollback { get; init; }
 
+    /// <summary>Whether the stable revision was in use before a restore, and no rollout has begun since.</summary>
+    public bool IsRestored { get; init; }
+
     /// <summary>When the active rollout last made progress.</summary>
     public long ProgressUnixMs => Steps.Values.Select(step => step.SinceUnixMs).Append(SinceUnixMs).Max();
 
@@ -72,7 +75,7 @@ internal sealed record VpnRollout
 
     /// <summary>The snapshot record; <c>null</c> while there is nothing to store.</summary>
     public VpnRolloutRecord? ToRecord() =>
-        Number == 0 && LastVersion == 0 && PreviousDocument is null
+        Number == 0 && LastVersion == 0 && PreviousDocument is null && !IsRestored
             ? null
             : new VpnRolloutRecord
             {
@@ -86,6 +89,7 @@ internal sealed record VpnRollout
                 PreviousDocument = PreviousDocument?.ToRecord(),
                 LastVersion = LastVersion,
                 Rollback = Rollback?.ToRecord(),
+                IsRestored = IsRestored,
             };
 
     /// <summary>The inverse of <see cref="ToRecord"/>.</summary>
@@ -104,5 +108,6 @@ internal sealed record VpnRollout
                 PreviousDocument = record.PreviousDocument is null ? null : VpnDocument.From(record.PreviousDocument),
                 LastVersion = record.LastVersion,
                 Rollback = record.Rollback is null ? null : VpnRollback.From(record.Rollback),
+                IsRestored = record.IsRestored,
             };
 }

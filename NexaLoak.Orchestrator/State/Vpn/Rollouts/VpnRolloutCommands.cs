@@ -109,7 +109,14 @@ internal static class VpnRolloutCommands
         VpnRollout rollout = fleet.VpnRollout;
         return fleet with
         {
-            VpnRollout = rollout with { Number = rollout.Number + 1, IsActive = true, SinceUnixMs = nowUnixMs, Engine = engine },
+            VpnRollout = rollout with
+            {
+                Number = rollout.Number + 1,
+                IsActive = true,
+                SinceUnixMs = nowUnixMs,
+                Engine = engine,
+                IsRestored = false,
+            },
         };
     }
 

@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Protos;
@@ -137,6 +138,67 @@ public sealed partial class VpnRolloutPlannerTests
     [TestCase(Xray, '/')]
     public void Names_and_hashes_that_could_leave_the_directory_are_refused(string name, char hash) =>
         Assert.That(RolloutLog.Create(1).Send(Installation(name, hash, "amd64")).Accepted, Is.False);
+
+    [Test]
+    public void The_last_server_that_users_can_reach_is_no_canary([Values] bool isEngine)
+    {
+        Serve(2);
+        _log.Require(
+            new Command
+            {
+                SettleBan = new SettleBan { Name = "n2", IsBanned = true },
+            }
+        );
+        if (isEngine)
+        {
+            Offer(1, "B");
+            Plan();
+            Offer(2, "B");
+        }
+        else
+        {
+            _log.SetDocument("two");
+        }
+
+        Plan();
+        Assert.That(Open, Is.EqualTo([2]));
+    }
+
+    [Test]
+    public void An_unproven_version_is_not_accepted_for_a_server_that_has_yet_to_download_it([Values] bool isSilent)
+    {
+        Serve(2);
+        _log.Require(FleetBuilder.JudgeService(1, isDown: true));
+        Install(Xray);
+        Stock(1, Xray);
+        var failed = new ReportEngines { Failed = Xray, Error = "The disk is full." };
+        _log.Require(
+            isSilent ? FleetBuilder.Judge(2, NodeHealth.Healthy, ControlState.Unreachable) : new Command { ReportEngines = failed },
+            2
+        );
+        Plan();
+        Report(1, VpnStepPhase.Testing, isBroken: true);
+        Report(1, VpnStepPhase.Passed, isBroken: true);
+        Plan(VpnRolloutPlanner.CanaryTimeout);
+
+        Assert.That(Engines, Is.EqualTo("AA"));
+        Assert.That(Fleet.VpnRollout.Rollback?.Cause, Does.Contain("n2"));
+    }
+
+    [Test]
+    public void A_restored_rollout_waits_for_a_server_that_can_test_it()
+    {
+        Serve(1);
+        _log.SetDocument("two");
+        Plan();
+        var restored = Restoration.Of(Fleet, voter: 2, FleetBuilder.Time);
+
+        Assert.That(ActionAfter(TimeSpan.Zero), Is.Null);
+        Assert.That(ActionAfter(VpnRolloutPlanner.CanaryTimeout), Is.EqualTo(VpnRolloutAction.RollBack));
+
+        VpnRolloutAction? ActionAfter(TimeSpan age) =>
+            VpnRolloutPlanner.Next(restored, _ => age, FleetBuilder.Time + (long)age.TotalMilliseconds)?.Action;
+    }
 
     private static Command Installation(string name, char hash, string architecture) =>
         new()

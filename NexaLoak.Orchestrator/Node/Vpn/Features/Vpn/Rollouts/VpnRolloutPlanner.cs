@@ -37,7 +37,7 @@ internal static class VpnRolloutPlanner
         string requested = fleet.Engine.Requested;
         if (requested.Length > 0 && EngineRequests.MissingArchitectures(fleet, requested).Length == 0)
         {
-            return EngineFindings.Downloading(fleet).Length > 0
+            return fleet.DocumentUses.IsEmpty || EngineFindings.Downloading(fleet).Length > 0
                 ? null
                 : new StepVpnRollout { Action = VpnRolloutAction.Begin, Engine = requested };
         }
@@ -52,6 +52,7 @@ internal static class VpnRolloutPlanner
             ? engine
                 .Offers.Where(offer => offer.Value != engine.Name && !engine.Past.Contains(offer.Value))
                 .Where(offer => fleet.DocumentUses.ContainsKey(offer.Key) && IsAvailable(fleet, offer.Key) && !IsDown(fleet, offer.Key))
+                .Where(offer => Rank(fleet, offer.Key) == fleet.DocumentUses.Keys.Min(server => Rank(fleet, server)))
                 .Select(offer => new StepVpnRollout { Action = VpnRolloutAction.Begin, Engine = offer.Value })
                 .FirstOrDefault()
             : null;
@@ -138,13 +139,22 @@ internal static class VpnRolloutPlanner
             return RollBack($"No reachable server has {rollout.Engine}. {error}".TrimEnd());
         }
 
-        // An untested change must not reach servers that still serve when they are heard again.
-        string? silent = waiting.FirstOrDefault(server => !IsStopped(fleet, server) && !fleet.Server(fleet.Nodes[server]).HasCrashed);
         return passed.Length == 0 && rollout.Engine.Length > 0 ? new StepVpnRollout { Action = VpnRolloutAction.Postpone }
-            : proven.Length > 0 || silent is null ? new StepVpnRollout { Action = VpnRolloutAction.Commit }
+            : proven.Length > 0 || WhyUntested(fleet, passed) is not { } reason ? new StepVpnRollout { Action = VpnRolloutAction.Commit }
             : nowUnixMs - rollout.ProgressUnixMs < CanaryTimeout.TotalMilliseconds ? null
-            : RollBack($"No working server could test the change, because the leader has no contact with {silent}.");
+            : RollBack($"No working server could test the change, because {reason}.");
     }
+
+    // An unproven change must not become stable while a server that may serve has not tried it: that server would get it without checks.
+    private static string? WhyUntested(FleetData fleet, string[] passed) =>
+        fleet.DocumentUses.IsEmpty
+            ? "no server has started its VPN service"
+            : (
+                from name in fleet.DocumentUses.Keys.Except(passed)
+                let server = fleet.Server(fleet.Nodes[name])
+                where server.IsConnected ? StagedChange.CanProve(fleet, fleet.Nodes[name]) : !server.HasCrashed && !IsStopped(fleet, name)
+                select server.IsConnected ? $"{name} could not apply it" : $"the leader has no contact with {name}"
+            ).FirstOrDefault();
 
     // The best canary serves, so that its checks mean something, and has little to lose.
     private static string[] Batch(FleetData fleet, string[] waiting, string[] proven)
@@ -153,7 +163,7 @@ internal static class VpnRolloutPlanner
         [
             .. waiting
                 .Where(server => IsAvailable(fleet, server))
-                .OrderBy(server => (!StagedChange.CanProve(fleet, fleet.Nodes[server]), fleet.Membership.Votes(fleet.Nodes[server]))),
+                .OrderBy(server => (Rank(fleet, server), fleet.Membership.Votes(fleet.Nodes[server]))),
         ];
         if (proven.Length == 0)
         {
@@ -172,6 +182,8 @@ internal static class VpnRolloutPlanner
         fleet.VpnRollout.Engine.Length > 0
         && !VpnRevisions.IsEngineRequested(fleet)
         && fleet.VpnRollout.Steps.Values.Count(step => step.IsOpen || step.Phase is VpnStepPhase.Passed) <= 1;
+
+    private static int Rank(FleetData fleet, string server) => StagedChange.Rank(fleet, fleet.Nodes[server]);
 
     private static bool IsAvailable(FleetData fleet, string server) =>
         fleet.Server(fleet.Nodes[server]).IsConnected && !IsStopped(fleet, server);
