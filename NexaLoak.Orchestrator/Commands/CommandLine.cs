@@ -82,6 +82,7 @@ internal static class CommandLine
         InstallCommand.Build(),
         ServeCommand.Build(),
         DataPlaneCommand.Build(),
+        TestDataPlaneCommand.Build(),
         SiteCommand.Build(),
         JoinTokenCommand.Build(),
         JoinCommand.Build(),

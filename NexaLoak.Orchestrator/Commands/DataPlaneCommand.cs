@@ -27,7 +27,10 @@ internal static class DataPlaneCommand
         using var listener = new Socket(new SafeSocketHandle(0, ownsHandle: false));
         using ILoggerFactory loggers = LoggerFactory.Create(logging => NodeLogging.Configure(logging, LogFormat.Text));
         using var launcher = new ChildLauncher();
-        await new DataPlaneServer(launcher, TimeProvider.System, loggers).RunAsync(listener, cancellationToken);
+        await new DataPlaneServer(launcher, IsOutdated, TimeProvider.System, loggers).RunAsync(listener, cancellationToken);
         return 0;
     }
+
+    // dpkg replaces the executable in every installation, even if only a unit has changed.
+    private static bool IsOutdated() => new FileInfo("/proc/self/exe").LinkTarget?.EndsWith(" (deleted)", StringComparison.Ordinal) is true;
 }

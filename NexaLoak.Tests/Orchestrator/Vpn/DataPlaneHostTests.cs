@@ -133,6 +133,46 @@ public sealed class DataPlaneHostTests : IAsyncDisposable
     }
 
     [Test]
+    public async Task A_new_package_replaces_only_a_data_plane_whose_engine_has_failed([Values] bool hasFailed, [Values] bool isOutdated)
+    {
+        await LeaveEngineAsync();
+        await _dataPlane.Client.StartAsync(DataPlaneClient.Site, ["sleep", "600"], label: "");
+        if (hasFailed)
+        {
+            await File.WriteAllTextAsync(Path.Combine(_engine.Folder, "fail"), "");
+            await _dataPlane.Client.WaitForExitAsync(DataPlaneClient.Engine, CancellationToken.None);
+        }
+
+        _dataPlane.IsOutdated = isOutdated;
+        await using DataPlaneHost next = Host();
+        await next.AdoptAsync();
+
+        bool isKept = (await _dataPlane.Client.DescribeAsync(DataPlaneClient.Site)).IsRunning;
+        Assert.That((isKept, _dataPlane.Exits), Is.EqualTo(hasFailed && isOutdated ? (false, 1) : (true, 0)));
+    }
+
+    // The probe runs in the installed data plane first.
+    [TestCase(0, 0, ExpectedResult = "keep")]
+    [TestCase(0, 1, ExpectedResult = "restart")]
+    [TestCase(1, 0, ExpectedResult = "The new data plane is faulty: denied")]
+    [TestCase(1, 1, ExpectedResult = "keep")]
+    public async Task<string> Only_a_difference_between_two_data_planes_counts(int installedCode, int runningCode)
+    {
+        await using var installed = new LocalDataPlane();
+        using var probe = new Script($"echo denied; mkdir $folder/first 2>/dev/null && exit {installedCode}; exit {runningCode}");
+        try
+        {
+            return await DataPlaneComparison.NeedsRestartAsync(_dataPlane.Client, installed.Client, [probe.Program], [])
+                ? "restart"
+                : "keep";
+        }
+        catch (OperatorException error)
+        {
+            return error.Message;
+        }
+    }
+
+    [Test]
     public async Task Bad_requests_leave_the_engine_running()
     {
         int pid = await LeaveEngineAsync();

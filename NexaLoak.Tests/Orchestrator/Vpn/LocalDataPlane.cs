@@ -29,6 +29,9 @@ internal sealed class LocalDataPlane : IAsyncDisposable
 
     public DataPlaneClient Client { get; }
 
+    /// <summary>Whether another package was installed during its first run.</summary>
+    public bool IsOutdated { get; set; }
+
     /// <summary>How often it has exited by itself.</summary>
     public int Exits => Volatile.Read(ref _exits);
 
@@ -46,7 +49,10 @@ internal sealed class LocalDataPlane : IAsyncDisposable
     {
         while (true)
         {
-            await new DataPlaneServer(_launcher, TimeProvider.System, NullLoggerFactory.Instance).RunAsync(_listener, _stop.Token);
+            await new DataPlaneServer(_launcher, () => IsOutdated && Exits == 0, TimeProvider.System, NullLoggerFactory.Instance).RunAsync(
+                _listener,
+                _stop.Token
+            );
             Interlocked.Increment(ref _exits);
         }
     }

@@ -32,6 +32,7 @@ public sealed class DebianPackageTests
                 "./usr/lib/nexaloak/requests.sh",
                 "./usr/lib/nexaloak/roll-back",
                 "./usr/lib/nexaloak/take-address",
+                "./usr/lib/nexaloak/test-data-plane",
                 "./usr/lib/systemd/system/nexaloak.service",
                 "./usr/lib/systemd/system/nexaloak-address.path",
                 "./usr/lib/systemd/system/nexaloak-address.service",

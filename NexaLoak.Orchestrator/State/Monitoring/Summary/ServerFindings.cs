@@ -84,7 +84,9 @@ internal static class ServerFindings
         IEnumerable<Message> remedies = errors.Concat(configured.Except(failed).Select(server => VpnFindings.StartService(server.Name)));
         return Message.Join(" ", failed.Count == 0
             ? remedies
-            : remedies.Append(Message.Of("restart_vpn", $"Restart the VPN service of {Names(failed):servers}.")));
+            : remedies.Append(Message.Of("restart_vpn",
+                $"Restart the VPN service of {Names(failed):servers}. If it keeps failing after an upgrade, run 'nexaloak upgrade' "
+                + $"with the previous package, or with a corrected one once new features are active.")));
     }
 
     private static Verdict Silent(FleetData fleet, List<ServerSummary> servers)

@@ -20,7 +20,8 @@ internal sealed class DataPlaneHost(
     AdoptedConfiguration adopted
 ) : IServiceHost
 {
-    private const string FileName = "vpn.json";
+    /// <summary>The name of the engine's config file.</summary>
+    public const string FileName = "vpn.json";
 
     // By it, a node that runs the engine as its child ends this one first, and the other way round.
     private readonly ChildRecord _record = new(Path.Combine(site.DataDirectory, "vpn.pid"));
@@ -33,6 +34,12 @@ internal sealed class DataPlaneHost(
     public string File { get; } = Path.Combine(site.DataDirectory, FileName);
 
     private bool HasOtherFile => _otherFile != File && System.IO.File.Exists(_otherFile);
+
+    /// <summary>The config's hash and the engine that a label names; <c>null</c> if it is not an engine's label.</summary>
+    public static (string Hash, Engine Engine)? ParseLabel(string label) =>
+        label.Split(' ', 4) is [var hash, var kind, var version, var program]
+            ? (hash, new Engine(program, Enum.Parse<EngineKind>(kind), Version.Parse(version)))
+            : null;
 
     /// <summary>Takes over a running engine, or stops it if it does not run by <see cref="File"/>. Call it before anything else.</summary>
     /// <returns>Whether an engine was adopted.</returns>
@@ -61,14 +68,14 @@ internal sealed class DataPlaneHost(
         string configuration = UserLists.ReadFile(File);
         sessions.Follow(new DataPlaneConnections(dataPlane));
         await meter.ResumeAsync(engine.Note, SaveReadingAsync, Splice.SocketsOf(configuration, sessions.List));
-        if (engine.Label.Split(' ', 4) is not [var hash, var kind, var version, var program] || hash != Hash(configuration))
+        if (ParseLabel(engine.Label) is not (var hash, var program) || hash != Hash(configuration))
         {
             // The last node ended between writing a configuration and restarting the engine.
             await StopAsync(CancellationToken.None);
             return false;
         }
 
-        engines.Adopt(new Engine(program, Enum.Parse<EngineKind>(kind), Version.Parse(version)));
+        engines.Adopt(program);
         adopted.OnAdopted(configuration);
         Follow(engine.Pid);
 

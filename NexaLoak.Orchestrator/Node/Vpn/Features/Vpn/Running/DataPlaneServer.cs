@@ -9,7 +9,11 @@ namespace NexaLoak.Orchestrator.Features.Vpn.Running;
 /// The process of the data plane's unit: the parent of the engine and of HAProxy. It reads their output at all times, and otherwise only
 /// does what a node requests. It exits when it has no program left, so that its next start runs the installed version.
 /// </summary>
-internal sealed partial class DataPlaneServer(ChildLauncher launcher, TimeProvider time, ILoggerFactory loggers)
+/// <param name="launcher">Starts the programs.</param>
+/// <param name="isOutdated">Whether another package was installed since this process started.</param>
+/// <param name="time">The clock.</param>
+/// <param name="loggers">The log.</param>
+internal sealed partial class DataPlaneServer(ChildLauncher launcher, Func<bool> isOutdated, TimeProvider time, ILoggerFactory loggers)
 {
     private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan TransferTimeout = TimeSpan.FromSeconds(10);
@@ -17,14 +21,19 @@ internal sealed partial class DataPlaneServer(ChildLauncher launcher, TimeProvid
     private readonly ILogger _logger = loggers.CreateLogger<DataPlaneServer>();
     private readonly Dictionary<string, DataPlaneProgram> _programs = [];
     private readonly List<Task> _waits = [];
-    private bool _hasStoppedLastProgram;
+    private bool _isDone;
+
+    // An entry server has only HAProxy.
+    private bool Serves =>
+        (_programs.GetValueOrDefault(DataPlaneClient.Engine) ?? _programs.GetValueOrDefault(DataPlaneClient.EdgeProxy))
+            is { Exited.IsCompleted: false };
 
     /// <summary>Handles requests one at a time. Connections that it has not accepted at its end stay queued for the next process.</summary>
     public async Task RunAsync(Socket listener, CancellationToken cancellationToken)
     {
         try
         {
-            while (!_hasStoppedLastProgram)
+            while (!_isDone)
             {
                 if (await AcceptAsync(listener, cancellationToken) is { } client)
                 {
@@ -138,12 +147,16 @@ internal sealed partial class DataPlaneServer(ChildLauncher launcher, TimeProvid
         DataPlaneProgram? program = _programs.GetValueOrDefault(request.Program);
         switch (request.Action)
         {
+            case DataPlaneAction.Describe when !Serves && isOutdated():
+                // A starting node asks this. The replaced package may be why nothing serves, so there is nothing to adopt.
+                _isDone = true;
+                return new DataPlaneReply();
             case DataPlaneAction.Describe or DataPlaneAction.Wait:
                 return program is null ? new DataPlaneReply() : await program.DescribeAsync();
             case DataPlaneAction.Start:
                 return await StartAsync(request);
             case DataPlaneAction.Stop:
-                _hasStoppedLastProgram = await StopAsync(request.Program) && _programs.Count == 0;
+                _isDone = await StopAsync(request.Program) && _programs.Count == 0;
                 return new DataPlaneReply();
             case DataPlaneAction.SaveNote:
                 program?.Note = request.Note;

@@ -1,0 +1,81 @@
+using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Processes;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Features.Vpn.Running;
+
+/// <summary>
+/// Compares the data plane of a new package with the running one. A test that fails in both is not held against either, because an
+/// operator's drop-in may forbid what this server does not need.
+/// </summary>
+internal static class DataPlaneComparison
+{
+    private const string Program = "test";
+
+    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(60);
+
+    /// <summary>Whether only the installed data plane works, so that it should replace the running one.</summary>
+    /// <param name="running">The data plane that has the users' connections.</param>
+    /// <param name="installed">An empty instance of the one that the next reboot starts.</param>
+    /// <param name="probe">The command of <see cref="SandboxProbe"/>.</param>
+    /// <param name="directories">Where the engine's config may be.</param>
+    /// <exception cref="OperatorException">Only the running data plane works.</exception>
+    public static async Task<bool> NeedsRestartAsync(
+        DataPlaneClient running,
+        DataPlaneClient installed,
+        IReadOnlyList<string> probe,
+        IEnumerable<string> directories
+    )
+    {
+        await RequireAsync(["/bin/true"], _ => "does not start: see journalctl -u nexaloak-data-plane-test");
+        if (await RequireAsync(probe, error => $"is faulty: {error}") && await FindErrorAsync(running, probe) is not null)
+        {
+            return true;
+        }
+
+        DataPlaneReply run = await running.DescribeAsync(DataPlaneClient.Engine);
+        string? file = directories.Select(directory => Path.Combine(directory, DataPlaneHost.FileName)).FirstOrDefault(File.Exists);
+        if (file is not null && DataPlaneHost.ParseLabel(run.Label) is (_, var engine))
+        {
+            await RequireAsync(engine.Test(file), error => $"cannot run {engine.Name}: {UserLists.HideSecrets(error, file)}");
+        }
+
+        return false;
+
+        async Task<bool> RequireAsync(IReadOnlyList<string> command, Func<string, string> describe)
+        {
+            string? error = await FindErrorAsync(installed, command);
+            return error is not null && await FindErrorAsync(running, command) is null
+                ? throw new OperatorException($"The new data plane {describe(error)}")
+                : error is null;
+        }
+    }
+
+    private static async Task<string?> FindErrorAsync(DataPlaneClient dataPlane, IReadOnlyList<string> command)
+    {
+        try
+        {
+            await dataPlane.StartAsync(Program, command, label: "");
+            try
+            {
+                using var timeout = new CancellationTokenSource(TestTimeout);
+                DataPlaneReply end = await dataPlane.WaitForExitAsync(Program, timeout.Token);
+                return end.Pid == 0 ? "it exited during a test."
+                    : end.ExitCode == 0 ? null
+                    : end.LastLine.Split("nexaloak: ", 2)[^1];
+            }
+            finally
+            {
+                await dataPlane.StopAsync(Program);
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            return $"a test did not end within {TestTimeout.TotalSeconds:0} s.";
+        }
+        catch (OperatorException error)
+        {
+            return error.Message;
+        }
+    }
+}
