@@ -35,13 +35,10 @@ internal sealed class FleetSetUp(UpPlan plan, FleetConnections connections, UpPr
             }
 
             string[] names = [.. profile.Servers.Select(server => server.Name)];
-            string[] voters = await new VoterStage(plan.Directory, progress).RunAsync(status, names, cancellationToken);
-            string advice =
-                voters.Length >= VoterStage.FaultTolerant ? ""
-                : status.Nodes.Count < VoterStage.FaultTolerant ? " Failover needs three: run the command with more servers."
-                : " Failover needs three: 'nexaloak status' shows what is missing.";
+            string[] members = await new VoterStage(plan.Directory, progress).RunAsync(status, names, cancellationToken);
+            status = await FleetRoles.WaitAsync(voter, members, cancellationToken);
             string recovery = await new BackupStage(plan, voter, progress).RunAsync(cancellationToken);
-            progress.Line($"Done. Voters: {string.Join(", ", voters)}.{advice}");
+            progress.Line($"Done. {FleetRoles.Describe(status.Servers!)}");
             PrintNextSteps(recovery, status);
             await ObserverOffer.RunAsync(plan.Request, status, voter, progress, cancellationToken);
             PrintAccess(user);

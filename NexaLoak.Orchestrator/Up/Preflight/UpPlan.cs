@@ -88,7 +88,7 @@ internal sealed record UpPlan
         }
 
         yield return $"publish the servers at {Request.Domain}, add the first user if needed, and print the subscription";
-        yield return "admit up to five servers as voters and spares, unless that is done";
+        yield return "admit up to five servers as voters and spares, or the second of two as the standby, unless that is done";
         yield return "write the recovery file, schedule daily backups unless the fleet has them, and save a backup";
         if (Request.Observe is { } countries)
         {

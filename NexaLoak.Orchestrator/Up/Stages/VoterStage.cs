@@ -26,12 +26,12 @@ internal sealed class VoterStage(FleetDirectory directory, UpProgress progress)
                 .Take(FaultTolerant + Spares.DefaultCount - servers.Count(MayVote)),
         ];
 
-    /// <summary>Returns the names of the voters.</summary>
+    /// <summary>Returns the names of the voters and of the standby.</summary>
     public async Task<string[]> RunAsync(NodeStatus status, IReadOnlyCollection<string> candidates, CancellationToken cancellationToken)
     {
         ServerStatus voter = status.Servers!.First(server => server.Id == status.Node);
         string[] serving = [.. status.Servers!.Where(server => server.State == "healthy").Select(server => server.Id)];
-        string[] voters = [.. status.Servers!.Where(server => server.Role is "leader" or "voter").Select(server => server.Id)];
+        string[] voters = [.. status.Servers!.Where(server => server.Role is "leader" or "voter" or "standby").Select(server => server.Id)];
         if (!candidates.Except(voters).Intersect(serving).Any())
         {
             progress.Begin("voters", "no server is left to admit");
@@ -40,7 +40,7 @@ internal sealed class VoterStage(FleetDirectory directory, UpProgress progress)
 
         progress.Begin(
             "voters",
-            voters.Length < FaultTolerant ? "admitting voters, which takes about a minute; the VPN works already" : "checking the spares"
+            voters.Length < FaultTolerant ? "admitting servers, which takes about a minute; the VPN works already" : "checking the spares"
         );
         var fleetPort = IPEndPoint.Parse(voter.FleetAddress ?? $"{voter.Address}:{FleetPorts.Fleet}");
         using var admitter = new Admitter(directory.LoadAuthority(), fleetPort);
@@ -53,6 +53,12 @@ internal sealed class VoterStage(FleetDirectory directory, UpProgress progress)
                 progress.Detail($"admitted {string.Join(", ", chosen.Select(server => server.Name))}");
             }
 
+            // Nobody gets a vote until that standby returns or is replaced.
+            if (status.Servers!.Any(FleetRoles.IsLostStandby))
+            {
+                return voters;
+            }
+
             IReadOnlyList<ServerEntry> servers = await Polling.UntilAsync(
                 () => admitter.ListAsync(cancellationToken),
                 list => Awaited(list, serving).Length == 0,
@@ -61,7 +67,7 @@ internal sealed class VoterStage(FleetDirectory directory, UpProgress progress)
             );
             return Awaited(servers, serving) is { Length: > 0 } late
                 ? throw new OperatorException(
-                    $"These servers are admitted, but do not vote yet: {string.Join(", ", late)}. "
+                    $"These servers are admitted, but have no copy of the state yet: {string.Join(", ", late)}. "
                         + $"Allow TCP port {FleetPorts.Raft} between all servers, and see 'nexaloak status'."
                 )
                 : [.. servers.Where(server => server.Votes).Select(server => server.Name)];

@@ -53,6 +53,25 @@ public sealed class StageTests
         Assert.That(VoterStage.Choose(servers, candidates).Select(server => server.Name), Is.EqualTo(Words(expected)));
     }
 
+    [TestCase("leader", "^Voters: n1. Automatic .* more servers.$")]
+    [TestCase("standby leader", "^Voters: n2. Standby: n1. .*'nexaloak takeover'.* more servers.$")]
+    [TestCase("voter leader voter exit", "^Voters: n1, n2, n3.$")]
+    public void The_summary_names_the_roles(string roles, string pattern) =>
+        Assert.That(
+            FleetRoles.Describe([
+                .. Samples.Fleet(1, 2, 3, 4).Status!.Servers!.Zip(Words(roles), (server, role) => server with { Role = role }),
+            ]),
+            Does.Match(pattern)
+        );
+
+    [Test]
+    public void The_summary_promises_nothing_of_a_lost_standby()
+    {
+        IReadOnlyList<ServerStatus> servers = Samples.Fleet(1, 2).Status!.Servers!;
+        string summary = FleetRoles.Describe([servers[0], servers[1] with { Role = "standby", State = "crashed" }]);
+        Assert.That(summary, Does.Contain("'nexaloak remove n2 --wait 0'").And.Not.Contain("takeover"));
+    }
+
     [TestCase("dmxlc3M6Ly9h", true)]
     [TestCase("<a href=\"https://example.com\">", false)]
     [TestCase("", false)]
