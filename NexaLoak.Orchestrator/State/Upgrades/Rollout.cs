@@ -59,7 +59,8 @@ internal sealed record Rollout
     public bool HasReached(FleetNode node) => node.Name == Current || node.Profile.Package == Hash;
 
     /// <summary>What an exit node needs for its installation and its trial. It names no other server.</summary>
-    public Rollout For(string server) => this with { Current = Current == server ? server : "", Author = "", Failure = "", Replaced = null };
+    public Rollout For(string server) =>
+        this with { Current = Current == server ? server : "", Author = "", Failure = "", Replaced = null };
 
     /// <summary>Whether a server has the package, or can't have it.</summary>
     public bool IsSettled(FleetNode node) => node.Profile.Package == Hash || (node.Profile.Architecture.Length > 0 && node.Profile.Architecture != Architecture);
