@@ -1,7 +1,10 @@
 using System.Globalization;
+using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Bans;
 using NexaLoak.Orchestrator.Features.Membership.Leaving;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 
 namespace NexaLoak.Orchestrator.Compatibility.ApiV1;
@@ -18,14 +21,7 @@ internal static class BansV1
             new V1Route<PageRequest, Page<BanResponse>>(BanOperations.List, "GET /bans", (_, context) =>
                 BanTable.Of(context.Fleet, Timestamp.Of(context.NowUnixMs))
             ),
-            new V1Route<NameRequest, BanResponse>(BanOperations.Confirm, "POST /bans/{name}/confirm", (ban, context) =>
-                LeavingOperations.CountOtherPublished(context.Fleet, ban.Server) == 0
-                    ? $"{ban.Server} is marked as banned. No other server is in DNS, so this address stays published until one is."
-                : ban.Networks.Count > 0
-                    ? $"{ban.Server} is removed from DNS. "
-                        + $"It returns once it is reachable again, or when you run 'nexaloak ban clear {ban.Server}'."
-                : $"{ban.Server} is removed from DNS until you run 'nexaloak ban clear {ban.Server}': no observer reports it as banned."
-            )
+            new V1Route<NameRequest, BanResponse>(BanOperations.Confirm, "POST /bans/{name}/confirm", DescribeConfirmed)
             {
                 DryRunText = (ban, _) =>
                     $"{ban.Server} would be marked as banned and removed from DNS, overriding the fleet's safety checks.",
@@ -53,6 +49,22 @@ internal static class BansV1
                 $"The probe {probe.Name} was removed. Its reports are now ignored."
             ),
         ];
+
+    private static string DescribeConfirmed(BanResponse ban, RequestContext context)
+    {
+        FleetData fleet = context.Fleet;
+        FleetNode[] banned = [.. fleet.Nodes.Values.Where(node => node.Name == ban.Server)];
+        if (LeavingOperations.CountOtherPublished(fleet, ban.Server) == 0)
+        {
+            return $"{ban.Server} is marked as banned. No other server is in DNS, so this address stays published until one is.";
+        }
+
+        string removal =
+            ban.Networks.Count > 0
+                ? $"{ban.Server} is removed from DNS. It returns once it is reachable again, or when you run 'nexaloak ban clear {ban.Server}'."
+                : $"{ban.Server} is removed from DNS until you run 'nexaloak ban clear {ban.Server}': no observer reports it as banned.";
+        return Message.Join(" ", removal, BanFindings.DescribeIpv6(fleet, banned)).Text;
+    }
 
     private static string Describe(ObserverConfigResponse config)
     {

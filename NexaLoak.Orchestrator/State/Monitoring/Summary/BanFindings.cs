@@ -43,6 +43,42 @@ internal static class BanFindings
         ];
     }
 
+    /// <summary>Names the banned servers that keep their AAAA records; empty if none does.</summary>
+    public static Message DescribeIpv6(FleetData fleet, IEnumerable<FleetNode> banned)
+    {
+        string[] kept =
+        [
+            .. from node in banned
+            where fleet.Ipv6.ContainsKey(node.Name) && fleet.Server(node).Works && !Disclosure.IsPrivate(fleet, node)
+            where Ipv6Probes.StateOf(fleet, node.Name) != ServiceState.Down
+            select node.Name,
+        ];
+        return kept.Length == 0 ? "" : Message.Of("ipv6_stays",
+            $"The ban concerns only IPv4: DNS keeps the IPv6 {(kept.Length == 1 ? "address" : "addresses")} of "
+            + $"{Message.List(kept):servers}, which the censor may have missed.");
+    }
+
+    private static Message DescribeDns(FleetData fleet, FleetNode[] banned, bool isManual)
+    {
+        if (banned.All(node => Disclosure.IsPrivate(fleet, node)))
+        {
+            return isManual ? "" : ContainmentReview.UsersMove;
+        }
+
+        ILookup<bool, FleetNode> stays =
+            banned.ToLookup(node => fleet.Domain.Frozen.Length > 0 && fleet.Published.ContainsKey(node.Address));
+        string[] kept = [.. stays[true].Select(node => node.Name)];
+        string[] removed = [.. stays[false].Select(node => node.Name)];
+        bool isOne = removed.Length == 1;
+        return Message.Join(" ",
+            kept.Length == 0 ? "" : Message.Of("stays_in_dns",
+                $"{Message.List(kept):servers} {(kept.Length == 1 ? "stays" : "stay")} in DNS: {fleet.Domain.Frozen:reason}"),
+            removed.Length == 0 || isManual ? "" : Message.Of("removed_while_banned",
+                $"{Message.List(removed):servers} {(isOne ? "is" : "are")} removed from DNS until {(isOne ? "it is" : "they are")} "
+                + $"reachable again, or you clear the ban."),
+            DescribeIpv6(fleet, stays[false]));
+    }
+
     private static bool IsHandled(FleetData fleet, FleetNode node, Ban ban, long nowUnixMs) =>
         fleet.Server(node).RunsEngine
         && Remedy.For(ban.Cause).Replaces
@@ -66,13 +102,8 @@ internal static class BanFindings
             Message.Of("servers_banned", $"{names:servers} {(isOne ? "is" : "are")} banned: {Describe(servers):ban}"),
             servers.Min(server => server.Ban.SinceUnixMs),
             Message.Join(" ",
-                isManual ? Message.Of("removed_until_cleared", $"No observer reports this ban, so it lasts until you clear it.") :
-                servers.TrueForAll(server => Disclosure.IsPrivate(fleet, server.Node)) ? ContainmentReview.UsersMove :
-                fleet.Domain.Frozen.Length > 0 && servers.TrueForAll(server => fleet.Published.ContainsKey(server.Node.Address)) ?
-                    Message.Of("stays_in_dns", $"{names:servers} {(isOne ? "stays" : "stay")} in DNS: {fleet.Domain.Frozen:reason}") :
-                Message.Of("removed_while_banned",
-                    $"{names:servers} {(isOne ? "is" : "are")} removed from DNS until {(isOne ? "it is" : "they are")} reachable again, "
-                + $"or you clear the ban."), meanwhile),
+                isManual ? Message.Of("removed_until_cleared", $"No observer reports this ban, so it lasts until you clear it.") : "",
+                DescribeDns(fleet, [.. servers.Select(server => server.Node)], isManual), meanwhile),
             servers.TrueForAll(server => fleet.Server(server.Node).Role == ServerRole.Entry)
                     ? Message.Of("add_entry", $"Add another entry server with 'nexaloak join-token --entry'.")
                 : isManual ? remedy.Advice
