@@ -10,7 +10,9 @@ namespace NexaLoak.Orchestrator.Commands;
 internal static class AddressCommand
 {
     public static Command Build() =>
-        new Command("address", "Manage the servers' IP addresses.") { BuildSet() }.WithExamples("nexaloak address set n1=203.0.113.9");
+        new Command("address", "Manage the servers' IP addresses.") { BuildSet(), SpareAddressCommand.Build() }.WithExamples(
+            "nexaloak address set n1=203.0.113.9"
+        );
 
     private static Command BuildSet()
     {

@@ -68,6 +68,16 @@ internal sealed record ProbeTokenResponse(
     [property: Description("The argument of 'nexaloak probe'. It is shown only once, and is null in a dry run.")] string? Token
 );
 
+internal sealed record SpareAddressRequest(string Name, [property: Description("A further IPv4 address of the server.")] string Address);
+
+internal sealed record SpareAddressResponse(
+    string Server,
+    string Address,
+    [property: OneOf("untested", "ready", "unreachable", "in_use"), Description("Only a ready one replaces a blocked address.")]
+        string State,
+    DateTimeOffset ChangedAt
+);
+
 [JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
 [JsonSerializable(typeof(NameRequest))]
 [JsonSerializable(typeof(PageRequest))]
@@ -79,4 +89,6 @@ internal sealed record ProbeTokenResponse(
 [JsonSerializable(typeof(CreateProbeRequest))]
 [JsonSerializable(typeof(Page<ProbeResponse>))]
 [JsonSerializable(typeof(ProbeTokenResponse))]
+[JsonSerializable(typeof(SpareAddressRequest))]
+[JsonSerializable(typeof(Page<SpareAddressResponse>))]
 internal sealed partial class BansJson : JsonSerializerContext;

@@ -6,6 +6,9 @@ namespace NexaLoak.Orchestrator.Fleet.Bans;
 /// <summary>A server that a censor keeps from its users.</summary>
 internal sealed record Ban
 {
+    /// <summary>The <see cref="HeldBecause"/> of a ban that rests only on earlier rounds.</summary>
+    public const string NotConfirmedNow = "no observer confirms the block at the moment.";
+
     /// <summary>The address that it has. With another one it is not banned.</summary>
     public required string Address { get; init; }
 

@@ -39,5 +39,9 @@ internal static class BanCommandTable
             ),
             FromLeader(Kind.NameObservers, (fleet, command, _) => BanCommands.Name(fleet, command.NameObservers)),
             FromLeader(Kind.ReportSourceStatus, (fleet, command, origin) => SourceStatus.Report(fleet, command.ReportSourceStatus, origin)),
+            FromVoter(Kind.SetSpareAddress, (fleet, command, origin) => SpareAddressCommands.Set(fleet, command.SetSpareAddress, origin)),
+            FromVoter(Kind.ReportSpareAddress, (fleet, command, origin) =>
+                SpareAddressCommands.Report(fleet, command.ReportSpareAddress, origin)
+            ),
         ];
 }

@@ -16,6 +16,6 @@ internal sealed class BansStatePart : IStatePart
     public FleetData RemoveServer(FleetData fleet, FleetNode node, CommandOrigin origin) =>
         fleet with
         {
-            Bans = fleet.Bans.Without(node.Name),
+            Bans = fleet.Bans.Without(node.Name).WithoutSpares(spare => spare.Server == node.Name),
         };
 }

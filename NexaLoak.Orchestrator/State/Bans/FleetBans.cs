@@ -26,11 +26,27 @@ internal sealed record FleetBans
     public ImmutableSortedDictionary<string, SourceStatus> Sources { get; init; } =
         ImmutableSortedDictionary.Create<string, SourceStatus>(StringComparer.Ordinal);
 
+    /// <summary>The spare addresses of all servers, by address.</summary>
+    public ImmutableSortedDictionary<string, SpareAddress> Spares { get; init; } =
+        ImmutableSortedDictionary.Create<string, SpareAddress>(StringComparer.Ordinal);
+
     /// <summary>Path of the page that observers load from each server; empty before there is one.</summary>
     public string Page { get; init; } = "";
 
     /// <summary>The ban of a server at its present address, or <c>null</c>.</summary>
     public Ban? Of(FleetNode node) => Bans.GetValueOrDefault(node.Name) is { } ban && ban.Address == node.Address ? ban : null;
+
+    /// <summary>A server's spare addresses, without the one that it uses.</summary>
+    public IEnumerable<SpareAddress> SparesOf(string server) =>
+        Spares.Values.Where(spare => spare.Server == server && spare.State != SpareState.InUse);
+
+    /// <summary>The address from which a server connects to others.</summary>
+    public string MainAddressOf(FleetNode node) =>
+        Spares.GetValueOrDefault(node.Address) is { State: SpareState.InUse } spare ? spare.MainAddress : node.Address;
+
+    /// <summary>The same without some spare addresses.</summary>
+    public FleetBans WithoutSpares(Func<SpareAddress, bool> isRemoved) =>
+        this with { Spares = Spares.RemoveRange(Spares.Values.Where(isRemoved).Select(spare => spare.Address)) };
 
     /// <summary>Whether a server is to be out of the domain for a ban.</summary>
     public bool IsStanding(FleetNode node) => Of(node) is { State: BanState.Standing };
@@ -75,7 +91,7 @@ internal sealed record FleetBans
     /// <summary>What a snapshot holds of it; <c>null</c> for <see cref="None"/>.</summary>
     public BansRecord? ToRecord()
     {
-        if (Observers.IsEmpty && Bans.IsEmpty && Uses.IsEmpty && Probes.IsEmpty && Sources.IsEmpty && Page.Length == 0)
+        if (Observers.IsEmpty && Bans.IsEmpty && Uses.IsEmpty && Probes.IsEmpty && Sources.IsEmpty && Spares.IsEmpty && Page.Length == 0)
         {
             return null;
         }
@@ -86,6 +102,7 @@ internal sealed record FleetBans
         record.Probes.AddRange(Probes.Select(probe => probe.Value.ToRecord(probe.Key)));
         record.Uses.AddRange(Uses.Select(use => use.Value.ToRecord(use.Key)));
         record.Sources.AddRange(Sources.Select(source => source.Value.ToRecord(source.Key)));
+        record.Spares.AddRange(Spares.Values.Select(spare => spare.ToRecord()));
         return record;
     }
 
@@ -97,6 +114,7 @@ internal sealed record FleetBans
         Uses = None.Uses.AddRange(record.Uses.Select(use => KeyValuePair.Create(use.Node, ServerUse.From(use)))),
         Probes = None.Probes.AddRange(record.Probes.Select(probe => KeyValuePair.Create(probe.Name, Probe.From(probe)))),
         Sources = None.Sources.AddRange(record.Sources.Select(source => KeyValuePair.Create(source.Source, SourceStatus.From(source)))),
+        Spares = None.Spares.AddRange(record.Spares.Select(spare => KeyValuePair.Create(spare.Address, SpareAddress.From(spare)))),
         Page = record.Page,
     };
 }

@@ -8,13 +8,17 @@ namespace NexaLoak.Orchestrator.Fleet.Bans;
 /// <param name="Advice">What the operator does where the fleet cannot act.</param>
 internal sealed record Remedy(Message Cause, string Name, Message Advice)
 {
-    private const string AddServer = "'nexaloak join-token' adds one, and 'nexaloak clouds FILE' lets the fleet do it.";
+    private const string AddServer =
+        "'nexaloak up HOST --domain DOMAIN' or 'nexaloak join-token' adds one, and 'nexaloak clouds FILE' lets the fleet do it.";
 
     private static readonly Dictionary<BlockCause, Remedy> Table = new()
     {
         [BlockCause.Address] = new(Message.Of("cause_address",
             $"a blocked address"), "a new address",
-                Message.Of("advice_address", $"Move to a new IP address, or to a new server: {AddServer}"))
+                Message.Of("advice_address",
+                    $"Ask the server's host for a new IP address. If it replaces the old one, reboot the server, and the fleet follows; "
+                    + $"behind NAT, run 'nexaloak address set NAME=ADDRESS'. If it is an additional one, run 'nexaloak address spare "
+                    + $"add NAME ADDRESS'. Or use a new server: {AddServer}"))
         {
             Bans = true,
             MovesAddress = true,

@@ -40,7 +40,7 @@ internal static class Extract
                 Ipv6Probes.TargetsOf(fleet, name).Select(node => node.Name).Append(name), server => server.Key)),
             Ipv6Reports = FleetData.Empty.Ipv6Reports.AddRange(fleet.Ipv6Reports.Where(report => report.Key.Observer == name)),
             ClockSkews = FleetData.Empty.ClockSkews.AddRange(fleet.ClockSkews.Where(skew => skew.Key == name)),
-            Bans = FleetBans.None with { Bans = OwnBan(fleet.Bans, self) },
+            Bans = FleetBans.None with { Bans = OwnBan(fleet.Bans, self), Spares = VisibleSpares(fleet, self) },
             Membership = FleetMembership.None with { Revocations = fleet.Membership.Revocations },
         };
         return self.IsEntry ? own : own with
@@ -56,7 +56,7 @@ internal static class Extract
             Traffic = fleet.Traffic.OnlyMark(name),
             Engine = fleet.Engine.For(name),
             Relays = fleet.Relays.Of(name),
-            Bans = PageAccess(fleet.Bans) with { Bans = OwnBan(fleet.Bans, self) },
+            Bans = PageAccess(fleet.Bans) with { Bans = own.Bans.Bans, Spares = own.Bans.Spares },
             Mesh = FleetMesh.Extract(fleet, self.RaftId),
             Guests = FleetGuests.Extract(fleet.Guests, self.RaftId),
         };
@@ -84,6 +84,11 @@ internal static class Extract
             self.Name,
             new Ban { Address = ban.Address, State = ban.State, Class = ban.Class, Diagnosed = ban.Diagnosed, SinceUnixMs = ban.SinceUnixMs })
         : FleetBans.None.Bans;
+
+    // Its own, at which it answers the tests. An exit also learns where an entry server that has moved still connects from.
+    private static ImmutableSortedDictionary<string, SpareAddress> VisibleSpares(FleetData fleet, FleetNode self) =>
+        FleetBans.None.Spares.AddRange(fleet.Bans.Spares.Where(spare => spare.Value.Server == self.Name
+            || (!self.IsEntry && spare.Value.State == SpareState.InUse && fleet.Nodes[spare.Value.Server].IsEntry)));
 
     // The address that it is to take, and nothing of who rents it out and why.
     private static FleetMachines Rented(Machine? machine) => machine is not { NextAddress.Length: > 0 } ? FleetMachines.None : FleetMachines.None.With(new Machine

@@ -239,6 +239,7 @@ public sealed class DailyTaskTests
         await ChangeManyAsync();
         await AnnounceAndWithdrawAsync();
         await DrainAndReadTheLogAsync();
+        await ManageAddressesAsync();
         await AddAndRevokeAProbeAsync();
     }
 
@@ -444,6 +445,30 @@ public sealed class DailyTaskTests
         await ConfirmAsync("Undrain", "Undrain");
         await _page.ShowsAsync("Drain");
         await _page.WaitAsync(HasLog);
+    }
+
+    private async Task ManageAddressesAsync()
+    {
+        await _page.TapAsync("Add a spare address");
+        await _page.TypeAsync("Address", "spare");
+        await _page.TapAsync("Save");
+        await _page.ShowsAsync("is not a public IPv4 address");
+        await _page.TypeAsync("Address", "127.0.0.77");
+        await _page.AnswerAsync("Save");
+        await _page.ShowsAsync("Ready for use");
+        await _page.InspectAsync("spare-addresses");
+        await _page.TapAsync("Remove", card: "spare-addresses");
+        await _page.AnswerAsync("Remove");
+        await _page.WaitAsync("!document.getElementById('spare-addresses').innerText.includes('127.0.0.77')");
+
+        await _page.GoAsync("servers");
+        await _page.TapAsync("Set addresses");
+        await _page.TapAsync("Save");
+        await _page.ShowsAsync("Enter a new address.");
+        await _page.TypeAsync("n3", await _page.ValueOfAsync("n2"));
+        await _page.TapAsync("Save");
+        await _page.ShowsAsync("is the address of n2");
+        await _page.AnswerAsync("Cancel");
     }
 
     private async Task AddAndRevokeAProbeAsync()

@@ -238,7 +238,7 @@ internal static class CommandGenerator
         };
 
     private static Gen<Command> Bans() =>
-        from kind in Gen.Choose(0, 7)
+        from kind in Gen.Choose(0, 9)
         from name in Gen.Frequency((8, Gen.Elements("n1", "n2", "n3")), (1, Name))
         from number in Gen.Choose(1, 3)
         from reach in Gen.Choose(0, 7)
@@ -247,6 +247,8 @@ internal static class CommandGenerator
         select kind switch
         {
             0 => new Command { SettleBan = new SettleBan { Name = name, IsBanned = reach > 3 } },
+            8 => new Command { SetSpareAddress = new() { Server = name, Address = reach == 0 ? text : "10.0.0.4", Remove = reach == 1 } },
+            9 => new Command { ReportSpareAddress = new() { Server = name, Address = "10.0.0.4", Answers = reach > 3 } },
             5 => new Command { ReportConnections = new ReportConnections { Networks = { new NetworkUse { Network = text, Country = "XX", Clients = (uint)number, Good = (uint)reach } } } },
             4 => new Command
             {

@@ -10,7 +10,7 @@ internal static class ExemptOperations
                 "createUser deleteUser removeServer createOrder scaleFleet setCloudConfig setObserverConfig createJoinToken confirmServers",
                 "confirmBan clearBan resumeProvisioning allowDeletions deleteCloudServer forgetCloudServer startUpgrade finishUpgrade",
                 "enableEntryServer disableEntryServer pinEngine installEngineFile installEngineRelease issueCertificate",
-                "stopCertificateRenewal takeOver"
+                "stopCertificateRenewal takeOver addSpareAddress removeSpareAddress"
             ),
             .. Because(
                 "No link, URL, record or engine config depends on it.",

@@ -4,6 +4,7 @@ using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Bans;
 using NexaLoak.Orchestrator.Features.Membership.Leaving;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 
@@ -54,6 +55,11 @@ internal static class BansV1
     {
         FleetData fleet = context.Fleet;
         FleetNode[] banned = [.. fleet.Nodes.Values.Where(node => node.Name == ban.Server)];
+        if (banned.Any(node => SpareAddressPlanner.Repairs(fleet, node, context.NowUnixMs)))
+        {
+            return $"The address of {ban.Server} is marked as banned, and a spare address replaces it. 'nexaloak status' shows the move.";
+        }
+
         if (LeavingOperations.CountOtherPublished(fleet, ban.Server) == 0)
         {
             return $"{ban.Server} is marked as banned. No other server is in DNS, so this address stays published until one is.";

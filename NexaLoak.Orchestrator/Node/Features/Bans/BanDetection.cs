@@ -7,7 +7,7 @@ using Raft.Core.Node;
 
 namespace NexaLoak.Orchestrator.Features.Bans;
 
-/// <summary>While this node leads, replicates every verdict on a ban that changes, and chooses where the observers' page is.</summary>
+/// <summary>While this node leads, replicates changed bans, requests spare addresses, and chooses the observers' page.</summary>
 internal sealed partial class BanDetection(
     IRaft raft, FleetState state, FleetProposer proposer, ObservationPlanReader plan, TimeProvider time,
     ILogger<BanDetection> logger)
@@ -40,6 +40,11 @@ internal sealed partial class BanDetection(
             Command command = BanCommands.StoresCauses(fleet) ? new() { DiagnoseBan = verdict } : new() { JudgeBan = verdict };
             await proposer.ProposeAsync(command.BasedOn(fleet), term, lost).ConfigureAwait(false);
             LogJudged(verdict.Name, verdict.State, string.Join(", ", verdict.Networks));
+        }
+
+        if (SpareAddressPlanner.Next(state.View.Fleet, proposer.NowUnixMs) is { } move)
+        {
+            await proposer.ProposeAsync(move, term, lost).ConfigureAwait(false);
         }
     }
 

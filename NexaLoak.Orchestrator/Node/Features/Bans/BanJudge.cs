@@ -126,7 +126,7 @@ internal static class BanJudge
         NetworkDiagnosis[] current = [.. cut.Where(network => network.IsCurrent && network.Servers[node.Name].Reach.BadRounds > 0)];
         if (current.Length == 0)
         {
-            return "no observer confirms the block at the moment.";
+            return Ban.NotConfirmedNow;
         }
 
         // The guard keeps servers in DNS, where a private one never is. Its new addresses have a daily budget.

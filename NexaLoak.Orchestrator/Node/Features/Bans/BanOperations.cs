@@ -75,6 +75,7 @@ internal static class BanOperations
     {
         routes.MapOperations(List, Confirm, Clear, ListObservers, SetObserverConfig);
         routes.MapOperations(ProbeOperations.List, ProbeOperations.Create, ProbeOperations.Delete);
+        routes.MapOperations(SpareAddressOperations.List, SpareAddressOperations.Add, SpareAddressOperations.Remove);
     }
 
     private static async Task<BanResponse> SettleAsync(NameRequest request, bool isBanned, RequestContext context)

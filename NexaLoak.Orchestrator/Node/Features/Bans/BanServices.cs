@@ -10,6 +10,7 @@ internal static class BanServices
         .AddSingleton<ConnectionSource>()
         .AddSingleton<ObserverAccess>()
         .AddSingleton<IObserverHost>(all => all.GetRequiredService<ObserverAccess>())
+        .AddController<SpareAddressTester>()
         .AddController<ReachRounds>()
         .AddController<BanDetection>();
 }

@@ -182,14 +182,14 @@ internal static class MachinePlanner
         fleet.Machines.Machines.Values.Any(machine => machine.Replaces == node.Name && machine.OrderedUnixMs >= sinceUnixMs && machine.ServedUnixMs != 0);
 
     private static bool NeedsOther(FleetData fleet, CloudPlan plan, FleetNode node, long nowUnixMs) =>
-        Remedy.For(fleet.Bans.Of(node)!.Cause).Replaces
+        Remedy.For(fleet.Bans.Of(node)!.Cause).Replaces && !SpareAddressPlanner.Repairs(fleet, node, nowUnixMs)
         && (fleet.Machines.Of(node.Name) is not { } machine || !IsToMove(fleet, plan, machine, node, nowUnixMs));
 
     // Another address on the same server takes seconds, and its users, keys and counters stay. Where one is blocked soon again, the range is.
     private static bool IsToMove(FleetData fleet, CloudPlan plan, Machine machine, FleetNode node, long nowUnixMs) =>
         machine.Stage == MachineStage.Serving && fleet.Bans.Of(node) is { State: BanState.Standing } ban
         && (plan.Find(machine.Cloud)?.HasFurtherAddresses ?? plan.Clouds.Any(cloud => cloud.HasFurtherAddresses))
-        && Remedy.For(ban.Cause).MovesAddress
+        && Remedy.For(ban.Cause).MovesAddress && !SpareAddressPlanner.Repairs(fleet, node, nowUnixMs)
         && !ReplacedServers.HasSuccessor(fleet, node)
         && MonthlyBudget.WhyNotAddress(fleet.Machines, machine, nowUnixMs) is null
         && fleet.Server(node).IsStable && !fleet.Membership.Votes(node)

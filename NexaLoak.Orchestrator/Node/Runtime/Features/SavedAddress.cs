@@ -42,6 +42,10 @@ internal sealed record SavedAddress(string[] Configured, string Current, bool Wa
                 Configured = [.. Configured.Except([address]), address],
             };
 
+    /// <summary>Notes spare addresses, so that a new address from the host is preferred to them.</summary>
+    public SavedAddress WithSeen(IEnumerable<string> spares) =>
+        spares.Except(Seen).ToArray() is { Length: > 0 } unseen ? this with { Seen = [.. Seen, .. unseen] } : this;
+
     /// <summary>Replaces an address that has left the machine.</summary>
     /// <param name="local">The machine's addresses.</param>
     /// <param name="managed">Those that the node adds itself. They appear late after a boot, and may be unpublished spares.</param>

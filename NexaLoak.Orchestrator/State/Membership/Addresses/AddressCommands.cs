@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Protos;
 
@@ -57,6 +58,10 @@ internal static class AddressCommands
         foreach (ServerAddress server in servers)
         {
             FleetNode node = fleet.Nodes[server.Name];
+            fleet = SpareAddressCommands.AfterMove(fleet, node, server.Address, origin.TimeUnixMs);
+            fleet = fleet.Bans.IsStanding(node)
+                ? fleet.WithIncident(IncidentKind.Unbanned, origin.TimeUnixMs, node.Name, server.Address)
+                : fleet;
             fleet = NodeCommands.Move(
                 fleet,
                 node with

@@ -31,6 +31,7 @@ internal static class Alarms
             .. fleet.Containment.Rulings.Values.Any(ruling => ruling.Kind == Protos.RulingKind.QuarantinedByFleet)
                 ? [new Alarm("quarantine", "", "The fleet has quarantined a user. 'nexaloak containment suspects' shows the evidence.")]
                 : (Alarm[])[],
+            .. SpareAddressFindings.RecentMoves(fleet, view.NowUnixMs),
             .. Findings.Beside(fleet, view, servers).Where(finding => finding.Level == VerdictLevel.NeedsYou).DistinctBy(finding => finding.Headline)
                 .Select(finding => OfFinding(fleet, finding)),
         ];

@@ -22,7 +22,7 @@ internal static class BanFindings
         [
             .. from node in fleet.Nodes.Values
             let ban = fleet.Bans.Of(node)
-            where ban is not null
+            where ban is not null && !SpareAddressPlanner.Repairs(fleet, node, nowUnixMs)
             select (node, ban),
         ];
         IReadOnlyList<NetworkDiagnosis> networks = Diagnosis.Of(fleet, nowUnixMs);
@@ -40,6 +40,7 @@ internal static class BanFindings
                 .Select(group => Isolated(group.Key, [.. group], networks, nowUnixMs)),
             .. networks.Where(network => network.IsCurrent).SelectMany(network => Unbanned(fleet, network, nowUnixMs)),
             .. OfFewUsers(fleet, networks),
+            .. SpareAddressFindings.Of(fleet, nowUnixMs),
         ];
     }
 

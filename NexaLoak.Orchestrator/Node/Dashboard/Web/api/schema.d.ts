@@ -125,9 +125,12 @@ export type Operations = {
   "POST /servers/{name}/service/restart": { scope: "operate"; request: { name: string }; response: VpnService };
   "POST /servers/{name}/service/start": { scope: "operate"; request: { name: string }; response: VpnService };
   "POST /servers/{name}/service/stop": { scope: "operate"; request: { name: string }; response: VpnService };
+  "PUT /servers/{name}/spare-addresses/{address}": { scope: "operate"; request: { name: string; address: string }; response: SpareAddress };
+  "DELETE /servers/{name}/spare-addresses/{address}": { scope: "operate"; request: { name: string; address: string }; response: Removed };
   "POST /servers/{name}/speed-test": { scope: "operate"; request: { name: string; url?: string | null }; response: SpeedTest };
   "POST /servers/{name}/undrain": { scope: "operate"; request: { name: string }; response: Drain };
   "GET /setup": { scope: "read"; request: Record<string, never>; response: Setup };
+  "GET /spare-addresses": { scope: "operate"; request: { limit?: number; cursor?: string }; response: SpareAddressPage };
   "GET /speed-tests": { scope: "read"; request: { limit?: number; cursor?: string }; response: SpeedTestPage };
   "GET /status": { scope: "read"; request: Record<string, never>; response: FleetStatus };
   "GET /status/changes": { scope: "read"; request: Record<string, never>; response: string };
@@ -404,6 +407,8 @@ export type ServerTrafficHistory = { server: string | null; totals: TrafficTotal
     hourlyDownload: TrafficSeries };
 export type Setup = { steps: ReadonlyArray<SetupStep> };
 export type SetupStep = { id: "certificate" | "vpn" | "user" | "voters" | "alerts" | "backup"; done: boolean };
+export type SpareAddress = { server: string; address: string; state: "untested" | "ready" | "unreachable" | "in_use"; changedAt: string };
+export type SpareAddressPage = { items: ReadonlyArray<SpareAddress>; total: number; nextCursor: string | null };
 export type SpeedTest = { server: string; downloadMbps: number; uploadMbps: number | null; latencyMs: number; testedAt: string };
 export type SpeedTestPage = { items: ReadonlyArray<SpeedTest>; total: number; nextCursor: string | null };
 export type Suspect = { name: string; status: "quarantined" | "suspected" | "trusted" | "cleared"; suspicion: number; byOperator: boolean;

@@ -6,10 +6,11 @@ import { duration } from "../ui/format.js";
 import { go } from "../ui/route.js";
 import { ask } from "../ui/task.js";
 import { button, paragraph } from "../ui/widgets.js";
+import { setAddresses } from "./addresses.js";
 import { orderServer } from "./clouds.js";
 
 /** The buttons of a server's page. The fleet checks each action in a dry run before it is confirmed. */
-export function serverActions(fleet: Fleet, server: LiveServerStatus, isSuspected: boolean): Child {
+export function serverActions(fleet: Fleet, server: LiveServerStatus): Child {
   const { id: name, state, relays, through } = server;
   const isAway = !fleet.raft.leader || connection === "lost";
   const offer = (text: string, start: (task: Common) => unknown, kind?: string) =>
@@ -22,8 +23,9 @@ export function serverActions(fleet: Fleet, server: LiveServerStatus, isSuspecte
     state === "drained" ? offer(t("Undrain"), undrain) : offer(t("Drain"), drain),
     offer(t("Restart the VPN"), restart),
     !through.length && offer(relays ? t("Stop relaying") : t("Use as a relay"), task => setRelay(task, name, !relays)),
+    button(`${t("Set the address")}…`, () => setAddresses([server])),
     offer(t("Replace"), () => orderServer(name)),
-    state === "banned" ? offer(t("Clear the ban"), clearBan) : isSuspected && offer(t("Confirm the ban"), confirmBan),
+    state === "banned" ? offer(t("Clear the ban"), clearBan) : offer(t("Confirm the ban"), confirmBan),
     offer(t("Remove"), remove, "danger"),
   ];
 }
@@ -69,8 +71,11 @@ const setRelay = (task: Common, server: string, isOn: boolean) => ask({
 const clearBan = (task: Common) =>
   ask({ ...task, route: "POST /bans/{name}/clear", preview: explaining(t("The server returns to DNS once it is healthy.")) });
 
-const confirmBan = (task: Common) =>
-  ask({ ...task, route: "POST /bans/{name}/confirm", preview: explaining(t("The server counts as banned, and leaves DNS.")) });
+const confirmBan = (task: Common) => ask({
+  ...task,
+  route: "POST /bans/{name}/confirm",
+  preview: explaining(t("The server moves to a spare address, if one is ready. Otherwise its IPv4 address leaves DNS once another works.")),
+});
 
 const remove = (task: Common) => ask({
   ...task,

@@ -5,6 +5,7 @@ import { field } from "../ui/fields.js";
 import { clock } from "../ui/format.js";
 import { ask } from "../ui/task.js";
 import { button, card, columns, copyable, hint, pageHeader, paragraph } from "../ui/widgets.js";
+import { setAddresses } from "./addresses.js";
 import { bansCard } from "./bans.js";
 import { cloudsCard } from "./clouds.js";
 import { containmentCard } from "./containment.js";
@@ -14,7 +15,9 @@ import { observersCard } from "./observers.js";
 import { serverTable } from "./table.js";
 
 export const serversPage = (fleet: Fleet): Child => [
-  pageHeader(t("Servers"), button(t("Add your own server…"), addOwnServer, { class: "strong" })),
+  pageHeader(t("Servers"),
+    button(`${t("Set addresses")}…`, () => setAddresses(fleet.servers)),
+    button(t("Add your own server…"), addOwnServer, { class: "strong" })),
   columns(
     [card("servers", t("Fleet"), votes(fleet), serverTable(fleet)), cloudsCard(fleet), meshCard(fleet)],
     [bansCard(fleet), observersCard(), containmentCard(), dnsCard(fleet)]),

@@ -9,6 +9,7 @@ import { type Child, make, redraw } from "../ui/dom.js";
 import { countryName, milliseconds, moment, percent, rate } from "../ui/format.js";
 import { actions, button, card, columns, details, facts, isolated, note, pageHeader, paragraph, rows } from "../ui/widgets.js";
 import { serverActions } from "./actions.js";
+import { sparesCard } from "./addresses.js";
 import { banText } from "./bans.js";
 import { measurementsOf, stateBadge, stateReason } from "./state.js";
 import { roleText } from "./table.js";
@@ -26,12 +27,15 @@ export function serverPage(fleet: Fleet, name: string): Child {
   ]] as const));
   return [
     pageHeader([isolated(name), stateBadge(server)]),
-    (!caller || may("operate")) && actions(serverActions(fleet, server, bans.length > 0)),
+    (!caller || may("operate")) && actions(serverActions(fleet, server)),
     columns([
       card("server", t("Server"), null, stateReason(server), serverFacts(server)),
       card("server-log", t("Log"), button(t("Show the last lines"), () => showLog(name)),
         shownLog?.server === name && may("operate") && make("pre", { id: "log", dir: "ltr", tabindex: 0 }, shownLog.lines.join("\n"))),
-    ], card("server-bans", t("Bans"), null, rows(bans, t("No network is known to block it.")))),
+    ], [
+      card("server-bans", t("Bans"), null, rows(bans, t("No network is known to block it."))),
+      may("operate") && sparesCard(name),
+    ]),
   ];
 }
 

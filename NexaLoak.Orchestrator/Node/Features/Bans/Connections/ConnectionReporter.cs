@@ -59,6 +59,7 @@ internal sealed partial class ConnectionReporter(
     // Whoever comes through another server says nothing about the way from his own network.
     private bool IsLedHere(IPAddress address) =>
         (state.View.Fleet.NodeByAddress(address.ToString()) is { } node && state.View.Fleet.Server(node).Role == ServerRole.Entry)
+        || state.View.Fleet.Bans.Spares.Values.Any(spare => spare.MainAddress == address.ToString())
         || state.View.Fleet.Relays.Relays.Values.Any(relay => relay.IsReverse ? IPAddress.IsLoopback(address) : relay.EntryAddress == address.ToString());
 
     [LoggerMessage(LogLevel.Warning, "Cannot detect bans from this server's user connections: {Reason}. Other observers are not affected.")]

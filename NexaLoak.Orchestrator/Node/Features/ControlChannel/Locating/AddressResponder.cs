@@ -2,14 +2,15 @@ using System.Net;
 using System.Net.Sockets;
 using NexaLoak.Orchestrator.Features.ControlChannel.Exit;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Fleet.Membership.Addresses;
 using Raft.Core.Node;
 
 namespace NexaLoak.Orchestrator.Features.ControlChannel.Locating;
 
 /// <summary>
-/// Opens the fleet port where this server must prove its key and does not listen anyway: at a requested address, and on an exit node that
-/// has lost the voters. At all other times an exit node keeps the port closed.
+/// Opens the fleet port where this server must prove its key and does not listen anyway: at a requested or spare address, and on an exit
+/// node that has lost the voters. At all other times an exit node keeps the port closed.
 /// </summary>
 internal sealed class AddressResponder(
     ExitSite site,
@@ -79,6 +80,11 @@ internal sealed class AddressResponder(
         if (fleet.NodeByRaftId(raft.Id.Value)?.Requested is { } request)
         {
             yield return request.Address;
+        }
+
+        foreach (SpareAddress spare in fleet.Bans.SparesOf(fleet.NodeByRaftId(raft.Id.Value)?.Name ?? ""))
+        {
+            yield return spare.Address;
         }
 
         if (ports.Bound is null && Time.GetElapsedTime(_ready) >= ReconnectTime)

@@ -37,7 +37,10 @@ internal sealed partial class AddressReporter(
             return Task.CompletedTask;
         }
 
-        own.Update((saved, local) => self is null ? saved : saved.Follow(self, local));
+        own.Update(
+            (saved, local) =>
+                self is null ? saved : saved.Follow(self, local).WithSeen(fleet.Bans.SparesOf(self.Name).Select(spare => spare.Address))
+        );
         if (own.NeedsRestart)
         {
             LogRestarting(own.Current);

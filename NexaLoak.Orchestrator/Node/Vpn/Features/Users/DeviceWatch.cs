@@ -47,7 +47,7 @@ internal sealed class DeviceWatch(
 
         // An app tests its direct and its forwarded links at once, so an entry server's address would count as a second device.
         IPAddress[] entries = [.. fleet.Nodes.Values.Where(node => fleet.Server(node).Role == ServerRole.Entry)
-            .Select(node => IPAddress.Parse(node.Address))];
+            .SelectMany(node => (string[])[node.Address, fleet.Bans.MainAddressOf(node)]).Select(IPAddress.Parse)];
         IEnumerable<DeviceUse> uses = _watched.Count == 0
             ? []
             : sessions.DevicesOf(_watched).Where(use => entries.All(entry => DeviceKey.Of(use.User, entry) != use.Device));
