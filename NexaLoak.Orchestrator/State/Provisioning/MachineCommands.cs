@@ -148,7 +148,7 @@ internal static class MachineCommands
         });
     }
 
-    /// <summary>A server has the address that was rented for it. From now on it is the server's own, and has to be tested.</summary>
+    /// <summary>A server takes its rented address unverified, as it does until the fleet has activated <see cref="MoveServers"/>.</summary>
     public static Transition TakeAddress(FleetData fleet, string address, CommandOrigin origin)
     {
         if (fleet.NodeByRaftId(origin.Proposer) is not { } node || fleet.Machines.Of(node.Name) is not { Stage: MachineStage.Moving } machine
@@ -157,14 +157,20 @@ internal static class MachineCommands
             return Transition.Refused(fleet, "The fleet has provisioned no such address for this server.");
         }
 
-        Machine moved = machine with
+        return Transition.Accepted(NodeCommands.Move(AfterMove(fleet, node, address, origin), node with { Address = address }, origin));
+    }
+
+    /// <summary>Records the new address of a provisioned server. One that the fleet has rented for it has to be tested.</summary>
+    public static FleetData AfterMove(FleetData fleet, FleetNode node, string address, CommandOrigin origin)
+    {
+        Machine moved = fleet.Machines.Of(node.Name)! with { Address = address };
+        if (moved.Stage == MachineStage.Moving && moved.NextAddress == address)
         {
-            Address = address,
-            NextAddress = "",
-            Note = "",
-            Stages = machine.Stages.Add(new StageTime(MachineStage.Joined, origin.TimeUnixMs)),
-        };
-        return Transition.Accepted(NodeCommands.Move(fleet with { Machines = fleet.Machines.With(moved) }, node with { Address = address }, origin));
+            var joined = new StageTime(MachineStage.Joined, origin.TimeUnixMs);
+            moved = moved with { NextAddress = "", Note = "", Stages = moved.Stages.Add(joined) };
+        }
+
+        return fleet with { Machines = fleet.Machines.With(moved) };
     }
 
     /// <summary>Remembers any server's blocked address. Without effect until all nodes know rented servers.</summary>

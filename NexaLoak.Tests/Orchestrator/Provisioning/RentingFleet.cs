@@ -215,7 +215,17 @@ internal sealed class RentingFleet : IAsyncDisposable
     /// <summary>A rented server takes the address that was rented for it, and is found well there.</summary>
     public void TakeAddress(Machine machine)
     {
-        Send(new Command { TakeAddress = new TakeAddress { Address = machine.NextAddress } }, Fleet.Nodes[machine.Name].RaftId);
+        var address = new ServerAddress { Name = machine.Name, Address = machine.NextAddress };
+        if (CommandKinds.IsAgreed(Fleet, Command.KindOneofCase.MoveServers))
+        {
+            Send(new Command { RequestAddresses = new RequestAddresses { Servers = { address } } });
+            Send(new Command { MoveServers = new MoveServers { Servers = { address } } });
+        }
+        else
+        {
+            Send(new Command { TakeAddress = new TakeAddress { Address = address.Address } }, Fleet.Nodes[machine.Name].RaftId);
+        }
+
         Find(machine.Name, NodeHealth.Healthy);
     }
 

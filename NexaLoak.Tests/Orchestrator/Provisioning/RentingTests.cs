@@ -95,7 +95,7 @@ public sealed class RentingTests
         Machine machine = fleet.Standing.Single();
 
         fleet.Ban(machine.Name);
-        await fleet.UntilAsync(() => fleet.Standing.Single().NextAddress.Length > 0, "another address is rented");
+        await fleet.UntilAsync(() => fleet.Fleet.Nodes[machine.Name].Requested is not null, "another address is rented and requested");
         fleet.TakeAddress(fleet.Standing.Single());
         await fleet.UntilSettledAsync();
         Machine moved = fleet.Standing.Single();

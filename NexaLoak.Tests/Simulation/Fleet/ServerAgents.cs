@@ -92,9 +92,6 @@ internal sealed class ServerAgents(World world)
             server.IsEntry ? null : Engines(server, fleet.Engine),
             !server.IsEntry && fleet.ChecksOf(server.Name).Applied != applied ? new Command { ReportApplied = applied.ToReport() } : null,
             server.HasAsExitNode(FaultKind.UpdatesStall) ? null : RolloutStep(server, fleet),
-            server.Addresses.Count > 1 && fleet.Machines.Of(server.Name) is { NextAddress: var next } && server.Addresses.Contains(next)
-                ? new Command { TakeAddress = new TakeAddress { Address = next } }
-                : null,
         ];
     }
 

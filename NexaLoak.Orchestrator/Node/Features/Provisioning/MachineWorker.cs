@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Provisioning;
 using NexaLoak.Orchestrator.Protos;
@@ -298,9 +299,17 @@ internal sealed partial class MachineWorker(
             await StepAsync(
                     machine, MachineStage.Moving, step => (step.Address, step.Note) = (address, $"switching to {address}"), term, lost)
                 .ConfigureAwait(false);
+            return TimeSpan.Zero;
         }
 
-        // The server says so itself once it has it.
+        FleetData fleet = state.View.Fleet;
+        if (CommandKinds.IsAgreed(fleet, Command.KindOneofCase.RequestAddresses)
+            && MachineMembers.MemberOf(fleet, machine) is { } node && node.Requested?.Address != machine.NextAddress)
+        {
+            var request = new RequestAddresses { Servers = { new ServerAddress { Name = node.Name, Address = machine.NextAddress } } };
+            await proposer.ProposeAsync(new Command { RequestAddresses = request }, term, lost).ConfigureAwait(false);
+        }
+
         return Pause;
     }
 

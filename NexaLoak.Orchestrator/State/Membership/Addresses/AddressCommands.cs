@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Provisioning;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Membership.Addresses;
@@ -58,6 +59,7 @@ internal static class AddressCommands
         foreach (ServerAddress server in servers)
         {
             FleetNode node = fleet.Nodes[server.Name];
+            fleet = MachineMembers.IsProvisioned(fleet, node) ? MachineCommands.AfterMove(fleet, node, server.Address, origin) : fleet;
             fleet = SpareAddressCommands.AfterMove(fleet, node, server.Address, origin.TimeUnixMs);
             fleet = fleet.Bans.IsStanding(node)
                 ? fleet.WithIncident(IncidentKind.Unbanned, origin.TimeUnixMs, node.Name, server.Address)

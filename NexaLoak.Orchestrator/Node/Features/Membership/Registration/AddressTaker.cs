@@ -1,24 +1,16 @@
 using System.Net;
-using System.Net.Sockets;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Provisioning;
 using NexaLoak.Orchestrator.Protos;
 using Raft.Core.Node;
 
 namespace NexaLoak.Orchestrator.Features.Membership.Registration;
 
-/// <summary>
-/// Takes the address that the fleet has rented for this server, whose old one is blocked. The system has to add it to its network interface, which a node may not do itself: it writes the address
-/// down, and a service of the system's follows.
-/// </summary>
-/// <param name="dataDirectory">The data folder.</param>
-/// <param name="raft">This server.</param>
-/// <param name="state">What the fleet knows.</param>
-/// <param name="proposer">The way to the leader.</param>
-/// <param name="time">Paces the looks.</param>
-/// <param name="logger">Receives failures.</param>
+/// <summary>Has the system add the address that the fleet has rented for this server to its network interface.</summary>
 internal sealed class AddressTaker(
-    string dataDirectory, IRaft raft, FleetState state, FleetProposer proposer, TimeProvider time, ILogger<AddressTaker> logger)
+    string dataDirectory, ILocalAddresses machine, IRaft raft, FleetState state, FleetProposer proposer, TimeProvider time,
+    ILogger<AddressTaker> logger)
     : Controller(time, logger)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
@@ -36,29 +28,16 @@ internal sealed class AddressTaker(
             return Task.CompletedTask;
         }
 
-        if (IsHere(next))
-        {
-            proposer.TryForward(new Command { TakeAddress = new TakeAddress { Address = next } });
-        }
-        else
+        if (!LocalAddresses.Contain(machine.Read(), IPAddress.Parse(next)))
         {
             _requests.Ask(next);
         }
+        else if (!CommandKinds.IsAgreed(fleet, Command.KindOneofCase.MoveServers))
+        {
+            // Until an upgrade is finished, the leader cannot move the server.
+            proposer.TryForward(new Command { TakeAddress = new TakeAddress { Address = next } });
+        }
 
         return Task.CompletedTask;
-    }
-
-    private static bool IsHere(string address)
-    {
-        using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
-        try
-        {
-            socket.Bind(new IPEndPoint(IPAddress.Parse(address), 0));
-            return true;
-        }
-        catch (SocketException)
-        {
-            return false;
-        }
     }
 }
