@@ -51,6 +51,14 @@ public sealed class TokenRotationTests
         }
 
         Assert.That(await DoctorIgnoresFileAsync(files), Is.True, "while the node is stopped");
+        await WhileServingAsync(files, async _ =>
+        {
+            string[] remove = ["secrets", "remove", "cloudflare", "--config", files.Config];
+            await files.WaitForLeaderAsync();
+            Assert.That((await ProgramRun.RunAsync(remove)).Errors, Has.One.Contains("was not removed"), "the only token");
+            await File.WriteAllTextAsync(TokenFile(files), after.Token);
+            (await ProgramRun.RunAsync(remove)).Require();
+        });
     }
 
     [Test]

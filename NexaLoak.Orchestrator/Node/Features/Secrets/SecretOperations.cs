@@ -59,6 +59,11 @@ internal static class SecretOperations
             throw OperatorException.Invalid("'value' is empty, so the secret was not changed. To remove a secret, use DELETE.");
         }
 
+        if (request.Value.Length == 0)
+        {
+            await RequireRemovableAsync(request.Name, context);
+        }
+
         string value = Normalize(request.Name, request.Value, context);
         string? warning = request.Name switch
         {
@@ -84,8 +89,24 @@ internal static class SecretOperations
     private static async Task<RemovedResponse> DeleteAsync(NameRequest request, RequestContext context)
     {
         RequireRight(request.Name, context);
+        await RequireRemovableAsync(request.Name, context);
         await context.Get<IFleetSecrets>().SetAsync(request.Name, "", context.Caller.Name, context.Cancellation);
         return new RemovedResponse(request.Name);
+    }
+
+    private static async Task RequireRemovableAsync(string name, RequestContext context)
+    {
+        if (
+            name == SecretNames.Cloudflare
+            && context.Fleet.Secrets.Secrets.ContainsKey(name)
+            && await context.Get<TokenFile>().TryReadAsync(context.Cancellation) is null
+        )
+        {
+            throw new OperatorException(
+                $"The secret {name} was not removed: this server has no token file, and could no longer update DNS. "
+                    + $"To replace the token, run '{SecretNames.CommandFor(name)}'."
+            );
+        }
     }
 
     // These hold scripts, the SSH keys of new servers, and the key that opens all other secrets.

@@ -4,7 +4,6 @@ using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Fleet.Secrets.Exposure;
 using NexaLoak.Orchestrator.Protos;
-using NexaLoak.Orchestrator.Providers.Dns;
 using Raft.Core.Node;
 
 namespace NexaLoak.Orchestrator.Features.Secrets;
@@ -34,7 +33,8 @@ internal sealed partial class TokenSharer(
         }
 
         FleetData fleet = state.View.Fleet;
-        if (IsNeeded(fleet) && await ReadAsync(token, lost).ConfigureAwait(false) is { } text && store.Seal(SecretNames.Cloudflare, text) is { } secret)
+        if (IsNeeded(fleet) && await file.TryReadAsync(lost).ConfigureAwait(false) is { } text
+            && store.Seal(SecretNames.Cloudflare, text) is { } secret)
         {
             var set = new SetSecret { Name = SecretNames.Cloudflare, Author = "the founders", KeyNumber = secret.KeyNumber, Sealed = secret.Sealed };
             ByteString fingerprint = SecretFingerprints.Of(set.Name, text);
@@ -49,19 +49,6 @@ internal sealed partial class TokenSharer(
         && !fleet.Secrets.Secrets.ContainsKey(SecretNames.Cloudflare)
         && (fleet.Nodes.Values.Any(node => node.RaftAddress.Length > 0)
             || (Leaks.AreRecorded(fleet) && Leaks.IsExposed(fleet, SecretNames.Cloudflare)));
-
-    // A file that can't be used is complained about where it is needed.
-    private static async Task<string?> ReadAsync(IProviderToken token, CancellationToken cancellationToken)
-    {
-        try
-        {
-            return await token.ReadAsync(cancellationToken).ConfigureAwait(false);
-        }
-        catch (InvalidDataException)
-        {
-            return null;
-        }
-    }
 
     [LoggerMessage(
         LogLevel.Information,
