@@ -14,8 +14,8 @@ internal sealed class LateRecords(ITextRecords records, EmulatedZone zone, TimeS
 
     public override long GetTimestamp() => _clock.GetTimestamp();
 
-    public Task<IReadOnlyList<string>> ReadAsync(string name, string purpose, CancellationToken cancellationToken) =>
-        records.ReadAsync(name, purpose, cancellationToken);
+    public Task<IReadOnlyList<string>> ReadAsync(string name, CancellationToken cancellationToken) =>
+        records.ReadAsync(name, cancellationToken);
 
     public async Task SetAsync(string name, string purpose, IReadOnlyCollection<string> texts, CancellationToken cancellationToken)
     {

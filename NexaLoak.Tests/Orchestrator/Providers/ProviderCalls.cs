@@ -76,7 +76,7 @@ internal static class ProviderCalls
             new(typeof(CloudflareTextRecords), nameof(ITextRecords.ReadAsync), [zones, List(text)], "1", async (api, stop) =>
             {
                 using CloudflareClient client = Client(api);
-                return $"{(await new CloudflareTextRecords(client, Settings(api)).ReadAsync(Domain, "test", stop)).Count}";
+                return $"{(await new CloudflareTextRecords(client, Settings(api)).ReadAsync(Domain, stop)).Count}";
             }),
             new(typeof(CloudflareTokenCheck), nameof(IDnsTokenCheck.CheckAsync), [zones, List(a), deleted], Done, (api, stop) =>
                 DoneAsync(new CloudflareTokenCheck(Settings(api), new ManualTimeProvider()).CheckAsync("token", Domain, stop))

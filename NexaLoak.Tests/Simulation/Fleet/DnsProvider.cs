@@ -41,7 +41,7 @@ internal sealed class DnsProvider(World world, Server caller, IProviderToken tok
         Connect();
         RequireZone(name);
         TakeoverCheck.OnChange(world, caller, "a TXT record");
-        world.Texts[(name, purpose)] = [.. texts];
+        world.Texts[name] = [.. texts];
         if (purpose == TakeoverRecord.Purpose)
         {
             world.After(TimeSpan.FromSeconds(1), () => world.AnnouncedEpoch = TakeoverClaim.Parse(texts.Single())!.Epoch);
@@ -50,10 +50,10 @@ internal sealed class DnsProvider(World world, Server caller, IProviderToken tok
         return Task.CompletedTask;
     }
 
-    public Task<IReadOnlyList<string>> ReadAsync(string name, string purpose, CancellationToken cancellationToken)
+    public Task<IReadOnlyList<string>> ReadAsync(string name, CancellationToken cancellationToken)
     {
         Connect();
-        return Task.FromResult<IReadOnlyList<string>>(world.Texts.GetValueOrDefault((name, purpose), []));
+        return Task.FromResult<IReadOnlyList<string>>(world.Texts.GetValueOrDefault(name, []));
     }
 
     public Task AssignAsync(string address, RecordOwner owner, CancellationToken cancellationToken) =>

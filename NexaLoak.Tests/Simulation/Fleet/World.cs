@@ -73,8 +73,8 @@ internal sealed class World : IDisposable
     /// <summary>The version of the engine that the servers' package managers have installed.</summary>
     public string InstalledEngine { get; set; } = EngineModel.VersionOf(0, isBroken: false);
 
-    /// <summary>The TXT records, by name and purpose.</summary>
-    public Dictionary<(string Name, string Purpose), string[]> Texts { get; } = [];
+    /// <summary>The TXT records, by name.</summary>
+    public Dictionary<string, string[]> Texts { get; } = [];
 
     /// <summary>The latest epoch that has been in the takeover record for the second that a node may cache it.</summary>
     public ulong AnnouncedEpoch { get; set; }

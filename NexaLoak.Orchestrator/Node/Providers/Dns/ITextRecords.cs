@@ -3,9 +3,9 @@ namespace NexaLoak.Orchestrator.Providers.Dns;
 /// <summary>Text records of the fleet: what a certificate authority wants to see, and where servers find the voters.</summary>
 internal interface ITextRecords
 {
-    /// <summary>Our texts at a name for one purpose. The provider's API answers, so no resolver's cache delays them.</summary>
+    /// <summary>All texts at a name. The provider's API answers, so no resolver's cache delays them.</summary>
     /// <exception cref="DnsException">The provider did not list them.</exception>
-    Task<IReadOnlyList<string>> ReadAsync(string name, string purpose, CancellationToken cancellationToken);
+    Task<IReadOnlyList<string>> ReadAsync(string name, CancellationToken cancellationToken);
 
     /// <summary>Lets a name have these texts of ours, and no others. Other people's stay.</summary>
     /// <param name="name">The full name.</param>

@@ -18,7 +18,7 @@ internal sealed class TakeoverRecord(ITextRecords records, MeetingPlace place, T
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            IReadOnlyList<string> texts = await records.ReadAsync(Name, Purpose, either.Token);
+            IReadOnlyList<string> texts = await records.ReadAsync(Name, either.Token);
             return texts.Select(TakeoverClaim.Parse).MaxBy(claim => claim?.Epoch);
         }
         catch (OperationCanceledException error) when (!cancellationToken.IsCancellationRequested)

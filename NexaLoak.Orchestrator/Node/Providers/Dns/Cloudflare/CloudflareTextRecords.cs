@@ -9,15 +9,15 @@ internal sealed class CloudflareTextRecords(CloudflareClient client, CloudflareS
     private const int ShortestTtl = 60;
 
     /// <inheritdoc/>
-    public async Task<IReadOnlyList<string>> ReadAsync(string name, string purpose, CancellationToken cancellationToken) =>
-        [.. (await ListAsync(name, purpose, cancellationToken)).Records.Select(record => record.Content.Trim('"'))];
+    public async Task<IReadOnlyList<string>> ReadAsync(string name, CancellationToken cancellationToken) =>
+        [.. (await ListAsync(name, cancellationToken)).Records.Select(record => record.Content.Trim('"'))];
 
     /// <inheritdoc/>
     public async Task SetAsync(string name, string purpose, IReadOnlyCollection<string> texts, CancellationToken cancellationToken)
     {
-        string comment = CommentFor(purpose);
-        (string id, IEnumerable<DnsRecord> known) = await ListAsync(name, purpose, cancellationToken);
-        foreach (DnsRecord record in known)
+        string comment = $"nexaloak:{purpose}";
+        (string id, IEnumerable<DnsRecord> known) = await ListAsync(name, cancellationToken);
+        foreach (DnsRecord record in known.Where(record => record.Comment == comment))
         {
             CloudflareResult<ObjectId> deleted = await client.Zones.DnsRecords.DeleteAsync(id, record.Id, origin: null, cancellationToken);
             if (!deleted.HasError(CloudflareErrorCode.RecordDoesNotExist))
@@ -33,10 +33,7 @@ internal sealed class CloudflareTextRecords(CloudflareClient client, CloudflareS
         }
     }
 
-    private static string CommentFor(string purpose) => $"nexaloak:{purpose}";
-
-    private async Task<(string Zone, IEnumerable<DnsRecord> Records)> ListAsync(
-        string name, string purpose, CancellationToken cancellationToken)
+    private async Task<(string Zone, IEnumerable<DnsRecord> Records)> ListAsync(string name, CancellationToken cancellationToken)
     {
         CloudflareZone zone = DomainName.IsWithin(name, settings.Zone)
             ? CloudflareZone.Named(client, settings.Zone, settings.ZoneId)
@@ -45,7 +42,7 @@ internal sealed class CloudflareTextRecords(CloudflareClient client, CloudflareS
         CloudflareResult<IReadOnlyList<DnsRecord>> known =
             await client.Zones.DnsRecords.GetAsync(id, new DnsRecordFilter { Type = Type, Name = name }, cancellationToken);
         Require(known, $"list the TXT records of {name}");
-        return (id, known.Value!.Where(record => record.Type == Type && record.Comment == CommentFor(purpose)));
+        return (id, known.Value!.Where(record => record.Type == Type));
     }
 
     private void Require<T>(CloudflareResult<T> result, string task)
