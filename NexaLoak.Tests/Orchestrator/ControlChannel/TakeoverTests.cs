@@ -23,6 +23,11 @@ public sealed class TakeoverTests
         Assert.That((await fleet.StatusAsync(2))!.Verdict!.You, Does.Contain("'nexaloak takeover' on n2").And.Contain("may be lost"));
         Assert.That(await fleet.CommandAsync(2, "takeover"), Does.StartWith("n2 has taken over"));
         await fleet.CommandAsync(2, "users", "add", "bob");
+        await Eventually.ReadsAsync(
+            () => fleet.CommandAsync(2, "audit"),
+            log => log.Contains("takeOver", StringComparison.Ordinal),
+            "the takeover is audited"
+        );
         await ReturnWithoutSuccessorAsync(fleet);
         Assert.That(await RefusalAsync(fleet, 1, "users", "add", "carl"), Does.Contain("no leader"));
 
@@ -32,6 +37,7 @@ public sealed class TakeoverTests
     }
 
     [Test]
+    [Nightly]
     public async Task The_old_voter_takes_the_fleet_back_if_its_successor_is_lost_too()
     {
         await using GrowingFleet fleet = await StartPairAsync();
@@ -67,6 +73,7 @@ public sealed class TakeoverTests
     }
 
     [Test]
+    [Nightly]
     public async Task A_standby_that_was_removed_while_it_was_down_stops_when_it_returns()
     {
         await using GrowingFleet fleet = await StartPairAsync();

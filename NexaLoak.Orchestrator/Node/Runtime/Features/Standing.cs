@@ -38,6 +38,9 @@ internal sealed class Standing(string dataDirectory, bool isFounder, string cert
     /// <summary>If not 0, the node starts again as the only voter of this epoch. It is not saved, so a crash cancels it.</summary>
     public ulong TakeoverEpoch { get; set; }
 
+    /// <summary>Who asked for a takeover that the audit log does not have yet; <c>null</c> for none. It is not saved.</summary>
+    public string? TakeoverAuthor { get; set; }
+
     /// <summary>From its next start it votes.</summary>
     /// <param name="certificate">The certificate for that, in PEM.</param>
     public void Rise(string certificate)

@@ -80,7 +80,7 @@ internal sealed partial class TakeoverService(
     {
         ulong epoch = 1 + (fence.Successor?.Epoch ?? TakeoverClaim.EpochOf(fence.Unfenced.Status.Term));
         LogTakingOver(voter, caller);
-        (standing.TakeoverEpoch, standing.WantsRestart) = (epoch, true);
+        (standing.TakeoverEpoch, standing.TakeoverAuthor, standing.WantsRestart) = (epoch, caller, true);
         lifetime.StopApplication();
     }
 

@@ -19,5 +19,6 @@ internal static class TakeoverServices
             .AddSingleton<TakeoverService>()
             .AddSingleton<IStatusSource>(all => all.GetRequiredService<TakeoverService>())
             .AddController<TakeoverWatch>()
+            .AddController<TakeoverAuditor>()
             .AddController<TakeoverPublisher>();
 }
