@@ -16,7 +16,7 @@ const headings = [
   [t("In DNS"), "number"],
 ] as const;
 
-const roles: Record<string, string> = { leader: t("leader"), voter: t("voter"), standby: t("standby"), exit: t("exit node") };
+const roles: Record<string, string> = { leader: t("leader"), voter: t("voter"), standby: t("standby server"), exit: t("exit node") };
 export const roleText = ({ role, entry }: LiveServerStatus) => entry ? t("entry server") : roles[role ?? ""];
 
 /** All servers, grouped by country if they are in several. */
