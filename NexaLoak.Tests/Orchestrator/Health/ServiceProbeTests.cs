@@ -57,6 +57,11 @@ internal sealed class ServiceProbeTests
         Assert.That(await AskAsync(endpoint, Patient), Is.EqualTo(ProbeResult.Success));
     }
 
+    [TestCase(SocketError.NetworkUnreachable, true)]
+    [TestCase(SocketError.TooManyOpenSockets, false)]
+    public void A_missing_route_is_a_failure_and_a_local_shortage_is_not(SocketError error, bool isFailure) =>
+        Assert.That(ServiceProbe.Classify(error), Is.EqualTo(isFailure ? ProbeResult.Failure : ProbeResult.Inconclusive));
+
     [Test]
     public async Task A_port_that_takes_connections_and_says_nothing_is_silent()
     {

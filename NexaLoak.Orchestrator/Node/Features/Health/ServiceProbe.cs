@@ -115,9 +115,13 @@ internal static class ServiceProbe
         }
     }
 
-    // Only what the other side answered, or failed to, says something about it. A lack of sockets, ports or routes here does not.
-    private static ProbeResult Classify(SocketError error) => error is SocketError.ConnectionRefused or SocketError.ConnectionReset
+    /// <summary>
+    /// A lack of sockets or ports here says nothing about the other side. A missing route counts like a timeout, because routers report
+    /// one when the other side's network is down.
+    /// </summary>
+    internal static ProbeResult Classify(SocketError error) => error is SocketError.ConnectionRefused or SocketError.ConnectionReset
         or SocketError.ConnectionAborted or SocketError.TimedOut or SocketError.HostUnreachable or SocketError.HostDown
+        or SocketError.NetworkUnreachable
         ? ProbeResult.Failure
         : ProbeResult.Inconclusive;
 }
