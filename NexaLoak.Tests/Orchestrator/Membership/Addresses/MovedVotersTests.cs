@@ -35,8 +35,10 @@ internal sealed class MovedVotersTests
         await Eventually.Holds(() => fleet.State.Access.Tokens.ContainsKey("before"), "n1 has read its log");
         using var client = new OperatorClient(fleet.Files.Data);
         var request = new ServerAddressList([.. unknown.Select((address, index) => new NamedAddress($"n{index + 1}", address))]);
+        ulong audited = fleet.State.Access.Audited;
         await client.CallAsync(AddressOperations.Set, request, default);
         await WaitForAsync(fleet, unknown);
+        Assert.That(fleet.State.Access.Audited, Is.GreaterThan(audited));
         await fleet.CreateTokenAsync("after", "read");
     }
 

@@ -41,7 +41,7 @@ internal abstract class ApiOperation
     /// <summary>Whether it needs no token unless the configuration closes the API.</summary>
     public bool IsOpen { get; init; }
 
-    /// <summary>Whether it acts on a node that has no leader. It is then neither audited nor deduplicated.</summary>
+    /// <summary>Whether it also runs without a leader. Such a run is not deduplicated, and only its commands are audited.</summary>
     public bool NeedsNoLeader { get; init; }
 
     /// <summary>Whether v2 answers 201.</summary>

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Google.Protobuf;
 using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Protos;
+using Raft.Core.Node;
 
 namespace NexaLoak.Orchestrator.Api.Pipeline;
 
@@ -24,6 +25,7 @@ internal sealed partial class RequestPipeline(
     public const string DryRunHeader = "Nexaloak-Dry-Run";
 
     private static readonly TimeSpan RecordTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MaxLeaderSilence = TimeSpan.FromSeconds(1);
 
     /// <summary>Runs an operation.</summary>
     /// <exception cref="OperatorException">The request failed.</exception>
@@ -36,7 +38,8 @@ internal sealed partial class RequestPipeline(
         where TResponse : class
     {
         context.IsSecurityEvent = operation.IsSecurityEvent;
-        bool isLocal = node.IsExit || operation.NeedsNoLeader || operation.Scope == Scopes.None;
+        bool isLocal =
+            node.IsExit || (operation.NeedsNoLeader && !HasLeader(context.Get<IRaft>().Status)) || operation.Scope == Scopes.None;
         if (!isLocal && !context.IsCompatibility && !await updates.TryCatchUpAsync(context.Cancellation))
         {
             context.Http.Response.Headers[StaleHeader] = "true";
@@ -55,6 +58,8 @@ internal sealed partial class RequestPipeline(
 
         return await context.RunAsync(() => RunAuditedAsync(operation, request, context));
     }
+
+    private static bool HasLeader(RaftStatus status) => status.IsReady && !(status.SinceLeaderContact > MaxLeaderSilence);
 
     private async Task<TResponse> RunAuditedAsync<TRequest, TResponse>(
         ApiOperation<TRequest, TResponse> operation,
