@@ -247,7 +247,12 @@ internal sealed class StatusReader(
     private string OwnTrouble(RaftStatus status)
     {
         RaftHealth health = RaftHealth.Evaluate(status with { SinceLeaderContact = TimeSpan.Zero, Leader = status.Id, Peers = [] });
-        return Joined(health.Reason, disk.Trouble, DnsTrouble());
+
+        // Without a leader nothing is committed, which is no fault of this node's disk.
+        bool onlyWaits = health.State == RaftHealthState.Degraded && status is { Leader.IsNone: true, SnapshotFailures: 0 }
+            && status is { IsStorageStalled: false, IsStateMachineStalled: false, IsStateDisputed: false, IdentityConflict: null }
+            && status.AppliedIndex >= status.CommitIndex;
+        return Joined(onlyWaits ? null : health.Reason, disk.Trouble, DnsTrouble());
     }
 
     // When the leader fails too, the domain's own status reports it.

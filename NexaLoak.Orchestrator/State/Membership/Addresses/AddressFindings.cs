@@ -1,6 +1,7 @@
-using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Membership.Addresses;
 
@@ -10,7 +11,15 @@ internal static class AddressFindings
     private const long VerificationMs = 45_000;
 
     // What a change of address looks like if the server cannot detect or report it.
-    private static readonly string?[] Symptoms = ["servers_crashed", "vpn_down", "contact_lost", "no_majority", "voter_lost"];
+    private static readonly string?[] Symptoms =
+    [
+        "servers_crashed",
+        "vpn_down",
+        "contact_lost",
+        "no_majority",
+        "voter_lost",
+        "test_not_passed",
+    ];
 
     /// <summary>One finding for each address that waits for its verification.</summary>
     public static IEnumerable<Verdict> Of(FleetData fleet, long nowUnixMs) =>
@@ -44,13 +53,28 @@ internal static class AddressFindings
     {
         List<Verdict> all = [.. findings];
         int first = all.FindIndex(finding => finding.Level == VerdictLevel.NeedsYou && Symptoms.Contains(finding.Problem.Code));
+
+        // An exit node behind NAT connects again from its new address, and is then tested in vain at the old one.
+        if (
+            first < 0
+            && fleet.Nodes.Values.Any(node =>
+                fleet.Server(node).IsRecovering && ServiceElectorate.Judge(fleet, node.Name) == ServiceState.Down
+            )
+        )
+        {
+            first = all.FindIndex(finding => finding.Problem.Code == "servers_tested");
+        }
+
         if (first >= 0 && !fleet.Published.IsEmpty && fleet.Nodes.Values.Any(node => AddressRanges.IsPublic(node.Address)))
         {
             Message hint = Message.Of(
                 "address_hint",
                 $"If servers have new IP addresses, name them all in 'nexaloak address set NAME=ADDRESS ...'."
             );
-            all[first] = all[first] with { Remedy = Message.Join(" ", all[first].Remedy, hint) };
+            all[first] = all[first] with
+            {
+                Remedy = all[first].Level == VerdictLevel.Handled ? hint : Message.Join(" ", all[first].Remedy, hint),
+            };
         }
 
         return all;

@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership.Addresses;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
@@ -61,6 +62,18 @@ internal sealed class AddressCommandsTests
         Claim(2, New);
         Assert.That(Move(At(1, New), At(2, New)), Is.False);
         Assert.That(Move(At(2, New)));
+    }
+
+    [Test]
+    public void A_connected_server_that_does_not_answer_at_its_address_gets_the_command_as_advice()
+    {
+        Assert.That(Claim(2, New) && Move(At(2, New)));
+        _log.Send(FleetBuilder.Done(_log.Send(FleetBuilder.Assign(1)).OperationId));
+        _log.Send(FleetBuilder.Judge(2, NodeHealth.Crashed, ControlState.Reachable));
+        Array.ForEach([1ul, 2ul, 3ul], observer => _log.Send(FleetBuilder.See(2, ServiceState.Down), observer));
+        var tested = new Verdict(VerdictLevel.Handled, Message.Of("servers_tested", $"n2 is being tested"), 0, "", Wait.NothingToDo);
+
+        Assert.That(AddressFindings.WithHint(Fleet, [tested]).Single().You, Does.Contain("address set").And.Not.Contain("Nothing"));
     }
 
     [TestCase("127.0.0.1")]
