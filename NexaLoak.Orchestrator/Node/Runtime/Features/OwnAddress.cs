@@ -6,13 +6,15 @@ namespace NexaLoak.Orchestrator.Features;
 internal sealed class OwnAddress(SavedAddress atStart, AddressFile file, ILocalAddresses machine)
 {
     private readonly Lock _gate = new();
+    private readonly IReadOnlyList<LocalAddress> _localAtStart = machine.Read();
+    private volatile bool _hasMovedBehindNat;
     private volatile SavedAddress? _saved;
     private int _postponements;
 
     public string Current => (_saved ?? atStart).Current;
 
     /// <summary>Whether the node runs at a previous address, and may restart now.</summary>
-    public bool NeedsRestart => Current != atStart.Current && Volatile.Read(ref _postponements) == 0;
+    public bool NeedsRestart => (Current != atStart.Current || _hasMovedBehindNat) && Volatile.Read(ref _postponements) == 0;
 
     /// <summary>Where a port of this node is now. One on a private network stays where it was at the start.</summary>
     public IPEndPoint Locate(IPEndPoint port) =>
@@ -28,6 +30,7 @@ internal sealed class OwnAddress(SavedAddress atStart, AddressFile file, ILocalA
         {
             IReadOnlyList<LocalAddress> local = machine.Read();
             SavedAddress next = change((_saved ?? atStart).Observe(local, file.ReadManaged()), local);
+            _hasMovedBehindNat = IsReplaced(IPAddress.Parse(atStart.Current), local);
             if (next != _saved)
             {
                 file.Write(next);
@@ -49,4 +52,10 @@ internal sealed class OwnAddress(SavedAddress atStart, AddressFile file, ILocalA
             Interlocked.Decrement(ref _postponements);
         }
     }
+
+    // If the replacement is private, the node has no address to report. It must still listen there, or nobody could tell it one.
+    private bool IsReplaced(IPAddress address, IReadOnlyList<LocalAddress> local) =>
+        LocalAddresses.Contain(_localAtStart, address)
+        && !LocalAddresses.Contain(local, address)
+        && local.Except(_localAtStart).Any(added => added.HasGateway && added.Address.AddressFamily == address.AddressFamily);
 }

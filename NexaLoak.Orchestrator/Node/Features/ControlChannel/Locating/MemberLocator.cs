@@ -42,9 +42,14 @@ internal sealed class MemberLocator(
         bool isSettled = hasLeader && moved is null && status.Peers.All(peer => peer.SinceContact < SearchInterval);
         _resolved = hasLeader ? Time.GetTimestamp() : _resolved;
         _searched = isSettled ? Time.GetTimestamp() : _searched;
-        if (members.HasHints || moved?.Equals(_announced) == false || Time.GetElapsedTime(_searched) >= SearchInterval)
+
+        // A server that is being promoted has this node's first address in its configuration, and cannot answer before it is called.
+        FleetData fleet = state.View.Fleet;
+        bool isAwaited =
+            fleet.NodeByRaftId(status.Id.Value) is { FormerAddress.Length: > 0 }
+            && status.Peers.Any(peer => peer.SinceContact is null && fleet.NodeByRaftId(peer.Id.Value) is { SummonedUnixMs: not 0 });
+        if (members.HasHints || isAwaited || moved?.Equals(_announced) == false || Time.GetElapsedTime(_searched) >= SearchInterval)
         {
-            FleetData fleet = state.View.Fleet;
             await members.SearchAsync(
                 [.. Recorded(fleet, status.Configuration), .. await PublishedAsync(fleet, cancellationToken)],
                 cancellationToken

@@ -102,7 +102,7 @@ internal sealed partial class AddressReporter(
         Health.Report(refusal is null ? null : new CommandRefusedException(refusal));
     }
 
-    [LoggerMessage(LogLevel.Information, "This server's address is now {Address}. The node restarts to listen there.")]
+    [LoggerMessage(LogLevel.Information, "This server's addresses have changed. The node restarts with the public address {Address}.")]
     private partial void LogRestarting(string address);
 
     [LoggerMessage(LogLevel.Error, "The fleet does not accept this server's new address {Address}: {Reason}")]
