@@ -6,7 +6,13 @@ namespace NexaLoak.Orchestrator.Fleet.Secrets;
 internal static class RecoveryFileFindings
 {
     /// <summary>The reminder, unless the operator has confirmed a copy since the file was written.</summary>
-    public static IEnumerable<Verdict> Of(FleetData fleet)
+    public static IEnumerable<Verdict> Of(FleetData fleet) => Unsaved(fleet).Select(file => Reminder(fleet, file.Record, file.SinceUnixMs));
+
+    /// <summary>Whether this server may have the only copy.</summary>
+    public static bool IsOnlyOn(FleetData fleet, string server) =>
+        Unsaved(fleet).Any(file => file.Record == SecretNames.AuthorityOn(server));
+
+    private static IEnumerable<(string Record, long SinceUnixMs)> Unsaved(FleetData fleet)
     {
         long saved = fleet.Secrets.Secrets.GetValueOrDefault(SecretNames.RecoverySaved)?.SetUnixMs ?? long.MinValue;
         return fleet
@@ -14,7 +20,7 @@ internal static class RecoveryFileFindings
             .Where(record => record.Value.SetUnixMs > saved)
             .OrderBy(record => record.Value.SetUnixMs)
             .TakeLast(1)
-            .Select(record => Reminder(fleet, record.Key, record.Value.SetUnixMs));
+            .Select(record => (record.Key, record.Value.SetUnixMs));
     }
 
     private static Verdict Reminder(FleetData fleet, string record, long sinceUnixMs)

@@ -5,6 +5,7 @@ using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Fleet.Secrets.Exposure;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
@@ -28,6 +29,16 @@ internal sealed class LeaksTests
 
     private string Status =>
         string.Join('\n', SeizureFindings.Of(_fleet, RolloutLog.LeaderView with { NowUnixMs = _now }).Select(one => one.Headline));
+
+    [Test]
+    public void The_founder_has_the_only_recovery_file_until_a_copy_is_confirmed()
+    {
+        Set("ca-key-on-n1", "certificate");
+        Assert.That(_fleet.Nodes.Keys.Single(name => RecoveryFileFindings.IsOnlyOn(_fleet, name)), Is.EqualTo("n1"));
+
+        Set("recovery-saved", "yes");
+        Assert.That(RecoveryFileFindings.IsOnlyOn(_fleet, "n1"), Is.False);
+    }
 
     [Test]
     public void The_record_of_a_saved_recovery_file_is_no_credential()

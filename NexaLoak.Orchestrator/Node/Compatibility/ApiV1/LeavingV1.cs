@@ -4,6 +4,7 @@ using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Membership.Leaving;
 using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Fleet.Secrets;
 
 namespace NexaLoak.Orchestrator.Compatibility.ApiV1;
 
@@ -29,16 +30,21 @@ internal static class LeavingV1
             {
                 DryRunText = (server, context) => $"{server.Name} would return to {Audience(server, context)} once it is healthy.",
             },
-            new V1Route<ServerRemovalRequest, ServerRemovalResponse>(LeavingOperations.Remove, "POST /servers/{name}/remove", (server, _) =>
-                server.Seized
-                    ? $"{server.Name} is locked out. 'nexaloak status' lists the secrets that it had access to: rotate them."
-                    : $"{server.Name} is removed from DNS now, and from the fleet {At(server)}. After that, every server rejects it."
-                        + LastServerWarning(server)
+            new V1Route<ServerRemovalRequest, ServerRemovalResponse>(
+                LeavingOperations.Remove,
+                "POST /servers/{name}/remove",
+                (server, context) =>
+                    server.Seized
+                        ? $"{server.Name} is locked out. 'nexaloak status' lists the secrets that it had access to: rotate them."
+                        : $"{server.Name} is removed from DNS now, and from the fleet {At(server)}. After that, every server rejects it."
+                            + LastServerWarning(server)
+                            + RecoveryFileWarning(server, context)
             )
             {
-                DryRunText = (server, _) =>
+                DryRunText = (server, context) =>
                     $"{server.Name} would be removed from DNS now, which would then list {Others(server.OtherPublishedServers)}, and from "
-                    + $"the fleet {After(server)}. After that, every server rejects it until it joins again.{LastServerWarning(server)}",
+                    + $"the fleet {After(server)}. After that, every server rejects it until it joins again.{LastServerWarning(server)}"
+                    + RecoveryFileWarning(server, context),
             },
         ];
 
@@ -49,6 +55,13 @@ internal static class LeavingV1
         server.OtherPublishedServers > 0
             ? ""
             : " No other server is in DNS, so this address stays published until one is. Without one, all users lose access.";
+
+    private static string RecoveryFileWarning(ServerRemovalResponse server, RequestContext context) =>
+        RecoveryFileFindings.IsOnlyOn(context.Fleet, server.Name)
+            ? $" The recovery file may exist only on {server.Name}, and no backup can be restored without it. Before you give up the "
+                + "server, copy recovery.pem from it (by default below ~/.config/nexaloak/fleets), "
+                + "and run 'nexaloak snapshot recovery-saved'."
+            : "";
 
     private static string At(ServerRemovalResponse server) =>
         server.WaitSeconds == 0 ? "immediately" : string.Create(CultureInfo.InvariantCulture, $"at {server.RemovalAt:HH:mm:ss 'UTC'}");
