@@ -23,7 +23,8 @@ internal static class LeaveCommands
         Build("drain", "Remove a server from DNS; connected users may stay.").WithExamples("nexaloak drain n4");
 
     /// <summary>Takes it back in.</summary>
-    public static Command BuildUndrain() => Build("undrain", "Publish a drained server in DNS again.").WithExamples("nexaloak undrain n4");
+    public static Command BuildUndrain() =>
+        Build("undrain", "Publish a drained server in DNS again, and cancel its pending removal.").WithExamples("nexaloak undrain n4");
 
     /// <summary>Takes a server out of the fleet.</summary>
     public static Command BuildRemove()

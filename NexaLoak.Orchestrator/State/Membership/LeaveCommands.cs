@@ -30,6 +30,17 @@ internal static class LeaveCommands
                 .WithIncident(drain.IsOver ? IncidentKind.Undrained : IncidentKind.Drained, origin.TimeUnixMs, node.Name, node.Address));
     }
 
+    /// <summary>An operator returns a server to service, and cancels its removal if that is still possible.</summary>
+    public static Transition Undrain(FleetData fleet, UndrainNode undrain, CommandOrigin origin)
+    {
+        if (fleet.Nodes.TryGetValue(undrain.Name, out FleetNode? node) && Removals.CanCancel(fleet, node, origin.TimeUnixMs))
+        {
+            fleet = fleet with { Nodes = fleet.Nodes.SetItem(node.Name, node with { RemovalDueUnixMs = 0 }) };
+        }
+
+        return Drain(fleet, new DrainNode { Name = undrain.Name, IsOver = true }, origin);
+    }
+
     /// <summary>An operator has a server leave.</summary>
     public static Transition Remove(FleetData fleet, RemoveNode remove, CommandOrigin origin)
     {

@@ -36,6 +36,7 @@ internal static class MembershipCommandTable
             FromVoter(Kind.ContestOffer, (fleet, command, origin) => JoinCommands.Contest(fleet, command.ContestOffer, origin)),
             FromVoter(Kind.RelayReport, (fleet, command, origin) => MembershipCommands.Relay(fleet, command.RelayReport, origin)),
             FromVoter(Kind.DrainNode, (fleet, command, origin) => LeaveCommands.Drain(fleet, command.DrainNode, origin)),
+            FromVoter(Kind.UndrainNode, (fleet, command, origin) => LeaveCommands.Undrain(fleet, command.UndrainNode, origin)),
             FromVoter(Kind.RemoveNode, (fleet, command, origin) => LeaveCommands.Remove(fleet, command.RemoveNode, origin)),
             FromLeader(Kind.ForgetNode, (fleet, command, origin) => LeaveCommands.Forget(fleet, command.ForgetNode, origin)),
             FromLeader(Kind.SetVoters, (fleet, command, origin) => MembershipCommands.SetVoters(fleet, command.SetVoters, origin)),

@@ -39,6 +39,7 @@ internal static class MembershipCommandGenerator
         from flag in Gen.Elements(true, false)
         select kind switch
         {
+            1 when flag => new Command { UndrainNode = new UndrainNode { Name = name } },
             0 or 1 => new Command { DrainNode = new DrainNode { Name = name, IsOver = flag } },
             2 => new Command { RemoveNode = new RemoveNode { Name = name, IsSeized = flag, DueUnixMs = Soon } },
             7 => new Command { SetEntry = new SetEntry { Name = name, IsEntry = flag } },

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Google.Protobuf;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Secrets;
@@ -71,7 +72,7 @@ internal sealed partial class StateKeyController(
         !node.Profile.SealKey.IsEmpty
         && (!fleet.Server(node).IsLeaving
             ? fleet.Membership.Votes(node) || node.SummonedUnixMs != 0
-            : fleet.Membership.Votes(node) && nowUnixMs < fleet.Server(node).LeavesAt && !SeizedTraffic.IsSeized(fleet, node));
+            : fleet.Membership.Votes(node) && !Removals.IsDue(fleet, node, nowUnixMs) && !SeizedTraffic.IsSeized(fleet, node));
 
     private static bool HaveKey(FleetSecrets secrets, ImmutableSortedDictionary<string, ByteString> readers) =>
         secrets.KeyNumber > 0 && readers.SequenceEqual(secrets.Boxes.Select(box => KeyValuePair.Create(box.Key, box.Value.SealKey)));

@@ -3,6 +3,7 @@ using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Dns;
 using NexaLoak.Orchestrator.Fleet.Dns.Operations;
 using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
@@ -54,7 +55,7 @@ internal static class DomainFindings
                 Message.Of("dns_suspended", $"DNS updates are suspended"),
                 0,
                 Words.Sentence(fleet.Domain.Frozen),
-                Message.Of("resume_dns", $"Fix the cause to resume DNS updates."));
+                HowToResume(fleet));
         }
 
         Operation? failed = fleet.Operations.Values.FirstOrDefault(operation => operation.State == OperationState.Failed);
@@ -73,6 +74,12 @@ internal static class DomainFindings
                 Wait.SeeLog(view.Leader ?? view.Name)).At(view.NowUnixMs);
         }
     }
+
+    private static Message HowToResume(FleetData fleet) => fleet.Nodes.Values
+        .Where(node => fleet.Server(node).IsLeaving ? Removals.IsPaused(fleet, node) : Removals.IsLastResort(fleet, node))
+        .MinBy(node => fleet.Server(node).IsLeaving) is { } drained
+            ? Message.Of("undrain_working", $"A drained server works. To send users to it, run 'nexaloak undrain {drained.Name:server}'.")
+            : Message.Of("resume_dns", $"Fix the cause to resume DNS updates.");
 
     private static string? NoteOf(FleetData fleet, ServerSummary server) => fleet.Names.Notes
         .Where(note => fleet.NodeByRecord(note.Key)?.Name == server.Name && !fleet.Names.Found.Exists(found => found.Address == note.Key))

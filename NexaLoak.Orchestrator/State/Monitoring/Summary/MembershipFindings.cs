@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 
 namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
@@ -13,7 +14,7 @@ internal static class MembershipFindings
         fleet.Membership.Voters.IsEmpty ? [] :
         [
             .. ProviderFindings.Of(fleet, view), .. Promotions(fleet, view), .. Contests(fleet), .. SeizureFindings.Of(fleet, view),
-            .. Leaving(fleet, view), .. Unconfirmed(fleet), .. SpareFindings.Of(fleet, view),
+            .. PausedRemovals(fleet), .. Leaving(fleet, view), .. Unconfirmed(fleet), .. SpareFindings.Of(fleet, view),
         ];
 
     private static IEnumerable<Verdict> Promotions(FleetData fleet, NodeView view)
@@ -53,9 +54,19 @@ internal static class MembershipFindings
             Message.Of("remove_if_foreign",
                 $"If the server at {offer.UsedFrom:address} is not yours, run 'nexaloak remove {offer.Node:server} --seized'."));
 
+    private static IEnumerable<Verdict> PausedRemovals(FleetData fleet) =>
+        from node in fleet.Nodes.Values
+        where Removals.IsPaused(fleet, node)
+        select new Verdict(
+            VerdictLevel.NeedsYou,
+            Message.Of("removal_paused", $"The removal of {node.Name:server} is paused"),
+            0,
+            Message.Of("removal_continues", $"The removal continues when another server can take the users."),
+            Message.Of("cancel_removal", $"To cancel the removal, run 'nexaloak undrain {node.Name:server}'."));
+
     private static IEnumerable<Verdict> Leaving(FleetData fleet, NodeView view)
     {
-        FleetNode[] leaving = [.. fleet.Nodes.Values.Where(node => fleet.Server(node).IsLeaving)];
+        FleetNode[] leaving = [.. fleet.Nodes.Values.Where(node => fleet.Server(node).IsLeaving && !Removals.IsPaused(fleet, node))];
         return leaving.MinBy(node => fleet.Server(node).LeavesAt) is not { } first ? [] :
         [
             new Wait(

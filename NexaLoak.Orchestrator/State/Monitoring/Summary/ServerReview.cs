@@ -3,6 +3,7 @@ using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Dns;
 using NexaLoak.Orchestrator.Fleet.Dns.Operations;
 using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Protos;
 
@@ -113,6 +114,7 @@ internal static class ServerReview
             operation => operation.IsUnfinished && operation.Subject.Kind == OperationKind.AssignIp && operation.Subject.Address == node.Address);
         return fleet.Server(node) switch
         {
+            _ when Removals.IsPaused(fleet, node) => "leaves the fleet when another server can take its users",
             { LeavesAt: { } due } => $"leaves the fleet at {Words.Moment(due, nowUnixMs)}",
             { IsDrained: true } => "drained by an operator",
             { IsRecovering: true } => "reachable again after a crash: it must stay healthy for a while first",

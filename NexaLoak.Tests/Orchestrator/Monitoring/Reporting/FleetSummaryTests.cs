@@ -237,6 +237,21 @@ internal sealed class FleetSummaryTests
     public void A_new_VPN_document_is_a_change() => Assert.That(
         FleetSummary.LastChangeUnixMs(Build() with { Vpn = new VpnDocument { Version = 1, Text = "{}", SetUnixMs = Now } }), Is.EqualTo(Now));
 
+    [Test]
+    public void Without_a_working_address_the_status_names_a_drained_server([Values] bool isLeaving)
+    {
+        FleetData fleet = Build(
+            FleetBuilder.Agree(),
+            new Command { SetVoters = new SetVoters { RaftIds = { 1, 2, 3 } } },
+            isLeaving ? new Command { RemoveNode = new() { Name = "n1", DueUnixMs = Now } } : new() { DrainNode = new() { Name = "n1" } },
+            FleetBuilder.Judge(2, NodeHealth.Crashed, ControlState.Reachable),
+            FleetBuilder.Judge(3, NodeHealth.Crashed, ControlState.Reachable),
+            new Command { ReportDomain = new ReportDomain { Frozen = "No working address would be left." } });
+
+        Assert.That(DomainFindings.Of(fleet, View, []).Single().Remedy.Text, Does.Contain("'nexaloak undrain n1'"));
+        Assert.That(MembershipFindings.Of(fleet, View).Any(finding => finding.Problem.Code == "removal_paused"), Is.EqualTo(isLeaving));
+    }
+
     // Three healthy nodes in the domain, and then what the commands make of them. Those about a service come from n1 and n2 in turn.
     private static FleetData Build(params Command[] commands)
     {

@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Features.Membership.Voting;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Provisioning;
@@ -28,7 +29,7 @@ internal sealed partial class DecommissionController(
     {
         FleetData fleet = state.View.Fleet;
         FleetNode? due = fleet.Nodes.Values.FirstOrDefault(node =>
-            fleet.Server(node).LeavesAt <= proposer.NowUnixMs && !fleet.Membership.Votes(node) && !IsGettingVote(node)
+            Removals.IsDue(fleet, node, proposer.NowUnixMs) && !fleet.Membership.Votes(node) && !IsGettingVote(node)
         );
         if (due is not null && CommandKinds.IsAgreed(fleet, Command.KindOneofCase.ForgetNode))
         {

@@ -3,6 +3,8 @@ using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Access;
+using NexaLoak.Orchestrator.Fleet.Membership;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.Membership.Leaving;
@@ -51,10 +53,12 @@ internal static class LeavingOperations
         async Task<DrainResponse> SendAsync(NameRequest request, RequestContext context)
         {
             await context.SendAsync(
-                new Command
-                {
-                    DrainNode = new DrainNode { Name = request.Name, IsOver = !isDrained },
-                }
+                !isDrained && CommandKinds.IsAgreed(context.Fleet, Command.KindOneofCase.UndrainNode)
+                    ? new Command { UndrainNode = new UndrainNode { Name = request.Name } }
+                    : new Command
+                    {
+                        DrainNode = new DrainNode { Name = request.Name, IsOver = !isDrained },
+                    }
             );
             return Describe(request, context);
         }
@@ -81,6 +85,13 @@ internal static class LeavingOperations
         bool isCrashed = context.Fleet.FindServer(request.Name) is { HasCrashed: true };
         int waitSeconds = isSeized || isCrashed ? 0 : request.WaitSeconds ?? DefaultWaitSeconds;
         long due = context.NowUnixMs + (waitSeconds * TimeSpan.MillisecondsPerSecond);
+        FleetData before = context.Fleet;
+        if (waitSeconds == 0 && before.Nodes.GetValueOrDefault(request.Name) is { } node && Removals.IsLastResort(before, node))
+        {
+            // Any time after the drain would count as a waiting time, and the removal would pause.
+            due = Math.Min(due, before.Server(node).DrainedSince ?? due);
+        }
+
         await context.SendAsync(
             new Command
             {

@@ -29,7 +29,7 @@ internal static class VoterPlanner
     {
         FleetNode[] voting = [.. fleet.Nodes.Values.Where(node => voters.Contains(node.RaftId))];
         // Of several that leave, only the leader keeps the state key. It goes last, because the others would hand the leadership back.
-        FleetNode? leaving = voting.Where(node => fleet.Server(node).LeavesAt <= nowUnixMs).MinBy(node => KeyHolders.CanRead(fleet, node));
+        FleetNode? leaving = voting.Where(node => Removals.IsDue(fleet, node, nowUnixMs)).MinBy(node => KeyHolders.CanRead(fleet, node));
         FleetNode? lost = voting.Where(node => silentFor(node) >= options.ReplaceAfter).MaxBy(silentFor);
         FleetNode? goes = leaving ?? lost;
         FleetNode[] spares = [.. fleet.Nodes.Values.Where(node => !voters.Contains(node.RaftId) && IsSpare(fleet, node, nowUnixMs, options))];
