@@ -121,7 +121,9 @@ internal sealed class SshSession : IAsyncDisposable, IDisposable
             """;
         return await StartAsRootAsync(
             relay,
-            reason => $"The node on {Target} is not running: {reason} Start it there with 'systemctl start nexaloak'.",
+            reason =>
+                $"The node on {Target} is not running: {reason} It may be restarting, so try again in a few seconds. "
+                + "Otherwise start it there with 'systemctl start nexaloak'.",
             cancellationToken
         );
     }
