@@ -99,6 +99,9 @@ replace_token() {
 # Finishes 'nexaloak install' or 'nexaloak join' after it has written the configuration.
 start_node() {
     local user
+    # A missing unit has no user either, and root would take the files from the service.
+    [ "$(systemctl show --property=LoadState --value nexaloak.service)" != not-found ] ||
+        fail "NexaLoak was removed there, but its data remains. Copy the package to the server, and run 'apt install ./FILE.deb'."
     user="$(systemctl show --property=User --value nexaloak.service)"
     chown -hR "${user:-root}:" /etc/nexaloak/. /var/lib/nexaloak/.
     systemctl -q enable nexaloak.service
