@@ -77,7 +77,10 @@ internal static class StatusCommand
         }
         catch (IOException error)
         {
-            throw new OperatorException($"{error.Message} Check that 'nexaloak serve' runs there.", error);
+            throw new OperatorException(
+                $"{error.Message} A node that was removed from its fleet stops by itself, and says so in its log. "
+                    + "Check that 'nexaloak serve' runs there.",
+                error);
         }
 
         TextWriter output = arguments.InvocationConfiguration.Output;
