@@ -59,6 +59,17 @@ internal sealed class ImpactCalculatorTests
     public void A_changed_setting_is_counted_and_named(string old, string next, string counts, string reason) =>
         Expect(Setup, Edited(Setup, old, next), counts, reason);
 
+    [TestCase("${address}", true, ExpectedResult = 2)]
+    [TestCase("203.0.113.1", true, ExpectedResult = 2)]
+    [TestCase("${address}", false, ExpectedResult = null)]
+    [TestCase("0.0.0.0", true, ExpectedResult = null)]
+    [TestCase("::", true, ExpectedResult = null)]
+    public int? A_listener_on_one_IPv4_address_puts_the_users_of_IPv6_at_risk(string listen, bool hasIpv6)
+    {
+        AccessSetup before = Setup with { HasIpv6 = hasIpv6 };
+        return ImpactCalculator.Compare(before, Edited(before, "\"port\": 443", $"\"port\": 443, \"listen\": \"{listen}\""), Now)?.AtRisk;
+    }
+
     [TestCase("\"main\"", "\"renamed\"")]
     [TestCase("\"port\": 443", "\"port\": \"8443,440-450\"")]
     [TestCase("[\"site.test\"]", "[\"other.test\", \"site.test\"]")]

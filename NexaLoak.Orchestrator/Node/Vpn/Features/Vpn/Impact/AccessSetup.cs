@@ -20,6 +20,9 @@ internal sealed record AccessSetup(string Template, IReadOnlyList<string> Names,
     /// <summary>Whether the fleet has an admin URL.</summary>
     public bool HasAdminUrl { get; init; }
 
+    /// <summary>Whether any server has an IPv6 address that users are given.</summary>
+    public bool HasIpv6 { get; init; }
+
     /// <summary>The address of the server that stands for all.</summary>
     public required string Address { get; init; }
 

@@ -151,6 +151,12 @@ internal sealed class ImpactCalculator(AccessSetup before, AccessOffer held, Acc
 
         foreach (OfferedLink link in kept)
         {
+            IEnumerable<OfferedLink> accepting = offered.For(next).Where(one => one.WhyRejected(link.Server!, after.Names) is null);
+            if (before.HasIpv6 && !link.IsIpv4Only && accepting.All(one => one.IsIpv4Only))
+            {
+                yield return $"The inbound {link.Inbound} stops working over IPv6. To keep it, remove the IPv4 address in \"listen\".";
+            }
+
             foreach (
                 string why in link.Alternatives(before.Names.Except(after.Names))
                     .Select(older => offered.WhyRejected(older, next, after.Names))

@@ -117,6 +117,7 @@ internal sealed class ImpactCheck(
         )
         {
             ChangedUnixMs = Math.Max(document.SetUnixMs, fleet.Secrets.Secrets.GetValueOrDefault(keyName)?.SetUnixMs ?? 0),
+            HasIpv6 = !fleet.Ipv6.IsEmpty,
             HasAdminUrl = fleet.Names.Admin.Length > 0,
             Address = configurator.AddressIn(fleet),
             Port = settings.Port,

@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Users.Links;
@@ -15,6 +17,9 @@ namespace NexaLoak.Orchestrator.Features.Vpn.Impact;
 /// <param name="Refusal">Why there is none.</param>
 internal sealed record OfferedLink(string Inbound, string Group, ClientServer? Server, string? Refusal)
 {
+    /// <summary>Whether its public listener is bound to one IPv4 address. The engines take 0.0.0.0 to include IPv6.</summary>
+    public bool IsIpv4Only { get; private init; }
+
     private PortRange[] Ports { get; init; } = [];
 
     private IReadOnlyList<string> ServerNames { get; init; } = [];
@@ -74,6 +79,11 @@ internal sealed record OfferedLink(string Inbound, string Group, ClientServer? S
         JsonObject? reality = RealityKey.SettingsOf(inbound) ?? RealityKey.SettingsOf(listener);
         return new OfferedLink(InboundReport.NameOf(inbound), UserSeat.GroupOf(seat)!, server, refusal)
         {
+            IsIpv4Only =
+                FleetOptions.Find(listener, "public") is null
+                && IPAddress.TryParse(listener.Text("listen"), out IPAddress? bound)
+                && bound.AddressFamily == AddressFamily.InterNetwork
+                && !bound.Equals(IPAddress.Any),
             Ports = FleetOptions.Find(listener, "public") is null ? [.. PortRange.Parse("tcp", $"{listener["port"]}")] : [],
             ServerNames = reality?.List("serverNames") ?? [],
             ShortIds = reality?.List("shortIds") ?? [],
