@@ -28,11 +28,12 @@ internal static class Findings
             ? [.. ServerFindings.Of(fleet, view, others), .. Beside(fleet, view, servers)]
             : [TakeoverFindings.Of(fleet, view) ?? WithoutLeader(view)];
 
-        // Unreadable secrets cause most other findings, whose own remedies would not help.
+        // Unreadable secrets cause most other findings, whose own remedies would not help. Suspended DNS is only ever an effect.
         return
         [
             .. Trouble(view).Concat(VpnFindings.Of(fleet, view)).Concat(AddressFindings.WithHint(fleet, found))
-                .OrderByDescending(finding => (finding.Level, finding.Problem.Code == "secrets_unreadable")),
+                .OrderByDescending(finding => (finding.Level, finding.Problem.Code == "secrets_unreadable"))
+                .ThenBy(finding => finding.Problem.Code == "dns_suspended"),
         ];
     }
 
