@@ -34,7 +34,7 @@ internal static class VpnRolloutFindings
                 VerdictLevel.NeedsYou,
                 Message.Of("rolled_back", $"Rolled back {rollback.Change:change}"),
                 rollback.TimeUnixMs,
-                "",
+                Message.Of("links_restored", $"If the change replaced links, apps that updated during the rollout must update again."),
                 remedy
             );
         }
@@ -56,6 +56,12 @@ internal static class VpnRolloutFindings
     {
         VpnRollout rollout = fleet.VpnRollout;
         List<string> open = [.. rollout.Steps.Where(step => step.Value.IsOpen).Select(step => step.Key)];
+        List<string> lost =
+        [
+            .. from step in rollout.Steps
+            where step.Value.ServedBefore && rollout.RunsCandidate(step.Key) && fleet.FindServer(step.Key) is { IsDisconnected: true }
+            select step.Key,
+        ];
         int passed = rollout.Steps.Values.Count(step => step.Phase is VpnStepPhase.Passed);
         int total = VpnRevisions.Participants(fleet, rollout.Engine).Union(rollout.Steps.Keys).Count();
         string queued = VpnRevisions.DescribeQueued(fleet);
@@ -63,6 +69,9 @@ internal static class VpnRolloutFindings
             " ",
             Message.Of("rollout_progress", $"{passed:passed} of {total:total} servers have passed the checks."),
             open.Count == 0 ? "" : Message.Of("updating_servers", $"Updating {Message.List(open):servers}."),
+            lost.Count == 0
+                ? ""
+                : Message.Of("rollout_awaits", $"The change is rolled back unless contact with {Message.List(lost):servers} returns soon."),
             queued.Length == 0 ? "" : Message.Of("next_change", $"Next: {queued:change}.")
         );
     }
@@ -74,6 +83,6 @@ internal static class VpnRolloutFindings
             Message.Of("correct_change", $"Correct the change, or dismiss this with 'nexaloak vpn rollout cancel'."),
             fleet.VpnRollout.IsActive || VpnRevisions.CandidateInputs(fleet).Length == 0
                 ? ""
-                : Message.Of("force_rollout", $"If the check is wrong, run 'nexaloak vpn rollout force'.")
+                : Message.Of("force_rollout", $"If the change is not at fault, run 'nexaloak vpn rollout force'.")
         );
 }

@@ -72,6 +72,7 @@ public sealed partial class VpnRolloutPlannerTests
         Plan();
         Assert.That((Versions, RolloutLog.CertificateOn(Fleet, "n1"), Fleet.LatestDocument.Version), Is.EqualTo(("111", "old", 1UL)));
         Verdict finding = Shown.Single();
+        Assert.That(finding.Doing, Does.Contain("must update again"));
         Assert.That(finding.Level, Is.EqualTo(VerdictLevel.NeedsYou));
         Assert.That(finding.Headline, Is.EqualTo("Rolled back version 2 of the VPN config and the new secret domain-tls"));
         Assert.That(finding.You, Does.StartWith("no egress."));
@@ -121,6 +122,7 @@ public sealed partial class VpnRolloutPlannerTests
         _log.Require(FleetBuilder.Judge(1, NodeHealth.Crashed, ControlState.Unreachable));
         Plan();
         Assert.That(Fleet.VpnRollout.Steps.Keys, Is.EqualTo(["n1"]));
+        Assert.That(Shown.Single().Doing, Does.Contain("rolled back unless contact with n1 returns"));
         if (returns)
         {
             _log.Require(FleetBuilder.Judge(1, NodeHealth.Healthy, ControlState.Reachable));
