@@ -41,10 +41,16 @@ internal static class SubscriptionCheck
             answers = false;
         }
 
+        string defect = errors switch
+        {
+            SslPolicyErrors.RemoteCertificateChainErrors => "is not valid: it is expired or untrusted, or lacks its intermediates",
+            SslPolicyErrors.RemoteCertificateNameMismatch => "is not valid for its name",
+            _ => "is not valid",
+        };
         return
         [
             new("", "subscription", answers ? "" : $"{Subject} gives no subscription on port {url.Port}"),
-            new("", "subscription certificate", errors == SslPolicyErrors.None ? "" : $"the certificate of {Subject} is not valid"),
+            new("", "subscription certificate", errors == SslPolicyErrors.None ? "" : $"the certificate of {Subject} {defect}"),
         ];
 
         async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellation)
