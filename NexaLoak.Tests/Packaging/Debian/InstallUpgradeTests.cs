@@ -32,6 +32,25 @@ public sealed class InstallUpgradeTests : IDisposable
     }
 
     [Test]
+    [System.Runtime.Versioning.SupportedOSPlatform("linux")]
+    public async Task An_installation_waits_for_another_package_manager()
+    {
+        await InstallAsync("1.0", "well 1.0");
+        Task installing;
+        using (FileStream held = File.OpenWrite(Path.Combine(_site.Root, "var/lib/dpkg/lock-frontend")))
+        {
+            held.Lock(0, 1);
+            installing = InstallAsync("1.1", "well 1.1");
+            await Eventually.HoldsAsync(
+                async () => (await ProgramRun.RunCommandAsync(["grep", "-rqs", "locked by another", $"{_site.Root}/var"])).ExitCode == 0,
+                "dpkg has met the lock");
+        }
+
+        await installing;
+        Assert.That(_site.Outcome, Is.EqualTo("ok 1.1\n"));
+    }
+
+    [Test]
     public async Task Servers_that_are_provisioned_at_once_each_get_a_whole_package()
     {
         await InstallAsync("1.0", "well 1.0");

@@ -73,7 +73,7 @@ internal static class UpgradeFindings
             Message.Join(
                 " ",
                 Message.Of("retry_upgrade",
-                    $"Fix the cause and run 'nexaloak upgrade' again, or roll back by running it with the previous package."),
+                    $"Fix the cause and run 'nexaloak upgrade PACKAGE' again, or roll back by running it with the previous package."),
                 failing.Count == 0 ? "" : Message.Of("roll_back_manually",
                     $"If the outage of {Message.List(failing):servers} lasts, install the previous package there with 'dpkg -i'.")));
     }
