@@ -76,9 +76,13 @@ internal static class ServerReview
         NodeCondition.ControlUnreachable => (ServerState.Silent, node.ControlSinceUnixMs),
         NodeCondition.ServiceDown => (ServerState.Down, DownSince(fleet, node)),
         NodeCondition.Banned => (ServerState.Banned, fleet.Bans.Of(node)!.SinceUnixMs),
-        NodeCondition.Healthy => (ServerState.Healthy, Math.Max(node.HealthSinceUnixMs, node.ControlSinceUnixMs)),
+        NodeCondition.Healthy => (ServerState.Healthy,
+            Math.Max(Math.Max(node.HealthSinceUnixMs, node.ControlSinceUnixMs), LastReturn(fleet, node))),
         _ => (ServerState.New, node.RegisteredUnixMs),
     };
+
+    private static long LastReturn(FleetData fleet, FleetNode node) => fleet.Incidents.FindLast(incident => incident.Node == node.Name
+        && incident.Kind is IncidentKind.ServiceRestored or IncidentKind.Unbanned or IncidentKind.Undrained)?.TimeUnixMs ?? 0;
 
     private static long DownSince(FleetData fleet, FleetNode node) => fleet.Services.GetValueOrDefault(node.Name) is { IsDown: true } verdict
         ? verdict.SinceUnixMs

@@ -134,6 +134,13 @@ internal sealed class FleetSummaryTests
         Assert.That(summary.Servers, Has.Length.EqualTo(3));
     }
 
+    [TestCase("ServiceRestored")]
+    [TestCase("Unbanned")]
+    [TestCase("Undrained")]
+    public void All_is_well_only_since_the_last_server_has_returned(string kind) => Assert.That(
+        FleetSummary.Of(Build().WithIncident(Enum.Parse<IncidentKind>(kind), Now - 1, "n2", ""), View).Verdict.SinceUnixMs,
+        Is.EqualTo(Now - 1));
+
     [Test]
     public void A_service_that_never_had_a_config_needs_one_and_no_restart()
     {
