@@ -11,11 +11,15 @@ internal sealed class ProviderToken(SecretStore store, TokenFile file) : IProvid
     private const string Fleet = "the fleet's secret " + SecretNames.Cloudflare;
 
     /// <inheritdoc/>
-    public string Source => store.Read(SecretNames.Cloudflare) is not null ? Fleet : file.Token?.Source ?? Fleet;
+    public string Source => store.Read(SecretNames.Cloudflare) is not null ? Fleet : Fallback?.Source ?? Fleet;
+
+    // The node has deleted a temporary file itself, so its absence is not what the operator has to repair.
+    private IProviderToken? Fallback =>
+        file.TemporaryPath is { } path && store.Has(SecretNames.Cloudflare) && !File.Exists(path) ? null : file.Token;
 
     /// <inheritdoc/>
     public async Task<string> ReadAsync(CancellationToken cancellationToken) => store.Read(SecretNames.Cloudflare)
-        ?? (file.Token is not { } token
+        ?? (Fallback is not { } token
             ? throw new InvalidDataException($"the fleet has no secret {SecretNames.Cloudflare} that this server can read. Set it with 'nexaloak secrets set {SecretNames.Cloudflare}'")
             : await token.ReadAsync(cancellationToken));
 }

@@ -62,6 +62,9 @@ internal sealed class SecretStore(FleetState state, SealKey sealKey, NodeDescrip
     /// <summary>A secret; <c>null</c> when there is none, or this server can't read it.</summary>
     public string? Read(string name) => Read(state.View.Fleet.Secrets, name);
 
+    /// <summary>Whether the fleet stores a secret, even if this server cannot read it.</summary>
+    public bool Has(string name) => state.View.Fleet.Secrets.Secrets.ContainsKey(name);
+
     private string? Read(FleetSecrets secrets, string name)
     {
         return secrets.Secrets.TryGetValue(name, out SealedSecret? secret) && KeyIn(secrets) is { } key
