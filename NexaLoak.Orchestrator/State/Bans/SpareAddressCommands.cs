@@ -1,4 +1,3 @@
-using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet.Membership.Addresses;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Protos;
