@@ -17,6 +17,8 @@ internal sealed class Censor(World world) : IReachSourceReader, IReachSource
 
     public HashSet<string> Banned { get; } = [];
 
+    public HashSet<string> EverBanned { get; } = [];
+
     public List<Block> Active { get; } = [];
 
     public List<InsideObserver> Observers { get; } = [];
@@ -69,5 +71,5 @@ internal sealed class Censor(World world) : IReachSourceReader, IReachSource
     }
 
     private ReachClass Test(string address) =>
-        address == Control || (world.At(address) is { AnswersProbes: true } && !Banned.Contains(address)) ? ReachClass.Ok : ReachClass.Dark;
+        address == Control || (world.AnswersProbes(address) && !Banned.Contains(address)) ? ReachClass.Ok : ReachClass.Dark;
 }

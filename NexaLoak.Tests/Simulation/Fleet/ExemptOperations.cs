@@ -10,7 +10,7 @@ internal static class ExemptOperations
                 "createUser deleteUser removeServer createOrder scaleFleet setCloudConfig setObserverConfig createJoinToken confirmServers",
                 "confirmBan clearBan resumeProvisioning allowDeletions deleteCloudServer forgetCloudServer startUpgrade finishUpgrade",
                 "enableEntryServer disableEntryServer pinEngine installEngineFile installEngineRelease issueCertificate",
-                "stopCertificateRenewal takeOver addSpareAddress removeSpareAddress"
+                "stopCertificateRenewal takeOver setServerAddresses addSpareAddress removeSpareAddress"
             ),
             .. Because(
                 "No link, URL, record or engine config depends on it.",
@@ -29,7 +29,7 @@ internal static class ExemptOperations
             .. Because(
                 "The simulation has no mesh or NAT.",
                 "enableMesh disableMesh updateMeshSettings setMeshCost setMeshLatency setMeshRoutes sendMeshMessage setEtherGuardConfig",
-                "createExternalPeer moveExternalPeer deleteExternalPeer requestRelays setPublicAddress setServerAddresses"
+                "createExternalPeer moveExternalPeer deleteExternalPeer requestRelays setPublicAddress"
             ),
         ];
 

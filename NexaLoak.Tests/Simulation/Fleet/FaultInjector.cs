@@ -59,6 +59,7 @@ internal sealed class FaultInjector(World world, UserModel users, OperatorModel 
                 world.Records.RemoveAt(fault.Pick % world.Records.Count)
             ),
             FaultKind.Takeover when world.Log is { Standby: not null, Leader: { } voter } => () => LoseVoter(fault, voter),
+            >= FaultKind.AddressChange and <= FaultKind.SpareAddressLost => new AddressFaults(world, Reboot).Of(fault),
             FaultKind.Election => Once(fault, "", () => world.Log.Depose()),
             FaultKind.LeaderDiesMidway => Once(fault, "is armed", () => world.Log.ProposalsUntilDeath = 1 + (fault.Pick % 30)),
             _ => null,
@@ -218,6 +219,7 @@ internal sealed class FaultInjector(World world, UserModel users, OperatorModel 
     private void Ban(Fault fault, Server server, string address)
     {
         world.Censor.Banned.Add(address);
+        world.Censor.EverBanned.Add(address);
         if (fault.IsPermanent)
         {
             world.Disturb($"Ban of {server.Name} at {address} for good");

@@ -34,6 +34,7 @@ internal sealed class FleetChecks(World world, UserModel users, UserApps apps, O
     private readonly UpgradeCheck _upgrades = new(world);
     private readonly SecretsCheck _secrets = new(world);
     private readonly WaitCheck _waits = new(world);
+    private readonly AddressCheck _addresses = new(world);
     private readonly RouteCheck _routes = new(world);
     private Dictionary<(Invariant Invariant, string Subject), TimeSpan> _open = [];
     private Dictionary<(Invariant Invariant, string Subject), TimeSpan> _previous = [];
@@ -86,6 +87,7 @@ internal sealed class FleetChecks(World world, UserModel users, UserApps apps, O
         }
 
         Watch(_upgrades.Find());
+        Watch(_addresses.Find());
         Watch(TakeoverCheck.Find(world));
         if (world.Log.Leader is { Process: { } node } leader)
         {
@@ -107,6 +109,7 @@ internal sealed class FleetChecks(World world, UserModel users, UserApps apps, O
         }
 
         CheckDns();
+        Watch(_addresses.FindUnusedSpares(PublishingLimit));
         CheckAccess();
         if (CanProvision)
         {

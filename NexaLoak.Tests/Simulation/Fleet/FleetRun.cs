@@ -34,6 +34,7 @@ internal sealed class FleetRun
         _agents = new ServerAgents(world);
         _checks = new FleetChecks(world, _users, _apps, _operator, new AccessCheck(world, _apps, api));
         world.Log.OnAccepted = new RemovalCheck(world).OnAccepted;
+        world.Log.OnAccepted += new AddressCheck(world).OnAccepted;
     }
 
     public static FleetResult Run(FleetScenario scenario) => Run(scenario, _ => { });

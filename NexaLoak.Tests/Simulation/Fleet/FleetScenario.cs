@@ -34,6 +34,12 @@ internal sealed record FleetScenario(int Seed, int Days, int Servers)
     /// <summary>One in this many of the operator's own servers has an IPv6 address; 0 for none.</summary>
     public int Ipv6Interval { get; init; }
 
+    /// <summary>Whether the public addresses of the operator's own servers are on none of their interfaces.</summary>
+    public bool HasNat { get; init; }
+
+    /// <summary>How many spare addresses the operator buys for each own server.</summary>
+    public int SpareAddresses { get; init; }
+
     public int CertificateDays { get; init; } = 90;
 
     public bool Autoscales { get; init; }
@@ -58,6 +64,8 @@ internal sealed record FleetScenario(int Seed, int Days, int Servers)
             CertificateDays = random.Next(2) == 0 ? 15 : 90,
             Autoscales = random.Next(3) == 0 && hasCloud,
             Spares = random.Next(4) == 0 ? 4 : 2,
+            HasNat = random.Next(5) == 0,
+            SpareAddresses = Math.Max(0, random.Next(5) - 2),
         };
         FaultKind[] kinds = [.. Enum.GetValues<FaultKind>().Where(_ => random.Next(2) == 0), .. Common, .. Packages];
 

@@ -47,6 +47,8 @@ internal sealed class FleetSimulationTests
         nameof(EndRollout),
         nameof(RequestEngine),
         AccessCheck.OldLinksWork,
+        AddressCheck.SpareUsed,
+        nameof(MoveServers),
         TakeoverOperations.TakeOver.Id,
     ];
 

@@ -9,6 +9,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.ControlChannel;
+using NexaLoak.Orchestrator.Features.ControlChannel.Locating;
 using NexaLoak.Orchestrator.Features.ControlChannel.Takeovers;
 using NexaLoak.Orchestrator.Features.Health;
 using NexaLoak.Orchestrator.Features.Membership.Registration;
@@ -43,7 +44,7 @@ internal static class NodeEnvironment
     /// <summary>Everything that is not set here has its default.</summary>
     public static NodeConfiguration ConfigurationOf(World world, Server server)
     {
-        var address = IPAddress.Parse(server.Addresses[0]);
+        var address = IPAddress.Parse(server.InstalledAddress);
         var self = new MemberConfiguration(server.Name, new NodeId(server.RaftId), new IPEndPoint(address, 7400));
         return new NodeConfiguration
         {
@@ -52,13 +53,19 @@ internal static class NodeEnvironment
             Self = self,
             Members = [self],
             Address = address,
-            Ipv6 = server.Ipv6 is { } ipv6 ? IPAddress.Parse(ipv6) : null,
+            Ipv6 = server.InstalledIpv6 is { } ipv6 ? IPAddress.Parse(ipv6) : null,
             DataDirectory = server.Directory,
             RuntimeDirectory = world.Directory,
             Shared = [],
             Vpn = EngineModel.Settings,
             Api = new IPEndPoint(IPAddress.Loopback, 7480),
-            Raft = new RaftConfiguration(self.Raft, TimeSpan.FromMilliseconds(100), ElectionTicks: 10, HeartbeatTicks: 1, new()),
+            Raft = new RaftConfiguration(
+                server.HasNat ? new IPEndPoint(IPAddress.Any, self.Raft.Port) : self.Raft,
+                TimeSpan.FromMilliseconds(100),
+                ElectionTicks: 10,
+                HeartbeatTicks: 1,
+                new()
+            ),
             Tls = new TlsConfiguration(world.AuthorityFile, world.AuthorityFile, world.AuthorityFile),
             // With an API on loopback, the node queries no name server.
             Dns = new CloudflareSettings(
@@ -93,6 +100,7 @@ internal static class NodeEnvironment
         var network = new ServerNetwork(world, server);
         services
             .RemoveAll<VoterCalls>()
+            .RemoveAll<ServerDialer>()
             .Use<IRaft>(all => isVoter ? new FencedRaft(all.GetRequiredService<TakeoverFence>()) : new SimulatedRaft(world, server))
             .Use(all => ActivatorUtilities.CreateInstance<TakeoverFence>(all, new SimulatedRaft(world, server)))
             .Use<IMemberHistories>(_ => new HistoryCalls(world, server))
@@ -103,7 +111,7 @@ internal static class NodeEnvironment
             .Use<IIpv6Probe>(_ => network)
             .Use<ILocalAddresses>(_ => network)
             .Use<IAddressVerifier>(_ => network)
-            .Use<IMemberAddresses>(_ => new MemberAddresses(world))
+            .Use<IMemberAddresses>(_ => new MemberAddresses(network))
             .Use<IWayCheck>(_ => network)
             .Use<IPackageSource>(_ => network);
         return isVoter ? services : services.Use<IDomainCertificate>(_ => server.Delivered).Use<IRealityKey>(_ => server.Delivered);
@@ -143,7 +151,7 @@ internal static class NodeEnvironment
             Provider = server.Account?.Name ?? "",
             Version = ServerVersion.Own,
             Architecture = "amd64",
-            FleetAddress = isVoter ? $"{server.Addresses[0]}:7401" : "",
+            FleetAddress = isVoter ? $"{services.GetRequiredService<OwnAddress>().Current}:7401" : "",
             Certificate = isVoter ? "certificate" : "",
             Revocation = isVoter && server.IsFounder ? $"revocation {server.Number}" : "",
         };

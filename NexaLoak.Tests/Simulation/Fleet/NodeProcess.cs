@@ -65,6 +65,8 @@ internal sealed class NodeProcess
 
     public NodeDescription Description { get; }
 
+    public OwnAddress Address => field ??= Get<OwnAddress>();
+
     public TrafficBook Book { get; }
 
     private ulong? LeadingTerm =>

@@ -29,6 +29,7 @@ internal sealed class OperatorModel(World world, UserModel users, UserApps apps,
     private static readonly TimeSpan RestartInterval = TimeSpan.FromSeconds(30);
 
     private readonly List<Backup> _backups = [];
+    private readonly OperatorAddresses _addresses = new(world, api);
     private TimeSpan _visitAt;
     private bool _owesScaling = true;
     private int _serial;
@@ -210,6 +211,7 @@ internal sealed class OperatorModel(World world, UserModel users, UserApps apps,
             _visitAt = world.Now + TimeSpan.FromMinutes(1);
         }
 
+        _addresses.NameMoved();
         if (world.Now < _visitAt)
         {
             return;
@@ -298,7 +300,7 @@ internal sealed class OperatorModel(World world, UserModel users, UserApps apps,
 
         ClearBans();
         Undrain();
-        RemoveMoved();
+        _addresses.KeepSpares();
         ForgetStuckDeletions();
         AdmitSpares();
         Upgrades.Finish();
@@ -313,7 +315,8 @@ internal sealed class OperatorModel(World world, UserModel users, UserApps apps,
         }
     }
 
-    private bool IsLost(FleetNode node) => world.At(node.Address) is not { IsGone: false } || world.Censor.Banned.Contains(node.Address);
+    private bool IsLost(FleetNode node) =>
+        !world.Servers.Exists(server => server.Key == node.Profile.Key && !server.IsGone) || world.Censor.Banned.Contains(node.Address);
 
     /// <summary>The operator believes a status that says that there is nothing to do.</summary>
     private void BuyServers()
@@ -399,20 +402,6 @@ internal sealed class OperatorModel(World world, UserModel users, UserApps apps,
         {
             world.Disturb($"the operator undrains {node.Name}");
             api.Call(LeavingOperations.Undrain, new() { ["name"] = node.Name });
-        }
-    }
-
-    /// <summary>A server that got a new address after the backup shows as down if its old address has been deleted.</summary>
-    private void RemoveMoved()
-    {
-        foreach (Server server in world.Servers.FindAll(server => server.IsConnected))
-        {
-            if (server.Member is { RemovalDueUnixMs: 0 } node && !server.Addresses.Contains(node.Address))
-            {
-                world.Disturb($"the operator removes {node.Name}, whose address is gone");
-                Remove(node);
-                _owesScaling = true;
-            }
         }
     }
 

@@ -36,7 +36,7 @@ internal sealed class RouteCheck(World world)
         {
             if (
                 !hasBrokenRoute
-                && world.Records.Exists(record => record.Address == server.Addresses[0])
+                && world.Records.Exists(record => record.Address == server.Member!.Address)
                 && !records.Exists(record => record.Address == server.Ipv6)
             )
             {

@@ -23,12 +23,29 @@ internal sealed class Server(World world, int number)
 
     public List<string> Addresses { get; } = [];
 
+    /// <summary>The address in its config file.</summary>
+    public string InstalledAddress { get; set; } = "";
+
+    /// <summary>The address that its host has assigned last.</summary>
+    public string? NewAddress { get; set; }
+
+    public bool HasNat => world.Scenario.HasNat && Account is null;
+
+    /// <summary>Whether it has moved along with all other voters, so that none knows where it is.</summary>
+    public bool IsUnlocated { get; set; }
+
     /// <summary>Null for a server of the operator's own.</summary>
     public CloudAccount? Account { get; set; }
 
     public ServerOrder? Order { get; set; }
 
-    public string? Ipv6 =>
+    public string? Ipv6
+    {
+        get => field ?? InstalledIpv6;
+        set;
+    }
+
+    public string? InstalledIpv6 =>
         Account is null && world.Scenario.Ipv6Interval is > 0 and var interval && (number - 1) % interval == 0
             ? field ??= $"2001:db8::{number}"
             : null;
@@ -114,7 +131,11 @@ internal sealed class Server(World world, int number)
     public bool ReadsSecrets =>
         Process is { Description.IsExit: false } && Process.Get<SecretStore>().KeyIn(world.Fleet.Secrets) is not null;
 
+    /// <summary>Only Raft needs the others to find a server. An exit node and a replaced voter dial out.</summary>
     public bool CanTalk =>
+        HasNetwork && (Process!.Description.IsExit || Fork is not null || IsFoundByVoters || world.Log.Electors.SequenceEqual([this]));
+
+    public bool HasNetwork =>
         Process is not null
         && !Faults.Has(FaultKind.Partition)
         && !Faults.Has(FaultKind.OneWayPartition)
@@ -136,6 +157,8 @@ internal sealed class Server(World world, int number)
         && (ReferenceEquals(known.Users, world.Fleet.Users) || known.Users.Users.SequenceEqual(world.Fleet.Users.Users));
 
     public bool ServesLatest => IsConnected && Member is { DrainedUnixMs: 0 } node && world.GivesPages(node.Address) && HasLatestAccess;
+
+    private bool IsFoundByVoters => !IsUnlocated && Addresses.Contains(Process!.Address.Current);
 
     /// <summary>These faults affect only the control channel, which a voter does not use.</summary>
     public bool HasAsExitNode(FaultKind fault) => Faults.Has(fault) && !world.Log.Voters.Contains(this);

@@ -110,7 +110,7 @@ internal sealed class ServerAgents(World world)
 
     private ProbedService Probe(FleetNode target)
     {
-        bool isUp = world.At(target.Address) is { AnswersProbes: true };
+        bool isUp = world.AnswersProbes(target.Address);
         if (!_probes.TryGetValue((target.Name, target.Address, isUp), out ProbedService? probed))
         {
             _probes[(target.Name, target.Address, isUp)] = probed = new ProbedService(target, VpnDocument.None, Options);

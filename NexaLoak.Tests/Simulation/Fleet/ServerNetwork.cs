@@ -19,10 +19,15 @@ internal sealed class ServerNetwork(World world, Server server)
         IAddressVerifier
 {
     public IReadOnlyList<LocalAddress> Read() =>
-        [.. server.Addresses.Select(address => new LocalAddress(IPAddress.Parse(address), HasGateway: true))];
+        [
+            .. (server.HasNat ? ["10.0.0.2"] : server.Addresses)
+                .Append(server.Ipv6)
+                .OfType<string>()
+                .Select(address => new LocalAddress(IPAddress.Parse(address), HasGateway: true)),
+        ];
 
     public Task<bool> AnswersAsync(FleetNode node, string address, CancellationToken cancellationToken) =>
-        Task.FromResult(world.Servers.Exists(other => other.CanTalk && other.Key == node.Profile.Key && other.Addresses.Contains(address)));
+        Task.FromResult(Reach(node, address) is not null);
 
     public Task<ClockReading?[]> ReadAsync(CancellationToken cancellationToken) =>
         Task.FromResult<ClockReading?[]>([.. world.Log.Voters.Where(voter => voter != server).Select(ReadClock)]);
@@ -48,6 +53,10 @@ internal sealed class ServerNetwork(World world, Server server)
 
     public Task ResumeAsync(string hash, long size, Stream target, CancellationToken cancellationToken) =>
         throw new NotSupportedException();
+
+    /// <summary>The machine at an address, if it answers with a member's key.</summary>
+    public Server? Reach(FleetNode node, string address) =>
+        world.At(address) is { HasNetwork: true } target && server.HasNetwork && target.Key == node.Profile.Key ? target : null;
 
     private ClockReading? ReadClock(Server voter) =>
         server is { CanTalk: true, Process.Clock: var clock } && voter.CanTalk && VoterClocks.Answer(voter.Process!.Clock) is var reply

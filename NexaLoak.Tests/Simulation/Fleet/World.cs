@@ -79,6 +79,12 @@ internal sealed class World : IDisposable
     /// <summary>The latest epoch that has been in the takeover record for the second that a node may cache it.</summary>
     public ulong AnnouncedEpoch { get; set; }
 
+    /// <summary>The addresses at which a stranger now runs a web server, with the servers that had them.</summary>
+    public Dictionary<string, Server> Strangers { get; } = [];
+
+    /// <summary>The spare addresses that no server has had a reason to use.</summary>
+    public HashSet<string> HiddenSpares { get; } = [];
+
     public ActiveFaults Faults { get; } = new();
 
     public List<(TimeSpan At, string Text)> Timeline { get; } = [];
@@ -157,6 +163,10 @@ internal sealed class World : IDisposable
 
     public Server? AtIpv6(string address) => Servers.Find(server => server.Ipv6 == address);
 
+    /// <summary>A stranger's port is open only while the previous holder can report its move; see the documented limits.</summary>
+    public bool AnswersProbes(string address) =>
+        At(address) is { AnswersProbes: true } || Strangers.GetValueOrDefault(address) is { IsConnected: true, HasNat: false };
+
     public bool GivesPages(string address) => At(address) is { Works: true } && !Censor.Hinders(address);
 
     /// <summary>The working engines at which a connection may end: directly, through a relay or through an entry server.</summary>
@@ -176,7 +186,7 @@ internal sealed class World : IDisposable
     {
         var server = new Server(this, ++_servers);
         Servers.Add(server);
-        AddAddress(server, address);
+        server.InstalledAddress = AddAddress(server, address);
         return server;
     }
 
@@ -185,7 +195,7 @@ internal sealed class World : IDisposable
     {
         int number = _addresses++;
         (int range, int host) = Censor.IsCampaign ? (number / 2, number % 2) : (number, number / 16_384);
-        address ??= $"100.{64 + (range % 64)}.{range / 64 % 256}.{1 + host}";
+        address ??= $"11.{64 + (range % 64)}.{range / 64 % 256}.{1 + host}";
         _byAddress.Add(address, server);
         server.Addresses.Add(address);
         return address;

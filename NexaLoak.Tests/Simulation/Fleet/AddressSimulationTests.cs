@@ -1,0 +1,49 @@
+using NexaLoak.Orchestrator.Protos;
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Simulation.Fleet;
+
+/// <summary>Every address fault in turn, in small fleets without a cloud account.</summary>
+[Long]
+internal sealed class AddressSimulationTests
+{
+    private static readonly FaultKind[] Kinds =
+    [
+        FaultKind.AddressChange,
+        FaultKind.SpareAddressLost,
+        FaultKind.Ban,
+        FaultKind.AddressGoesToStranger,
+        FaultKind.AddressSwap,
+        FaultKind.AllVotersMove,
+    ];
+
+    [Test]
+    public void The_fleet_follows_and_uses_its_spares([Values(1, 2, 3)] int servers, [Values] bool hasNat)
+    {
+        IEnumerable<Fault> faults = Kinds.Select(
+            (kind, index) =>
+                new Fault(
+                    TimeSpan.FromHours(7 + (3 * index)),
+                    kind,
+                    FaultTarget.Any,
+                    1_001 * (servers + index),
+                    TimeSpan.FromHours(1),
+                    IsPermanent: true
+                )
+        );
+
+        FleetResult result = FleetRun.Run(
+            new FleetScenario(Seed: 1, Days: 1, servers)
+            {
+                HasCloud = false,
+                HasNat = hasNat,
+                SpareAddresses = 2,
+                Ipv6Interval = 1,
+                Faults = [.. faults],
+            }
+        );
+
+        Assert.That(result.Violation, Is.Null, result.Describe());
+        Assert.That(result.Seen, Is.SupersetOf([nameof(MoveServers), AddressCheck.SpareUsed, "removeSpareAddress"]));
+    }
+}
