@@ -67,7 +67,8 @@ internal static class BansV1
 
         string removal =
             ban.Networks.Count > 0
-                ? $"{ban.Server} is removed from DNS. It returns once it is reachable again, or when you run 'nexaloak ban clear {ban.Server}'."
+                ? $"{ban.Server} is removed from DNS. "
+                    + $"It returns once it is reachable again, or when you run 'nexaloak ban clear {ban.Server}'."
                 : $"{ban.Server} is removed from DNS until you run 'nexaloak ban clear {ban.Server}': no observer reports it as banned.";
         return Message.Join(" ", removal, BanFindings.DescribeIpv6(fleet, banned)).Text;
     }
