@@ -64,6 +64,9 @@ internal static class AddressCommands
             fleet = fleet.Bans.IsStanding(node)
                 ? fleet.WithIncident(IncidentKind.Unbanned, origin.TimeUnixMs, node.Name, server.Address)
                 : fleet;
+
+            // After a swap, a server that is off cannot release its IPv6 address to the other. It announces its own when it is back.
+            fleet = fleet.Server(node).IsLost ? fleet with { Ipv6 = fleet.Ipv6.Remove(node.Name) } : fleet;
             fleet = NodeCommands.Move(
                 fleet,
                 node with
