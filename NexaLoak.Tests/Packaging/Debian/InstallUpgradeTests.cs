@@ -42,7 +42,7 @@ public sealed class InstallUpgradeTests : IDisposable
             held.Lock(0, 1);
             installing = InstallAsync("1.1", "well 1.1");
             await Eventually.HoldsAsync(
-                async () => (await ProgramRun.RunCommandAsync(["grep", "-rqs", "locked by another", $"{_site.Root}/var"])).ExitCode == 0,
+                async () => (await ProgramRun.RunCommandAsync(["grep", "-rqs", "locked by another", _site.Root])).ExitCode == 0,
                 "dpkg has met the lock");
         }
 
