@@ -67,11 +67,11 @@ internal sealed partial class ClockSynchronizer(
 
     private void Synchronize(ClockReading[] readings)
     {
-        ClusterConfiguration members = raft.Status.Configuration;
-        bool isVoter = !self.IsExit && members.Voters.Contains(raft.Id);
+        NodeId[] members = CountedMembers();
+        bool isVoter = !self.IsExit && members.Contains(raft.Id);
         long systemMs = ReadSystemClock();
         long beforeMs = clock.Setting?.EpochMs ?? systemMs;
-        var vote = new ClockVote(clock.Setting, systemMs, readings, members.Voters.Count, isVoter)
+        var vote = new ClockVote(clock.Setting, systemMs, readings, members.Length, isVoter)
         {
             SinceJump = Time.GetElapsedTime(_jumpedAt),
         };
@@ -89,6 +89,15 @@ internal sealed partial class ClockSynchronizer(
         }
 
         _skewMs = skewMs;
+    }
+
+    // The standby's clock counts until it is known to be lost. Otherwise a voter that boots with a wrong clock would expire users.
+    private NodeId[] CountedMembers()
+    {
+        (RaftStatus status, FleetData fleet) = (raft.Status, state.View.Fleet);
+        bool isLost = status.IsReady && fleet.NodeByRaftId(fleet.Membership.Standby) is { } standby && fleet.Server(standby).IsLost;
+        ClusterConfiguration members = status.Configuration;
+        return members.Voters.Count == 1 && !isLost ? [.. members.Members] : [.. members.Voters];
     }
 
     private void Report()
