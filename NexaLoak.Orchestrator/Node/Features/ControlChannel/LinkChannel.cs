@@ -14,6 +14,7 @@ internal static class LinkChannel
     private const int MaxMessageBytes = 64 << 20;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan OneOffTimeout = TimeSpan.FromSeconds(15);
 
     /// <summary>Opens a channel; nothing is sent yet.</summary>
     /// <param name="voter">Where the voter listens.</param>
@@ -21,7 +22,10 @@ internal static class LinkChannel
     /// <param name="own">The client certificate. The caller may dispose it at any time.</param>
     /// <param name="trusts">Judges what the voter shows, for each connection.</param>
     /// <param name="from">The address to call from; <c>null</c> for whichever the system takes.</param>
-    public static GrpcChannel Open(IPEndPoint voter, string name, X509Certificate2 own, Func<X509Certificate2?, bool> trusts, IPAddress? from = null)
+    /// <param name="isOneOff">Whether the caller does not retry. It then waits longer for a busy voter's handshake.</param>
+    public static GrpcChannel Open(
+        IPEndPoint voter, string name, X509Certificate2 own, Func<X509Certificate2?, bool> trusts, IPAddress? from = null,
+        bool isOneOff = false)
     {
         // A handshake can outlive its call and the channel, and disposing its certificate meanwhile corrupts OpenSSL's memory.
         // The garbage collector frees this copy.
@@ -30,7 +34,7 @@ internal static class LinkChannel
         {
             UseProxy = false,
             ActivityHeadersPropagator = null,
-            ConnectTimeout = Patience,
+            ConnectTimeout = isOneOff ? OneOffTimeout : Patience,
             KeepAlivePingDelay = Patience,
             KeepAlivePingTimeout = Patience,
             ConnectCallback = async (_, cancellation) =>

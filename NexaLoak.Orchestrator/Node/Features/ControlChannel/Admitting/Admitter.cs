@@ -27,7 +27,7 @@ internal sealed class Admitter : IDisposable
         _authority = authority;
         _own = LinkAuthority.IssueOperator(authority, Validity);
         var trust = new LinkAuthority([authority.Certificate]);
-        _channel = LinkChannel.Open(voter, trust.Names[0], _own, shown => trust.IsMember(shown, revocations: ""));
+        _channel = LinkChannel.Open(voter, trust.Names[0], _own, shown => trust.IsMember(shown, revocations: ""), isOneOff: true);
         _fleet = new FleetLink.FleetLinkClient(_channel);
     }
 

@@ -53,7 +53,8 @@ internal sealed class Joiner(JoinToken token, JoinWish wish, string key, string 
     private async Task<JoinedServer> AskAsync(IPEndPoint voter, X509Certificate2 certificate, CancellationToken cancellationToken)
     {
         var trust = new FirstContact(token);
-        using GrpcChannel channel = LinkChannel.Open(voter, LinkAuthority.NameOf(token.Authority), certificate, trust.Accepts, wish.Address);
+        using GrpcChannel channel =
+            LinkChannel.Open(voter, LinkAuthority.NameOf(token.Authority), certificate, trust.Accepts, wish.Address, isOneOff: true);
         var fleet = new FleetLink.FleetLinkClient(channel);
         HelloReply hello = await fleet.HelloAsync(new HelloRequest(), deadline: DateTime.UtcNow + Patience, cancellationToken: cancellationToken);
         string authority = trust.Verify(hello);
