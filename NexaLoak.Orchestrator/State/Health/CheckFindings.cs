@@ -59,12 +59,7 @@ internal static class CheckFindings
                     : Message.Of("check_fails_on", $"The {first.Fault.StageName:check} check fails on {place:servers}"),
                 failures.Min(failure => failure.Result.SinceUnixMs),
                 Message.Of("no_server_leaves", $"No server leaves DNS for this: {first.Fault.Detail:error}."),
-                first.Stage is CheckStage.Dns or CheckStage.Egress or CheckStage.Response
-                    ? Message.Of(
-                        "check_outbounds",
-                        $"Check the outbounds and routing in the VPN config. If only the target is down, change detection.checkTargets."
-                    )
-                    : Remedy(first.Stage, place)
+                Message.Join(" ", Remedy(first.Stage, place), SharedCause(first.Stage))
             );
     }
 
@@ -86,6 +81,14 @@ internal static class CheckFindings
         failure.IsRequest
         && checks.Results.Any(other => other is { IsRequest: true, Stage: CheckStage.None } && other.Inbound == failure.Inbound);
 
+    private static Message SharedCause(CheckStage stage) =>
+        stage is CheckStage.Dns or CheckStage.Egress or CheckStage.Response
+            ? Message.Of(
+                "check_outbounds",
+                $"Check the outbounds and routing in the VPN config. If only the target is down, change detection.checkTargets."
+            )
+            : "";
+
     private static Message Remedy(CheckStage stage, Message place) =>
         stage switch
         {
@@ -98,7 +101,7 @@ internal static class CheckFindings
                 "check_egress",
                 $"Check the outgoing network and the firewall of {place:servers}."
             ),
-            CheckStage.Users => Message.Of("check_log", $"Check the log of {place:servers}, and that the voters can connect to it."),
+            CheckStage.Users => Message.Of("check_log", $"Run 'nexaloak doctor' on {place:servers}, and check its log."),
             _ => Message.Of("check_engine", $"Check the VPN engine and the log of {place:servers}."),
         };
 }
