@@ -31,7 +31,9 @@ internal static class UpgradeFindings
                     VerdictLevel.NeedsYou,
                     Message.Of("upgrade_installed", $"All servers run version {rollout.Version:version}"),
                     rollout.BegunUnixMs,
-                    Message.Of("new_features_off", $"Features that the previous version does not support stay off."),
+                    CommandKinds.AwaitsFinish(fleet)
+                        ? Message.Of("new_features_off", $"Features that the previous version does not support stay off.")
+                        : "",
                     Message.Of("finish_or_roll_back",
                         $"If the fleet is healthy, run 'nexaloak upgrade finish'. Until then you can roll back: "
                         + $"run 'nexaloak upgrade' with the previous package."),
