@@ -14,6 +14,7 @@ using NexaLoak.Orchestrator.Fleet.Mesh.Guests;
 using NexaLoak.Orchestrator.Fleet.Provisioning;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Fleet.Vpn;
+using NexaLoak.Orchestrator.Protos;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.State;
@@ -101,6 +102,8 @@ public sealed class ExtractTests
         Bans = FleetBans.None with
         {
             Page = fleet.Bans.Page,
+            Spares = fleet.Bans.WithoutSpares(spare =>
+                spare.Server != name && !(spare.State == SpareState.InUse && fleet.Nodes[spare.Server].IsEntry)).Spares,
             Bans = FleetBans.None.Bans.AddRange(fleet.Bans.Bans.Where(ban => ban.Key == name).Select(ban =>
                 KeyValuePair.Create(name, ban.Value with { Networks = ["other"], Evidence = "other", HeldBecause = "other" }))),
             Probes = fleet.Bans.Probes.SetItems(
