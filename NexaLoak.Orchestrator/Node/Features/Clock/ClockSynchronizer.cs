@@ -71,10 +71,7 @@ internal sealed partial class ClockSynchronizer(
         bool isVoter = !self.IsExit && members.Contains(raft.Id);
         long systemMs = ReadSystemClock();
         long beforeMs = clock.Setting?.EpochMs ?? systemMs;
-        var vote = new ClockVote(clock.Setting, systemMs, readings, members.Length, isVoter)
-        {
-            SinceJump = Time.GetElapsedTime(_jumpedAt),
-        };
+        var vote = new ClockVote(clock.Setting, systemMs, readings, members.Length, isVoter) { SinceJump = Time.GetElapsedTime(_jumpedAt) };
         (clock.Setting, long skewMs) = vote.Decide();
 
         long stepMs = (clock.Setting?.EpochMs ?? systemMs) - beforeMs;
