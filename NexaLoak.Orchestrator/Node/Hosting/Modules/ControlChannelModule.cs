@@ -59,6 +59,7 @@ internal sealed class ControlChannelModule : IFeatureModule
                 .AddController<MemberLocator>()
                 .AddController<RaftAddressController>()
                 .AddController<ExitNodeCaller>()
+                .AddController<MovedMemberCaller>()
         );
     }
 
