@@ -12,6 +12,9 @@ internal sealed class FleetSimulationTests
     private const int FixedSeeds = 24;
     private const int ShrunkFailures = 3;
 
+    // The first seeds reach no retired name, no shortage at a provider, and no lost IPv6 route.
+    private static readonly int[] RareSeeds = [2006, 2028, 2043];
+
     private static readonly string[] Reactions =
     [
         nameof(IncidentKind.Crashed),
@@ -72,11 +75,12 @@ internal sealed class FleetSimulationTests
             CampaignSetting.Read("FLEET_DAYS", 1),
             CampaignSetting.Read("FLEET_SERVERS", 1)
         );
+        int[] chosen = [.. Enumerable.Range(start ?? 1, seeds ?? FixedSeeds), .. (seeds ?? start) is null ? RareSeeds : []];
         HashSet<string> seen = [];
         List<string> failures = [];
         List<double> cpuSeconds = [];
         long steps = 0;
-        foreach (int seed in Enumerable.Range(start ?? 1, seeds ?? FixedSeeds))
+        foreach (int seed in chosen)
         {
             TimeSpan cpuBefore = Environment.CpuUsage.TotalTime;
             FleetResult result = FleetRun.Run(FleetScenario.Draw(seed, days ?? 30, servers));
@@ -93,7 +97,7 @@ internal sealed class FleetSimulationTests
             }
         }
 
-        TestContext.Out.WriteLine($"{seeds ?? FixedSeeds} seeds of {days ?? 30} days took {steps} steps.");
+        TestContext.Out.WriteLine($"{chosen.Length} seeds of {days ?? 30} days took {steps} steps.");
         cpuSeconds.Sort();
         TestContext.Out.WriteLine(
             $"Process CPU time per seed: median {cpuSeconds[cpuSeconds.Count / 2]:F1} s, {cpuSeconds[0]:F1} to {cpuSeconds[^1]:F1} s."
