@@ -2,7 +2,7 @@ using System.Net;
 
 namespace NexaLoak.Orchestrator.Features;
 
-/// <summary>This node's address. When it changes, the node restarts within its process, so that every listener follows. Thread-safe.</summary>
+/// <summary>This node's address. When it changes, the node restarts within its process, so all listeners follow. Thread-safe.</summary>
 internal sealed class OwnAddress(SavedAddress atStart, AddressFile file, ILocalAddresses machine)
 {
     private readonly Lock _gate = new();

@@ -8,7 +8,7 @@ namespace NexaLoak.Orchestrator.Fleet.Membership.Addresses;
 /// <summary>Commands that change a server's address: first a request, and then the leader's move.</summary>
 internal static class AddressCommands
 {
-    /// <summary>A server reports its own address. Another server may still be listed there, and has to move first or along with it.</summary>
+    /// <summary>A server reports its own address. Another server may still be listed there, and must move first or along with it.</summary>
     public static Transition Claim(FleetData fleet, string address, CommandOrigin origin) =>
         fleet.NodeByRaftId(origin.Proposer) is not { } node
             ? Transition.Refused(fleet, $"No node with Raft id {origin.Proposer} is registered.")
