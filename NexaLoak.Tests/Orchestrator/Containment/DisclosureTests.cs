@@ -235,6 +235,6 @@ internal sealed partial class DisclosureTests
 
     private static HashSet<string> AddressesIn(string text) => [.. ServerAddress().Matches(text).Select(match => match.Value)];
 
-    [GeneratedRegex(@"100\.\d+\.\d+\.[1-9]\d*|2001:db8::\d+")]
+    [GeneratedRegex(@"11\.\d+\.\d+\.[1-9]\d*|2001:db8::\d+")]
     private static partial Regex ServerAddress();
 }
