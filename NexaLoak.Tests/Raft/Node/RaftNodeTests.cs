@@ -144,7 +144,9 @@ public sealed class RaftNodeTests
     [Test]
     public async Task I10_a_slow_state_machine_causes_no_election()
     {
-        await using var cluster = new NodeCluster(3, configure: NodeCluster.Steady);
+        // Beyond the stall limit, a leader hands over on purpose. StateMachineStallTests covers that.
+        await using var cluster =
+            new NodeCluster(3, configure: options => NodeCluster.Steady(options) with { MaxApplyStallTicks = int.MaxValue });
         RaftNode leader = await cluster.LeaderAsync();
         ulong term = leader.Status.Term;
         using var gate = new ManualResetEventSlim();
