@@ -17,8 +17,15 @@ internal sealed record SpareAddress(string Address, string Server, SpareState St
     /// <summary>For one in use, the server's address before its first spare. Its outgoing connections still come from there.</summary>
     public string MainAddress { get; init; } = "";
 
+    /// <summary>Whether the operator had confirmed a ban of <see cref="MainAddress"/>. Observers find any other ban again.</summary>
+    public bool IsMainBanned { get; init; }
+
     public static SpareAddress From(SpareAddressRecord record) =>
-        new(record.Address, record.Server, record.State, record.SinceUnixMs) { MainAddress = record.MainAddress };
+        new(record.Address, record.Server, record.State, record.SinceUnixMs)
+        {
+            MainAddress = record.MainAddress,
+            IsMainBanned = record.IsMainBanned,
+        };
 
     public SpareAddressRecord ToRecord() =>
         new()
@@ -28,5 +35,6 @@ internal sealed record SpareAddress(string Address, string Server, SpareState St
             State = State,
             SinceUnixMs = SinceUnixMs,
             MainAddress = MainAddress,
+            IsMainBanned = IsMainBanned,
         };
 }

@@ -49,19 +49,34 @@ internal static class SpareAddressCommands
     }
 
     /// <summary>Records a server's verified move. The address that it leaves is no spare, because users have seen it.</summary>
-    public static FleetData AfterMove(FleetData fleet, FleetNode before, string address, long timeUnixMs)
+    /// <param name="before">The state before the move.</param>
+    /// <param name="fleet">The state after it.</param>
+    /// <param name="move">The server and its new address.</param>
+    /// <param name="origin">The command.</param>
+    public static FleetData AfterMove(FleetData before, FleetData fleet, ServerAddress move, CommandOrigin origin)
     {
-        string server = before.Name;
-        bool wasSpare = fleet.Bans.SparesOf(server).Any(spare => spare.Address == address);
-        FleetData next = fleet with
+        FleetNode node = before.Nodes[move.Name];
+        SpareAddress? used = fleet.Bans.Spares.Values.FirstOrDefault(spare => spare.Server == node.Name && spare.State == SpareState.InUse);
+        FleetData next = fleet with { Bans = fleet.Bans.WithoutSpares(spare => spare.Address == move.Address || spare == used) };
+        if (fleet.Bans.SparesOf(node.Name).Any(spare => spare.Address == move.Address))
         {
-            Bans = fleet.Bans.WithoutSpares(spare =>
-                spare.Address == address || (spare.Server == server && spare.State == SpareState.InUse)
-            ),
-        };
-        return wasSpare
-            ? With(next, new SpareAddress(address, server, SpareState.InUse, timeUnixMs) { MainAddress = fleet.Bans.MainAddressOf(before) })
-            : next;
+            var taken = new SpareAddress(move.Address, node.Name, SpareState.InUse, origin.TimeUnixMs)
+            {
+                MainAddress = used?.MainAddress ?? node.Address,
+                IsMainBanned = used?.IsMainBanned ?? before.Bans.Of(node) is { IsConfirmed: true },
+            };
+            return With(next, taken);
+        }
+
+        if (used is null || used.MainAddress != move.Address || node.Requested is not { IsOwn: true })
+        {
+            return next;
+        }
+
+        // The server has fallen back, because the spare has left its interface. It returns there once the spare passes its test.
+        bool isUsable = before.Bans.Of(node) is null && next.NodeByAddress(used.Address) is null;
+        next = isUsable ? With(next, new SpareAddress(used.Address, node.Name, SpareState.Unreachable, origin.TimeUnixMs)) : next;
+        return used.IsMainBanned ? BanCommands.Settle(next, new SettleBan { Name = node.Name, IsBanned = true }, origin).Fleet : next;
     }
 
     private static Transition Remove(FleetData fleet, FleetNode node, string address) =>

@@ -100,6 +100,52 @@ internal sealed class SpareAddressTests
     }
 
     [Test]
+    public void A_server_that_loses_its_spare_is_banned_again_until_the_spare_is_back([Values] bool wasSecond)
+    {
+        Add("n1", Near);
+        if (wasSecond)
+        {
+            BanAndMove("n1");
+            Add("n1", "10.9.0.1");
+        }
+
+        string spare = BanAndMove("n1");
+
+        _state.Send(new Command { ClaimAddress = new ClaimAddress { Address = "10.0.0.1" } }, proposer: 1);
+        Move("n1", "10.0.0.1");
+
+        Assert.That(Fleet.Server(Fleet.Nodes["n1"]).OutOfServiceReason, Is.EqualTo(UnassignReason.Banned));
+        Assert.That(BanFindings.Of(Fleet, Later).Select(one => one.Headline), Does.Contain("A spare address does not reach n1"));
+        Assert.That(Request(), Is.Null);
+        Report("n1", spare, answers: true);
+        Assert.That(Request(), Is.EqualTo(spare));
+    }
+
+    [Test]
+    public void The_operator_can_move_a_server_back_from_its_spare()
+    {
+        Add("n1", Near);
+        BanAndMove("n1");
+
+        _state.Send(
+            new Command
+            {
+                RequestAddresses = new()
+                {
+                    Servers =
+                    {
+                        new ServerAddress { Name = "n1", Address = "10.0.0.1" },
+                    },
+                },
+            }
+        );
+        Move("n1", "10.0.0.1");
+
+        Assert.That(Fleet.Nodes["n1"].Address, Is.EqualTo("10.0.0.1"));
+        Assert.That(BanFindings.Of(Fleet, Later), Is.Empty);
+    }
+
+    [Test]
     public void Servers_move_one_at_a_time_and_a_stuck_move_holds_up_nothing()
     {
         Add("n1", Near);
@@ -187,21 +233,16 @@ internal sealed class SpareAddressTests
         Confirm(server);
         if (Request() is { } address)
         {
-            _state.Send(
-                new Command
-                {
-                    MoveServers = new MoveServers
-                    {
-                        Servers =
-                        {
-                            new ServerAddress { Name = server, Address = address },
-                        },
-                    },
-                }
-            );
-            _state.Send(FleetBuilder.Judge((int)Fleet.Nodes[server].RaftId, NodeHealth.Healthy, ControlState.Reachable));
+            Move(server, address);
         }
 
         return Fleet.Nodes[server].Address;
+    }
+
+    private void Move(string server, string address)
+    {
+        var move = new ServerAddress { Name = server, Address = address };
+        _state.Send(new Command { MoveServers = new MoveServers { Servers = { move } } });
+        _state.Send(FleetBuilder.Judge((int)Fleet.Nodes[server].RaftId, NodeHealth.Healthy, ControlState.Reachable));
     }
 }

@@ -1,3 +1,5 @@
+using NexaLoak.Orchestrator.Protos;
+
 namespace NexaLoak.Tests.Simulation.Fleet;
 
 /// <summary>What a hosting company does to the addresses of the operator's own servers.</summary>
@@ -22,10 +24,19 @@ internal sealed class AddressFaults(World world, Action<Fault, Server> reboot)
             FaultKind.AddressChange or FaultKind.AddressGoesToStranger => () => Move(fault, [one]),
             FaultKind.AddressSwap when one != other => () => Move(fault, [one, other]),
             FaultKind.AllVotersMove when world.Log.Voters.All(own.Contains) => () => Move(fault, [.. world.Log.Voters]),
-            FaultKind.SpareAddressLost when one.Addresses.Find(world.HiddenSpares.Contains) is { } spare => () => Lose(one, spare),
+            FaultKind.SpareAddressLost when (SpareInUse(one) ?? one.Addresses.Find(world.HiddenSpares.Contains)) is { } spare => () =>
+                Lose(one, spare),
             _ => null,
         };
     }
+
+    // Behind NAT a server cannot notice the loss, so it would be a change of address.
+    private string? SpareInUse(Server server) =>
+        !server.HasNat
+        && world.Fleet.Bans.Spares.GetValueOrDefault(server.Process!.Address.Current) is { State: SpareState.InUse } spare
+        && server.Addresses.Contains(spare.MainAddress)
+            ? spare.Address
+            : null;
 
     private void Lose(Server server, string spare)
     {

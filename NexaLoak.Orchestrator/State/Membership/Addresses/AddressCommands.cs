@@ -58,9 +58,8 @@ internal static class AddressCommands
 
         foreach (ServerAddress server in servers)
         {
-            FleetNode node = fleet.Nodes[server.Name];
+            (FleetData before, FleetNode node) = (fleet, fleet.Nodes[server.Name]);
             fleet = MachineMembers.IsProvisioned(fleet, node) ? MachineCommands.AfterMove(fleet, node, server.Address, origin) : fleet;
-            fleet = SpareAddressCommands.AfterMove(fleet, node, server.Address, origin.TimeUnixMs);
             fleet = fleet.Bans.IsStanding(node)
                 ? fleet.WithIncident(IncidentKind.Unbanned, origin.TimeUnixMs, node.Name, server.Address)
                 : fleet;
@@ -77,6 +76,7 @@ internal static class AddressCommands
                 },
                 origin
             );
+            fleet = SpareAddressCommands.AfterMove(before, fleet, server, origin);
         }
 
         return Transition.Accepted(fleet);
