@@ -153,6 +153,53 @@ internal sealed class FleetSimulationTests
         );
     }
 
+    /// <summary>The operator has moved the domain to another zone by editing only the voter's file.</summary>
+    [Test]
+    [Long]
+    public void A_voter_in_another_zone_learns_of_a_takeover()
+    {
+        var cut = new Fault(TimeSpan.FromHours(9), FaultKind.Takeover, FaultTarget.Any, 1_000, TimeSpan.FromHours(1), IsPermanent: false);
+        FleetResult result = FleetRun.Run(new FleetScenario(Seed: 1, Days: 1, Servers: 2) { HasCloud = false, Faults = [cut] }, world =>
+            world.After(TimeSpan.FromHours(7), () => MoveVoter(world))
+        );
+
+        Assert.That(result.Violation, Is.Null, result.Describe());
+        Assert.That(result.Seen, Does.Contain(TakeoverOperations.TakeOver.Id));
+
+        static void MoveVoter(World world)
+        {
+            Server voter = world.Log.Leader!;
+            voter.Domain = world.Domain = World.Domains[^1];
+            world.Disturb($"the operator restarts {voter.Name} with the domain {world.Domain}");
+            voter.Restart();
+        }
+    }
+
+    /// <summary>The old voter cannot read the takeover record, and the address that it knows for its standby is now its own.</summary>
+    [Test]
+    [Long]
+    public void An_old_voter_finds_its_successor_after_a_swap_of_addresses()
+    {
+        var cut = new Fault(TimeSpan.FromHours(7), FaultKind.Takeover, FaultTarget.Any, 1_000, TimeSpan.FromHours(1), IsPermanent: false);
+        Fault blocked = cut with { At = cut.At - TimeSpan.FromSeconds(1), Kind = FaultKind.DnsBlocked, Target = FaultTarget.Leader };
+        Fault swap = cut with { At = cut.At + TimeSpan.FromMinutes(30), Kind = FaultKind.AddressSwap, Pick = 0 };
+        bool[] hasForked = [];
+
+        FleetResult result = FleetRun.Run(
+            new FleetScenario(Seed: 1, Days: 1, Servers: 2)
+            {
+                HasCloud = false,
+                Faults = [blocked with { Duration = TimeSpan.FromHours(4) }, cut, swap],
+            },
+            world => Array.ForEach([7.9, 9], hours => world.After(TimeSpan.FromHours(hours), () => Record(world)))
+        );
+
+        Assert.That(result.Violation, Is.Null, result.Describe());
+        Assert.That(hasForked, Is.EqualTo([true, false]), result.Describe());
+
+        void Record(World world) => hasForked = [.. hasForked, world.Servers.Exists(server => server.Fork is not null)];
+    }
+
     /// <summary>Exit nodes restart, and repeat their last report to a fleet that was restored from an earlier backup.</summary>
     [Test]
     [Long]

@@ -17,7 +17,10 @@ internal sealed class MeetingPlace(string authorityFile, string zone, IPEndPoint
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
 
     /// <summary>The name.</summary>
-    public string Name => $"{LinkAuthority.Read(authorityFile).Names[0]}.{zone}";
+    public string Name => NameIn(zone);
+
+    /// <summary>The name for a server that is configured with another zone.</summary>
+    public string NameIn(string otherZone) => $"{LinkAuthority.Read(authorityFile).Names[0]}.{otherZone}";
 
     /// <summary>What a voter's text says.</summary>
     public static string Write(KnownVoter voter) => string.Create(CultureInfo.InvariantCulture, $"{voter.Name} {voter.RaftId} {voter.Place}");

@@ -15,6 +15,10 @@ internal static class FleetEndpoints
     /// <summary>That port at an address.</summary>
     public static IPEndPoint At(FleetData fleet, FleetNode node, string address) => new(IPAddress.Parse(address), PortOf(fleet, node));
 
+    /// <summary>Where the state expects a member's fleet port. The two records differ during a move, and with a private network.</summary>
+    public static IEnumerable<IPEndPoint> Recorded(FleetData fleet, FleetNode member) =>
+        ((IPEndPoint?[])[At(fleet, member, member.Address), ReportedBy(member)]).OfType<IPEndPoint>();
+
     /// <summary>The endpoint that a voter has reported, which may be on a private network; <c>null</c> for none.</summary>
     public static IPEndPoint? ReportedBy(FleetNode voter) =>
         IPEndPoint.TryParse(voter.Profile.FleetAddress, out IPEndPoint? endpoint) ? endpoint : null;

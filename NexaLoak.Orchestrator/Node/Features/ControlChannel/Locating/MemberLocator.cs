@@ -62,8 +62,7 @@ internal sealed class MemberLocator(
     private static IEnumerable<IPEndPoint> Recorded(FleetData fleet, ClusterConfiguration configuration) =>
         fleet
             .Nodes.Values.Where(node => configuration.Contains(new NodeId(node.RaftId)))
-            .SelectMany(node => (IPEndPoint?[])[FleetEndpoints.At(fleet, node, node.Address), FleetEndpoints.ReportedBy(node)])
-            .OfType<IPEndPoint>();
+            .SelectMany(node => FleetEndpoints.Recorded(fleet, node));
 
     private async Task<IEnumerable<IPEndPoint>> PublishedAsync(FleetData fleet, CancellationToken cancellationToken)
     {

@@ -138,7 +138,7 @@ internal sealed partial class TakeoverFence(
     {
         try
         {
-            Consider(await record.Value.ReadAsync(CancellationToken.None));
+            Consider(await record.Value.ReadAsync(self.Zone, CancellationToken.None));
 
             return time.GetTimestamp();
         }

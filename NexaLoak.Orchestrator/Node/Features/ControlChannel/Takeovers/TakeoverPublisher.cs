@@ -1,4 +1,6 @@
+using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Dns;
 using NexaLoak.Orchestrator.Providers.Dns;
 using Raft.Core.Node;
 
@@ -10,6 +12,8 @@ internal sealed class TakeoverPublisher(
     FleetState state,
     TakeoverRecord record,
     TakeoverFence fence,
+    IDnsZones zones,
+    NodeDescription node,
     TimeProvider time,
     ILogger<TakeoverPublisher> logger
 ) : LeaderController(raft, time, logger)
@@ -43,12 +47,12 @@ internal sealed class TakeoverPublisher(
 
         try
         {
-            if (await record.ReadAsync(lost) is var present && present != claim)
+            await PublishAsync(node.Zone, claim, lost);
+
+            // A rival reads the zone of its own config file, which may have been edited when this node's was not.
+            foreach (string domain in RivalDomains().Where(domain => !DomainName.IsWithin(domain, node.Zone)))
             {
-                // The barrier fails if the record is that of this node's successor.
-                fence.Consider(present);
-                await Raft.ReadBarrierAsync(ReadConsistency.Leader, lost);
-                await record.WriteAsync(claim, lost);
+                await PublishAsync((await zones.ReadZoneAsync(domain, lost)).Name, claim, lost);
             }
 
             (_published, _checkedAt) = (claim, Time.GetTimestamp());
@@ -56,6 +60,20 @@ internal sealed class TakeoverPublisher(
         catch (DnsException failure)
         {
             Health.Report(failure);
+        }
+    }
+
+    private string[] RivalDomains() =>
+        [.. fence.Rivals.Select(rival => state.View.Fleet.Names.Configured.GetValueOrDefault(rival.Name)).OfType<string>().Distinct()];
+
+    private async Task PublishAsync(string zone, TakeoverClaim claim, CancellationToken lost)
+    {
+        if (await record.ReadAsync(zone, lost) is var present && present != claim)
+        {
+            // The barrier fails if the record is that of this node's successor.
+            fence.Consider(present);
+            await Raft.ReadBarrierAsync(ReadConsistency.Leader, lost);
+            await record.WriteAsync(zone, claim, lost);
         }
     }
 }

@@ -9,16 +9,14 @@ internal sealed class TakeoverRecord(ITextRecords records, MeetingPlace place, T
 
     private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(5);
 
-    private string Name => field ??= $"{Purpose}.{place.Name}";
-
     /// <exception cref="DnsException">The provider did not answer in time.</exception>
-    public async Task<TakeoverClaim?> ReadAsync(CancellationToken cancellationToken)
+    public async Task<TakeoverClaim?> ReadAsync(string zone, CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(ReadTimeout, time);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            IReadOnlyList<string> texts = await records.ReadAsync(Name, either.Token);
+            IReadOnlyList<string> texts = await records.ReadAsync(NameIn(zone), either.Token);
             return texts.Select(TakeoverClaim.Parse).MaxBy(claim => claim?.Epoch);
         }
         catch (OperationCanceledException error) when (!cancellationToken.IsCancellationRequested)
@@ -28,6 +26,8 @@ internal sealed class TakeoverRecord(ITextRecords records, MeetingPlace place, T
     }
 
     /// <exception cref="DnsException">The provider did not store it.</exception>
-    public Task WriteAsync(TakeoverClaim claim, CancellationToken cancellationToken) =>
-        records.SetAsync(Name, Purpose, [claim.ToString()], cancellationToken);
+    public Task WriteAsync(string zone, TakeoverClaim claim, CancellationToken cancellationToken) =>
+        records.SetAsync(NameIn(zone), Purpose, [claim.ToString()], cancellationToken);
+
+    private string NameIn(string zone) => $"{Purpose}.{place.NameIn(zone)}";
 }

@@ -3,6 +3,8 @@ using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Features.ControlChannel.Exit;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership;
+using NexaLoak.Orchestrator.Fleet.Membership.Addresses;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Protos;
@@ -30,17 +32,28 @@ internal sealed partial class TakeoverService(
     public async Task<(KnownVoter Member, ReadHistoryReply History)[]> AskRivalsAsync(CancellationToken cancellationToken)
     {
         Task reading = fence.ReadRecordAsync(cancellationToken);
-        KnownVoter?[] known =
-        [
-            fence.Successor is { } claim ? Locate(claim.Name, claim.RaftId, claim.FleetAddress) : null,
-            .. fence.Rivals.Select(node => Locate(node.Name, node.RaftId, node.Profile.FleetAddress)),
-        ];
-        KnownVoter[] members = [.. known.OfType<KnownVoter>().Distinct()];
-        ReadHistoryReply?[] replies = await Task.WhenAll(members.Select(member => histories.AskAsync(member.Place, cancellationToken)));
-        await reading;
+        (FleetData fleet, FleetNode[] rivals, TakeoverClaim? successor) = (state.View.Fleet, fence.Rivals, fence.Successor);
 
-        // After a swap of addresses, this node may have asked itself.
-        return [.. members.Zip(replies).Where(one => one.Second?.RaftId == one.First.RaftId).Select(one => (one.First, one.Second!))];
+        // This node's own record is included: after a swap of addresses, a rival is there.
+        IEnumerable<IPEndPoint> recorded = rivals
+            .Concat(fleet.Nodes.Values.Where(node => node.Name == self.Name && rivals.Length > 0))
+            .SelectMany(node => FleetEndpoints.Recorded(fleet, node));
+        IPEndPoint[] ports =
+        [
+            .. (
+                IPEndPoint.TryParse(successor?.FleetAddress ?? "", out IPEndPoint? claimed) ? recorded.Prepend(claimed) : recorded
+            ).Distinct(),
+        ];
+        ReadHistoryReply?[] replies = await Task.WhenAll(ports.Select(port => histories.AskAsync(port, cancellationToken)));
+        await reading;
+        return
+        [
+            .. from answer in ports.Zip(replies, (port, reply) => (Port: port, Reply: reply))
+            let id = answer.Reply?.RaftId
+            let name = id is not null && id == successor?.RaftId ? successor!.Name : Array.Find(rivals, node => node.RaftId == id)?.Name
+            where name is not null
+            select (new KnownVoter(name, id!.Value, answer.Port), answer.Reply!),
+        ];
     }
 
     /// <summary>Returns the name of the voter that a takeover would replace.</summary>
@@ -83,9 +96,6 @@ internal sealed partial class TakeoverService(
         (standing.TakeoverEpoch, standing.TakeoverAuthor, standing.WantsRestart) = (epoch, caller, true);
         lifetime.StopApplication();
     }
-
-    private static KnownVoter? Locate(string name, ulong raftId, string fleetAddress) =>
-        IPEndPoint.TryParse(fleetAddress, out IPEndPoint? place) ? new KnownVoter(name, raftId, place) : null;
 
     // Both servers vote for a moment during a handover, and either can fail just then.
     private string? OtherVoter(FleetData fleet)
