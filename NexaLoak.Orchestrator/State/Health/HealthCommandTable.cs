@@ -23,6 +23,7 @@ internal static class HealthCommandTable
                 }
             ),
             FromLeader(Kind.JudgeService, (fleet, command, origin) => ServiceCommands.Judge(fleet, command.JudgeService, origin)),
+            FromLeader(Kind.ReportStranger, (fleet, command, origin) => Strangers.Report(fleet, command.ReportStranger, origin)),
             FromVoter(Kind.SteerService, (fleet, command, _) => ServiceCommands.Steer(fleet, command.SteerService)),
             FromAnyServer(
                 Kind.ReportChecks,

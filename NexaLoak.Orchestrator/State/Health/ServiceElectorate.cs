@@ -32,6 +32,11 @@ internal static class ServiceElectorate
             return fleet.Relays.OpenTo(hidden).Any() ? ServiceState.Up : fleet.Relays.To(target).Any(relay => relay.State == RelayState.Shut) ? ServiceState.Down : ServiceState.Unknown;
         }
 
+        if (Strangers.IsAt(fleet, target))
+        {
+            return ServiceState.Down;
+        }
+
         List<FleetNode> watchers = [.. Watchers.Of(fleet, target).Select(name => fleet.Nodes[name]).Where(isLive)];
         if (watchers.Count == 0 && fleet.Nodes.TryGetValue(target, out FleetNode? self) && isLive(self))
         {
@@ -59,7 +64,9 @@ internal static class ServiceElectorate
 
     /// <summary>Whether <see cref="Judge(FleetData, string)"/> finds a service down. It counts no votes unless a report does.</summary>
     public static bool IsDown(FleetData fleet, string target) =>
-        (Suspects.GetOrAdd(fleet.Reports, SuspectsIn).Contains(target) || fleet.Nodes.GetValueOrDefault(target) is { IsBehindNat: true })
+        (Suspects.GetOrAdd(fleet.Reports, SuspectsIn).Contains(target)
+            || Strangers.IsAt(fleet, target)
+            || fleet.Nodes.GetValueOrDefault(target) is { IsBehindNat: true })
         && Judge(fleet, target) == ServiceState.Down;
 
     private static HashSet<string> SuspectsIn(ImmutableSortedDictionary<ReportKey, ServiceReport> reports)

@@ -36,6 +36,9 @@ internal sealed record ServiceVerdict
     /// <summary>How often operators had it started anew.</summary>
     public ulong Starts { get; init; }
 
+    /// <summary>Since when a machine outside the fleet answers at the server's address; 0 if none does.</summary>
+    public long StrangerSinceUnixMs { get; init; }
+
     /// <summary>The verdict once the service is lost.</summary>
     public ServiceVerdict Lose(long timeUnixMs) => this with
     {
@@ -59,6 +62,7 @@ internal sealed record ServiceVerdict
         LostUnixMs = LostUnixMs,
         IsStopped = IsStopped,
         Starts = Starts,
+        StrangerSinceUnixMs = StrangerSinceUnixMs,
     };
 
     /// <summary>The verdict that <see cref="ToRecord"/> was called on.</summary>
@@ -71,5 +75,6 @@ internal sealed record ServiceVerdict
         LostUnixMs = record.LostUnixMs,
         IsStopped = record.IsStopped,
         Starts = record.Starts,
+        StrangerSinceUnixMs = record.StrangerSinceUnixMs,
     };
 }

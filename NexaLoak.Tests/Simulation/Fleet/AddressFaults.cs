@@ -58,7 +58,7 @@ internal sealed class AddressFaults(World world, Action<Fault, Server> reboot)
             world.Disturb($"{fault.Kind}: {server.Name} gets {server.NewAddress} for {old[index].Ipv4}");
             if (fault.Kind == FaultKind.AddressGoesToStranger)
             {
-                world.Strangers[old[index].Ipv4] = server;
+                world.Strangers.Add(old[index].Ipv4);
             }
 
             // The address changes while the node runs, or during a short or long reboot.

@@ -46,4 +46,24 @@ internal sealed class AddressSimulationTests
         Assert.That(result.Violation, Is.Null, result.Describe());
         Assert.That(result.Seen, Is.SupersetOf([nameof(MoveServers), AddressCheck.SpareUsed, "removeSpareAddress"]));
     }
+
+    /// <summary>The last voter, or an exit node, is off for an hour.</summary>
+    [Test]
+    public void A_stranger_at_the_old_address_is_noticed([Values(3, 4)] int servers, [Values] bool hasNat)
+    {
+        int pick = 2_003 + servers;
+        var fault = new Fault(TimeSpan.FromHours(7), FaultKind.AddressGoesToStranger, FaultTarget.Any, pick, TimeSpan.FromHours(1), true);
+
+        FleetResult result = FleetRun.Run(
+            new FleetScenario(Seed: 1, Days: 1, servers)
+            {
+                HasCloud = false,
+                HasNat = hasNat,
+                Faults = [fault],
+            }
+        );
+
+        Assert.That(result.Violation, Is.Null, result.Describe());
+        Assert.That(result.Seen, Is.SupersetOf([nameof(ReportStranger), nameof(MoveServers)]));
+    }
 }

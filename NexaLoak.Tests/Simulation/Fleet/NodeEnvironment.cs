@@ -111,6 +111,7 @@ internal static class NodeEnvironment
             .Use<IIpv6Probe>(_ => network)
             .Use<ILocalAddresses>(_ => network)
             .Use<IAddressVerifier>(_ => network)
+            .Use<IPortIdentifier>(_ => network)
             .Use<IMemberAddresses>(_ => new MemberAddresses(network))
             .Use<IWayCheck>(_ => network)
             .Use<IPackageSource>(_ => network);

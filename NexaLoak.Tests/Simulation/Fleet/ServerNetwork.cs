@@ -16,7 +16,8 @@ internal sealed class ServerNetwork(World world, Server server)
         IIpv6Probe,
         IPackageSource,
         ILocalAddresses,
-        IAddressVerifier
+        IAddressVerifier,
+        IPortIdentifier
 {
     public IReadOnlyList<LocalAddress> Read() =>
         [
@@ -28,6 +29,9 @@ internal sealed class ServerNetwork(World world, Server server)
 
     public Task<bool> AnswersAsync(FleetNode node, string address, CancellationToken cancellationToken) =>
         Task.FromResult(Reach(node, address) is not null);
+
+    public Task<PortIdentity[]> IdentifyAsync(IReadOnlyList<IPEndPoint> ports, CancellationToken cancellationToken) =>
+        Task.FromResult<PortIdentity[]>([.. ports.Select(port => Identify(port.Address.ToString()))]);
 
     public Task<ClockReading?[]> ReadAsync(CancellationToken cancellationToken) =>
         Task.FromResult<ClockReading?[]>([.. world.Log.Voters.Where(voter => voter != server).Select(ReadClock)]);
@@ -41,10 +45,7 @@ internal sealed class ServerNetwork(World world, Server server)
 
     /// <summary>A server with a broken IPv6 route still reaches itself.</summary>
     public Task<bool> AnswersAsync(IPEndPoint address, CancellationToken cancellationToken) =>
-        Task.FromResult(
-            world.AtIpv6(address.Address.ToString()) is { AnswersProbes: true } target
-                && (target == server || !(server.Faults.Has(FaultKind.Ipv6Loss) || target.Faults.Has(FaultKind.Ipv6Loss)))
-        );
+        Task.FromResult(ReachIpv6(address.Address.ToString()) is { AnswersProbes: true });
 
     public Task<Stream> OpenAsync(string hash, CancellationToken cancellationToken) =>
         server.CanTalk && world.Log.Voters.Any(voter => voter.CanTalk && voter.Process!.Get<PackageShelf>().Has(hash))
@@ -56,7 +57,21 @@ internal sealed class ServerNetwork(World world, Server server)
 
     /// <summary>The machine at an address, if it answers with a member's key.</summary>
     public Server? Reach(FleetNode node, string address) =>
-        world.At(address) is { HasNetwork: true } target && server.HasNetwork && target.Key == node.Profile.Key ? target : null;
+        (world.At(address) ?? ReachIpv6(address)) is { HasNetwork: true } target && server.HasNetwork && target.Key == node.Profile.Key
+            ? target
+            : null;
+
+    private Server? ReachIpv6(string address) =>
+        world.AtIpv6(address) is { } target
+        && (target == server || !(server.Faults.Has(FaultKind.Ipv6Loss) || target.Faults.Has(FaultKind.Ipv6Loss)))
+            ? target
+            : null;
+
+    // A stranger stands out only beside a server that presents the fleet's certificate.
+    private PortIdentity Identify(string address) =>
+        world.At(address) is { AnswersProbes: true } ? PortIdentity.Fleet
+        : world.Strangers.Contains(address) && world.Servers.Exists(one => one.AnswersProbes) ? PortIdentity.Stranger
+        : PortIdentity.Unknown;
 
     private ClockReading? ReadClock(Server voter) =>
         server is { CanTalk: true, Process.Clock: var clock } && voter.CanTalk && VoterClocks.Answer(voter.Process!.Clock) is var reply

@@ -79,8 +79,8 @@ internal sealed class World : IDisposable
     /// <summary>The latest epoch that has been in the takeover record for the second that a node may cache it.</summary>
     public ulong AnnouncedEpoch { get; set; }
 
-    /// <summary>The addresses at which a stranger now runs a web server, with the servers that had them.</summary>
-    public Dictionary<string, Server> Strangers { get; } = [];
+    /// <summary>The addresses at which a stranger now runs a web server.</summary>
+    public HashSet<string> Strangers { get; } = [];
 
     /// <summary>The spare addresses that no server has had a reason to use.</summary>
     public HashSet<string> HiddenSpares { get; } = [];
@@ -163,9 +163,7 @@ internal sealed class World : IDisposable
 
     public Server? AtIpv6(string address) => Servers.Find(server => server.Ipv6 == address);
 
-    /// <summary>A stranger's port is open only while the previous holder can report its move; see the documented limits.</summary>
-    public bool AnswersProbes(string address) =>
-        At(address) is { AnswersProbes: true } || Strangers.GetValueOrDefault(address) is { IsConnected: true, HasNat: false };
+    public bool AnswersProbes(string address) => At(address) is { AnswersProbes: true } || Strangers.Contains(address);
 
     public bool GivesPages(string address) => At(address) is { Works: true } && !Censor.Hinders(address);
 

@@ -32,6 +32,11 @@ internal static class HealthServices
         .AddController<AppliedReporter>()
         .AddController<EngineWatchdog>();
 
+    /// <summary>Registers the leader's check of who answers at each VPN port. It needs <see cref="AddEngineChecks"/>.</summary>
+    public static IServiceCollection AddStrangerDetection(this IServiceCollection services) => services
+        .AddSingleton<IPortIdentifier, PortIdentifier>()
+        .AddController<StrangerDetection>();
+
     /// <summary>Registers what only the leader does: it judges.</summary>
     public static IServiceCollection AddJudging(this IServiceCollection services) => services
         .AddController<CrashDetection>()

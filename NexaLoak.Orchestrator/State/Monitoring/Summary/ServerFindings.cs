@@ -16,12 +16,20 @@ internal static class ServerFindings
     /// <summary>One finding for each kind of trouble, with all servers that have it.</summary>
     public static IEnumerable<Verdict> Of(FleetData fleet, NodeView view, ImmutableArray<ServerSummary> servers)
     {
+        // The fleet replaces a provisioned server, whoever has its address.
+        List<ServerSummary> displaced =
+        [
+            .. In(ServerState.Crashed).Concat(In(ServerState.Down)).Concat(In(ServerState.Silent))
+                .Where(server => Strangers.IsAt(fleet, server.Name) && fleet.Machines.Of(server.Name) is null),
+        ];
+        servers = servers.RemoveRange(displaced);
         List<ServerSummary> back = [.. In(ServerState.Crashed).Where(server => fleet.Server(fleet.Nodes[server.Name]).IsConnected)];
         List<ServerSummary> rented = fleet.Machines.Limits is null ? [] : [.. In(ServerState.Crashed).Except(back).Where(server => fleet.Machines.Of(server.Name) is not null)];
         List<ServerSummary> answering = [.. In(ServerState.Down).Where(server => ServerReview.IsServiceBack(fleet, server.Name))];
         List<ServerSummary> faulty = [.. In(ServerState.Down).Where(server => CheckFindings.FaultOf(fleet, server.Name) is not null)];
         return
         [
+            .. displaced.Select(server => Displaced(fleet, server)),
             .. Find([.. In(ServerState.Crashed).Except(back).Except(rented)], crashed => Crashed(fleet, crashed)),
             .. Find(rented, crashed => Replaced(fleet, view, crashed)),
             .. Find([.. In(ServerState.Down).Except(answering).Except(faulty)], down => Down(fleet, view, down)),
@@ -50,6 +58,17 @@ internal static class ServerFindings
         Since(servers),
         Whereabouts(fleet, servers),
         Message.Of("repair_servers", $"Repair {Names(servers):servers}, or restart nexaloak and the VPN service there."));
+
+    private static Verdict Displaced(FleetData fleet, ServerSummary server) => new(
+        VerdictLevel.NeedsYou,
+        Message.Of("stranger_at_address", $"Another machine answers at the address of {server.Name:server}"),
+        fleet.Services[server.Name].StrangerSinceUnixMs,
+        Message.Join(" ",
+            Message.Of("stranger_found", $"The VPN port at {server.Address:address} does not present the fleet's certificate."),
+            Whereabouts(fleet, [server])),
+        Message.Of("name_new_address",
+            $"Start {server.Name:server} if it is off. If it does not report a new address within a minute, "
+            + $"run 'nexaloak address set {server.Name:server}=ADDRESS'."));
 
     private static Verdict Replaced(FleetData fleet, NodeView view, List<ServerSummary> servers) => new Wait(
         Message.Of("servers_crashed", $"{Names(servers):servers} {Have(servers)} crashed"),

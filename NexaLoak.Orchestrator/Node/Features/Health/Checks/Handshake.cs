@@ -11,6 +11,12 @@ namespace NexaLoak.Orchestrator.Features.Health.Checks;
 /// <param name="Certificate">The certificate; <c>null</c> without TLS.</param>
 internal sealed record Handshake(string? Failure, PresentedCertificate? Certificate = null)
 {
+    /// <summary>For a failure, whether the port accepted the connection.</summary>
+    public bool WasAccepted { get; init; }
+
+    /// <summary>For a failure, whether the port answered with a TLS alert or with another protocol.</summary>
+    public bool IsRejected { get; init; }
+
     /// <summary>Connects, and does the TLS handshake if the inbound has one. With REALITY, the target answers it.</summary>
     public static async Task<Handshake> RunAsync(CheckedInbound inbound, TimeSpan timeout, CancellationToken cancellationToken)
     {
@@ -23,9 +29,11 @@ internal sealed record Handshake(string? Failure, PresentedCertificate? Certific
         deadline.CancelAfter(timeout);
         using var socket = new Socket(inbound.EndPoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         string failure = $"port {inbound.EndPoint.Port} accepts no connection";
+        bool wasAccepted = false;
         try
         {
             await socket.ConnectAsync(inbound.EndPoint, deadline.Token);
+            wasAccepted = true;
             failure = inbound.RealityTarget is { } target
                 ? $"no TLS handshake with the REALITY target {target}"
                 : $"no TLS handshake on port {inbound.EndPoint.Port}";
@@ -36,7 +44,7 @@ internal sealed record Handshake(string? Failure, PresentedCertificate? Certific
                 || (error is OperationCanceledException && !cancellationToken.IsCancellationRequested)
             )
         {
-            return new Handshake(failure);
+            return new Handshake(failure) { WasAccepted = wasAccepted, IsRejected = error is AuthenticationException };
         }
     }
 
