@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Fleet.Membership.Addresses;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Protos;
@@ -27,7 +28,10 @@ internal static class Ipv6Probes
             : ServiceState.Down;
     }
 
-    /// <summary>Replaces the proposer's results. Addresses that it does not have to probe are ignored.</summary>
+    /// <summary>
+    /// Replaces the proposer's results. It ignores addresses that the proposer does not have to probe, and a success without a proof that
+    /// is due.
+    /// </summary>
     public static Transition Report(FleetData fleet, ReportIpv6 report, CommandOrigin origin)
     {
         if (fleet.NodeByRaftId(origin.Proposer) is not { } prober || report.Observations.Count > FleetLimits.SightingsPerReport)
@@ -36,11 +40,20 @@ internal static class Ipv6Probes
         }
 
         IEnumerable<ReportKey> previous = fleet.Ipv6Reports.Keys.Where(key => key.Observer == prober.Name);
-        IEnumerable<KeyValuePair<ReportKey, Ipv6Report>> current =
+        FleetData next = fleet with { Ipv6Reports = fleet.Ipv6Reports.RemoveRange(previous) };
+        IEnumerable<(FleetNode, Ipv6Observation)> results =
             from target in TargetsOf(fleet, prober.Name)
             join result in report.Observations on fleet.Ipv6[target.Name] equals result.Address
-            select KeyValuePair.Create(new ReportKey(prober.Name, target.Name), new Ipv6Report(result.Address, result.IsUp));
-        return Transition.Accepted(fleet with { Ipv6Reports = fleet.Ipv6Reports.RemoveRange(previous).SetItems(current) });
+            where !(result.IsUp && target.MustProveIpv6 && result.ProvenBy != target.Name)
+            select (target, result);
+        foreach ((FleetNode target, Ipv6Observation result) in results)
+        {
+            next = result.IsUp && target.MustProveIpv6 ? Ipv6Commands.Prove(next, target) : next;
+            var key = new ReportKey(prober.Name, target.Name);
+            next = next with { Ipv6Reports = next.Ipv6Reports.SetItem(key, new Ipv6Report(result.Address, result.IsUp)) };
+        }
+
+        return Transition.Accepted(next);
     }
 
     /// <summary>Whether a prober reaches a server's current address; <c>null</c> if it has not reported that.</summary>

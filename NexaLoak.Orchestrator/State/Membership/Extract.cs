@@ -21,10 +21,12 @@ internal static class Extract
     {
         FleetNode self = fleet.Nodes[name];
         FleetNode[] watched = [.. Watchers.TargetsOf(fleet, name).Where(node => node != self)];
+        string[] probedIpv6 = [.. Ipv6Probes.TargetsOf(fleet, name).Select(node => node.Name)];
         FleetData own = new()
         {
             Nodes = FleetData.Empty.Nodes.Add(name, self).AddRange(
-                watched.Select(Target).Concat(Forwarding(fleet, self).ExceptBy(watched.Select(node => node.Name), node => node.Name))
+                watched.Select(node => Watched(node, probedIpv6.Contains(node.Name)))
+                    .Concat(Forwarding(fleet, self).ExceptBy(watched.Select(node => node.Name), node => node.Name))
                     .Select(node => KeyValuePair.Create(node.Name, node))),
             Reports = FleetData.Empty.Reports.AddRange(fleet.Reports.Where(report => report.Key.Observer == name)),
             Published = FleetData.Empty.Published.AddRange(fleet.Published.Where(published => published.Key == self.Address)),
@@ -36,8 +38,7 @@ internal static class Extract
             Checks = FleetData.Empty.Checks.AddRange(fleet.Checks.Where(server => server.Key == name)),
             DocumentUses = FleetData.Empty.DocumentUses.AddRange(fleet.DocumentUses.Where(use => use.Key == name)),
             Rollout = fleet.Rollout?.For(name),
-            Ipv6 = FleetData.Empty.Ipv6.AddRange(fleet.Ipv6.IntersectBy(
-                Ipv6Probes.TargetsOf(fleet, name).Select(node => node.Name).Append(name), server => server.Key)),
+            Ipv6 = FleetData.Empty.Ipv6.AddRange(fleet.Ipv6.IntersectBy(probedIpv6.Append(name), server => server.Key)),
             Ipv6Reports = FleetData.Empty.Ipv6Reports.AddRange(fleet.Ipv6Reports.Where(report => report.Key.Observer == name)),
             ClockSkews = FleetData.Empty.ClockSkews.AddRange(fleet.ClockSkews.Where(skew => skew.Key == name)),
             Bans = FleetBans.None with { Bans = OwnBan(fleet.Bans, self), Spares = VisibleSpares(fleet, self) },
@@ -100,6 +101,11 @@ internal static class Extract
         Stages = [new StageTime(machine.Stage, 0)],
         NextAddress = machine.NextAddress,
     });
+
+    // The public key of a server whose IPv6 address this one has to verify.
+    private static FleetNode Watched(FleetNode node, bool probesIpv6) => node.MustProveIpv6 && probesIpv6
+        ? Target(node) with { MustProveIpv6 = true, Profile = ServerProfile.None with { Key = node.Profile.Key } }
+        : Target(node);
 
     // Where its service is and whether the leader misses it, and nothing else.
     private static FleetNode Target(FleetNode node) => new()

@@ -259,7 +259,10 @@ internal static class CommandGenerator
             6 when reach < 5 => new Command { OpenPage = new OpenPage { Path = text.Length == 0 ? "page" : text } },
             7 when reach > 5 => new Command
             {
-                ReportIpv6 = new() { Observations = { new Ipv6Observation { Address = $"2001:db8::{number}", IsUp = reach == 7 } } },
+                ReportIpv6 = new()
+                {
+                    Observations = { new Ipv6Observation { Address = $"2001:db8::{number}", IsUp = reach == 7, ProvenBy = name } },
+                },
             },
             7 => new Command { AnnounceIpv6 = new AnnounceIpv6 { Address = reach < 2 ? text : $"2001:db8::{number}" } },
             6 => new Command { AdmitProbe = new AdmitProbe { Name = name, Key = ByteString.CopyFromUtf8(text), Network = "AS1", IsOver = reach == 7 } },

@@ -1,6 +1,7 @@
 using System.Net;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Fleet.Membership.Addresses;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Protos;
 using Raft.Core.Node;
@@ -9,11 +10,12 @@ namespace NexaLoak.Orchestrator.Features.Health;
 
 /// <summary>
 /// Announces this server's IPv6 address, which is empty if it has none, while the VPN port answers there. Also probes the IPv6 addresses of
-/// the servers that it watches. Both reports are repeated until the state shows them.
+/// the servers that it watches, and their keys at changed addresses. Both reports are repeated until the state shows them.
 /// </summary>
 internal sealed class Ipv6Prober(
     Func<string> readOwnAddress,
     IIpv6Probe probe,
+    IAddressVerifier verifier,
     IRaft raft,
     FleetState state,
     FleetProposer proposer,
@@ -27,7 +29,7 @@ internal sealed class Ipv6Prober(
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
-    private Dictionary<string, int> _failures = [];
+    private Dictionary<(string Server, string Address), int> _failures = [];
 
     /// <inheritdoc/>
     protected override Trigger Trigger => Trigger.Every(Interval).WhenAgreed(state, Command.KindOneofCase.AnnounceIpv6);
@@ -43,29 +45,34 @@ internal sealed class Ipv6Prober(
 
         string ownAddress = readOwnAddress();
         FleetNode[] targets = [.. Ipv6Probes.TargetsOf(fleet, self.Name)];
-        IEnumerable<Task<(string, int)>> probes = targets
-            .Select(node => (Address: fleet.Ipv6[node.Name], node.ServicePort))
-            .Append((Address: ownAddress, self.ServicePort))
-            .Where(target => target.Address.Length > 0)
-            .DistinctBy(target => target.Address)
-            .Select(target => CountFailuresAsync(target.Address, target.ServicePort, cancellationToken));
+        IEnumerable<Task<((string, string), int)>> probes = targets
+            .Select(node => CountFailuresAsync(node, fleet.Ipv6[node.Name], node.MustProveIpv6, cancellationToken))
+            .Concat(ownAddress.Length > 0 ? [CountFailuresAsync(self, ownAddress, needsProof: false, cancellationToken)] : []);
         _failures = (await Task.WhenAll(probes)).ToDictionary();
-        Announce(fleet, ownAddress, fleet.Ipv6.GetValueOrDefault(self.Name, ""));
+        Announce(fleet, self, ownAddress);
         Report(fleet, self.Name, targets);
     }
 
-    private async Task<(string, int)> CountFailuresAsync(string address, int port, CancellationToken cancellationToken)
+    private async Task<((string, string), int)> CountFailuresAsync(
+        FleetNode server,
+        string address,
+        bool needsProof,
+        CancellationToken cancellationToken
+    )
     {
-        bool answers = await probe.AnswersAsync(new IPEndPoint(IPAddress.Parse(address), port), cancellationToken);
-        return (address, answers ? 0 : _failures.GetValueOrDefault(address) + 1);
+        bool answers =
+            await probe.AnswersAsync(new IPEndPoint(IPAddress.Parse(address), server.ServicePort), cancellationToken)
+            && (!needsProof || await verifier.AnswersAsync(server, address, cancellationToken));
+        return ((server.Name, address), answers ? 0 : _failures.GetValueOrDefault((server.Name, address)) + 1);
     }
 
-    private void Announce(FleetData fleet, string ownAddress, string known)
+    private void Announce(FleetData fleet, FleetNode self, string ownAddress)
     {
-        string current = _failures.GetValueOrDefault(ownAddress) switch
+        string known = fleet.Ipv6.GetValueOrDefault(self.Name, "");
+        string current = _failures.GetValueOrDefault((self.Name, ownAddress)) switch
         {
             // After a swap, each server has to release its old address before the other can have it.
-            0 when ownAddress != known && fleet.Ipv6.ContainsValue(ownAddress) => "",
+            0 when Ipv6Commands.IsTaken(fleet, self, ownAddress) => "",
             0 => ownAddress,
             < OwnFailuresUntilDown => known,
             _ => "",
@@ -82,11 +89,15 @@ internal sealed class Ipv6Prober(
         [
             .. from target in targets
             let address = fleet.Ipv6[target.Name]
-            let isUp = _failures[address] is > 0 and < FailuresUntilDown
-                ? Ipv6Probes.ResultOf(fleet, self, target.Name)
-                : _failures[address] == 0
+            let failures = _failures[(target.Name, address)]
+            let isUp = failures is > 0 and < FailuresUntilDown ? Ipv6Probes.ResultOf(fleet, self, target.Name) : failures == 0
             where isUp is not null
-            select new Ipv6Observation { Address = address, IsUp = isUp.Value },
+            select new Ipv6Observation
+            {
+                Address = address,
+                IsUp = isUp.Value,
+                ProvenBy = target.MustProveIpv6 && failures == 0 ? target.Name : "",
+            },
         ];
         HashSet<Ipv6Report> known = [.. fleet.Ipv6Reports.Where(report => report.Key.Observer == self).Select(report => report.Value)];
         if (!known.SetEquals(results.Select(result => new Ipv6Report(result.Address, result.IsUp))))

@@ -49,11 +49,16 @@ internal sealed class ControlChannelModule : IFeatureModule
             configuration.Self.Fleet,
             node.IsVoter ? configuration.Raft.Listen.Address : null
         );
-        node.OnEveryNode(services => services.AddSingleton(ports).AddSingleton<ServerDialer>().AddController<AddressResponder>());
+        node.OnEveryNode(services =>
+            services
+                .AddSingleton(ports)
+                .AddSingleton<ServerDialer>()
+                .AddSingleton<IAddressVerifier>(all => all.GetRequiredService<ServerDialer>())
+                .AddController<AddressResponder>()
+        );
         node.OnExitNodes(services => services.AddController<VoterLocator>());
         node.OnVoters(services =>
             services
-                .AddSingleton<IAddressVerifier>(all => all.GetRequiredService<ServerDialer>())
                 .AddSingleton<MemberDirectory>()
                 .AddSingleton<IMemberAddresses>(all => all.GetRequiredService<MemberDirectory>())
                 .AddController<MemberLocator>()

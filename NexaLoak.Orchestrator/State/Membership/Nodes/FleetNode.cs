@@ -21,6 +21,12 @@ internal sealed record FleetNode
     /// <summary>The address that waits for the leader's verification; <c>null</c> for none.</summary>
     public AddressRequest? Requested { get; init; }
 
+    /// <summary>The IPv6 address that it has announced last, even if it has withdrawn it since; empty for none.</summary>
+    public string LastIpv6 { get; init; } = "";
+
+    /// <summary>Whether <see cref="LastIpv6"/> has changed, and no other server has found this one's key there yet.</summary>
+    public bool MustProveIpv6 { get; init; }
+
     /// <summary>TCP port of its VPN service.</summary>
     public required int ServicePort { get; init; }
 

@@ -16,7 +16,7 @@ internal static class NodeCommandTable
             FromLeader(Kind.JudgeNode, (fleet, command, origin) => NodeCommands.Judge(fleet, command.JudgeNode, origin)),
             FromAnyServer(
                 Kind.AnnounceIpv6,
-                (fleet, command, origin) => NodeCommands.AnnounceIpv6(fleet, command.AnnounceIpv6.Address, origin),
+                (fleet, command, origin) => Ipv6Commands.Announce(fleet, command.AnnounceIpv6.Address, origin),
                 new ExitReport(
                     RelayReport.ReportOneofCase.Ipv6,
                     command => new RelayReport { Ipv6 = command.AnnounceIpv6.Address },

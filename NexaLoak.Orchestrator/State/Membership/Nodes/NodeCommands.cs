@@ -72,14 +72,6 @@ internal static class NodeCommands
             : fleet with { Nodes = fleet.Nodes.SetItem(changed.Name, changed) });
     }
 
-    /// <summary>A node tells of its IPv6 address, or that it has none any more.</summary>
-    public static Transition AnnounceIpv6(FleetData fleet, string address, CommandOrigin origin) =>
-        fleet.NodeByRaftId(origin.Proposer) is not { } node ? Transition.Refused(fleet, $"No node with Raft id {origin.Proposer} is registered.")
-        : address.Length == 0 ? Transition.Accepted(fleet with { Ipv6 = fleet.Ipv6.Remove(node.Name) })
-        : !FleetRules.IsIpv6(address) || fleet.Ipv6.Any(other => other.Key != node.Name && other.Value == address)
-            ? Transition.Refused(fleet, "The address is not an IPv6 address of a single host, or another server has it.")
-        : Transition.Accepted(fleet with { Ipv6 = fleet.Ipv6.SetItem(node.Name, address) });
-
     /// <summary>A node tells what it sees of others' service ports.</summary>
     public static Transition ReportHealth(FleetData fleet, ReportHealth report, CommandOrigin origin)
     {

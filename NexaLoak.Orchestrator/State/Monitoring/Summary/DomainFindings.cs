@@ -4,6 +4,7 @@ using NexaLoak.Orchestrator.Fleet.Dns;
 using NexaLoak.Orchestrator.Fleet.Dns.Operations;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership;
+using NexaLoak.Orchestrator.Fleet.Membership.Addresses;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
@@ -89,12 +90,19 @@ internal static class DomainFindings
     private static Verdict Ipv6Unreachable(FleetData fleet, string[] servers)
     {
         Message probers = Message.List([.. servers.SelectMany(server => Ipv6Probes.ProbersOf(fleet, server)).Distinct()]);
+        IEnumerable<Message> proofs =
+            from node in servers.Select(server => fleet.Nodes[server])
+            where node.MustProveIpv6
+            select Message.Of("prove_ipv6",
+                $"{node.Name:server} must prove its key at its new address {node.LastIpv6:address}: "
+                + $"open TCP port {FleetEndpoints.PortOf(fleet, node):port} there.");
         return new Verdict(
             VerdictLevel.NeedsYou,
             Message.Of("ipv6_unreachable", $"{Message.List(servers):servers} cannot be reached over IPv6"),
             0,
             Message.Of("ipv6_not_published", $"The probes from {probers:servers} fail, so these IPv6 addresses are not published."),
-            Message.Of("fix_ipv6", $"Check the IPv6 route and firewall at both ends, or remove 'ipv6' from the faulty server's config."));
+            Message.Join(" ", proofs.Append(Message.Of("fix_ipv6",
+                $"Check the IPv6 route and firewall at both ends, or remove 'ipv6' from the faulty server's config."))));
     }
 
     private static Verdict Noted(FleetData fleet, List<ServerSummary> servers) => new(

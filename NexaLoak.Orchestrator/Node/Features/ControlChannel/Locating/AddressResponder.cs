@@ -4,13 +4,14 @@ using NexaLoak.Orchestrator.Features.ControlChannel.Exit;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Fleet.Membership.Addresses;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using Raft.Core.Node;
 
 namespace NexaLoak.Orchestrator.Features.ControlChannel.Locating;
 
 /// <summary>
-/// Opens the fleet port where this server must prove its key and does not listen anyway: at a requested or spare address, and on an exit
-/// node that has lost the voters. At all other times an exit node keeps the port closed.
+/// Opens the fleet port where this server must prove its key and does not listen anyway: at a requested, spare or changed IPv6 address,
+/// and on an exit node that has lost the voters. At all other times an exit node keeps the port closed.
 /// </summary>
 internal sealed class AddressResponder(
     ExitSite site,
@@ -40,7 +41,7 @@ internal sealed class AddressResponder(
     /// <inheritdoc/>
     protected override async Task ReconcileAsync(CancellationToken cancellationToken)
     {
-        if (ports.Fleet is null || IPAddress.Any.Equals(ports.Bound) || IPAddress.IPv6Any.Equals(ports.Bound))
+        if (ports.Fleet is null || IPAddress.IPv6Any.Equals(ports.Bound))
         {
             Complete();
             return;
@@ -49,7 +50,11 @@ internal sealed class AddressResponder(
         _ready = raft.Status.IsReady ? Time.GetTimestamp() : _ready;
         IPAddress[] wanted =
         [
-            .. Wanted(state.View.Fleet).Select(IPAddress.Parse).SelectMany(Receivers).Where(address => !address.Equals(ports.Bound)),
+            .. Wanted(state.View.Fleet)
+                .Select(IPAddress.Parse)
+                .Where(address => !(IPAddress.Any.Equals(ports.Bound) && address.AddressFamily == AddressFamily.InterNetwork))
+                .SelectMany(Receivers)
+                .Where(address => !address.Equals(ports.Bound)),
         ];
         await CloseAsync([.. _listeners.Keys.Except(wanted)]);
         foreach (IPAddress address in wanted.Where(address => !_listeners.ContainsKey(address)))
@@ -77,12 +82,18 @@ internal sealed class AddressResponder(
 
     private IEnumerable<string> Wanted(FleetData fleet)
     {
-        if (fleet.NodeByRaftId(raft.Id.Value)?.Requested is { } request)
+        FleetNode? self = fleet.NodeByRaftId(raft.Id.Value);
+        if (self?.Requested is { } request)
         {
             yield return request.Address;
         }
 
-        foreach (SpareAddress spare in fleet.Bans.SparesOf(fleet.NodeByRaftId(raft.Id.Value)?.Name ?? ""))
+        if (self is { MustProveIpv6: true })
+        {
+            yield return self.LastIpv6;
+        }
+
+        foreach (SpareAddress spare in fleet.Bans.SparesOf(self?.Name ?? ""))
         {
             yield return spare.Address;
         }
@@ -93,13 +104,14 @@ internal sealed class AddressResponder(
         }
     }
 
-    // NAT delivers a call to a private address, at some providers even if the public one is on the interface.
+    // NAT delivers a call to a private IPv4 address, at some providers even if the public one is on the interface.
     private IEnumerable<IPAddress> Receivers(IPAddress address) =>
         IPAddress.IsLoopback(address)
             ? [address]
             : from one in machine.Read()
             where one.Address.AddressFamily == address.AddressFamily
-            where one.Address.Equals(address) || (one.HasGateway && !AddressRanges.IsPublic(one.Address))
+            let isTranslated = address.AddressFamily == AddressFamily.InterNetwork && one.HasGateway && !AddressRanges.IsPublic(one.Address)
+            where one.Address.Equals(address) || isTranslated
             select one.Address;
 
     private async Task CloseAsync(IPAddress[] addresses)

@@ -31,11 +31,11 @@ internal sealed partial class ServerDialer(
     /// <inheritdoc/>
     public Task<bool> AnswersAsync(FleetNode server, string address, CancellationToken cancellationToken) =>
         TryAsync(
-            FleetEndpoints.At(state.View.Fleet, server, address),
+            PortOf(server, address),
             (endpoint, authority, own, token) =>
                 LinkChannel.HandshakeAsync(
                     endpoint,
-                    Source,
+                    endpoint.AddressFamily == Source?.AddressFamily ? Source : null,
                     authority.Names[0],
                     own,
                     shown => shown is not null && LinkKey.Of(shown) == server.Profile.Key,
@@ -83,6 +83,12 @@ internal sealed partial class ServerDialer(
         );
         return [.. found.OfType<FoundMember>().Where(member => member.Reply.Own?.Fleet == member.Port.ToString())];
     }
+
+    // An exit node's state does not list the voters' port, which is also its own.
+    private IPEndPoint PortOf(FleetNode server, string address) =>
+        ports is { Bound: null, Fleet: { } own }
+            ? new IPEndPoint(IPAddress.Parse(address), own.Port)
+            : FleetEndpoints.At(state.View.Fleet, server, address);
 
     private async Task<bool> TryAsync(
         IPEndPoint endpoint,
