@@ -79,6 +79,13 @@ public sealed class InboundLinkTests
             Has.One.Contains(expected)
         );
 
+    [TestCase("", false)]
+    [TestCase("'reserve': false", false)]
+    [TestCase("'Reserve': true", true)]
+    [TestCase("'reserve': true, 'public': { 'port': 80 }", true)]
+    public void The_entry_of_a_reserve_is_marked(string options, bool isReserve) =>
+        Assert.That(Entries($"{{ 'port': 1, {Users}, 'nexaloak': {{ {options} }} }}").Single().IsReserve, Is.EqualTo(isReserve));
+
     [Test]
     public void A_link_has_no_private_key_from_the_XHTTP_settings() =>
         Assert.That(
@@ -167,23 +174,21 @@ public sealed class InboundLinkTests
         Assert.That(Report(inbounds)[^1].Link, Has.Property("Works").False.And.Property("Detail").Contains(reason));
     }
 
-    private static string[] Links(string inbounds) =>
-        [
-            .. ClientServer
-                .In(
-                    Config(inbounds),
-                    new FleetUser
-                    {
-                        Name = "",
-                        Number = 1,
-                        Id = MatrixNode.RecordedId,
-                    },
-                    "203.0.113.1",
-                    "vpn.example.com",
-                    "n1"
-                )
-                .Select(ClientLinks.Of),
-        ];
+    private static string[] Links(string inbounds) => [.. Entries(inbounds).Select(ClientLinks.Of)];
+
+    private static IReadOnlyList<ClientServer> Entries(string inbounds) =>
+        ClientServer.In(
+            Config(inbounds),
+            new FleetUser
+            {
+                Name = "",
+                Number = 1,
+                Id = MatrixNode.RecordedId,
+            },
+            "203.0.113.1",
+            "vpn.example.com",
+            "n1"
+        );
 
     private static IReadOnlyList<VpnInbound> Report(string inbounds, EngineKind kind = EngineKind.Xray, string version = "") =>
         new InboundReport(

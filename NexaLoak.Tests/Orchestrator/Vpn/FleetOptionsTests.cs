@@ -14,7 +14,8 @@ public sealed class FleetOptionsTests
     [TestCase("'nexaloak': { 'direct': 'ir' }", "", "a list of at most 2000 strings")]
     [TestCase("'nexaloak': { 'direct': [null] }", "", "a list of at most 2000 strings")]
     [TestCase("'nexaloak': { 'site': { 'port': 70000 } }", "", "$.nexaloak.site.port: this value is invalid")]
-    [TestCase("'log': {}", "'nexaloak': { 'direct': [] }", "$.inbounds[0].nexaloak.direct: this key is unknown. Use public.")]
+    [TestCase("'log': {}", "'nexaloak': { 'direct': [] }", "$.inbounds[0].nexaloak.direct: this key is unknown. Use public, reserve.")]
+    [TestCase("'log': {}", "'nexaloak': { 'reserve': 'yes' }", "nexaloak.reserve: this value is invalid. Write true or false.")]
     [TestCase("'log': {}", "'nexaloak': { 'public': { 'port': '443' } }", "public.port: this value is invalid")]
     [TestCase("'log': {}", "'nexaloak': { 'public': { 'security': true } }", "Write \"tls\" or \"none\"")]
     [TestCase("'log': {}", "'nexaloak': { 'public': { 'address': 'https://a.example' } }", "without a scheme or a port")]
@@ -60,7 +61,7 @@ public sealed class FleetOptionsTests
     {
         JsonObject root = Parse(
             "'NEXALOAK': { 'site': { 'port': 2053 } }",
-            "'protocol': 'vless', 'nexaloak': { 'public': { 'address': '${node}.example.com', 'port': '${port}' } }, "
+            "'protocol': 'vless', 'nexaloak': { 'public': { 'address': '${node}.example.com', 'port': '${port}' }, 'reserve': true }, "
                 + "'settings': { 'Users': [{ 'id': '${user}' }], 'flow': 'f' }, "
                 + "'streamSettings': { 'network': 'ws', 'METHOD': 'raw', 'rawSettings': {} }"
         );

@@ -26,6 +26,9 @@ internal sealed record ClientServer
     /// <summary>Whether <see cref="Host"/> is a name of the fleet, which leads to any of its servers.</summary>
     public bool IsByName { get; init; }
 
+    /// <summary>Whether apps are to use the entry only when the others fail.</summary>
+    public bool IsReserve { get; init; }
+
     /// <summary>The server's country in upper case; empty if it is unknown.</summary>
     public string Country { get; init; } = "";
 

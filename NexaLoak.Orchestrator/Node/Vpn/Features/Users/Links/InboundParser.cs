@@ -85,6 +85,7 @@ internal sealed class InboundParser(JsonObject root, string address, string doma
             Host = "",
             Port = 0,
             Id = id,
+            IsReserve = FleetOptions.IsReserve(inbound),
             AlterId = client["alterId"] is JsonValue value && value.TryGetValue(out uint number) ? number : 0,
             Flow = client.Text("flow") ?? "",
             AllowsVision = engine.IsXray && AllowsVision(inbound),

@@ -12,6 +12,10 @@ internal static class FleetOptions
     /// <summary>One setting of the config or of an inbound; <c>null</c> if it is absent.</summary>
     public static JsonNode? Find(JsonObject owner, string name) => (owner[Key] as JsonObject)?[name];
 
+    /// <summary>Whether apps are to use an inbound only when the others fail.</summary>
+    public static bool IsReserve(JsonObject inbound) =>
+        Find(inbound, "reserve") is JsonValue value && value.TryGetValue(out bool isReserve) && isReserve;
+
     /// <summary>Removes all of them.</summary>
     public static void Remove(JsonObject root)
     {
@@ -45,9 +49,10 @@ internal static class FleetOptions
 
         foreach (JsonObject inbound in root.Items("inbounds").OfType<JsonObject>())
         {
-            Fields(inbound, Key, ["public"]);
+            Fields(inbound, Key, ["public", "reserve"]);
             if (inbound[Key] is JsonObject own)
             {
+                Value(own["reserve"], node => node is JsonValue value && value.TryGetValue(out bool _), "true or false");
                 Fields(own, "public", ["address", "port", "security", "serverName", "host"]);
                 JsonNode? endpoint = own["public"];
                 Value(endpoint?["port"], node => IsPort(node) || node.ToString() == "${port}", "a port from 1 to 65535");
