@@ -36,18 +36,19 @@ internal static class Spares
         !fleet.Membership.Votes(member)
         || !fleet.Server(member).IsConnected
         || Of(fleet).Count() > fleet.Nodes.Values.Count(node => fleet.Membership.Votes(node) && IsGoing(fleet.Server(node)))
-        || HasVotingSuccessor(fleet, member);
+        || NoSpareIsComing(fleet, member);
 
-    // In a fleet of one or two, the successor gets a vote of its own, and no further server is coming that could become a spare.
-    private static bool HasVotingSuccessor(FleetData fleet, FleetNode member) =>
+    // The successor has a vote of its own, as in a fleet of one or two, or has left. Waiting for a spare would then never end.
+    private static bool NoSpareIsComing(FleetData fleet, FleetNode member) =>
         fleet.Machines.Shortage is null
         && !fleet.Machines.Machines.Values.Any(machine => machine.IsComing)
         && !Candidates(fleet).Any()
         && !fleet.Nodes.Values.Any(node => fleet.Membership.Votes(node) && IsGoing(fleet.Server(node)))
-        && fleet.Machines.Machines.Values.Any(machine =>
+        && fleet.Nodes.Values.Any(node => node != member && fleet.Membership.Votes(node) && fleet.Server(node).Serves)
+        && !fleet.Machines.Machines.Values.Any(machine =>
             MachineMembers.ReplacedBy(fleet, machine) == member
             && MachineMembers.MemberOf(fleet, machine) is { } successor
-            && fleet.Membership.Votes(successor)
+            && !fleet.Membership.Votes(successor)
         );
 
     private static bool IsGoing(ServerView voter) => voter.IsLeaving || voter.IsDisconnected;

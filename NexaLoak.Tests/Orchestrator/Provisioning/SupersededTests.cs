@@ -2,6 +2,7 @@ using NexaLoak.Orchestrator.Features.Provisioning;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Fleet.Dns;
+using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Provisioning;
 using NexaLoak.Orchestrator.Protos;
@@ -56,6 +57,17 @@ internal sealed class SupersededTests
         Assert.That(ScaledDown(Banned, voter: 1), Is.EqualTo("n3"), "the banned server needs no spare");
         Assert.That(ScaledDown(Replaced, voter: 2), Is.EqualTo("n3"), "the voter has recovered");
     }
+
+    [Test]
+    public void A_banned_voter_does_not_wait_for_the_vote_of_a_successor_that_has_left()
+    {
+        Assert.That(CanDoWithoutN2(WithoutSuccessor(Banned), 1, 2), Is.True);
+        Assert.That(CanDoWithoutN2(Banned, 1, 2), Is.False, "the successor can still be admitted");
+        Assert.That(CanDoWithoutN2(Banned with { Nodes = Banned.Nodes.RemoveRange(["n1", "n3"]) }, 2), Is.False, "it is the last voter");
+    }
+
+    private static bool CanDoWithoutN2(FleetData fleet, params ulong[] voters) =>
+        Spares.CanDoWithout(fleet with { Membership = fleet.Membership with { Voters = [.. voters] } }, fleet.Nodes["n2"]);
 
     private static string? ScaledDown(FleetData fleet, ulong voter)
     {
