@@ -48,18 +48,20 @@ internal static class StagedChange
 
         // A server whose service was down also counts as crashed once its node restarts. That is still the same outage.
         long?[] starts = [server.HasCrashed || server.IsNew ? node.HealthSinceUnixMs : null, service.IsDown ? service.SinceUnixMs : null];
-        if (starts.Min() is not { } down)
+        long? down = starts.Min();
+        if (down is null || down < turnUnixMs)
         {
+            // An earlier outage does not excuse requests that worked until the turn. The server may have been recovering, or unreachable.
             return LatestFailedInbound(fleet, node.Name) is { } check
                 ? Outage(check.SinceUnixMs, $"its requests fail ({check.Fault})")
-                : (TurnResult.Serves, "");
+                : (down is null ? TurnResult.Serves : TurnResult.Unproven, "");
         }
 
         CheckFault? fault = fleet.ChecksOf(node.Name).Fault;
         string symptom = fault is null ? "its VPN service is down" : $"its VPN service is down ({fault})";
-        if (down < turnUnixMs || restartedUnixMs is null || !service.IsDown)
+        if (restartedUnixMs is null || !service.IsDown)
         {
-            return Outage(down, symptom);
+            return Outage(down.Value, symptom);
         }
 
         // A slow restart counts as an outage, and that status outlasts it by the recovery time, which has a limit of its own.

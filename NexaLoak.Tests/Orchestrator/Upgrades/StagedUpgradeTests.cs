@@ -111,6 +111,19 @@ public sealed class StagedUpgradeTests : IDisposable
     }
 
     [Test]
+    public void A_package_that_breaks_the_requests_of_a_server_that_counts_as_down_is_rolled_back(
+        [Values(Fault.Down, Fault.Crashed)] Fault earlier
+    )
+    {
+        Begin(1);
+        Break(1, earlier);
+        Run(Ample, id => Break(id, Fault.Requests));
+
+        Assert.That(RolledBack, Is.EqualTo([1]));
+        Assert.That(Finding.Doing, Does.Contain("n1 stopped serving after the upgrade: its requests fail"));
+    }
+
+    [Test]
     public void A_server_that_did_not_serve_comes_last_and_blocks_nothing([Values(Fault.Down, Fault.Crashed, Fault.Requests)] Fault fault)
     {
         Begin(3);
