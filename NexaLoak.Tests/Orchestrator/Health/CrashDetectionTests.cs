@@ -64,6 +64,51 @@ internal sealed class CrashDetectionTests
         await time.AdvanceUntilAsync(() => log.State.View.Fleet.Nodes["n2"].Control == ControlState.Unreachable, "it judges once it can");
     }
 
+    [Test]
+    public async Task A_voter_that_is_heard_but_receives_nothing_does_not_keep_another_from_recovering([Values(0ul, 7ul)] ulong match)
+    {
+        var time = new ManualTimeProvider();
+        var log = new FakeLog();
+        var raft = new FakeRaft(log);
+        log.AddHealthyNodes(3);
+        log.Send(FleetBuilder.Judge(1, NodeHealth.Crashed, ControlState.Reachable));
+        log.Send(FleetBuilder.See(1, ServiceState.Up), 2);
+        log.Send(FleetBuilder.See(1, ServiceState.Down), 3);
+        await using RunningWork detection = Detection(raft, log, time);
+
+        raft.Lead(1, LongAgo, Peer(2, 0), Peer(3, 0));
+        Replicate(raft, lastIndex: 9, Peer(3, 0) with { Match = match });
+        await time.AdvanceUntilAsync(() => log.State.View.Fleet.Nodes["n1"].Health == NodeHealth.Healthy, "the leader recovers");
+        Assert.That(Node(log).Control, Is.EqualTo(ControlState.Unreachable));
+
+        Replicate(raft, lastIndex: 9, Peer(3, 0) with { Match = 8 });
+        await time.AdvanceUntilAsync(() => Node(log).Control == ControlState.Reachable, "it receives entries again");
+    }
+
+    [Test]
+    public async Task A_voter_that_is_catching_up_keeps_its_contact([Values] bool isBySnapshot)
+    {
+        var time = new ManualTimeProvider();
+        var log = new FakeLog();
+        var raft = new FakeRaft(log);
+        log.AddHealthyNodes(3);
+        int commands = log.Entries.Count;
+        await using RunningWork detection = Detection(raft, log, time);
+
+        raft.Lead(1, LongAgo, Peer(2, 0), Peer(3, 0));
+        for (ulong match = 1; match < 9; match++)
+        {
+            PeerStatus peer = isBySnapshot ? Peer(3, 0) with { State = ProgressState.Snapshot } : Peer(3, 0) with { Match = match };
+            Replicate(raft, lastIndex: 9, peer);
+            await time.AdvanceSlowlyAsync(TimeSpan.FromSeconds(2));
+        }
+
+        Assert.That(log.Entries, Has.Count.EqualTo(commands));
+    }
+
+    private static void Replicate(FakeRaft raft, ulong lastIndex, PeerStatus third) =>
+        raft.Alter(status => status with { LastIndex = lastIndex, Peers = [Peer(2, 0) with { Match = lastIndex }, third] });
+
     private static RunningWork Detection(FakeRaft raft, FakeLog log, ManualTimeProvider time) =>
         RunningWork.Start(new CrashDetection(raft, log.State, new FleetProposer(raft, time), new Contacts(time), new HealthOptions(), time, NullLogger<CrashDetection>.Instance));
 

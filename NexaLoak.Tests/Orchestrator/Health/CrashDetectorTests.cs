@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Protos;
@@ -15,6 +16,8 @@ internal sealed class CrashDetectorTests
 {
     private static readonly HealthOptions Options = new();
     private static readonly TimeSpan LongAgo = TimeSpan.FromMinutes(1);
+
+    private static Contacts NoContacts => new(TimeProvider.System);
 
     // How nodes 1 to 4 see the service (u, d, or ? for no report), and how long they and node 5 have been silent, in seconds (x: never heard).
     [TestCase("dddd", "0 0 0 0 6", NodeHealth.Crashed, ControlState.Unreachable, TestName = "Silent and failing for all")]
@@ -80,7 +83,7 @@ internal sealed class CrashDetectorTests
         log.Send(FleetBuilder.See(1, ServiceState.Up), 1);
         var raft = new FakeRaft(log);
         raft.Lead(1);
-        NodeSighting sighting = CrashDetector.Look(log.State.View.Fleet, raft.Status, Options).Single();
+        NodeSighting sighting = CrashDetector.Look(log.State.View.Fleet, raft.Status, Options, NoContacts).Single();
         Assert.That(CrashDetector.Judge(sighting, inGrace: true, TimeSpan.Zero, Options)?.Health, Is.EqualTo(NodeHealth.Healthy));
     }
 
@@ -89,7 +92,7 @@ internal sealed class CrashDetectorTests
     {
         var log = new FakeLog();
         log.AddHealthyNodes(3);
-        Assert.That(CrashDetector.Look(log.State.View.Fleet, new FakeRaft(log).Status, Options), Is.Empty);
+        Assert.That(CrashDetector.Look(log.State.View.Fleet, new FakeRaft(log).Status, Options, NoContacts), Is.Empty);
     }
 
     private static JudgeNode? Judge(
@@ -121,7 +124,8 @@ internal sealed class CrashDetectorTests
 
         var raft = new FakeRaft(log);
         raft.Lead(3, leadingFor, [.. silences.Split(' ').Select(Peer).Skip(1)]);
-        NodeSighting sighting = CrashDetector.Look(log.State.View.Fleet, raft.Status, Options).Single(seen => seen.Node.Name == "n5");
+        NodeSighting sighting = CrashDetector.Look(log.State.View.Fleet, raft.Status, Options, NoContacts)
+            .Single(seen => seen.Node.Name == "n5");
         return CrashDetector.Judge(sighting, CrashDetector.InGrace(raft.Status, Options), wellFor, Options);
     }
 

@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Health;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Health;
@@ -48,7 +49,9 @@ internal sealed class ServiceElectorateTests
         log.Send(FleetBuilder.See(5, ServiceState.Down), 2);
         var raft = new FakeRaft(log);
         raft.Lead(2, TimeSpan.FromSeconds(1), Peer(2, TimeSpan.Zero), Peer(3, null), Peer(4, null), Peer(5, TimeSpan.Zero));
-        NodeSighting sighting = CrashDetector.Look(log.State.View.Fleet, raft.Status, new HealthOptions()).Single(seen => seen.Node.Name == "n5");
+        var contacts = new Contacts(TimeProvider.System);
+        NodeSighting sighting = CrashDetector.Look(log.State.View.Fleet, raft.Status, new HealthOptions(), contacts)
+            .Single(seen => seen.Node.Name == "n5");
         Assert.That(sighting.Service, Is.EqualTo(ServiceState.Unknown), "two of four say that it is down");
     }
 

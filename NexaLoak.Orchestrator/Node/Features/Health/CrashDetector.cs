@@ -8,7 +8,7 @@ using Raft.Core.Node;
 
 namespace NexaLoak.Orchestrator.Features.Health;
 
-/// <summary>Decides which nodes crashed: a pure function of the replicated reports and of the leader's view of its peers.</summary>
+/// <summary>Decides which nodes crashed, from the replicated reports and the leader's view of its peers.</summary>
 internal static class CrashDetector
 {
     private const int GraceFactor = 2;
@@ -18,15 +18,13 @@ internal static class CrashDetector
     /// <param name="fleet">The state.</param>
     /// <param name="status">The node's view of its peers.</param>
     /// <param name="options">The times that matter.</param>
-    /// <param name="contacts">When servers were heard that are no members of the cluster.</param>
-    public static IReadOnlyList<NodeSighting> Look(FleetData fleet, RaftStatus status, HealthOptions options, Contacts? contacts = null)
+    /// <param name="contacts">When the leader last had contact with each server.</param>
+    public static IReadOnlyList<NodeSighting> Look(FleetData fleet, RaftStatus status, HealthOptions options, Contacts contacts)
     {
         if (status.Role != Role.Leader)
         {
             return [];
         }
-
-        Dictionary<ulong, PeerStatus> peers = status.Peers.ToDictionary(peer => peer.Id.Value);
 
         // What was said to an earlier leader may be over. Every observer says it again in each term, as soon as the fleet keeps the term.
         ulong sinceTerm = CommandKinds.IsAgreed(fleet, Command.KindOneofCase.ReportServices) ? status.Term : 0;
@@ -44,8 +42,7 @@ internal static class CrashDetector
 
         TimeSpan SilentFor(FleetNode node) => node.RaftId == status.Id.Value ? TimeSpan.Zero : Heard(node) ?? status.LeadingFor;
 
-        // While a server turns into a voter it was last heard as one of the others.
-        TimeSpan? Heard(FleetNode node) => peers.GetValueOrDefault(node.RaftId)?.SinceContact ?? contacts?.Since(node.RaftId);
+        TimeSpan? Heard(FleetNode node) => contacts.Since(node.RaftId, status);
 
         ControlState Control(FleetNode node)
         {
@@ -54,7 +51,7 @@ internal static class CrashDetector
                 return ControlState.Reachable;
             }
 
-            if ((contacts is null && !peers.ContainsKey(node.RaftId)) || SilentFor(node) >= options.ContactTimeout)
+            if (SilentFor(node) >= options.ContactTimeout)
             {
                 return ControlState.Unreachable;
             }

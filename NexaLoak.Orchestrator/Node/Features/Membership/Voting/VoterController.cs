@@ -95,8 +95,7 @@ internal sealed partial class VoterController(
     private TimeSpan SilentFor(FleetNode node)
     {
         RaftStatus status = Raft.Status;
-        PeerStatus? peer = status.Peers.FirstOrDefault(other => other.Id.Value == node.RaftId);
-        return node.RaftId == status.Id.Value ? TimeSpan.Zero : peer?.SinceContact ?? contacts.Since(node.RaftId) ?? status.LeadingFor;
+        return node.RaftId == status.Id.Value ? TimeSpan.Zero : contacts.Since(node.RaftId, status) ?? status.LeadingFor;
     }
 
     private async Task ChangeAsync(ImmutableSortedSet<ulong> members, VoterChange change, ulong term, CancellationToken lost)
