@@ -15,7 +15,11 @@ internal static class CheckFindings
         from server in servers
         let fault = FaultOf(fleet, server.Name)
         where fault is not null
-        select new Verdict(
+        select Fault(fleet, server, fault);
+
+    /// <summary>The finding for a server that is down because of a check.</summary>
+    public static Verdict Fault(FleetData fleet, ServerSummary server, CheckFault fault) =>
+        new(
             VerdictLevel.NeedsYou,
             Message.Of("check_fails", $"{server.Name:server} fails the {fault.StageName:check} check"),
             server.SinceUnixMs,
@@ -42,7 +46,7 @@ internal static class CheckFindings
         ];
         return from name in checking
             from result in fleet.ChecksOf(name).Results
-            where result.IsFailure && Math.Abs(nowUnixMs - result.SinceUnixMs) >= GraceMs
+            where result.IsFailure && HasLasted(result, nowUnixMs)
             group (Name: name, Result: result) by result.Target into failures
             let names = failures.Select(failure => failure.Name).Distinct().ToList()
             let first = failures.First().Result
@@ -67,6 +71,29 @@ internal static class CheckFindings
     public static CheckFault? FaultOf(FleetData fleet, string server) =>
         fleet.Services.GetValueOrDefault(server) is { IsStopped: true } ? null : fleet.ChecksOf(server).Fault;
 
+    /// <summary>
+    /// A lasting failure that keeps users from a server's engine; <c>null</c> for none. Unlike <see cref="FaultOf"/>, it does not need
+    /// another server that passes the check.
+    /// </summary>
+    public static CheckResult? LastingFailure(FleetData fleet, string server, long nowUnixMs) =>
+        fleet.FindServer(server) is { RunsEngine: true } && fleet.Services.GetValueOrDefault(server) is not { IsStopped: true }
+            ? fleet
+                .ChecksOf(server)
+                .BlockingFailures(result => result.AffectsUsers(nowUnixMs) && HasLasted(result, nowUnixMs))
+                .FirstOrDefault()
+            : null;
+
+    /// <summary>Shows a server as down if it fails its checks, although the fleet keeps it in service for lack of a better one.</summary>
+    public static ServerSummary WithLastingFailure(FleetData fleet, ServerSummary server, long nowUnixMs) =>
+        server.State == ServerState.Healthy && LastingFailure(fleet, server.Name, nowUnixMs) is { } failure
+            ? server with
+            {
+                State = ServerState.Down,
+                SinceUnixMs = failure.SinceUnixMs,
+                Why = server.IsPublished ? $"failed check: {failure.Fault}" : $"failed check: {failure.Fault}; {server.Why}",
+            }
+            : server;
+
     /// <summary>A remark on a server that serves: its first failed check, or else its unchecked inbounds. <c>null</c> for none.</summary>
     public static string? Note(FleetData fleet, string server)
     {
@@ -76,6 +103,8 @@ internal static class CheckFindings
             : skipped.Count > 0 ? $"unchecked: {string.Join("; ", skipped.Select(result => result.Fault.Detail))}"
             : null;
     }
+
+    private static bool HasLasted(CheckResult failure, long nowUnixMs) => Math.Abs(nowUnixMs - failure.SinceUnixMs) >= GraceMs;
 
     private static bool HasAlternative(ServerChecks checks, CheckResult failure) =>
         failure.IsRequest

@@ -48,6 +48,9 @@ internal sealed record CheckResult(string Inbound, string Target, CheckStage Sta
             SinceUnixMs = record.SinceUnixMs,
         };
 
+    /// <summary>Whether the check has failed in a way that users notice. The given clock must confirm a certificate's expiry.</summary>
+    public bool AffectsUsers(long nowUnixMs) => IsFailure && !IsAdvisory && ExpiredUnixMs <= nowUnixMs;
+
     /// <summary>Whether both are results of the same check.</summary>
     public bool IsSameCheck(CheckResult other) => Inbound == other.Inbound && Target == other.Target;
 

@@ -31,6 +31,14 @@ internal sealed record ServerChecks
             Fault = record.FaultStage == CheckStage.None ? null : new CheckFault(record.FaultStage, record.FaultDetail),
         };
 
+    /// <summary>The failures that keep users from the server. One target that works is enough for an inbound.</summary>
+    /// <param name="counts">Whether a failed check is taken into account.</param>
+    public IEnumerable<CheckResult> BlockingFailures(Func<CheckResult, bool> counts) =>
+        Results
+            .GroupBy(result => (result.Inbound, result.IsRequest ? "" : result.Target))
+            .Where(alternatives => alternatives.All(counts))
+            .SelectMany(alternatives => alternatives);
+
     /// <summary>The checks in a snapshot.</summary>
     public ServerChecksRecord ToRecord(string server) =>
         new()

@@ -58,7 +58,7 @@ internal static class ExitReview
 
     private static IEnumerable<Verdict> Service(FleetData fleet, NodeView view, ServerSummary? own) => own?.State switch
     {
-        ServerState.Down when CheckFindings.FaultOf(fleet, view.Name) is not null => CheckFindings.Faults(fleet, [own]),
+        ServerState.Down when FaultOf(fleet, view) is { } fault => [CheckFindings.Fault(fleet, own, fault)],
         ServerState.Down when !VpnFindings.AwaitsFirstDocument(fleet, view) =>
         [
             new Verdict(
@@ -98,10 +98,13 @@ internal static class ExitReview
         ];
     }
 
+    private static CheckFault? FaultOf(FleetData fleet, NodeView view) =>
+        CheckFindings.FaultOf(fleet, view.Name) ?? CheckFindings.LastingFailure(fleet, view.Name, view.NowUnixMs)?.Fault;
+
     private static ServerSummary Own(FleetData fleet, NodeView view, FleetNode self)
     {
         ServiceReport? seen = view.Sightings.GetValueOrDefault(self.Name);
-        CheckFault? fault = CheckFindings.FaultOf(fleet, self.Name);
+        CheckFault? fault = FaultOf(fleet, view);
         ServerState state = seen?.State switch
         {
             _ when fault is not null => ServerState.Down,

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using NexaLoak.Orchestrator.Fleet.Health;
 
 namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 
@@ -20,7 +21,10 @@ internal sealed record FleetSummary(Verdict Verdict, ImmutableArray<ServerSummar
 
         ImmutableArray<ServerSummary> servers = view.IsFresh ? ServerReview.Fresh(fleet, view) : ServerReview.Old(fleet, view);
         ImmutableArray<Verdict> problems = Findings.All(fleet, view, servers);
-        return new FleetSummary(Findings.Sum(problems, view, servers), servers) { Problems = problems };
+
+        // A failure that has removed no server is one finding for the fleet, and not one for each row.
+        ImmutableArray<ServerSummary> rows = [.. servers.Select(server => CheckFindings.WithLastingFailure(fleet, server, view.NowUnixMs))];
+        return new FleetSummary(Findings.Sum(problems, view, servers), rows) { Problems = problems };
     }
 
     /// <summary>When anything in the state changed last; 0 for an empty one.</summary>

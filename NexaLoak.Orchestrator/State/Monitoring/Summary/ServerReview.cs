@@ -28,9 +28,12 @@ internal static class ServerReview
     {
         ServiceReport? seen = view.Sightings.GetValueOrDefault(node.Name);
         bool isPublished = fleet.Published.ContainsKey(node.Address);
-        if (node.Name == view.Name && seen is { State: not ServiceState.Unknown })
+
+        // An open port does not show that a failed check passes again, and newer results need a leader.
+        CheckResult? failure = CheckFindings.LastingFailure(fleet, node.Name, view.NowUnixMs);
+        if (node.Name == view.Name && (seen?.State, failure) is (ServiceState.Down, _) or (ServiceState.Up, null))
         {
-            ServerState own = seen.State == ServiceState.Up ? ServerState.Healthy : ServerState.Down;
+            ServerState own = seen!.State == ServiceState.Up ? ServerState.Healthy : ServerState.Down;
             return new ServerSummary(node.Name, node.Address, own, seen.SinceUnixMs, isPublished, "according to its own probe");
         }
 
@@ -41,6 +44,7 @@ internal static class ServerReview
             _ => "",
         };
         (ServerState last, long since) = StateOf(fleet, node);
+        (last, since) = last == ServerState.Healthy && failure is not null ? (ServerState.Down, failure.SinceUnixMs) : (last, since);
         string old = since == 0 ? "never evaluated" : $"last known status: {Word(last)} since {Words.Moment(since, view.NowUnixMs)}";
         return new ServerSummary(node.Name, node.Address, ServerState.Unknown, view.LeaderHeardUnixMs, isPublished, now + old);
     });

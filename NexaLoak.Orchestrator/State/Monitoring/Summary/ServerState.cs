@@ -12,7 +12,7 @@ internal enum ServerState
     /// <summary>Heard, and serving its users.</summary>
     Healthy,
 
-    /// <summary>Heard, but its VPN service is down.</summary>
+    /// <summary>Heard, but its VPN service is down or fails its end-to-end checks.</summary>
     Down,
 
     /// <summary>Not heard, and not known to fail its users.</summary>

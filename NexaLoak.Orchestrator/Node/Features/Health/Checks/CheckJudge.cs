@@ -35,14 +35,8 @@ internal static class CheckJudge
             return own.Results.FirstOrDefault(Counts)?.Fault;
         }
 
-        // One target that works is enough for an inbound.
         bool isUndecided = false;
-        foreach (
-            CheckResult failure in own
-                .Results.GroupBy(result => (result.Inbound, result.IsRequest ? "" : result.Target))
-                .Where(alternatives => alternatives.All(Counts))
-                .SelectMany(alternatives => alternatives)
-        )
+        foreach (CheckResult failure in own.BlockingFailures(Counts))
         {
             (List<FleetNode> passing, int failing) = Compare(fleet, server, current, failure);
 
@@ -59,7 +53,7 @@ internal static class CheckJudge
         hasEvidence = !isUndecided;
         return isUndecided ? own.Fault : null;
 
-        bool Counts(CheckResult result) => result is { IsFailure: true, IsAdvisory: false } && result.ExpiredUnixMs <= nowUnixMs;
+        bool Counts(CheckResult result) => result.AffectsUsers(nowUnixMs);
     }
 
     private static (List<FleetNode> Passing, int Failing) Compare(
