@@ -27,6 +27,26 @@ public sealed class RelayPlannerTests
         Assert.That(Plan(log), Is.EqualTo("close 2"));
     }
 
+    [TestCase("10.0.0.9", null)]
+    [TestCase("10.0.0.1", "10.0.0.3")]
+    public void The_preferred_relay_stays_preferred_at_its_new_address(string address, string? addressOfFirst)
+    {
+        FakeLog log = LedBy("n1", "n2", "n3");
+        log.Send(Hide(through: "10.0.0.3"), 4);
+        ServerAddress[] moves =
+        [
+            new() { Name = "n3", Address = address },
+            .. addressOfFirst is null ? [] : (ServerAddress[])[new() { Name = "n1", Address = addressOfFirst }],
+        ];
+
+        log.Send(new Command { RequestAddresses = new RequestAddresses { Servers = { moves } } });
+        Assert.That(log.Send(new Command { MoveServers = new MoveServers { Servers = { moves } } }).Accepted);
+        log.Send(FleetBuilder.Judge(1, NodeHealth.Healthy, ControlState.Reachable));
+        log.Send(FleetBuilder.Judge(3, NodeHealth.Healthy, ControlState.Reachable));
+
+        Assert.That(Plan(log), Does.StartWith("open n3>n4"));
+    }
+
     [Test]
     public void Users_keep_a_way_while_further_ports_are_led_to()
     {

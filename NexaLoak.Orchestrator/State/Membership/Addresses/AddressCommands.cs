@@ -1,6 +1,7 @@
 using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Provisioning;
+using NexaLoak.Orchestrator.Fleet.Relays;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Membership.Addresses;
@@ -56,6 +57,7 @@ internal static class AddressCommands
             return Transition.Refused(fleet, "An address is no longer requested, or belongs to another server.");
         }
 
+        fleet = WithPreferredRelaysMoved(fleet, servers);
         foreach (ServerAddress server in servers)
         {
             (FleetData before, FleetNode node) = (fleet, fleet.Nodes[server.Name]);
@@ -116,6 +118,16 @@ internal static class AddressCommands
 
         Transition With(AddressRequest? requested) =>
             Transition.Accepted(fleet with { Nodes = fleet.Nodes.SetItem(node.Name, node with { Requested = requested }) });
+    }
+
+    // A server names its preferred relay by address. All are replaced in one pass, because two relays may swap theirs.
+    private static FleetData WithPreferredRelaysMoved(FleetData fleet, IReadOnlyList<ServerAddress> servers)
+    {
+        IEnumerable<KeyValuePair<string, RelayWish>> moved =
+            from wish in fleet.Relays.Wishes
+            join server in servers on wish.Value.Through equals fleet.Nodes[server.Name].Address
+            select KeyValuePair.Create(wish.Key, wish.Value with { Through = server.Address });
+        return fleet with { Relays = fleet.Relays with { Wishes = fleet.Relays.Wishes.SetItems(moved) } };
     }
 
     private static FleetNode? OtherAt(FleetData fleet, ServerAddress server) =>
