@@ -32,6 +32,7 @@ fi
 
 [ ! -f /etc/nexaloak/nexaloak.json ] || echo "configuration $(base64 -w0 /etc/nexaloak/nexaloak.json)"
 ! systemctl -q is-active nexaloak.service 2>/dev/null || echo "active yes"
+[ "$(systemctl show --property=LoadState --value nexaloak.service 2>/dev/null)" != not-found ] || echo "unit-missing yes"
 for trace in /var/lib/nexaloak/{raft,standing,voters.json}; do
     [ ! -e "$trace" ] || echo "old-data $trace"
 done

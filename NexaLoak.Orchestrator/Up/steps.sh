@@ -33,13 +33,22 @@ receive() {
     mv -f "$part" "$uploads/$1"
 }
 
+install_nexaloak() {
+    local version previous
+    version="$(dpkg-deb --field "$uploads/nexaloak.deb" Version)"
+    # After 'apt remove', apt allows a downgrade, although an older node may not read the data that remains.
+    if [ -e "$configuration" ] && previous="$(dpkg-query -W -f "\${Version}" nexaloak 2>/dev/null)"; then
+        dpkg --compare-versions "$version" ge "$previous" ||
+            fail "version $version is older than $previous, which this server ran. Name the fleet's package with --package."
+    fi
+    wait_for_first_boot
+    install_packages --no-remove "$uploads/nexaloak.deb"
+    rm -rf "$uploads"
+}
+
 # prepare PORT...
 prepare() {
     wait_for_first_boot
-    if [ -f "$uploads/nexaloak.deb" ]; then
-        install_packages --no-remove "$uploads/nexaloak.deb"
-        rm -rf "$uploads"
-    fi
     tune_network
     if ufw_is_active; then allow_in_ufw "${@/%//tcp}"; fi
 }
@@ -99,9 +108,6 @@ replace_token() {
 # Finishes 'nexaloak install' or 'nexaloak join' after it has written the configuration.
 start_node() {
     local user
-    # A missing unit has no user either, and root would take the files from the service.
-    [ "$(systemctl show --property=LoadState --value nexaloak.service)" != not-found ] ||
-        fail "NexaLoak was removed there, but its data remains. Copy the package to the server, and run 'apt install ./FILE.deb'."
     user="$(systemctl show --property=User --value nexaloak.service)"
     chown -hR "${user:-root}:" /etc/nexaloak/. /var/lib/nexaloak/.
     systemctl -q enable nexaloak.service

@@ -8,6 +8,9 @@ internal sealed record PlannedServer(ServerFacts Facts, string Name, IPAddress A
     /// <summary>Whether it has no node yet.</summary>
     public bool IsNew => Facts.Node is null;
 
+    /// <summary>Whether the package is to be installed: it is new, or <c>apt remove</c> has left only its node's files.</summary>
+    public bool NeedsInstallation => IsNew || Facts.Has("unit-missing");
+
     /// <summary>Whether it is new and founds the fleet.</summary>
     public bool Founds { get; init; }
 

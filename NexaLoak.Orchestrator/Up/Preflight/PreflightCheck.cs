@@ -84,7 +84,7 @@ internal sealed class PreflightCheck(FleetConnections connections, UpProgress pr
             Domain = domain,
             Servers = servers,
             KnownServers = known,
-            Package = await ChoosePackageAsync(request, [.. servers.Where(server => server.IsNew)], cancellationToken),
+            Package = await ChoosePackageAsync(request, [.. servers.Where(server => server.NeedsInstallation)], cancellationToken),
             NeedsCertificate =
                 voter is { Status.Picture.Fresh: true, Connection: var connection }
                     ? (await connection.AskJsonAsync(["certificate"], cancellationToken))["expiresAt"] is null

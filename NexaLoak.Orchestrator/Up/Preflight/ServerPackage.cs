@@ -4,7 +4,7 @@ using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Orchestrator.Up.Preflight;
 
-/// <summary>The Debian package for new servers.</summary>
+/// <summary>The Debian package for the servers that lack it.</summary>
 /// <param name="File">Its file; <c>null</c> for the package that is installed on this machine.</param>
 /// <param name="Version">Its version.</param>
 /// <param name="Architecture">Its Debian architecture.</param>
@@ -39,7 +39,7 @@ internal sealed partial record ServerPackage(string? File, string Version, strin
             );
     }
 
-    /// <summary>Whether a new server must be sent the package.</summary>
+    /// <summary>Whether a server that needs an installation must be sent the package.</summary>
     /// <exception cref="OperatorException">It must, and there is none for it.</exception>
     public static bool IsNeededOn(ServerFacts server, ServerPackage? package)
     {

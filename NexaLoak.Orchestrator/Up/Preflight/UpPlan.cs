@@ -59,7 +59,7 @@ internal sealed record UpPlan
         {
             string?[] steps =
             [
-                server.IsNew && ServerPackage.IsNeededOn(server.Facts, Package) ? $"install nexaloak {Package!.Version}" : null,
+                server.NeedsInstallation && ServerPackage.IsNeededOn(server.Facts, Package) ? $"install nexaloak {Package!.Version}" : null,
                 server.IsNew ? "enable BBR" : null,
                 server.IsNew && server.Facts.Has("ufw") ? $"allow TCP ports {string.Join(", ", FleetPorts.Public)} in ufw" : null,
                 server.Founds ? (Request.Backup is { } backup ? $"restore {backup.Title} and the engine" : "found the fleet")

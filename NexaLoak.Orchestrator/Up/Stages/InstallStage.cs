@@ -6,12 +6,13 @@ using NexaLoak.Orchestrator.Up.Preflight;
 
 namespace NexaLoak.Orchestrator.Up.Stages;
 
-/// <summary>Brings the package, the TCP settings and the ufw rules to all new servers at once.</summary>
+/// <summary>Brings the package to all servers that lack it at once, and the TCP settings and ufw rules to the new ones.</summary>
 internal sealed class InstallStage(UpPlan plan, FleetConnections connections, UpProgress progress)
 {
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        string names = string.Join(", ", plan.NewServers.Select(server => server.Name));
+        PlannedServer[] servers = [.. plan.Servers.Where(server => server.NeedsInstallation)];
+        string names = string.Join(", ", servers.Select(server => server.Name));
         progress.Begin("install", names.Length > 0 ? $"installing NexaLoak on {names}" : "all servers have NexaLoak");
 
         // A fixed name, so that a run that is killed leaves nothing that the next one does not replace.
@@ -26,7 +27,7 @@ internal sealed class InstallStage(UpPlan plan, FleetConnections connections, Up
                 await OwnPackage.PackAsync(package, launcher, cancellationToken);
             }
 
-            await Task.WhenAll(plan.NewServers.Select(server => PrepareAsync(server, package, cancellationToken)));
+            await Task.WhenAll(servers.Select(server => PrepareAsync(server, package, cancellationToken)));
         }
         finally
         {
@@ -41,10 +42,17 @@ internal sealed class InstallStage(UpPlan plan, FleetConnections connections, Up
         {
             await connection.UploadAsync(package, "nexaloak.deb", cancellationToken);
             progress.Detail($"{server.Name}: the package is uploaded");
+            await connection.StepAsync("install the package", ["install_nexaloak"], "", cancellationToken);
+        }
+
+        if (!server.IsNew)
+        {
+            progress.Detail($"{server.Name}: installed again");
+            return;
         }
 
         IEnumerable<string> ports = FleetPorts.Public.Select(port => port.ToString(CultureInfo.InvariantCulture));
-        await connection.StepAsync("install the package", ["prepare", .. ports], "", cancellationToken);
+        await connection.StepAsync("change the network settings", ["prepare", .. ports], "", cancellationToken);
         progress.Detail($"{server.Name}: installed{(server.Facts.Has("ufw") ? $"; ufw allows TCP {string.Join(", ", ports)}" : "")}");
     }
 }
