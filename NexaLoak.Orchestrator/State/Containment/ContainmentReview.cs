@@ -2,6 +2,7 @@ using NexaLoak.Orchestrator.Fleet.Countries;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Provisioning;
+using NexaLoak.Orchestrator.Fleet.Vpn;
 
 namespace NexaLoak.Orchestrator.Fleet.Containment;
 
@@ -65,7 +66,8 @@ internal static class ContainmentReview
     /// <summary>Why private servers must not run a VPN config; <c>null</c> if they may.</summary>
     public static Verdict? ShownDomain(FleetData fleet, string config) =>
         !fleet.Containment.AllowsDomain
-        && SignsOfDomain.Concat(fleet.Names.Served).Any(sign => config.Contains(sign, StringComparison.OrdinalIgnoreCase))
+        && HysteriaInbounds.Without(config) is var served
+        && SignsOfDomain.Concat(fleet.Names.Served).Any(sign => served.Contains(sign, StringComparison.OrdinalIgnoreCase))
             ? NeedsYou(
                 Message.Of(
                     "config_shows_domain",

@@ -53,24 +53,26 @@ internal static class Disclosure
     /// <summary>Whether a kind of observer connects to private servers.</summary>
     public static bool TestsPrivateServers(string source) => source is Observer.Probe or Observer.OwnUrl;
 
-    /// <summary>Whether a server must neither show the domain's certificate nor be asked for the domain.</summary>
+    /// <summary>Whether a server is private, on any kind of node.</summary>
     /// <param name="fleet">The state.</param>
     /// <param name="server">The server's name.</param>
     /// <param name="isExitView">Whether the state is an exit node's part, which does not say who votes.</param>
-    public static bool HidesDomain(FleetData fleet, string server, bool isExitView) =>
-        fleet.Containment is { IsOn: true, AllowsDomain: false }
-        && (
-            isExitView
-                ? !fleet.Containment.PublicServers.Contains(server)
-                : fleet.Nodes.GetValueOrDefault(server) is { } node && IsPrivate(fleet, node)
-        );
+    public static bool IsPrivate(FleetData fleet, string server, bool isExitView) =>
+        isExitView
+            ? fleet.Containment.IsOn && !fleet.Containment.PublicServers.Contains(server)
+            : fleet.Nodes.GetValueOrDefault(server) is { } node && IsPrivate(fleet, node);
 
-    /// <summary>An exit node's part of the state: only what <see cref="HidesDomain"/> needs.</summary>
+    /// <summary>Whether a server must neither show the domain's certificate nor be asked for the domain.</summary>
+    public static bool HidesDomain(FleetData fleet, string server, bool isExitView) =>
+        !fleet.Containment.AllowsDomain && IsPrivate(fleet, server, isExitView);
+
+    /// <summary>An exit node's part of the state: only which servers are private, and whether they hide the domain.</summary>
     public static FleetContainment ToExitNode(FleetData fleet) =>
-        fleet.Containment is { IsOn: true, AllowsDomain: false }
+        fleet.Containment.IsOn
             ? FleetContainment.None with
             {
                 Version = 1,
+                AllowsDomain = fleet.Containment.AllowsDomain,
                 PublicServers = FleetContainment.None.PublicServers.Union(ToAnyone(fleet).Nodes.Keys),
             }
             : FleetContainment.None;

@@ -11,6 +11,7 @@ using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Containment;
 using NexaLoak.Orchestrator.Features.Countries;
 using NexaLoak.Orchestrator.Features.Edge;
+using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Features.Subscriptions.Site;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
@@ -24,6 +25,7 @@ using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Relays;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Tests.Orchestrator.Users;
 using NexaLoak.Tests.Simulation.Fleet;
 using NexaLoak.Tests.Simulation.Leaks;
 using NUnit.Framework;
@@ -119,6 +121,37 @@ internal sealed partial class DisclosureTests
             VpnConfigurator configurator = server.Process!.Get<VpnConfigurator>();
             FleetData own = Extract.For(fleet.Fleet, server.Name);
             return SiteSettings.In(configurator.Merge(OperatorDocument.Parse(own.Vpn.Text, "it"), [], own, EngineKind.Xray))!.Options;
+        }
+    }
+
+    [Test]
+    public void A_private_server_neither_serves_nor_lists_Hysteria2([Values] bool allowsDomain)
+    {
+        using var fleet = new LeakFleet(seed: 1, users: 2);
+        Server exit = fleet.World.Servers.First(server => !fleet.World.Log.Voters.Contains(server));
+        FleetUser user = fleet.Fleet.Users.Users["u0"];
+        JsonNode config = JsonNode.Parse(fleet.Fleet.Vpn.Text)!;
+        config["inbounds"]!.AsArray().Add(JsonNode.Parse(HysteriaInbound.Of("\"port\": 443", certificate: "/etc/site.pem")));
+        string text = config.ToJsonString();
+        Assert.That(Uses(exit), Is.EqualTo((true, true)));
+
+        fleet.Enable();
+        Assert.That(ContainmentReview.ShownDomain(fleet.Fleet, text), Is.Null);
+        fleet.Call(ContainmentOperations.Update, new() { ["allowDomain"] = allowsDomain });
+
+        Assert.That(fleet.Fleet.Containment.AllowsDomain, Is.EqualTo(allowsDomain));
+        Assert.That(Uses(exit), Is.EqualTo((false, false)));
+        Assert.That(Uses(fleet.World.Log.Voters.First()), Is.EqualTo((true, true)));
+
+        (bool Serves, bool IsListed) Uses(Server server)
+        {
+            FleetData state = fleet.Fleet with { Vpn = fleet.Fleet.Vpn with { Text = text } };
+            FleetData own = server == exit ? Extract.For(state, server.Name) : state;
+            string engine = server.Process!.Get<VpnConfigurator>().Merge(OperatorDocument.Parse(text, "it"), [], own, EngineKind.Xray);
+            var templates = new ServerTemplates(fleet.Leader.Get<VpnConfigurator>(), World.FirstDomain, TimeProvider.System);
+            string[] protocols = [.. templates.For(state, state.Nodes[server.Name], user).Select(entry => entry.Protocol)];
+            Assert.That(protocols, Does.Contain("vless"));
+            return (engine.Contains("hysteria", StringComparison.Ordinal), protocols.Contains("hysteria"));
         }
     }
 

@@ -156,6 +156,8 @@ internal sealed class EntryServerTests
               { "port": 443, "protocol": "vmess", "settings": { "clients": [{ "id": "${user}" }] } },
               { "port": 443, "protocol": "vmess", "settings": { "clients": [{ "id": "${user}" }] },
                 "streamSettings": { "network": "kcp" } },
+              { "port": 443, "protocol": "hysteria", "settings": { "clients": [{ "auth": "${user}" }] },
+                "streamSettings": { "network": "hysteria", "security": "tls" } },
               { "port": 2222, "protocol": "vmess", "settings": { "clients": [{ "id": "${user}" }] } }] }
             """;
         using var fuzz = new FuzzFleet();
@@ -163,7 +165,7 @@ internal sealed class EntryServerTests
         var templates = new ServerTemplates(voter.Configurator, FuzzFleet.Self.Domain, fuzz.Time);
         FleetData fleet = Fleet with { Vpn = Fleet.Vpn with { Text = Config } };
 
-        Assert.That(templates.For(fleet, fleet.Nodes["n3"], Anna), Has.Length.GreaterThan(1));
+        Assert.That(templates.For(fleet, fleet.Nodes["n3"], Anna).Select(link => link.Network), Does.Contain("hysteria"));
         Assert.That(
             templates.For(fleet, fleet.Nodes["n4"], Anna).Select(link => $"{link.Title} {link.Network} {link.Host}:{link.Port}"),
             Is.EqualTo(["via n4 tcp 10.0.0.4:443"])

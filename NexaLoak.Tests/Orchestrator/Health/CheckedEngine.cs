@@ -15,6 +15,7 @@ using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Processes;
+using NexaLoak.Tests.Orchestrator.Users;
 using NexaLoak.Tests.Orchestrator.Vpn;
 using NUnit.Framework;
 
@@ -90,6 +91,13 @@ internal sealed class CheckedEngine : IVpnEngine, IAsyncDisposable
             ["security"] = "tls",
             ["tlsSettings"] = new JsonObject { ["certificates"] = new JsonArray(files) },
         };
+    }
+
+    /// <summary>A Hysteria2 inbound for the fleet's users, with a self-signed certificate.</summary>
+    public JsonObject Hysteria(string mask = "", int endsInDays = 1)
+    {
+        string file = (string)Tls(endsInDays: endsInDays)["tlsSettings"]!["certificates"]![0]!["keyFile"]!;
+        return JsonNode.Parse(HysteriaInbound.Of($"\"listen\": \"127.0.0.1\", \"port\": {Alone.FreePort()}", mask, file))!.AsObject();
     }
 
     /// <summary>Starts the target and the engine. The engine's resolver never answers.</summary>

@@ -131,6 +131,23 @@ public sealed class EndToEndCheckTests(bool isXray)
         Assert.That(results.Where(result => result.IsFailure).Select(result => result.IsAdvisory), Is.All.True);
     }
 
+    [TestCase(false)]
+    [TestCase(true)]
+    public async Task The_failure_of_a_reserve_is_advisory_unless_all_inbounds_are_reserves(bool areAllReserves)
+    {
+        await using var engine = new CheckedEngine(Installed.Require(isXray));
+        (JsonObject main, JsonObject reserve) = (Inbound("main"), Inbound("reserve"));
+        main["nexaloak"] = new JsonObject { ["reserve"] = areAllReserves };
+        reserve["nexaloak"] = new JsonObject { ["reserve"] = true };
+        await engine.StartAsync([main, reserve]);
+        await engine.ExpectAsync(engine.Target(), "main None", "reserve None");
+
+        await engine.StopAsync();
+        IReadOnlyList<CheckResult> results = await engine.ExpectAsync(engine.Target(), "main Handshake", "reserve Handshake");
+
+        Assert.That(results.Select(result => result.IsAdvisory), Is.EqualTo([false, !areAllReserves]));
+    }
+
     [Test]
     public async Task A_hung_engine_is_restarted()
     {

@@ -22,6 +22,9 @@ public sealed class InboundLinkTests
     private const string Reality =
         "'security': 'reality', 'realitySettings': { 'privateKey': '${file:reality.key}', 'serverNames': ['a.example']";
     private const string Tls = "'security': 'tls'";
+    private const string Hysteria = "'hysteria', 'settings': { 'version': 2, 'users': [{ 'auth': '${user}' }] }";
+    private const string Quic = "'network': 'hysteria', " + Tls;
+    private const string Salamander = "'finalmask': { 'udp': [{ 'type': 'salamander', 'settings': { 'password': ";
 
     [TestCase("'network': 'hysteria'", "the transport 'hysteria' is not supported")]
     [TestCase("'security': 'xtls'", "the security 'xtls' is not supported")]
@@ -86,6 +89,33 @@ public sealed class InboundLinkTests
     public void The_entry_of_a_reserve_is_marked(string options, bool isReserve) =>
         Assert.That(Entries($"{{ 'port': 1, {Users}, 'nexaloak': {{ {options} }} }}").Single().IsReserve, Is.EqualTo(isReserve));
 
+    [TestCase("", "")]
+    [TestCase(", 'tlsSettings': { 'alpn': ['h2', 'h3'] }, 'hysteriaSettings': { 'masquerade': { 'type': '404' } }", "")]
+    [TestCase(", " + Salamander + "'a b&c' } }], 'quicParams': { 'congestion': 'bbr' } }", "&obfs=salamander&obfs-password=a%20b%26c")]
+    public void A_Hysteria2_link_has_the_UUID_and_the_obfuscation(string stream, string obfuscation) =>
+        Assert.That(
+            Links($"{{ 'port': 443, 'protocol': {Hysteria}, 'streamSettings': {{ {Quic}{stream} }} }}"),
+            Is.EqualTo([$"hysteria2://{MatrixNode.RecordedId}@203.0.113.1:443?sni=vpn.example.com&alpn=h3{obfuscation}#n1"])
+        );
+
+    [TestCase("'tlsSettings': { 'alpn': ['h2'] }", "it needs HTTP/3")]
+    [TestCase("'hysteriaSettings': { 'obfs': 'x' }", "the setting 'obfs' is unknown")]
+    [TestCase(Salamander + "'word', 'packetSize': '512-1200' } }] }", "the only mask")]
+    [TestCase("'finalmask': { 'udp': [{ 'type': 'sudoku' }] }", "the only mask")]
+    public void A_Hysteria2_inbound_that_apps_cannot_use_gets_no_link(string stream, string reason) =>
+        AssertNoLink($"{{ 'port': 443, 'protocol': {Hysteria}, 'streamSettings': {{ {Quic}, {stream} }} }}", reason);
+
+    [Test]
+    public void The_report_describes_a_Hysteria2_reserve()
+    {
+        VpnInbound inbound = Report(HysteriaInbound.Of("'port': 443, 'nexaloak': { 'reserve': true }", HysteriaInbound.Salamander, "file"))[
+            0
+        ];
+
+        Assert.That(inbound.Link.Detail, Is.EqualTo("hysteria2, udp, tls, salamander, port 443, reserve"));
+        Assert.That((inbound.Xray.Works, inbound.Quota.Works, inbound.Disconnect.Works), Is.EqualTo((true, true, true)));
+    }
+
     [Test]
     public void A_link_has_no_private_key_from_the_XHTTP_settings() =>
         Assert.That(
@@ -121,6 +151,11 @@ public sealed class InboundLinkTests
     [TestCase(true, "'shadowsocks', 'settings': { 'clients': [{ 'password': '${user}' }] }", "needs the method")]
     [TestCase(true, "'trojan', 'settings': { 'clients': [{ 'id': '${user}' }] }", "\"password\"")]
     [TestCase(true, "'socks', 'settings': { 'clients': [{ 'id': '${user}' }] }", "works only with")]
+    [TestCase(false, Hysteria + ", 'streamSettings': { " + Quic + " }", "V2Ray has no Hysteria2. Install Xray")]
+    [TestCase(true, "'hysteria', 'settings': { 'clients': [{ 'password': '${user}' }] }", "\"auth\"")]
+    [TestCase(true, Hysteria + ", 'streamSettings': { " + Tls + " }", "Hysteria2 needs")]
+    [TestCase(true, Hysteria + ", 'streamSettings': { 'network': 'hysteria' }", "Hysteria2 needs")]
+    [TestCase(true, Hysteria + ", 'streamSettings': { " + Quic + ", " + Salamander + "'abc' } }] } }", "at least 4 characters")]
     public void A_config_that_would_fail_with_its_first_user_is_refused(bool isXray, string protocol, string reason) =>
         Assert.That(
             () => Report($"{{ 'tag': 'a', 'port': 1, 'protocol': {protocol} }}", isXray ? EngineKind.Xray : EngineKind.V2Ray),

@@ -3,11 +3,14 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Runtime.Versioning;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.Logging.Abstractions;
 using NexaLoak.Benchmarks.Engines;
 using NexaLoak.Orchestrator.Features.Traffic;
 using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
@@ -32,7 +35,7 @@ internal sealed class LimitedEngine : IAsyncDisposable
     private const string Nginx = "/usr/sbin/nginx";
     private const string NginxStream = "/usr/lib/nginx/modules/ngx_stream_module.so";
 
-    private static readonly FleetUsers Users = FleetUsers.None with
+    public static readonly FleetUsers Users = FleetUsers.None with
     {
         Users = FleetUsers.None.Users.AddRange(
             ((ulong[])[1, 2]).Select(n =>
@@ -65,6 +68,9 @@ internal sealed class LimitedEngine : IAsyncDisposable
     private ServerTraffic _reported = ServerTraffic.None;
     private long _counted;
     private IServiceHost _host;
+    private JsonObject _filled = [];
+    private EngineSupervisor? _supervisor;
+    private RunningUsers? _running;
 
     private LimitedEngine(Engine engine, bool usesDataPlane)
     {
@@ -89,6 +95,13 @@ internal sealed class LimitedEngine : IAsyncDisposable
     }
 
     public OpenSessions Sessions { get; } = new(TimeProvider.System, NullLogger<OpenSessions>.Instance);
+
+    /// <summary>Changes the users of the running engine.</summary>
+    public RunningUsers Running =>
+        _running ??= new(_settings, _site, _host, Supervisor, Sessions, TimeProvider.System, NullLogger<RunningUsers>.Instance);
+
+    private EngineSupervisor Supervisor =>
+        _supervisor ??= new(_settings, _host, new VpnReporter(_settings), TimeProvider.System, NullLogger<EngineSupervisor>.Instance);
 
     /// <summary>Creates one, or skips the test if the engine is not installed.</summary>
     public static LimitedEngine Of(EngineKind kind, bool usesDataPlane = false) =>
@@ -122,8 +135,8 @@ internal sealed class LimitedEngine : IAsyncDisposable
         FleetData fleet = FleetData.Empty with { Users = Users };
         await _host.ConfigureAsync(configurator.Merge(document, configurator.Inside(fleet), fleet), CancellationToken.None);
         await RestartAsync();
-        JsonObject filled = configurator.Fill(document, fleet);
-        return InboundLimits.Of(filled, filled["inbounds"]!.AsArray()[^1]!.AsObject(), _settings.Engine, VpnRun.Child);
+        _filled = configurator.Fill(document, fleet);
+        return InboundLimits.Of(_filled, _filled["inbounds"]!.AsArray()[^1]!.AsObject(), _settings.Engine, VpnRun.Child);
     }
 
     /// <summary>Starts the engine again, and waits for its API.</summary>
@@ -173,7 +186,30 @@ internal sealed class LimitedEngine : IAsyncDisposable
         );
 
     /// <summary>Starts a client of a user at 127.0.0.<paramref name="device"/>, and returns its local port.</summary>
-    public async Task<int> StartClientAsync(ulong user, int device, string stream, string flow = "")
+    public Task<int> StartClientAsync(ulong user, int device, string stream, string flow = "") =>
+        StartClientAsync(
+            $$"""
+            {
+              "protocol": "vless", "sendThrough": "127.0.0.{{device}}", "streamSettings": { {{stream}} },
+              "settings": { "vnext": [{
+                "address": "{{Address}}", "port": <port>, "users": [{ "id": "{{IdOf(user)}}", "encryption": "none", "flow": "{{flow}}" }]
+              }] }
+            }
+            """
+        );
+
+    /// <summary>The same with the user's last profile entry, which has TLS. The local port takes TCP and UDP.</summary>
+    public Task<int> StartAppAsync(ulong user, int device)
+    {
+        ClientServer entry = ClientServer.In(_filled, Users.Users[$"u{user}"], Address, SiteCertificate.Domain, "n1")[^1];
+        JsonObject outbound = XrayOutbound.Of(entry, "app");
+        using X509Certificate2 certificate = X509CertificateLoader.LoadCertificateFromFile(Path.Combine(_folder.Path, "site.crt"));
+        outbound["streamSettings"]!["tlsSettings"]!["pinnedPeerCertSha256"] = certificate.GetCertHashString(HashAlgorithmName.SHA256);
+        outbound["sendThrough"] = $"127.0.0.{device}";
+        return StartClientAsync(outbound.ToJsonString(), "tcp,udp");
+    }
+
+    private async Task<int> StartClientAsync(string outbound, string networks = "tcp")
     {
         int port = Alone.FreePort();
         string file = Path.Combine(_folder.Path, $"client{port}.json");
@@ -184,17 +220,9 @@ internal sealed class LimitedEngine : IAsyncDisposable
                 {
                   "inbounds": [{
                     "listen": "127.0.0.1", "port": {{port}}, "protocol": "dokodemo-door",
-                    "settings": { "address": "site.test", "port": 443 }
+                    "settings": { "address": "site.test", "port": 443, "network": "{{networks}}" }
                   }],
-                  "outbounds": [{
-                    "protocol": "vless", "sendThrough": "127.0.0.{{device}}", "streamSettings": { {{stream}} },
-                    "settings": { "vnext": [{
-                      "address": "{{Address}}", "port": <port>,
-                      "users": [{ "id": "{{IdOf(
-                    user
-                )}}", "encryption": "none", "flow": "{{flow}}" }]
-                    }] }
-                  }]
+                  "outbounds": [{{outbound}}]
                 }
                 """
             )
@@ -208,9 +236,12 @@ internal sealed class LimitedEngine : IAsyncDisposable
     }
 
     /// <summary>Starts such a client, and opens a connection through it.</summary>
-    public async Task<SslStream> ConnectAsync(ulong user, int device, string stream, string flow = "")
+    public async Task<SslStream> ConnectAsync(ulong user, int device, string stream, string flow = "") =>
+        await ConnectAsync(await StartClientAsync(user, device, stream, flow));
+
+    /// <summary>Opens a connection through the client with a local port.</summary>
+    public async Task<SslStream> ConnectAsync(int port)
     {
-        int port = await StartClientAsync(user, device, stream, flow);
         SslStream? connection = null;
         await Eventually.HoldsAsync(
             async () =>
@@ -283,6 +314,7 @@ internal sealed class LimitedEngine : IAsyncDisposable
 
         await _host.DisposeAsync();
         await (_dataPlane?.DisposeAsync() ?? ValueTask.CompletedTask);
+        _supervisor?.Dispose();
         _meter.Dispose();
         _target.Dispose();
         _launcher.Dispose();

@@ -46,6 +46,18 @@ public sealed class UdpSessionTests
         Assert.That(sessions.Blocked(TimeSpan.FromSeconds(30)), Is.Empty);
     }
 
+    [Test]
+    public void The_block_of_a_QUIC_connection_outlasts_its_idle_timeout()
+    {
+        var sessions = new UdpSessions();
+        sessions.Update([Call with { IsDatagram = false }], [], TimeSpan.Zero);
+
+        sessions.Block([Call.Connection], TimeSpan.Zero);
+
+        Assert.That(sessions.Blocked(TimeSpan.FromSeconds(40)), Has.Count.EqualTo(1));
+        Assert.That(sessions.Blocked(TimeSpan.FromMinutes(1)), Is.Empty);
+    }
+
     [TestCase("127.0.0.1", "127.0.0.1", 0)]
     [TestCase("::", "127.0.0.1", 254)]
     [TestCase("::1", "::1", UdpFilter.MaxSources - 1)]

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
+using NexaLoak.Orchestrator.Fleet.Vpn;
 
 namespace NexaLoak.Orchestrator.Compatibility.Marzban;
 
@@ -11,7 +12,9 @@ internal sealed record MarzbanInbound(string Tag, string Protocol, string Networ
     public static IEnumerable<MarzbanInbound> In(JsonObject config) =>
         from entry in config.Items("inbounds").OfType<JsonObject>().Index()
         let groups = InboundParser.SeatsOf(entry.Item).Select(client => UserSeat.GroupOf(client)!).ToArray()
-        where groups.Length > 0
+
+        // Marzban has no Hysteria2, and its client libraries refuse a protocol that they do not know.
+        where groups.Length > 0 && !HysteriaInbounds.IsForUsers(entry.Item)
         let stream = entry.Item["streamSettings"] as JsonObject
         select new MarzbanInbound(
             entry.Item.Text("tag") ?? $"inbound-{entry.Index + 1}",

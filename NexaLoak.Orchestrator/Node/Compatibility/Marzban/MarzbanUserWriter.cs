@@ -73,7 +73,7 @@ internal sealed class MarzbanUserWriter
     private static JsonObject Proxies(FleetUser user, ClientServer[] servers)
     {
         var proxies = new JsonObject();
-        foreach (ClientServer server in servers.DistinctBy(server => server.Protocol))
+        foreach (ClientServer server in servers.DistinctBy(server => server.Protocol).Where(server => server.Protocol != "hysteria"))
         {
             string protocol = server.Protocol;
             JsonObject settings = protocol switch

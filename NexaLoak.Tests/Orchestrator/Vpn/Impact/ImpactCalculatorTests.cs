@@ -7,6 +7,7 @@ using NexaLoak.Orchestrator.Features.Vpn.Impact;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Features.Vpn.Presets;
 using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Tests.Orchestrator.Users;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Vpn.Impact;
@@ -58,6 +59,16 @@ internal sealed class ImpactCalculatorTests
     [TestCase("\"site\": { \"port\": 2053 }", "", "2 lose URL", "no longer serves subscriptions")]
     public void A_changed_setting_is_counted_and_named(string old, string next, string counts, string reason) =>
         Expect(Setup, Edited(Setup, old, next), counts, reason);
+
+    [TestCase("pass w&rd", "another", "obfuscation")]
+    [TestCase(HysteriaInbound.Salamander, "", "obfuscation")]
+    [TestCase("443", "8443", "port")]
+    public void A_changed_Hysteria2_setting_is_counted_and_named(string old, string next, string setting)
+    {
+        string inbound = HysteriaInbound.Of("\"port\": 443", HysteriaInbound.Salamander);
+        AccessSetup before = Setup with { Template = $$"""{ "nexaloak": { "site": { "port": 2053 } }, "inbounds": [{{inbound}}] }""" };
+        Expect(before, Edited(before, old, next), "2 update", $"hy2 stop working: its {setting} changes");
+    }
 
     [TestCase("${address}", true, ExpectedResult = 2)]
     [TestCase("203.0.113.1", true, ExpectedResult = 2)]

@@ -5,7 +5,7 @@ using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Vpn.Rollouts;
 
-/// <summary>Rounds are written as "port" if it is open, and as inbound, target and + or - for each request.</summary>
+/// <summary>Rounds are written as "port" if it is open, and as inbound, target and +, - or ! (advisory) for each request.</summary>
 [Parallelizable(ParallelScope.All)]
 public sealed class CheckResultsTests
 {
@@ -30,6 +30,7 @@ public sealed class CheckResultsTests
     [TestCase("port ac+ at+ a1-", true)]
     [TestCase("port ac- at+ a1+", true)]
     [TestCase("port ac+ at- a1+", false)]
+    [TestCase("port a1+ bc! b1!", false)]
     public void A_server_is_broken_if_it_serves_nobody(string round, bool isBroken) =>
         Assert.That(Parse(round).IsBroken, Is.EqualTo(isBroken));
 
@@ -48,7 +49,10 @@ public sealed class CheckResultsTests
                 .. round
                     .Split(' ')
                     .Except(["port"])
-                    .Select(one => new EndToEndResult(one[..1], Target(one[1]), one[2] == '+' ? "" : "failed")),
+                    .Select(one => new EndToEndResult(one[..1], Target(one[1]), one[2] == '+' ? "" : "failed")
+                    {
+                        IsAdvisory = one[2] == '!',
+                    }),
             ]
         );
 }

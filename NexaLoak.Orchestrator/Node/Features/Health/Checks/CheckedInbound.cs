@@ -17,4 +17,10 @@ internal sealed record CheckedInbound(string Name, IPEndPoint EndPoint, JsonObje
 
     /// <summary>Whether the transport runs over UDP, so that only the engine can do the handshake.</summary>
     public bool IsDatagram { get; init; }
+
+    /// <summary>The items of the listener's <c>certificates</c>, which stand in for a handshake over UDP.</summary>
+    public IReadOnlyList<JsonObject> Certificates { get; init; } = [];
+
+    /// <summary>Whether users have other inbounds to use first, so that a failure of this one only raises an alert.</summary>
+    public bool IsReserve { get; init; }
 }

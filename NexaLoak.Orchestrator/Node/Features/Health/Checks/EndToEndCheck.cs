@@ -41,7 +41,10 @@ internal sealed class EndToEndCheck(
         [
             .. from result in round.Results
             where result.Stage != CheckStage.Unchecked
-            select new EndToEndResult(result.Inbound, result.Target, result.IsFailure ? result.Fault.ToString() : ""),
+            select new EndToEndResult(result.Inbound, result.Target, result.IsFailure ? result.Fault.ToString() : "")
+            {
+                IsAdvisory = result.IsAdvisory,
+            },
         ];
     }
 
@@ -151,7 +154,9 @@ internal sealed class EndToEndCheck(
             : new Handshake(Failure: null);
         if (handshake.Certificate is { } certificate)
         {
-            _pins[inbound.Name] = certificate.Sha256;
+            // Over UDP the certificate comes from a file. The engine presents the previous one until it reloads that, within an hour.
+            string[] known = inbound.IsDatagram ? _pins.GetValueOrDefault(inbound.Name)?.Split(',') ?? [] : [];
+            _pins[inbound.Name] = string.Join(',', known.Prepend(certificate.Sha256).Distinct().Take(2));
         }
 
         return handshake;
@@ -166,7 +171,7 @@ internal sealed class EndToEndCheck(
     {
         if (handshake.Failure is { } failure)
         {
-            return new CheckRound(_requests.FailAll(inbound, CheckStage.Handshake, failure));
+            return new CheckRound(Weigh(_requests.FailAll(inbound, CheckStage.Handshake, failure)));
         }
 
         CheckResult[] results = await _requests.RunAsync(inbound, tunnel, cancellationToken);
@@ -180,6 +185,9 @@ internal sealed class EndToEndCheck(
             options.ValidatesCertificates && handshake.Certificate is { } certificate
                 ? certificate.Validate(inbound.Name, inbound.ServerName!, time.GetUtcNow())
                 : [];
-        return new CheckRound([.. validation, .. results], isClientLost);
+        return new CheckRound(Weigh([.. validation, .. results]), isClientLost);
+
+        CheckResult[] Weigh(CheckResult[] all) =>
+            Array.ConvertAll(all, result => inbound.IsReserve && result.IsFailure ? result with { IsAdvisory = true } : result);
     }
 }

@@ -22,7 +22,10 @@ internal sealed record Handshake(string? Failure, PresentedCertificate? Certific
     {
         if (inbound.IsDatagram)
         {
-            return new Handshake(Failure: null);
+            return new Handshake(
+                Failure: null,
+                inbound.ServerName is { } sni ? ConfiguredCertificate.For(sni, inbound.Certificates) : null
+            );
         }
 
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -48,6 +51,15 @@ internal sealed record Handshake(string? Failure, PresentedCertificate? Certific
         }
     }
 
+    /// <summary>Like the engines' clients, which download neither missing intermediates nor revocation lists.</summary>
+    public static X509ChainPolicy NewChainPolicy() =>
+        new()
+        {
+            DisableCertificateDownloads = true,
+            RevocationMode = X509RevocationMode.NoCheck,
+            VerificationFlags = X509VerificationFlags.IgnoreNotTimeValid,
+        };
+
     private static async Task<PresentedCertificate?> NegotiateAsync(Socket socket, string name, CancellationToken cancellationToken)
     {
         PresentedCertificate? presented = null;
@@ -57,14 +69,7 @@ internal sealed record Handshake(string? Failure, PresentedCertificate? Certific
             TargetHost = name,
             AllowTlsResume = false,
             RemoteCertificateValidationCallback = Record,
-
-            // Like the engines' clients, which download neither missing intermediates nor revocation lists.
-            CertificateChainPolicy = new X509ChainPolicy
-            {
-                DisableCertificateDownloads = true,
-                RevocationMode = X509RevocationMode.NoCheck,
-                VerificationFlags = X509VerificationFlags.IgnoreNotTimeValid,
-            },
+            CertificateChainPolicy = NewChainPolicy(),
         };
         await tls.AuthenticateAsClientAsync(options, cancellationToken);
         return presented;

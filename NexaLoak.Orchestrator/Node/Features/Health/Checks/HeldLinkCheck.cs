@@ -1,7 +1,10 @@
 using System.Net;
+using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Features.Vpn.Firewall;
+using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Processes;
 
@@ -13,6 +16,7 @@ internal sealed class HeldLinkCheck(
     CheckOptions options,
     VpnSite vpn,
     IVpnEngine engine,
+    RunningConfiguration configuration,
     ChildLauncher launcher,
     TimeProvider time,
     ILogger<CheckClient> logger
@@ -67,21 +71,28 @@ internal sealed class HeldLinkCheck(
         }
     }
 
-    // Xray would refuse the client's whole configuration, or has no way to trust the certificate.
+    // Xray would refuse the client's whole configuration.
     private static bool SuitsXray(ClientServer link) =>
         link switch
         {
             { Security: "none", Protocol: "vless" or "trojan", Encryption: "none" } => IPAddress.IsLoopback(IPAddress.Parse(link.Host)),
-            { Security: "tls", IsDatagram: true } => false,
             _ => ClientCore.Xray.CanUse(link),
         };
 
-    private static CheckedInbound Describe(ClientServer link) =>
+    private CheckedInbound Describe(ClientServer link) =>
         new(link.Title, new IPEndPoint(IPAddress.Parse(link.Host), link.Port), XrayOutbound.Of(link, link.Title))
         {
             ServerName = link.Security == "tls" ? link.ServerName : null,
             IsDatagram = link.IsDatagram,
+            Certificates = link.IsDatagram ? [.. CertificatesAtUdpPort(link.Port)] : [],
         };
+
+    private IEnumerable<JsonObject> CertificatesAtUdpPort(int port) =>
+        from inbound in CheckAccess.UserInbounds(configuration.Read()?.Root ?? [])
+        where PublicPorts.NetworksOf(inbound).Contains("udp")
+        where PortRange.Parse("udp", $"{inbound["port"]}").Any(range => range.First <= port && port <= range.Last)
+        from item in ConfiguredCertificate.ItemsOf(inbound)
+        select item;
 
     private async Task<EndToEndResult> RequestAsync(string name, Tunnel tunnel, CancellationToken cancellationToken)
     {

@@ -44,9 +44,10 @@ internal sealed class InboundCheck(CheckSite site, CheckOptions options)
         Task<Handshake> handshake = Handshake.RunAsync(inbound, options.StepTimeout, cancellationToken);
         TunnelReply echo = await tunnel.GetAsync(Echo, address: null, options.StepTimeout, cancellationToken);
         string? failure = (await handshake).Failure;
+        string silence = inbound.IsDatagram ? $"UDP port {inbound.EndPoint.Port} does not answer, or " : "";
         return echo.Status == (int)HttpStatusCode.Forbidden ? null
             : failure is not null ? FailAll(inbound, CheckStage.Handshake, failure)
-            : FailAll(inbound, CheckStage.Authentication, "the engine does not accept the check user");
+            : FailAll(inbound, CheckStage.Authentication, $"{silence}the engine does not accept the check user");
     }
 
     private async Task<(CheckStage, string)> ClassifyAsync(

@@ -36,11 +36,15 @@ internal static class InboundReader
         JsonObject[] all = [.. CheckAccess.UserInbounds(root)];
         var parser = new InboundParser(root, address: "", domain, ServerEngine.Of(isXray ? EngineKind.Xray : EngineKind.V2Ray, name: ""));
         (List<CheckedInbound> inbounds, List<CheckResult> skipped) = ([], []);
+
+        // Where every inbound is a reserve, none has another to fall back on.
+        bool hasPrimary = !all.All(CheckAccess.IsReserve);
         foreach (JsonObject inbound in all.Take(MaxInbounds))
         {
             try
             {
-                inbounds.Add(Describe(root, inbound, RouteTo(parser, inbound, user), isXray));
+                CheckedInbound described = Describe(root, inbound, RouteTo(parser, inbound, user), isXray);
+                inbounds.Add(described with { IsReserve = hasPrimary && CheckAccess.IsReserve(inbound) });
             }
             catch (Exception error) when (error is NotSupportedException or OperatorException)
             {
@@ -82,7 +86,7 @@ internal static class InboundReader
 
         IPEndPoint endPoint = EndPointOf(route.Listener);
         ClientServer server = route.Server with { Host = endPoint.Address.ToString(), Port = endPoint.Port };
-        JsonObject stream = TransportOf(inbound);
+        JsonObject stream = server.Protocol == "hysteria" ? XrayOutbound.Stream(server) : TransportOf(inbound);
         var outbound = new JsonObject
         {
             ["protocol"] = server.Protocol,
@@ -96,8 +100,6 @@ internal static class InboundReader
             case { Security: "none", Protocol: "vless" or "trojan", Encryption: "none" }
                 when isXray && !IPAddress.IsLoopback(endPoint.Address):
                 throw new NotSupportedException("Xray does not connect to a public address without TLS");
-            case { Security: "tls", IsDatagram: true } when isXray:
-                throw new NotSupportedException("Xray with TLS over UDP is not supported");
             case { Security: "tls" }:
                 stream["security"] = "tls";
                 stream["tlsSettings"] = new JsonObject
@@ -105,7 +107,7 @@ internal static class InboundReader
                     ["serverName"] = server.ServerName,
                     ["alpn"] = server.Alpn.Count > 0 ? server.Alpn.ToJson() : null,
                 };
-                return result with { ServerName = server.ServerName };
+                return result with { ServerName = server.ServerName, Certificates = ConfiguredCertificate.ItemsOf(route.Listener) };
             case { Security: "reality" }:
                 JsonObject reality = SecurityReader.SettingsOf(route.Listener);
                 (stream["security"], stream["realitySettings"]) = ("reality", XrayOutbound.Reality(server));

@@ -3,6 +3,7 @@ using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Users;
@@ -45,7 +46,13 @@ internal sealed class ServerTemplates(VpnConfigurator configurator, string domai
             _templates[(node.Name, user.Groups)] = template;
         }
 
-        return Array.ConvertAll(template.Entries, entry => entry.With(user.LinkSettings) with { Id = user.CredentialFor(entry.Protocol) });
+        bool isPrivate = Disclosure.IsPrivate(fleet, node);
+        return
+        [
+            .. template
+                .Entries.Where(entry => !isPrivate || entry.Protocol != HysteriaInbounds.Protocol)
+                .Select(entry => entry.With(user.LinkSettings) with { Id = user.CredentialFor(entry.Protocol) }),
+        ];
     }
 
     private ClientServer[] Derive(VpnDocument config, FleetData fleet, FleetNode node, FleetUser user)

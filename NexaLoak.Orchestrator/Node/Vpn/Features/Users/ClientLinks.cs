@@ -14,6 +14,7 @@ internal static class ClientLinks
         { Protocol: "shadowsocks" } =>
             Url("ss", Base64Url.EncodeToString(Encoding.UTF8.GetBytes($"{server.Cipher}:{server.Id}")), server, []),
         { Protocol: "vless" } => Url("vless", server.Id, server, [("encryption", server.Encryption), .. Values(server)]),
+        { Protocol: "hysteria" } => Url("hysteria2", server.Id, server, HysteriaValues(server)),
 
         // More apps read this form, but it has no fields for the newer settings.
         { Protocol: "vmess", Security: not "reality", Extra: "", FinalMask: "" } =>
@@ -37,6 +38,12 @@ internal static class ClientLinks
         ("extra", server.Extra), ("fm", server.FinalMask), ("sni", server.ServerName), ("alpn", string.Join(',', server.Alpn)),
         ("fp", server.Security == "none" ? "" : server.Fingerprint), ("pbk", server.PublicKey), ("sid", server.ShortId),
         ("flow", server.Flow),
+    ];
+
+    private static (string Key, string Value)[] HysteriaValues(ClientServer server) =>
+    [
+        ("sni", server.ServerName), ("alpn", string.Join(',', server.Alpn)),
+        ("obfs", server.SalamanderPassword.Length > 0 ? "salamander" : ""), ("obfs-password", server.SalamanderPassword),
     ];
 
     // An empty value is left out.

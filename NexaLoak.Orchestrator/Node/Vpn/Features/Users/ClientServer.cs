@@ -14,7 +14,7 @@ internal sealed record ClientServer
     /// <summary>What the app shows. It remembers a choice by it.</summary>
     public required string Title { get; init; }
 
-    /// <summary>VLESS, VMess, Trojan or Shadowsocks, in lower case.</summary>
+    /// <summary>VLESS, VMess, Trojan, Shadowsocks or Hysteria (which is Hysteria2), in lower case.</summary>
     public required string Protocol { get; init; }
 
     /// <summary>Name or address to connect to.</summary>
@@ -79,6 +79,9 @@ internal sealed record ClientServer
 
     /// <summary>Xray's <c>finalmask</c> as JSON; empty for none.</summary>
     public string FinalMask { get; init; } = "";
+
+    /// <summary>Of Hysteria2: the password of its Salamander obfuscation, which hides the handshake; empty for none.</summary>
+    public string SalamanderPassword { get; init; } = "";
 
     /// <summary><see cref="Path"/> without its query.</summary>
     public string BarePath => Path.Split('?')[0];

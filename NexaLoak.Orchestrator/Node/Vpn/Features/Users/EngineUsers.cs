@@ -61,6 +61,7 @@ internal sealed class EngineUsers : IDisposable
             "vmess" => Typed("proxy.vmess.Account", new VmessAccount { Id = change.Id, AlterId = Number(seat.Client["alterId"]) }),
             "trojan" => Typed("proxy.trojan.Account", new TrojanAccount { Password = change.Id, Flow = flow }),
             "vless" => Typed("proxy.vless.Account", new VlessAccount { Id = change.Id, Flow = flow, Encryption = "none" }),
+            "hysteria" => Typed("proxy.hysteria.account.Account", new HysteriaAccount { Auth = change.Id }),
             "shadowsocks" when ShadowsocksCiphers.Find(seat.Client.Text("method")) is { } cipher =>
                 Typed("proxy.shadowsocks.Account", new ShadowsocksAccount { Password = change.Id, CipherType = cipher.Type }),
 

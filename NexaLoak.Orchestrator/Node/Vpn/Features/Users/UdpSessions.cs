@@ -15,6 +15,9 @@ internal sealed class UdpSessions
     // The node renews a block for as long as its reason lasts.
     private static readonly TimeSpan BlockLease = TimeSpan.FromSeconds(15);
 
+    // Longer than the idle timeout of QUIC and mKCP. After a shorter block, the connection and its downloads would resume.
+    private static readonly TimeSpan ConnectionBlock = TimeSpan.FromSeconds(45);
+
     private readonly Dictionary<UserConnection, Session> _sessions = [];
     private Dictionary<ulong, (long Update, bool IsUdp)> _sockets = [];
     private long _update;
@@ -61,7 +64,7 @@ internal sealed class UdpSessions
         foreach (Session session in connections.Select(one => _sessions.GetValueOrDefault(one)).OfType<Session>())
         {
             count += session.BlockedUntil > now ? 0 : 1;
-            session.BlockedUntil = now + BlockLease;
+            session.BlockedUntil = now + (session.IsDatagram ? BlockLease : ConnectionBlock);
         }
 
         return count;

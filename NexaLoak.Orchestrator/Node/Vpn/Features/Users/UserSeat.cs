@@ -10,14 +10,14 @@ namespace NexaLoak.Orchestrator.Features.Users;
 /// <param name="Inbound">The inbound's tag.</param>
 /// <param name="Protocol">What is spoken there.</param>
 /// <param name="Group">Who gets in; empty for everybody.</param>
-/// <param name="Key">Where a user's UUID goes: <c>id</c> or <c>password</c>.</param>
+/// <param name="Key">Where a user's UUID goes: <c>id</c>, <c>password</c> or <c>auth</c>.</param>
 /// <param name="Client">What each user has there besides.</param>
 internal sealed record UserSeat(string Inbound, string Protocol, string Group, string Key, JsonObject Client)
 {
     // The engines take no notice of it. A configuration by which a service runs says by it how its users came in.
     private const string Seats = DocumentRules.SeatsKey;
 
-    private static readonly string[] Keys = ["id", "password"];
+    private static readonly string[] Keys = ["id", "password", "auth"];
 
     /// <summary>Whether a user's <see cref="LinkSettings"/> may turn Vision on.</summary>
     public bool AllowsVision { get; init; }

@@ -79,7 +79,9 @@ internal sealed class InboundReport(JsonObject root, string address, string doma
     private static string Summary(ClientServer server) =>
         string.Create(
             CultureInfo.InvariantCulture,
-            $"{server.Protocol}, {server.Network}, {(server.Security == "none" ? "no TLS" : server.Security)}, "
-                + $"{(server.HasFixedHost ? $"{server.Host} " : "")}port {server.Port}"
+            $"{(server.Protocol == "hysteria" ? "hysteria2, udp" : $"{server.Protocol}, {server.Network}")}, "
+                + $"{(server.Security == "none" ? "no TLS" : server.Security)}, "
+                + $"{(server.SalamanderPassword.Length > 0 ? "salamander, " : "")}"
+                + $"{(server.HasFixedHost ? $"{server.Host} " : "")}port {server.Port}{(server.IsReserve ? ", reserve" : "")}"
         );
 }

@@ -218,6 +218,7 @@ internal sealed partial class VpnConfigController(
         RealityKey = configurator.RealityKey,
         Address = configurator.AddressIn(fleet),
         HidesSite = configurator.HidesSite(fleet),
+        IsPrivate = configurator.IsPrivate(fleet),
         Engine = configurator.Engines.Kind,
         Stock = string.Join(',', fleet.Engine.StockOf(site.Node).Names),
         Users = fleet.Users,

@@ -63,6 +63,9 @@ internal sealed class VpnConfigurator(
     /// <summary>Whether this is a private server, whose site answers only through the tunnel: it has the domain's certificate.</summary>
     public bool HidesSite(FleetData fleet) => Disclosure.HidesDomain(fleet, site.Node, site.IsExit);
 
+    /// <summary>Whether this is a private server, even one that may use the domain. It serves no Hysteria2.</summary>
+    public bool IsPrivate(FleetData fleet) => Disclosure.IsPrivate(fleet, site.Node, site.IsExit);
+
     /// <summary>The engine of a server, as far as the fleet knows it.</summary>
     public ServerEngine EngineOf(string node, FleetData fleet) => EngineNamed(fleet.Engine.On(node));
 
@@ -93,6 +96,11 @@ internal sealed class VpnConfigurator(
         if (HidesSite(fleet))
         {
             SiteOptions.ListenOnLoopback(root);
+        }
+
+        if (IsPrivate(fleet))
+        {
+            HysteriaInbounds.RemoveFrom(root);
         }
 
         VpnDocument current = fleet.DocumentOn(site.Node);

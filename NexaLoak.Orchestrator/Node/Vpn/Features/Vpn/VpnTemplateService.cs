@@ -8,6 +8,7 @@ using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Impact;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
+using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
@@ -119,6 +120,12 @@ internal sealed class VpnTemplateService(
             await requests.WaitForAgreementAsync(Command.KindOneofCase.RenewUser, cancellationToken);
         }
 
+        if (document.ToJson().Items("inbounds").OfType<JsonObject>().Any(IsReserveOrHysteria))
+        {
+            // Earlier versions refuse such a config, and could not even write subscriptions for it.
+            await requests.WaitForAgreementAsync(Command.KindOneofCase.ReportStranger, cancellationToken);
+        }
+
         if (usesFleetKey)
         {
             // An exit node has no key service, and is referred to a voter here.
@@ -133,6 +140,9 @@ internal sealed class VpnTemplateService(
         result = result with { UnreachedServers = UnreachedServers.In(fleet) };
         return result with { Version = version, Changed = !isCurrent, RollingOut = version > requests.Fleet.Vpn.Version };
     }
+
+    private static bool IsReserveOrHysteria(JsonObject inbound) =>
+        FleetOptions.Find(inbound, "reserve") is not null || HysteriaInbounds.IsForUsers(inbound);
 
     private async Task<VpnTemplateUpdateResponse> TestAsync(OperatorDocument document, CancellationToken cancellationToken)
     {

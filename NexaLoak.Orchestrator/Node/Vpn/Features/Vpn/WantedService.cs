@@ -18,6 +18,9 @@ internal sealed record WantedService(ulong Version, IReadOnlyList<string> Inside
     /// <summary>Whether the site's port is closed to other machines.</summary>
     public bool HidesSite { get; init; }
 
+    /// <summary>Whether the inbounds that only public servers have are left out.</summary>
+    public bool IsPrivate { get; init; }
+
     /// <summary>The kind of engine that the configuration is for.</summary>
     public EngineKind Engine { get; init; }
 
@@ -38,7 +41,7 @@ internal sealed record WantedService(ulong Version, IReadOnlyList<string> Inside
     /// connections, and another one once it is back.
     /// </summary>
     public bool Covers(WantedService other) => IsSameRevision(other) && Address == other.Address && UsersAtStart == other.UsersAtStart
-        && HidesSite == other.HidesSite && !other.Inside.Except(Inside).Any();
+        && HidesSite == other.HidesSite && IsPrivate == other.IsPrivate && !other.Inside.Except(Inside).Any();
 
     /// <summary>Whether both have the same template, secrets and kind of engine.</summary>
     public bool IsSameRevision(WantedService other) =>

@@ -14,6 +14,8 @@ internal static class LinkRules
         + "limitFallbackUpload limitFallbackDownload fingerprint serverName password publicKey shortId mldsa65Verify spiderX settings "
         + "minClient maxClient";
 
+    private const int MinSalamanderLength = 4;
+
     private static readonly Dictionary<string, string> TransportKeys = new(StringComparer.Ordinal)
     {
         ["tcp"] = "header acceptProxyProtocol connectionReuse",
@@ -25,17 +27,31 @@ internal static class LinkRules
             "header seed mtu tti uplinkCapacity downlinkCapacity congestion readBufferSize writeBufferSize cwndMultiplier maxSendingWindow",
         ["http"] = "host path",
         ["quic"] = "security key header",
+        ["hysteria"] = "version auth udpIdleTimeout masquerade congestion up down udphop",
     };
 
     /// <summary>Why the engine cannot serve the fleet's users through a client of an inbound; <c>null</c> if it can.</summary>
     public static string? WhyNoAccount(JsonObject inbound, JsonObject client, ServerEngine engine)
     {
         string protocol = CheckAccess.ProtocolOf(inbound);
-        string key = protocol is "vless" or "vmess" ? "id" : "password";
+        string key = protocol switch
+        {
+            "vless" or "vmess" => "id",
+            "hysteria" => "auth",
+            _ => "password",
+        };
         return protocol switch
         {
-            not ("vless" or "vmess" or "trojan" or "shadowsocks") => "${user} works only with VLESS, VMess, Trojan and Shadowsocks",
+            not ("vless" or "vmess" or "trojan" or "shadowsocks" or "hysteria") =>
+                "${user} works only with VLESS, VMess, Trojan, Shadowsocks and Hysteria2",
+            "hysteria" when !engine.IsXray => "V2Ray has no Hysteria2. Install Xray with 'nexaloak vpn engine install'",
             _ when client.Text(key)?.StartsWith("${", StringComparison.Ordinal) != true => $"${{user}} must be the client's \"{key}\"",
+
+            // Xray's test of the config misses these, and the engine then fails to start.
+            "hysteria" when TransportReader.NetworkOf(inbound) != "hysteria" || SecurityReader.SecurityOf(inbound) != "tls" =>
+                "Hysteria2 needs \"network\": \"hysteria\" and \"security\": \"tls\" in streamSettings",
+            "hysteria" when TransportReader.SalamanderPasswordOf(inbound) is { Length: < MinSalamanderLength } =>
+                $"Salamander needs a password of at least {MinSalamanderLength} characters",
             "shadowsocks" when !engine.IsXray => "V2Ray serves only one Shadowsocks user per port. Use Xray, or another protocol",
             "shadowsocks"
                 when ShadowsocksCiphers.Find(client.Text("method")) is null
@@ -93,6 +109,10 @@ internal static class LinkRules
         {
             { Protocol: "shadowsocks" } and not { Network: "tcp", HeaderType: "", Security: "none", FinalMask: "" } =>
                 "an ss:// link cannot carry a transport or TLS. Remove streamSettings",
+            { Network: "hysteria", Protocol: not "hysteria" } => "the transport 'hysteria' is not supported with another protocol",
+            { Network: "hysteria", Alpn: not ["h3"] } => "it needs HTTP/3. Add \"h3\" to tlsSettings.alpn",
+            { Network: "hysteria", FinalMask: not "" } =>
+                "the only mask that a hysteria2:// link can carry is Salamander, with a password and no other setting",
             { Flow: not "" } and not { Protocol: "vless", Flow: "xtls-rprx-vision" } =>
                 "the only supported flow is VLESS's xtls-rprx-vision",
             { Flow: not "", Encryption: "none" } and not { Network: "tcp", HeaderType: "", Security: not "none" } =>

@@ -49,7 +49,12 @@ internal static class SecurityReader
         {
             Security = "tls",
             ServerName = name,
-            Alpn = server.Network is "ws" or "httpupgrade" ? ["http/1.1"] : alpn,
+            Alpn = server.Network switch
+            {
+                "ws" or "httpupgrade" => ["http/1.1"],
+                "hysteria" when alpn.Count == 0 || alpn.Contains("h3") => ["h3"],
+                _ => alpn,
+            },
         };
 
     // Xray fills missing parts with zeros.

@@ -74,9 +74,18 @@ internal static class TransportReader
             "kcp" => server with { HeaderType = headerType, Seed = settings.Text("seed") ?? "" },
             "quic" => server with { HeaderType = headerType, Mode = settings.Text("security") ?? "", Seed = settings.Text("key") ?? "" },
             "grpc" => WithService(server, settings),
+            "hysteria" when SalamanderPasswordOf(inbound) is { } password => server with { FinalMask = "", SalamanderPassword = password },
             _ => server,
         };
     }
+
+    /// <summary>The password of an inbound's only mask, if that is the Salamander that all Hysteria2 clients have.</summary>
+    public static string? SalamanderPasswordOf(JsonObject inbound) =>
+        (StreamOf(inbound)["finalmask"] as JsonObject)?["udp"] is JsonArray and [JsonObject mask]
+        && "salamander".Equals(mask.Text("type"), StringComparison.OrdinalIgnoreCase)
+        && mask["settings"] is JsonObject { Count: 1 } settings
+            ? settings.Text("password")
+            : null;
 
     private static ClientServer WithRequest(ClientServer server, JsonObject request) =>
         server with

@@ -5,6 +5,8 @@ namespace NexaLoak.Orchestrator.Features.Users.Links;
 /// <summary>Writes an entry as an outbound for Xray or V2Ray. Pure functions.</summary>
 internal static class XrayOutbound
 {
+    private const int HysteriaVersion = 2;
+
     /// <summary>The whole outbound.</summary>
     public static JsonObject Of(ClientServer server, string tag)
     {
@@ -15,7 +17,7 @@ internal static class XrayOutbound
             ["settings"] = Settings(server),
             ["streamSettings"] = Stream(server),
         };
-        if (server.IsSingle && server.Flow.Length == 0 && server.Network != "xhttp")
+        if (server.IsSingle && server.Flow.Length == 0 && server.Network is not ("xhttp" or "hysteria"))
         {
             outbound["mux"] = new JsonObject { ["enabled"] = true, ["concurrency"] = 8 };
         }
@@ -23,10 +25,15 @@ internal static class XrayOutbound
         return outbound;
     }
 
-    /// <summary>The address and the credentials.</summary>
+    /// <summary>The address, and the credentials unless the transport has them.</summary>
     public static JsonObject Settings(ClientServer server)
     {
         var place = new JsonObject { ["address"] = server.Host, ["port"] = server.Port };
+        if (server.Protocol == "hysteria")
+        {
+            return place.With("version", HysteriaVersion);
+        }
+
         if (server.Protocol is "trojan" or "shadowsocks")
         {
             return new JsonObject { ["servers"] = new JsonArray(place.With("password", server.Id).With("method", server.Cipher)) };
@@ -54,7 +61,8 @@ internal static class XrayOutbound
             ["shortId"] = server.ShortId,
         };
 
-    private static JsonObject Stream(ClientServer server)
+    /// <summary>The value of <c>streamSettings</c>.</summary>
+    public static JsonObject Stream(ClientServer server)
     {
         JsonObject? security = server.Security switch
         {
@@ -65,8 +73,20 @@ internal static class XrayOutbound
         return new JsonObject { ["network"] = server.Network, ["security"] = server.Security }
             .With($"{server.Security}Settings", security)
             .With($"{server.Network}Settings", Transport(server))
-            .With("finalmask", Parse(server.FinalMask));
+            .With("finalmask", server.SalamanderPassword.Length > 0 ? Salamander(server.SalamanderPassword) : Parse(server.FinalMask));
     }
+
+    private static JsonObject Salamander(string password) =>
+        new()
+        {
+            ["udp"] = new JsonArray(
+                new JsonObject
+                {
+                    ["type"] = "salamander",
+                    ["settings"] = new JsonObject { ["password"] = password },
+                }
+            ),
+        };
 
     private static JsonObject? Transport(ClientServer server)
     {
@@ -98,6 +118,7 @@ internal static class XrayOutbound
                 .With("authority", server.RequestHost)
                 .With("multiMode", server.Mode == "multi" ? JsonValue.Create(true) : null),
             "http" => settings.With("path", server.Path).With("host", hosts),
+            "hysteria" => settings.With("version", HysteriaVersion).With("auth", server.Id),
             "kcp" => settings.With("header", header).With("seed", server.Seed),
             "quic" => settings.With("header", header).With("security", server.Mode).With("key", server.Seed),
             _ => null,

@@ -149,7 +149,8 @@ internal sealed partial class DocumentRules(string source, string text, JsonLine
             case JsonValueKind.String when Placeholders.In(value.GetString()!).FirstOrDefault(name => Placeholders.GroupIn(name) is not null) is { } user
                 && (value.GetString() != $"${{{user}}}" || !Client().IsMatch(path)):
                 throw Error(
-                    path, $"${{{user}}} stands for the fleet's users. Write it only as the whole id or password of an inbound's client.");
+                    path,
+                    $"${{{user}}} stands for the fleet's users. Write it only as the whole id, password or auth of an inbound's client.");
         }
     }
 
@@ -165,7 +166,7 @@ internal sealed partial class DocumentRules(string source, string text, JsonLine
         _ => [],
     };
 
-    [GeneratedRegex(@"\A\$\.inbounds\[\d+\]\.settings\.(clients|users)\[\d+\]\.(id|password)\z", RegexOptions.IgnoreCase)]
+    [GeneratedRegex(@"\A\$\.inbounds\[\d+\]\.settings\.(clients|users)\[\d+\]\.(id|password|auth)\z", RegexOptions.IgnoreCase)]
     private static partial Regex Client();
 
     private OperatorException Error(string path, string causeAndRemedy) => new($"{source} line {lines.Find(path)}, {path}: {causeAndRemedy}");

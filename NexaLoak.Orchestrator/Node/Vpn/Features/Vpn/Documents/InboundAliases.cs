@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
+using NexaLoak.Orchestrator.Fleet.Vpn;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Documents;
 
@@ -20,7 +21,8 @@ internal static class InboundAliases
             }
 
             string protocol = CheckAccess.ProtocolOf(inbound);
-            if (protocol is not ("vless" or "vmess" or "trojan" or "shadowsocks") || inbound["settings"] is not JsonObject settings)
+            bool hasClients = protocol is "vless" or "vmess" or "trojan" or "shadowsocks" || HysteriaInbounds.IsForUsers(inbound);
+            if (!hasClients || inbound["settings"] is not JsonObject settings)
             {
                 continue;
             }

@@ -29,6 +29,12 @@ internal static class EngineKinds
         {
             throw OperatorException.Invalid($"{engine.Name} has no REALITY. Install Xray with 'nexaloak vpn engine install'.");
         }
+
+        // V2Ray refuses it too, as an "unknown config id".
+        if (engine.Kind is EngineKind.V2Ray && configuration.Contains("\"protocol\": \"hysteria\"", StringComparison.OrdinalIgnoreCase))
+        {
+            throw OperatorException.Invalid($"{engine.Name} has no Hysteria2. Install Xray with 'nexaloak vpn engine install'.");
+        }
     }
 
     /// <summary>Records in a config which kind it is for.</summary>

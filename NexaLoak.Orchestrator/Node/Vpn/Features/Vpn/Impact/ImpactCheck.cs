@@ -66,8 +66,13 @@ internal sealed class ImpactCheck(
     {
         AccessSetup after = Latest(fleet) with { Engine = configurator.EngineNamed(engine) };
         IEnumerable<OfferedLink> links = AccessOffer.Of(after)?.Inbounds.SelectMany(inbound => inbound) ?? [];
-        return !after.Engine.IsXray && links.Any(link => link.Server?.Security == "reality")
-            ? throw new OperatorException("V2Ray has no REALITY, which the VPN config uses. First run 'nexaloak vpn preset tls'.")
+        string? missing =
+            after.Engine.IsXray ? null
+            : links.Any(link => link.Server?.Security == "reality") ? "REALITY"
+            : HysteriaInbounds.Without(after.Template) != after.Template ? "Hysteria2"
+            : null;
+        return missing is not null
+            ? throw new OperatorException($"V2Ray has no {missing}, which the VPN config uses. First run 'nexaloak vpn preset tls'.")
             : Require(Stable(fleet), after, force);
     }
 

@@ -64,6 +64,7 @@ internal sealed record OfferedLink(string Inbound, string Group, ClientServer? S
             : own.RequestHost.Length > 0 && held.RequestHost != own.RequestHost ? "Host header"
             : held.Alpn.Count > 0 && own.Alpn.Count > 0 && !held.Alpn.Intersect(own.Alpn).Any() ? "ALPN"
             : held.Mode != own.Mode && !acceptsAnyMode ? "mode"
+            : held.SalamanderPassword != own.SalamanderPassword ? "obfuscation"
             : (held.Seed, held.FinalMask, held.Extra) != (own.Seed, own.FinalMask, own.Extra) ? "transport configuration"
             : null;
         return changed is null ? null : $"its {changed} changes";

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Merging;
 
@@ -17,6 +18,9 @@ internal static class CheckAccess
     private const string LivenessTag = "nexaloak-liveness";
     private const string EchoTag = "nexaloak-echo";
     private const int UuidBytes = 16;
+
+    // The check knows only the engine's config, which has no "nexaloak" options. The engines ignore unknown keys.
+    private const string ReserveKey = "nexaloakReserve";
 
     private static readonly string[] CopiedKeys = ["flow", "level", "alterId", "method"];
 
@@ -45,6 +49,10 @@ internal static class CheckAccess
         foreach (JsonObject inbound in UserInbounds(root))
         {
             AddUser(inbound, user);
+            if (FleetOptions.IsReserve(inbound))
+            {
+                inbound[ReserveKey] = true;
+            }
         }
 
         root.Items("inbounds")
@@ -90,6 +98,9 @@ internal static class CheckAccess
                 && inbound.Text("listen")?.StartsWith("@nexaloak-", StringComparison.Ordinal) != true
             );
 
+    /// <summary>Whether an inbound of a merged configuration is a reserve.</summary>
+    public static bool IsReserve(JsonObject inbound) => inbound.ContainsKey(ReserveKey);
+
     /// <summary>The check user's entry in an inbound; <c>null</c> if it has none.</summary>
     public static JsonObject? Find(JsonObject inbound, string user) =>
         inbound["settings"] is JsonObject settings && CredentialKey(inbound) is { } key
@@ -124,6 +135,9 @@ internal static class CheckAccess
             "vless" or "vmess" => "id",
             "trojan" => "password",
             "shadowsocks" when (inbound["settings"] as JsonObject)?["nexaloakUsers"]?[0]?["method"] is not null => "password",
+
+            // With any client, Xray ignores the one password in hysteriaSettings.
+            "hysteria" when (inbound["settings"] as JsonObject)?["nexaloakUsers"] is not null => "auth",
             _ => null,
         };
 

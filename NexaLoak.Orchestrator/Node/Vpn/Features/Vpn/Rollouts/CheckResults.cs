@@ -18,7 +18,10 @@ internal sealed record CheckResults(string PortFailure, IReadOnlyList<EndToEndRe
     public bool IsBroken =>
         PortFailure.Length > 0
         || AllFail(target => target.Contains("://", StringComparison.Ordinal))
-        || AllFail(target => target == CheckResult.Certificate);
+        || (
+            AllFail(target => target == CheckResult.Certificate)
+            && Requests.Any(request => request is { Target: CheckResult.Certificate, IsAdvisory: false })
+        );
 
     /// <summary>The checks that passed.</summary>
     public IEnumerable<string> Passed =>

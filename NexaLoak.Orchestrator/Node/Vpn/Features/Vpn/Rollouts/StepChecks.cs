@@ -73,6 +73,7 @@ internal sealed class StepChecks(
             .. from link in held.Inbounds.Select(inbound => inbound[0]).DistinctBy(link => link.Inbound)
             where
                 link.Server is { HasFixedHost: false }
+                && !(link.Server.Protocol == "hysteria" && configurator.IsPrivate(fleet))
                 && next.Inbounds.Any(inbound => inbound[0].WhyRejected(link.Server, candidate.Names) is null)
             select link.Server! with
             {
