@@ -90,6 +90,10 @@ internal sealed record FleetUsers
     /// <summary>The same, one by one.</summary>
     public IEnumerable<KeyValuePair<string, ServedUser>> EnumerateServed(long nowUnixMs) => Users.Values.SelectMany(user => ServedAs(user, nowUnixMs));
 
+    /// <summary>Whether <see cref="Served"/> has a label.</summary>
+    public bool Serves(string label, long nowUnixMs) =>
+        ServedAs(ByNumber.GetValueOrDefault(NumberIn(label)), nowUnixMs).Any(served => served.Key == label);
+
     /// <summary>How <see cref="Served"/> differs from that of another version and time. A label that has gone has no user.</summary>
     public IEnumerable<(string Label, ServedUser? Added)> AccessChangesSince(FleetUsers known, long knownUnixMs, long nowUnixMs)
     {

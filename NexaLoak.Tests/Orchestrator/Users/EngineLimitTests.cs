@@ -315,7 +315,7 @@ public sealed class EngineLimitTests
     }
 
     // Sends a packet from each caller, and returns the marks of the packets that have reached the site since the last call.
-    private static byte[] Arrivals(UdpClient site, params (UdpClient Socket, byte Mark)[] callers)
+    internal static byte[] Arrivals(UdpClient site, params (UdpClient Socket, byte Mark)[] callers)
     {
         List<byte> marks = [];
         for (IPEndPoint? sender = null; site.Available > 0; )

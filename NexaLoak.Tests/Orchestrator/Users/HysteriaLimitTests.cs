@@ -1,6 +1,10 @@
+using System.Net;
 using System.Net.NetworkInformation;
+using System.Net.Sockets;
 using System.Runtime.Versioning;
+using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Fleet.Users;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Users;
@@ -53,6 +57,36 @@ public sealed class HysteriaLimitTests
         }
 
         Assert.That(await download, Is.False);
+    }
+
+    [Test]
+    public async Task A_session_that_sends_only_UDP_is_listed_and_ends_with_its_address([Values] bool usesDataPlane)
+    {
+        using var site = new UdpClient(new IPEndPoint(IPAddress.Loopback, 0));
+        await using var engine = LimitedEngine.Of(EngineKind.Xray, usesDataPlane);
+        await engine.StartAsync(Inbound(""), ((IPEndPoint)site.Client.LocalEndPoint!).Port);
+        await engine.Running.FollowAsync(LimitedEngine.Users, CancellationToken.None);
+        using var first = new UdpClient("127.0.0.1", await engine.StartAppAsync(1, 11));
+        using var other = new UdpClient("127.0.0.1", await engine.StartAppAsync(2, 12));
+        await Eventually.Holds(() => EngineLimitTests.Arrivals(site, (first, 1), (other, 2)).Distinct().Count() == 2, "both call");
+
+        IReadOnlyList<OnlineUser> online = await engine.Running.ListOnlineAsync(CancellationToken.None);
+        Assert.That(
+            online.Select(user => $"{FleetUsers.NumberIn(user.Label)} {user.Address} {LimitedEngine.Users.Serves(user.Label, 0)}"),
+            Is.EquivalentTo(["1 127.0.0.11 True", "2 127.0.0.12 True"])
+        );
+
+        int inRow = 0;
+        await Eventually.Holds(
+            () =>
+            {
+                engine.Sessions.DropUdpFrom([IPAddress.Parse("127.0.0.11")]);
+                byte[] arrived = EngineLimitTests.Arrivals(site, (first, 1), (other, 2));
+                inRow = arrived.Contains((byte)1) ? 0 : inRow + arrived.Length;
+                return inRow >= 100;
+            },
+            "only the other address's packets arrive"
+        );
     }
 
     private static string Inbound(string mask) =>

@@ -113,7 +113,7 @@ public sealed class InboundLinkTests
         ];
 
         Assert.That(inbound.Link.Detail, Is.EqualTo("hysteria2, udp, tls, salamander, port 443, reserve"));
-        Assert.That((inbound.Xray.Works, inbound.Quota.Works, inbound.Disconnect.Works), Is.EqualTo((true, true, true)));
+        Assert.That((VpnFeature[])[inbound.Xray, inbound.Quota, inbound.Devices, inbound.Disconnect], Has.All.Property("Works").True);
     }
 
     [Test]

@@ -58,6 +58,17 @@ public sealed class UdpSessionTests
         Assert.That(sessions.Blocked(TimeSpan.FromMinutes(1)), Is.Empty);
     }
 
+    [Test]
+    public void An_address_is_blocked_on_all_ports_until_its_connections_have_timed_out()
+    {
+        var sessions = new UdpSessions();
+
+        sessions.Block([IPAddress.Parse("192.0.2.7")], TimeSpan.Zero);
+
+        Assert.That(sessions.Blocked(TimeSpan.FromSeconds(40)), Is.EqualTo([IPEndPoint.Parse("192.0.2.7:0")]));
+        Assert.That(sessions.Blocked(TimeSpan.FromMinutes(1)), Is.Empty);
+    }
+
     [TestCase("127.0.0.1", "127.0.0.1", 0)]
     [TestCase("::", "127.0.0.1", 254)]
     [TestCase("::1", "::1", UdpFilter.MaxSources - 1)]

@@ -36,10 +36,11 @@ internal static partial class UdpFilter
         XorX = 0xAC,
     }
 
-    /// <summary>Replaces the socket's filter.</summary>
+    /// <summary>Replaces the socket's filter. Port 0 stands for all ports of an address.</summary>
     /// <exception cref="Win32Exception">The kernel refuses it.</exception>
     public static unsafe void Set(SafeFileHandle socket, IEnumerable<IPEndPoint> sources)
     {
+        ILookup<bool, IPEndPoint> hasPort = sources.ToLookup(source => source.Port > 0);
         List<ulong> program =
         [
             Encode(Op.LoadHalf, 0), // the source port
@@ -50,18 +51,12 @@ internal static partial class UdpFilter
             Encode(Op.LoadWord, IpHeader + 12), // the IPv4 source
             Encode(Op.Jump, 1),
             Encode(Op.LoadWord, IpHeader + 20), // the end of the IPv6 source
-            Encode(Op.XorX, 0),
             Encode(Op.And, KeyMask),
+            .. DropAny(hasPort[false]),
+            Encode(Op.XorX, 0),
+            .. DropAny(hasPort[true]),
+            Encode(Op.Return, uint.MaxValue),
         ];
-
-        // A conditional jump skips at most 255 instructions, so each group has its own "drop".
-        foreach (IPEndPoint[] group in sources.Chunk(byte.MaxValue))
-        {
-            program.AddRange(group.Select((source, i) => Encode(Op.JumpIfEqual, KeyOf(source), (byte)(group.Length - i))));
-            program.AddRange([Encode(Op.Jump, 1), Encode(Op.Return, 0)]);
-        }
-
-        program.Add(Encode(Op.Return, uint.MaxValue));
         fixed (ulong* first = CollectionsMarshal.AsSpan(program))
         {
             if (SetOption(socket, SocketLevel, AttachFilter, [program.Count, (nint)first], 2 * nint.Size) != 0)
@@ -70,6 +65,16 @@ internal static partial class UdpFilter
             }
         }
     }
+
+    // A conditional jump skips at most 255 instructions, so each group has its own "drop".
+    private static IEnumerable<ulong> DropAny(IEnumerable<IPEndPoint> sources) =>
+        sources
+            .Chunk(byte.MaxValue)
+            .SelectMany(group =>
+                group
+                    .Select((source, i) => Encode(Op.JumpIfEqual, KeyOf(source), (byte)(group.Length - i)))
+                    .Concat([Encode(Op.Jump, 1), Encode(Op.Return, 0)])
+            );
 
     // struct sock_filter on a little-endian machine.
     private static ulong Encode(Op op, uint operand, byte skip = 0) => (ulong)op | ((ulong)skip << 16) | ((ulong)operand << 32);

@@ -103,6 +103,16 @@ internal sealed class ChildConnections : IEngineConnections
     }
 
     /// <inheritdoc/>
+    public void DropUdpFrom(IReadOnlyCollection<IPAddress> addresses)
+    {
+        lock (_gate)
+        {
+            _udp.Block(addresses, Now);
+            UpdateFilter();
+        }
+    }
+
+    /// <inheritdoc/>
     public IReadOnlyList<DeviceUse> DevicesOf(Func<ulong, bool> isMeant)
     {
         lock (_gate)
@@ -209,7 +219,7 @@ internal sealed class ChildConnections : IEngineConnections
             {
                 Schedule(TimeSpan.Zero);
             }
-            else if (!_entries.IsEmpty || !_owners.IsEmpty || _udp.Known.Count > 0 || _requests.Users.Any())
+            else if (!_entries.IsEmpty || !_owners.IsEmpty || _udp.Known.Count > 0 || _filtered.Count > 0 || _requests.Users.Any())
             {
                 Schedule(_entries.IsEmpty && _filtered.Count == 0 ? CleanupInterval : BatchDelay);
             }

@@ -58,6 +58,17 @@ internal sealed class DataPlaneConnections(DataPlaneClient dataPlane) : IEngineC
         return (reply.EndedConnections, reply.SharedConnections);
     }
 
+    /// <inheritdoc/>
+    public void DropUdpFrom(IReadOnlyCollection<IPAddress> addresses) =>
+        dataPlane.Send(
+            new DataPlaneRequest
+            {
+                Action = DataPlaneAction.EndConnections,
+                Program = DataPlaneClient.Engine,
+                DroppedAddresses = { addresses.Select(address => address.ToString()) },
+            }
+        );
+
     private static IEnumerable<UserConnection> ConnectionsIn(DataPlaneReply reply) =>
         reply
             .Connections.Select(client => new UserConnection(client.Value, IPEndPoint.Parse(client.Key)))

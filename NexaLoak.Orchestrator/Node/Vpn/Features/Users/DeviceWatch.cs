@@ -1,4 +1,5 @@
 using System.Net;
+using Grpc.Core;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Users;
@@ -9,7 +10,8 @@ namespace NexaLoak.Orchestrator.Features.Users;
 
 /// <summary>Tells the fleet from where those users are connected to this server for whom that matters, and ends the connections that the fleet refuses.</summary>
 internal sealed class DeviceWatch(
-    OpenSessions sessions, IRaft raft, FleetState state, FleetProposer proposer, TimeProvider time, ILogger<DeviceWatch> logger)
+    OpenSessions sessions, RunningUsers running, IRaft raft, FleetState state, FleetProposer proposer, TimeProvider time,
+    ILogger<DeviceWatch> logger)
     : Controller(time, logger)
 {
     // A report may get lost, and the fleet forgets those of a server that it does not hear.
@@ -18,6 +20,8 @@ internal sealed class DeviceWatch(
     private readonly Dictionary<ulong, HashSet<uint>> _told = [];
     private readonly HashSet<ulong> _watched = [];
     private readonly DevicePresence _presence = new();
+    private readonly OnlineDevices _online = new();
+    private readonly LingeringUsers _lingering = new();
     private readonly long _start = time.GetTimestamp();
     private FleetUsers _users = FleetUsers.None;
     private long? _fullReportAt;
@@ -27,9 +31,16 @@ internal sealed class DeviceWatch(
     protected override Trigger Trigger => Trigger.Every(DevicePresence.Interval).WhenAgreed(state, Command.KindOneofCase.ReportDevices);
 
     /// <inheritdoc/>
-    protected override Task ReconcileAsync(CancellationToken cancellationToken)
+    protected override async Task ReconcileAsync(CancellationToken cancellationToken)
     {
         sessions.EndRevoked();
+        IReadOnlyList<OnlineUser> online = await ListOnlineAsync(cancellationToken);
+        if (running.Applied is { } applied)
+        {
+            long now = Time.GetUtcNow().ToUnixTimeMilliseconds();
+            sessions.DropUdpFrom(_lingering.Update(online, label => applied.Serves(label, now), Time.GetElapsedTime(_start)));
+        }
+
         if (sessions.TakeError() is { } error)
         {
             Health.ReportTransient(error);
@@ -48,9 +59,12 @@ internal sealed class DeviceWatch(
         // An app tests its direct and its forwarded links at once, so an entry server's address would count as a second device.
         IPAddress[] entries = [.. fleet.Nodes.Values.Where(node => fleet.Server(node).Role == ServerRole.Entry)
             .SelectMany(node => (string[])[node.Address, fleet.Bans.MainAddressOf(node)]).Select(IPAddress.Parse)];
-        IEnumerable<DeviceUse> uses = _watched.Count == 0
-            ? []
-            : sessions.DevicesOf(_watched).Where(use => entries.All(entry => DeviceKey.Of(use.User, entry) != use.Device));
+        IEnumerable<DeviceUse> uses = _online
+            .Update(
+                _watched.Count == 0 ? [] : sessions.DevicesOf(_watched),
+                online.Where(user => _watched.Contains(FleetUsers.NumberIn(user.Label))),
+                Time.GetElapsedTime(_start))
+            .Where(use => entries.All(entry => DeviceKey.Of(use.User, entry) != use.Device));
         (HashSet<(ulong User, uint Device)> reported, HashSet<(ulong, uint)> refused) = _presence.Update(
             uses, _hasCaughtUp ? fleet.Devices.Refused : [], Time.GetElapsedTime(_start));
         bool isAnew = _fullReportAt is not { } last || Time.GetElapsedTime(last) >= Anew;
@@ -62,7 +76,21 @@ internal sealed class DeviceWatch(
 
         Report(reported.GroupBy(one => one.User, one => one.Device).ToDictionary(user => user.Key, user => user.ToHashSet()), isAnew);
         sessions.Refuse(refused);
-        return Task.CompletedTask;
+    }
+
+    // Limits over TCP do not depend on this list.
+    private async Task<IReadOnlyList<OnlineUser>> ListOnlineAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await running.ListOnlineAsync(cancellationToken);
+        }
+        catch (RpcException error)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            Health.ReportTransient(error);
+            return [];
+        }
     }
 
     private void Report(Dictionary<ulong, HashSet<uint>> present, bool isAnew)

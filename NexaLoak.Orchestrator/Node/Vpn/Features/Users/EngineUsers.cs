@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text.Json.Nodes;
 using Google.Protobuf;
 using Grpc.Core;
@@ -5,14 +6,22 @@ using Grpc.Net.Client;
 using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
+using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.Users;
 
-/// <summary>Changes the users of an engine that runs.</summary>
+/// <summary>Changes and lists the users of an engine that runs.</summary>
 internal sealed class EngineUsers : IDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+
+    private static readonly Method<OnlineUsersRequest, OnlineUsersResponse> ListOnline = new(
+        MethodType.Unary,
+        "xray.app.stats.command.StatsService",
+        "GetUsersStats",
+        Marshallers.Create(request => request.ToByteArray(), OnlineUsersRequest.Parser.ParseFrom),
+        Marshallers.Create(response => response.ToByteArray(), OnlineUsersResponse.Parser.ParseFrom));
 
     private readonly GrpcChannel _channel;
     private readonly HandlerService.HandlerServiceClient _client;
@@ -23,7 +32,10 @@ internal sealed class EngineUsers : IDisposable
     public EngineUsers(EngineKind kind, string socket)
     {
         _types = kind is EngineKind.Xray ? "xray." : "v2ray.core.";
-        _channel = GrpcChannel.ForAddress("http://engine", new GrpcChannelOptions { HttpHandler = LocalSocket.HandlerFor(socket), DisposeHttpClient = true });
+        _channel = GrpcChannel.ForAddress("http://engine", new GrpcChannelOptions
+        {
+            HttpHandler = LocalSocket.HandlerFor(socket), DisposeHttpClient = true, MaxReceiveMessageSize = null,
+        });
         _client = new HandlerService.HandlerServiceClient(_channel);
     }
 
@@ -47,6 +59,30 @@ internal sealed class EngineUsers : IDisposable
         catch (RpcException refusal) when (refusal.Status.Detail.Contains(change.Seat is null ? "not found" : "already exists", StringComparison.OrdinalIgnoreCase))
         {
             // It is as it should be.
+        }
+    }
+
+    /// <summary>The fleet's users who have open requests; none if the engine is not running, or is too old to list them.</summary>
+    /// <exception cref="RpcException">The engine does not answer.</exception>
+    public async Task<IReadOnlyList<OnlineUser>> ListOnlineAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            var options = new CallOptions(deadline: DateTime.UtcNow + Patience, cancellationToken: cancellationToken);
+            OnlineUsersResponse online = await _channel.CreateCallInvoker().AsyncUnaryCall(ListOnline, null, options, new());
+            return
+            [
+                .. from user in online.Users
+                   where FleetUsers.NumberIn(user.Email) > 0
+                   from source in user.Ips
+                   let address = IPAddress.TryParse(source.Ip, out IPAddress? parsed) ? parsed : null
+                   where address is not null
+                   select new OnlineUser(user.Email, address),
+            ];
+        }
+        catch (RpcException error) when (error.StatusCode is StatusCode.Unavailable or StatusCode.Unimplemented)
+        {
+            return [];
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Net;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.Users;
@@ -11,6 +12,9 @@ internal interface IEngineConnections
     /// <summary>Ends connections that <see cref="Find"/> has returned.</summary>
     /// <returns>How many sockets were closed, and how many of them may have carried other connections too.</returns>
     (int Ended, int Shared) Disconnect(IReadOnlyCollection<UserConnection> connections);
+
+    /// <summary>Drops the UDP packets from all ports of these addresses, until their QUIC connections have timed out.</summary>
+    void DropUdpFrom(IReadOnlyCollection<IPAddress> addresses);
 
     /// <summary>The devices of some users that are connected, or have just made a request.</summary>
     IReadOnlyList<DeviceUse> DevicesOf(Func<ulong, bool> isMeant);

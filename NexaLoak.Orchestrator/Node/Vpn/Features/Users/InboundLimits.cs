@@ -63,7 +63,12 @@ internal sealed record InboundLimits(string? Quota, string? Devices, string? Dis
     {
         if (path.IsUdp)
         {
-            return AllHold with { Devices = "Over UDP, a device counts only while it makes new requests. Use a transport over TCP." };
+            return path.Network == "hysteria" && !InboundPath.HasPublicAddress(path.Inbound)
+                ? AllHold
+                : AllHold with
+                {
+                    Devices = "Over UDP, a device counts only while it makes new requests. Use a transport over TCP.",
+                };
         }
 
         if (path.Network == "domainsocket" || path.Listeners.Any(InboundPath.IsUnix))

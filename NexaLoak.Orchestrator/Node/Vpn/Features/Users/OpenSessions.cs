@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.ComponentModel;
+using System.Net;
 using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Orchestrator.Protos;
 
@@ -89,6 +90,24 @@ internal sealed partial class OpenSessions(TimeProvider time, ILogger<OpenSessio
         }
     }
 
+    /// <summary>Ends all connections over UDP from these addresses, whoever owns them.</summary>
+    public void DropUdpFrom(IReadOnlyCollection<IPAddress> addresses)
+    {
+        try
+        {
+            if (addresses.Count > 0 && _connections is { } connections)
+            {
+                connections.DropUdpFrom(addresses);
+                LogDropped(addresses.Count);
+            }
+        }
+        catch (Exception error) when (error is Win32Exception or IOException or UnauthorizedAccessException or OperatorException)
+        {
+            Volatile.Write(ref _error, error);
+            LogNotEnded(error.Message);
+        }
+    }
+
     private IReadOnlyList<UserConnection> End(Func<UserConnection, bool> isMeant)
     {
         IReadOnlyList<UserConnection> meant = [];
@@ -123,6 +142,10 @@ internal sealed partial class OpenSessions(TimeProvider time, ILogger<OpenSessio
     [LoggerMessage(
         LogLevel.Warning, "{Count} of the closed connections came through a proxy, and may have carried other users, who must reconnect.")]
     private partial void LogShared(int count);
+
+    [LoggerMessage(
+        LogLevel.Warning, "Dropping UDP from {Count} addresses for 45 s, because users without access are still connected from there.")]
+    private partial void LogDropped(int count);
 
     [LoggerMessage(LogLevel.Warning, "Failed to close the connections of users who no longer have access: {Reason}")]
     private partial void LogNotEnded(string reason);

@@ -23,6 +23,7 @@ internal sealed partial class RunningUsers(VpnSettings settings, VpnSite site, I
     private (DateTime Written, long Length) _file;
     private JsonObject _root = [];
     private string _told = "";
+    private volatile bool _listsOnline;
 
     /// <summary>The users that the engine has; <c>null</c> after a failed update.</summary>
     public FleetUsers? Applied => _done;
@@ -46,6 +47,7 @@ internal sealed partial class RunningUsers(VpnSettings settings, VpnSite site, I
             FleetUsers? known = _file == FileVersion() ? _done : null;
             _done = null;
             _root = known is null ? UserLists.Read(UserLists.ReadFile(host.File)) : _root;
+            _listsOnline = EngineApi.ListsOnlineUsers(_root);
             UserSeat[][] inbounds = [.. UserSeat.In(_root).GroupBy(seat => seat.Inbound).Select(inbound => inbound.ToArray())];
             UserChange[] changes =
             [
@@ -69,6 +71,19 @@ internal sealed partial class RunningUsers(VpnSettings settings, VpnSite site, I
                 LogNotChanged(host.File, error.Message);
             }
         }
+    }
+
+    /// <summary>The users who have open requests; none unless the config has Hysteria2. Thread-safe.</summary>
+    /// <exception cref="RpcException">The engine does not answer.</exception>
+    public async Task<IReadOnlyList<OnlineUser>> ListOnlineAsync(CancellationToken cancellationToken)
+    {
+        if (!_listsOnline)
+        {
+            return [];
+        }
+
+        using var engine = new EngineUsers(EngineKind.Xray, site.UsersSocket);
+        return await engine.ListOnlineAsync(cancellationToken);
     }
 
     private static IEnumerable<UserChange> Removals(UserSeat[][] inbounds, string label) =>

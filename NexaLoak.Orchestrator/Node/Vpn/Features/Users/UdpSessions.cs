@@ -19,6 +19,7 @@ internal sealed class UdpSessions
     private static readonly TimeSpan ConnectionBlock = TimeSpan.FromSeconds(45);
 
     private readonly Dictionary<UserConnection, Session> _sessions = [];
+    private readonly Dictionary<IPAddress, TimeSpan> _addresses = [];
     private Dictionary<ulong, (long Update, bool IsUdp)> _sockets = [];
     private long _update;
 
@@ -41,6 +42,11 @@ internal sealed class UdpSessions
                 ?? (_sessions[entry.Connection] = new Session(entry.IsDatagram));
             session.Updates.UnionWith([_update - 1, _update, _update + 1]);
             session.AliveAt = now;
+        }
+
+        foreach ((IPAddress address, _) in _addresses.Where(block => block.Value <= now))
+        {
+            _addresses.Remove(address);
         }
 
         HashSet<(long, bool)> open = [.. _sockets.Values];
@@ -70,14 +76,28 @@ internal sealed class UdpSessions
         return count;
     }
 
-    /// <summary>The sources to drop. If there are too many, those that were alive last.</summary>
+    /// <summary>Blocks all ports of some addresses.</summary>
+    public void Block(IEnumerable<IPAddress> addresses, TimeSpan now)
+    {
+        foreach (IPAddress address in addresses)
+        {
+            _addresses[address] = now + ConnectionBlock;
+        }
+    }
+
+    /// <summary>The sources to drop, with port 0 for all ports. If there are too many sessions, those that were alive last.</summary>
     public HashSet<IPEndPoint> Blocked(TimeSpan now) =>
         [
-            .. _sessions
-                .Where(session => session.Value.BlockedUntil > now)
-                .OrderByDescending(session => session.Value.AliveAt)
-                .Take(UdpFilter.MaxSources)
-                .Select(session => session.Key.Client),
+            .. _addresses
+                .Where(block => block.Value > now)
+                .Select(block => new IPEndPoint(block.Key, 0))
+                .Concat(
+                    _sessions
+                        .Where(session => session.Value.BlockedUntil > now && session.Key.Client.Port > 0)
+                        .OrderByDescending(session => session.Value.AliveAt)
+                        .Select(session => session.Key.Client)
+                )
+                .Take(UdpFilter.MaxSources),
         ];
 
     private sealed class Session(bool isDatagram)

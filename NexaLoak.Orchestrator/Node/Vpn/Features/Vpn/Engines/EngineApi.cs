@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
+using NexaLoak.Orchestrator.Fleet.Vpn;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Engines;
 
@@ -14,7 +15,10 @@ internal static class EngineApi
     public static bool IsOpenIn(string file) =>
         File.Exists(file) && File.ReadLines(file).Any(line => line.Contains($"\"{Inbound}\"", StringComparison.Ordinal));
 
-    /// <summary>Adds that to a configuration.</summary>
+    /// <summary>Whether the engine of a configuration lists who has open requests. With Hysteria2, no socket shows that.</summary>
+    public static bool ListsOnlineUsers(JsonObject root) => root.Items("inbounds").Any(HysteriaInbounds.IsForUsers);
+
+    /// <summary>Adds the socket to a configuration.</summary>
     public static void Open(JsonObject root, string socket)
     {
         JsonObject api = root.Part("api");
@@ -26,10 +30,15 @@ internal static class EngineApi
         }
 
         root.Part("stats");
+        bool listsOnline = ListsOnlineUsers(root);
         foreach (string level in LevelsIn(root))
         {
             JsonObject policy = root.Part("policy").Part("levels").Part(level);
             (policy["statsUserUplink"], policy["statsUserDownlink"]) = (true, true);
+            if (listsOnline)
+            {
+                policy["statsUserOnline"] = true;
+            }
         }
 
         root.Items("inbounds").Add((JsonNode)new JsonObject

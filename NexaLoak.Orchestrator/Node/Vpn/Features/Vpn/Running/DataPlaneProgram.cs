@@ -69,6 +69,12 @@ internal sealed class DataPlaneProgram : IAsyncDisposable
             return new DataPlaneReply();
         }
 
+        if (request.DroppedAddresses.Count > 0)
+        {
+            _connections.DropUdpFrom([.. request.DroppedAddresses.Select(address => IPAddress.Parse(address))]);
+            return new DataPlaneReply();
+        }
+
         IPEndPoint[] clients = [.. request.Clients.Select(client => IPEndPoint.Parse(client))];
         (int ended, int shared) = _connections.Disconnect(
             request.ClientLabels.Count == 0
