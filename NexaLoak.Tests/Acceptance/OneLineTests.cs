@@ -46,7 +46,8 @@ public sealed class OneLineTests
         await using World world = await World.StartAsync();
         await Releases.PublishNexaLoakAsync(world, await Releases.PublishXrayAsync(world));
         Server server = await world.ServerAsync("n1");
-        await server.RunAsync($"{Empty}\n{Ubuntu2204}\n{OracleFirewall}\n{AddIpv6(1)}");
+        await server.RunAsync($"{Empty}\n{Ubuntu2204}\n{OracleFirewall}");
+        await server.AddIpv6Async("2001:db8:1::1");
         await AssertRefusedAsync(server, "fail on TCP ports 443, 7400, 7401");
         await world.FollowAsync(Page, "open-ports");
 
@@ -54,7 +55,7 @@ public sealed class OneLineTests
 
         Assert.That(printed.TrimEnd().Split('\n')[^2], Does.Contain("█"), "the QR code comes last");
         Assert.That(printed, Does.Contain("This server holds the key of the fleet's CA").And.Not.Contain("no server has"));
-        await WaitForIpv6Async(world, "2001:db8:1::1");
+        await world.WaitForIpv6Async("2001:db8:1::1");
 
         Assert.That(await server.RunAsync("nexaloak secrets list"), Does.Contain("ca-key-on-n1"));
         await server.WaitAsync("test ! -e /etc/nexaloak/cloudflare.token");
@@ -72,7 +73,8 @@ public sealed class OneLineTests
         await Releases.PublishXrayAsync(world);
         await Releases.PublishNexaLoakAsync(world, xrayChecksum: null);
         Server[] servers = await Task.WhenAll(FirstFleet.Servers.Select(world.ServerAsync));
-        await Task.WhenAll(servers.Select((server, index) => server.RunAsync($"{Empty}\n{AddIpv6(index + 1)}")));
+        await Task.WhenAll(servers.Select((server, index) => server.AddIpv6Async($"2001:db8:1::{index + 1}")));
+        await Task.WhenAll(servers.Select(server => server.RunAsync(Empty)));
         await servers[2].RunAsync("apt-get install -qq -y iptables; ip6tables -A INPUT -p tcp -j REJECT");
         Server first = servers[0];
         await first.RunAsync("printf 'ID=ubuntu\\nVERSION_ID=20.04\\n' >/etc/os-release");
@@ -103,7 +105,7 @@ public sealed class OneLineTests
 
         Assert.That(printed, Does.Contain("Voters: n1, n2, n3.").And.Contain("2001:db8:1::3 is left out").And.Contain("This server holds"));
         await FirstFleet.AssertServesAsync(world, subscription, FirstFleet.Servers);
-        await WaitForIpv6Async(world, "2001:db8:1::1", "2001:db8:1::2");
+        await world.WaitForIpv6Async("2001:db8:1::1", "2001:db8:1::2");
     }
 
     /// <summary>Runs the manual's line on <c>n1</c>, and returns the time until a client is served, with the output.</summary>
@@ -117,24 +119,6 @@ public sealed class OneLineTests
         world.Report($"a client is served {elapsed.TotalSeconds:0} s after the line started");
         return (elapsed, printed);
     }
-
-    private static string AddIpv6(int number) =>
-        $"""
-            sysctl -q net.ipv6.conf.eth0.disable_ipv6=0
-            ip address add 2001:db8:1::{number}/64 dev eth0 nodad
-            ip -6 route add default via 2001:db8:1::fe
-            """;
-
-    private static Task<string[]> WaitForIpv6Async(World world, params string[] expected) =>
-        Eventually.UntilAsync(
-            async () =>
-                (await world.RunAsync("dig", "+short", "@203.0.113.254", World.Domain, "AAAA")).Split(
-                    '\n',
-                    StringSplitOptions.RemoveEmptyEntries
-                ),
-            found => found.Order(StringComparer.Ordinal).SequenceEqual(expected),
-            $"DNS has {string.Join(", ", expected)}"
-        );
 
     // The script's temporary directory changes the time of /var/lib.
     private static async Task AssertRefusedAsync(Server server, string cause)

@@ -76,6 +76,13 @@ internal sealed class Server(World world, string name, string address, string im
         _movedTo = publicAddress;
     }
 
+    /// <summary>Gives the machine an IPv6 address in 2001:db8:1::/64, until its next boot.</summary>
+    public Task AddIpv6Async(string ipv6) => RunAsync($"""
+        sysctl -q net.ipv6.conf.eth0.disable_ipv6=0
+        ip address add {ipv6}/64 dev eth0 nodad
+        ip -6 route add default via 2001:db8:1::fe
+        """);
+
     public async Task RebootAsync()
     {
         await RunAsync("touch /run/before-reboot; systemd-run --on-active=1 --timer-property=AccuracySec=100ms systemctl reboot");

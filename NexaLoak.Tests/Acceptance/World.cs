@@ -92,10 +92,10 @@ internal sealed class World : IAsyncDisposable
         return printed.ToString();
     }
 
-    /// <summary>The IPv4 addresses that the world's resolver, which caches nothing, returns for a name, sorted.</summary>
-    public async Task<string[]> ResolveAsync(string name = Domain)
+    /// <summary>The addresses that the world's resolver, which caches nothing, returns for a name, sorted.</summary>
+    public async Task<string[]> ResolveAsync(string name = Domain, string type = "A")
     {
-        string answer = await RunAsync("dig", "+short", "@203.0.113.254", name, "A");
+        string answer = await RunAsync("dig", "+short", "@203.0.113.254", name, type);
         return [.. answer.Split('\n').Where(line => IPAddress.TryParse(line, out _)).Order(StringComparer.Ordinal)];
     }
 
@@ -105,6 +105,10 @@ internal sealed class World : IAsyncDisposable
         string expected = string.Join(' ', machines.Select(CurrentAddressOf).Order(StringComparer.Ordinal));
         return Eventually.UntilAsync(async () => string.Join(' ', await ResolveAsync()), found => found == expected, $"DNS has {expected}");
     }
+
+    /// <summary>Waits until the domain has exactly these IPv6 addresses, which are sorted.</summary>
+    public Task WaitForIpv6Async(params string[] expected) => Eventually.UntilAsync(
+        () => ResolveAsync(type: "AAAA"), found => found.SequenceEqual(expected), $"DNS has {string.Join(", ", expected)}");
 
     /// <summary>Starts a program of the host on the world's network, outside all servers.</summary>
     public ProgramRun Start(params string[] command) => ProgramRun.StartTree(Enter(command));
