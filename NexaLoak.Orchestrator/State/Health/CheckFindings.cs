@@ -44,28 +44,45 @@ internal static class CheckFindings
                 .Select(server => server.Name)
                 .Where(name => !fleet.ChecksOf(name).Results.IsEmpty),
         ];
-        return from name in checking
-            from result in fleet.ChecksOf(name).Results
-            where result.IsFailure && HasLasted(result, nowUnixMs)
-            group (Name: name, Result: result) by result.Target into failures
-            let names = failures.Select(failure => failure.Name).Distinct().ToList()
-            let first = failures.First().Result
-            let isEverywhere = names.Count == checking.Count
-            where isEverywhere || failures.Any(failure => !HasAlternative(fleet.ChecksOf(failure.Name), failure.Result))
-            let place = isEverywhere ? Message.Of("all_servers", $"all servers") : Message.List(names)
-            select new Verdict(
-                VerdictLevel.NeedsYou,
-                first.IsRequest
-                    ? Message.Of(
-                        "target_check_fails",
-                        $"The {first.Fault.StageName:check} check of {first.Target:target} fails on {place:servers}"
-                    )
-                    : Message.Of("check_fails_on", $"The {first.Fault.StageName:check} check fails on {place:servers}"),
-                failures.Min(failure => failure.Result.SinceUnixMs),
-                Message.Of("no_server_leaves", $"No server leaves DNS for this: {first.Fault.Detail:error}."),
-                Message.Join(" ", Remedy(first.Stage, place), SharedCause(first.Stage))
-            );
+        return OfTargets(fleet, nowUnixMs, checking).Concat(OfReserves(fleet, nowUnixMs, checking));
     }
+
+    private static IEnumerable<Verdict> OfTargets(FleetData fleet, long nowUnixMs, List<string> checking) =>
+        from name in checking
+        from result in fleet.ChecksOf(name).Results
+        where result.IsFailure && !IsRequestOfReserve(result) && HasLasted(result, nowUnixMs)
+        group (Name: name, Result: result) by result.Target into failures
+        let names = failures.Select(failure => failure.Name).Distinct().ToList()
+        let first = failures.First().Result
+        let isEverywhere = names.Count == checking.Count
+        where isEverywhere || failures.Any(failure => !HasAlternative(fleet.ChecksOf(failure.Name), failure.Result))
+        let place = isEverywhere ? Message.Of("all_servers", $"all servers") : Message.List(names)
+        select new Verdict(
+            VerdictLevel.NeedsYou,
+            first.IsRequest
+                ? Message.Of(
+                    "target_check_fails",
+                    $"The {first.Fault.StageName:check} check of {first.Target:target} fails on {place:servers}"
+                )
+                : Message.Of("check_fails_on", $"The {first.Fault.StageName:check} check fails on {place:servers}"),
+            failures.Min(failure => failure.Result.SinceUnixMs),
+            Message.Of("no_server_leaves", $"No server leaves DNS for this: {first.Fault.Detail:error}."),
+            Message.Join(" ", Remedy(first.Stage, place), SharedCause(first.Stage))
+        );
+
+    private static IEnumerable<Verdict> OfReserves(FleetData fleet, long nowUnixMs, List<string> checking) =>
+        from name in checking
+        from result in fleet.ChecksOf(name).BlockingFailures(result => IsRequestOfReserve(result) && HasLasted(result, nowUnixMs))
+        group (Name: name, Result: result) by result.Inbound into failures
+        let first = failures.First().Result
+        let place = Message.List([.. failures.Select(failure => failure.Name).Distinct()])
+        select new Verdict(
+            VerdictLevel.NeedsYou,
+            Message.Of("reserve_fails", $"The reserve inbound {failures.Key:inbound} fails on {place:servers}"),
+            failures.Min(failure => failure.Result.SinceUnixMs),
+            Message.Of("no_server_leaves", $"No server leaves DNS for this: {first.Detail:error}."),
+            Remedy(first.Stage, place)
+        );
 
     /// <summary>The fault that a server is down for; <c>null</c> for none, and if an operator has stopped its service.</summary>
     public static CheckFault? FaultOf(FleetData fleet, string server) =>
@@ -103,6 +120,9 @@ internal static class CheckFindings
             : skipped.Count > 0 ? $"unchecked: {string.Join("; ", skipped.Select(result => result.Fault.Detail))}"
             : null;
     }
+
+    // No other request fails in an advisory way.
+    private static bool IsRequestOfReserve(CheckResult result) => result is { IsFailure: true, IsRequest: true, IsAdvisory: true };
 
     private static bool HasLasted(CheckResult failure, long nowUnixMs) => Math.Abs(nowUnixMs - failure.SinceUnixMs) >= GraceMs;
 

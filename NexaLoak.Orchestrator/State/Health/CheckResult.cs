@@ -21,7 +21,7 @@ internal sealed record CheckResult(string Inbound, string Target, CheckStage Sta
     /// <summary>The target of the check of a certificate's chain.</summary>
     public const string Trust = "certificate chain";
 
-    /// <summary>Whether the failure only raises an alert.</summary>
+    /// <summary>Whether the failure only raises an alert: it concerns a reserve inbound, or an untrusted certificate.</summary>
     public bool IsAdvisory { get; init; }
 
     /// <summary>When the certificate expired, if that is the failure; otherwise 0.</summary>

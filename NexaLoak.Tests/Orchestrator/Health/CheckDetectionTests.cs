@@ -117,16 +117,16 @@ internal sealed class CheckDetectionTests
     [Test]
     public async Task A_reserve_that_fails_on_one_server_raises_an_alert_and_removes_nobody()
     {
-        Array.ForEach([1, 2, 3], node => Report(node, Passed, Passed with { Inbound = "reserve" }));
-        Report(4, Passed, Failed with { Inbound = "reserve", IsAdvisory = true });
+        Array.ForEach([1, 2, 3], node => Report(node, Passed, Passed with { Inbound = "udp" }));
+        Report(4, Passed, Failed with { Inbound = "udp", IsAdvisory = true });
 
         await _time.AdvanceSlowlyAsync(LongEnough);
 
         Assert.That(Out, Is.Empty);
-        Assert.That(Alerts, Does.Contain($"The egress check of {First} fails on n4."));
+        Assert.That(Alerts, Does.Contain("The reserve inbound udp fails on n4.").And.Not.Contain("egress check"));
         Assert.That(
             Findings.All(Fleet, View, ServerReview.Fresh(Fleet, View)).Select(finding => finding.Action.Text),
-            Has.One.EqualTo("No server leaves DNS for this: no data comes back from first.test (inbound reserve).")
+            Has.One.EqualTo("No server leaves DNS for this: no data comes back from first.test.")
         );
     }
 
