@@ -62,6 +62,7 @@ public sealed class CdnTests
         ProgramResult added = await ProgramRun.RunAsync("dns", "cdn", Name, "--config", files.Config);
         Assert.That(added.ExitCode, Is.Zero);
         Assert.That(added.Output, Has.One.StartsWith("Warning: Cloudflare's terms forbid VPN"));
+        Assert.That(added.Output, Has.One.StartsWith("Warning: No inbound of the VPN config can use this name"));
         await Eventually.Holds(() => cloud.Records.Any(record => record is { Name: Name, Proxied: true }), "Cloudflare passes requests on to the server");
         Assert.That((await ProgramRun.RunAsync("dns", "cdn", "other.example.com", "--config", files.Config)).Errors,
             Has.Some.Contains($"{Name} is already the CDN name"));

@@ -99,7 +99,8 @@ internal sealed class DnsNameService(
         string? unverified = await check.RequireAsync(requests.Fleet, name, cancellationToken).ConfigureAwait(false);
         await requests.SendAsync(new Command { ProxyName = new ProxyName { Name = name } }, cancellationToken).ConfigureAwait(false);
         IReadOnlyList<string> general = await warnings.ForAsync(name, cancellationToken).ConfigureAwait(false);
-        return new DnsNameResponse(name, "proxied", unverified is null ? general : [.. general, unverified]);
+        string?[] notes = [impacts.WarnOfUnusedCdn(requests.Fleet), .. general, unverified];
+        return new DnsNameResponse(name, "proxied", [.. notes.OfType<string>()]);
     }
 
     private string? WarnOfOwnCertificate(string name) =>

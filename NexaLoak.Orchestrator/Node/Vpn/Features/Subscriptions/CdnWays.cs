@@ -10,6 +10,15 @@ internal static class CdnWays
     private static readonly string[] Networks = ["ws", "httpupgrade", "xhttp"];
     private static readonly int[] Ports = [443, 2053, 2083, 2087, 2096, 8443];
 
+    /// <summary>Why a config offers no way through Cloudflare, and what would.</summary>
+    public static string NoneQualifies { get; } =
+        "No inbound of the VPN config can use this name, so subscriptions gain no entry. Add an inbound with WebSocket, HTTPUpgrade or "
+        + $"XHTTP over ordinary TLS (not REALITY) on one of the ports {string.Join(", ", Ports)}, and set it with 'nexaloak vpn set FILE'.";
+
+    /// <summary>Whether Cloudflare can carry an entry.</summary>
+    public static bool CanCarry(ClientServer way) =>
+        way is { HasFixedHost: false, IsDatagram: false, Security: "tls" } && Networks.Contains(way.Network) && Ports.Contains(way.Port);
+
     /// <summary>Adds them: last, or first when no server is known to be reached otherwise.</summary>
     /// <param name="direct">The direct ways to all servers.</param>
     /// <param name="servers">The servers.</param>
@@ -18,8 +27,7 @@ internal static class CdnWays
     {
         ClientServer[] through = name.Length == 0 ? [] :
         [
-            .. direct.Where(way => !way.HasFixedHost && !way.IsDatagram)
-                .Where(way => way.Security == "tls" && Networks.Contains(way.Network) && Ports.Contains(way.Port))
+            .. direct.Where(CanCarry)
                 .DistinctBy(way => (way.Protocol, way.Network, way.Path, way.Port))
                 .Select(way => way with
                 {
