@@ -37,6 +37,10 @@ internal static class UserDocument
             ["security"] = "tls",
             ["tlsSettings"] = new JsonObject { ["certificates"] = new JsonArray(new JsonObject { ["certificateFile"] = "${tls}", ["keyFile"] = "${tls}" }) },
         };
+
+        // The chaos scenario judges the apps by the 15 s of this mode.
+        document["nexaloak"] ??= new JsonObject();
+        document["nexaloak"]!["failover"] = "fast";
         string file = Path.Combine(folder, TemplateFile);
         await File.WriteAllTextAsync(file, document.ToJsonString(), cancellationToken);
         await ScenarioContext.CommandAsync(cancellationToken, "vpn", "set", file, "--config", configuration);

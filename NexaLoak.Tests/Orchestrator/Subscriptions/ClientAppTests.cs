@@ -33,11 +33,12 @@ internal sealed partial class ClientAppTests
     private static readonly ClientServer Reality = Tls with { Security = "reality", MinClientVersion = new Version(26, 3, 27) };
 
     [TestCase("v2rayNG/2.3.5|v2rayNG/1.8.29|v2rayN/7.24.8|Happ/3.1.0/ios|Streisand/48|INCY/3.3.6|V2Box 9.8;IOS", SubscriptionForm.Xray)]
-    [TestCase("v2rayNG/1.8.5|v2rayNG|v2rayN/6.23|Shadowrocket/2615|Happy/1|curl/8|Throne/1 (Prefer ClashMeta)|", SubscriptionForm.Links)]
+    [TestCase("v2rayNG/1.8.5|v2rayNG|v2rayN/6.23|Happy/1|curl/8|Throne/1 (Prefer ClashMeta)|", SubscriptionForm.Links)]
     [TestCase("Clash|ClashforWindows/0.20.39|clash-nyanpasu/v1.6.1|ClashMi/1.0|Flowvy/1.2|ClashX Meta/v1.4", SubscriptionForm.Clash)]
     [TestCase("koala-clash/1.0|FlClash X/v0.3|OpenClash|Stash/3.1 Clash/1.9.0|Sparkle/1.6 mihomo/1.19", SubscriptionForm.Clash)]
     [TestCase("Karing/1.2 mihomo/1.19|singbox", SubscriptionForm.SingBox)]
     [TestCase("HiddifyNextX/4.1.1 like ClashMeta|NekoBox/Android/1.4 (Prefer ClashMeta Format)", SubscriptionForm.SingBoxLinks)]
+    [TestCase("Shadowrocket/2615", SubscriptionForm.AnyCoreLinks)]
     [TestCase("Outline/1.15", SubscriptionForm.Outline)]
     public void An_app_gets_the_best_format_that_it_reads(string agents, SubscriptionForm form) =>
         Assert.That(
@@ -97,7 +98,19 @@ internal sealed partial class ClientAppTests
 
         Assert.That(Uri.UnescapeDataString(lines[0]), Does.EndWith("Use an app with Xray"));
         Assert.That(lines[1..], Is.EqualTo(new[] { ClientLinks.Of(Reality) }));
-        Assert.That(LinkList.ForSingBox([Reality, Tls]), Is.EqualTo(LinkList.Of([Reality, Tls])));
+    }
+
+    [Test]
+    public void The_first_link_is_one_that_the_app_can_use_and_no_reserve()
+    {
+        ClientServer reserve = Tls with { Port = 8443, IsReserve = true };
+        ClientServer[] all = [reserve, Reality, Tls];
+
+        Assert.That(Lines(LinkList.Of(all)), Is.EqualTo(new[] { Reality, Tls, reserve }.Select(ClientLinks.Of)));
+        Assert.That(Lines(LinkList.ForSingBox(all)), Is.EqualTo(new[] { Tls, reserve, Reality }.Select(ClientLinks.Of)));
+        Assert.That(Lines(LinkList.ForAnyCore(all)), Is.EqualTo(new[] { Tls, reserve, Reality }.Select(ClientLinks.Of)));
+
+        static string[] Lines(string list) => Encoding.UTF8.GetString(Convert.FromBase64String(list)).Split('\n');
     }
 
     [TestCase("Happ/3.1.0/Android/17401234567", "Happ/3.1.0")]

@@ -11,6 +11,7 @@ public sealed class FleetOptionsTests
 {
     [TestCase("'nexaloak': 1", "", "$.nexaloak: this value is invalid. Write an object.")]
     [TestCase("'nexaloak': { 'dirct': [] }", "", "$.nexaloak.dirct: this key is unknown. Use direct")]
+    [TestCase("'nexaloak': { 'failover': true }", "", "Write \"economical\" or \"fast\"")]
     [TestCase("'nexaloak': { 'direct': 'ir' }", "", "a list of at most 2000 strings")]
     [TestCase("'nexaloak': { 'direct': [null] }", "", "a list of at most 2000 strings")]
     [TestCase("'nexaloak': { 'site': { 'port': 70000 } }", "", "$.nexaloak.site.port: this value is invalid")]
@@ -34,6 +35,12 @@ public sealed class FleetOptionsTests
             () => Parse($"'nexaloak': {{ 'direct': ['.ir', '{entry}'] }}", ""),
             Throws.TypeOf<OperatorException>().With.Message.Contains("$.nexaloak.direct[1]: this value is invalid")
         );
+
+    [TestCase("'log': {}", false)]
+    [TestCase("'nexaloak': { 'failover': 'economical' }", false)]
+    [TestCase("'nexaloak': { 'failover': 'fast' }", true)]
+    public void Fast_failover_is_an_option(string top, bool isFast) =>
+        Assert.That(FleetOptions.FailoverOf(Parse(top, "")), Is.EqualTo(isFast ? FailoverMode.Fast : FailoverMode.Economical));
 
     [Test]
     public void The_direct_list_has_a_limit() =>

@@ -28,7 +28,9 @@ public sealed class ClientMatrixTests
     [Long]
     [TestCase("v2ray", "v2ray")]
     [TestCase("v2ray", "xray sing-box")]
+    [TestCase("v2ray", "mihomo")]
     [TestCase("xray", "xray sing-box")]
+    [TestCase("xray", "mihomo")]
     public async Task Every_entry_passes_bytes_until_the_quota_is_used_up_or_the_user_is_removed(string engine, string clientNames)
     {
         Core server = Core.Require(engine);
@@ -114,7 +116,12 @@ public sealed class ClientMatrixTests
             ServerEngine.Of(Enum.Parse<EngineKind>(engine, ignoreCase: true), version)
         );
         DirectSites direct = DirectSites.In(root);
-        var handout = new Handout([.. servers.Select(ClientLinks.Of)], XrayProfile.Of(servers, direct), SingBoxProfile.Of(servers, direct));
+        var handout = new Handout(
+            [.. servers.Select(ClientLinks.Of)],
+            XrayProfile.Of(servers, direct),
+            SingBoxProfile.Of(servers, direct),
+            JsonNode.Parse(ClashProfile.Write(servers, direct))!.AsObject()
+        );
 
         GoldenFile.Check($"matrix-{engine}.txt", handout.Record());
         SingBoxReader.Check(handout.SingBox);

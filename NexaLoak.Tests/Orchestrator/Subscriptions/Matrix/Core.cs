@@ -3,10 +3,12 @@ using NexaLoak.Tests.Orchestrator.Vpn;
 
 namespace NexaLoak.Tests.Orchestrator.Subscriptions.Matrix;
 
-/// <summary>A real V2Ray, Xray or sing-box.</summary>
+/// <summary>A real V2Ray, Xray, sing-box or mihomo.</summary>
 internal sealed record Core(string Name, string Program)
 {
     public bool IsSingBox => Name == "sing-box";
+
+    public bool IsClash => Name == "mihomo";
 
     /// <summary>Finds it on PATH, or reports the test as skipped.</summary>
     public static Core Require(string name) => new(name, Prerequisites.Program(name == "v2ray" ? V2Ray.Program : name));
@@ -16,7 +18,10 @@ internal sealed record Core(string Name, string Program)
     {
         string file = Path.Combine(folder, $"{Name}-{Guid.NewGuid():N}.json");
         File.WriteAllText(file, config.ToJsonString());
-        string[] arguments = Name == "v2ray" ? ["-config", file] : ["run", "-c", file];
+        string[] arguments =
+            Name == "v2ray" ? ["-config", file]
+            : IsClash ? ["-d", $"{file}.home", "-f", file]
+            : ["run", "-c", file];
         return ProgramRun.StartCommand([$"SSL_CERT_FILE={folder}/site.crt", $"SSL_CERT_DIR={folder}/none", Program, .. arguments]);
     }
 
@@ -24,9 +29,9 @@ internal sealed record Core(string Name, string Program)
     public JsonObject Socks(string tag, int port) =>
         new()
         {
-            ["tag"] = tag,
+            [IsClash ? "name" : "tag"] = tag,
             ["listen"] = "127.0.0.1",
-            [IsSingBox ? "type" : "protocol"] = "socks",
+            [IsSingBox || IsClash ? "type" : "protocol"] = "socks",
             [IsSingBox ? "listen_port" : "port"] = port,
         };
 
@@ -35,8 +40,14 @@ internal sealed record Core(string Name, string Program)
     {
         string text = profile.ToJsonString().Replace("www.gstatic.com", "probe.test", StringComparison.Ordinal);
         JsonObject root = JsonNode.Parse(text)!.AsObject();
-        root["inbounds"] = new JsonArray([.. inbounds]);
-        if (IsSingBox)
+        root[IsClash ? "listeners" : "inbounds"] = new JsonArray([.. inbounds]);
+        if (IsClash)
+        {
+            root.Remove("mixed-port");
+            root["dns"]!["nameserver"] = new JsonArray("rcode://refused");
+            root["hosts"] = new JsonObject { ["+.test"] = "198.51.100.1", ["+.ir"] = "198.51.100.2" };
+        }
+        else if (IsSingBox)
         {
             root["route"]!["auto_detect_interface"] = false;
             root["dns"]!["servers"] = JsonNode.Parse("""[{ "type": "hosts", "tag": "remote" }, { "type": "hosts", "tag": "local" }]""");

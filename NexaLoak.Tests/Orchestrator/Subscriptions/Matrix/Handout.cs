@@ -5,7 +5,7 @@ using System.Text.Json.Nodes;
 namespace NexaLoak.Tests.Orchestrator.Subscriptions.Matrix;
 
 /// <summary>What a subscription gives a user.</summary>
-internal sealed record Handout(IReadOnlyList<string> Links, JsonArray Xray, JsonObject SingBox)
+internal sealed record Handout(IReadOnlyList<string> Links, JsonArray Xray, JsonObject SingBox, JsonObject Clash)
 {
     private static readonly JsonSerializerOptions Plain = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
@@ -25,10 +25,14 @@ internal sealed record Handout(IReadOnlyList<string> Links, JsonArray Xray, Json
     /// <summary>The same without the entries that connect to a name, which no resolver here knows. Their titles begin with it.</summary>
     public Handout WithoutEntriesAt(string name)
     {
-        var singBox = (JsonObject)SingBox.DeepClone();
+        (JsonObject singBox, JsonObject clash) = ((JsonObject)SingBox.DeepClone(), (JsonObject)Clash.DeepClone());
         JsonArray outbounds = singBox["outbounds"]!.AsArray();
         outbounds.RemoveAll(outbound => IsAtName(outbound!["tag"]));
-        foreach (JsonArray members in outbounds.Select(outbound => outbound!["outbounds"]).OfType<JsonArray>())
+        clash["proxies"]!.AsArray().RemoveAll(proxy => IsAtName(proxy!["name"]));
+        IEnumerable<JsonNode?> groups = outbounds
+            .Select(outbound => outbound!["outbounds"])
+            .Concat(clash["proxy-groups"]!.AsArray().Select(group => group!["proxies"]));
+        foreach (JsonArray members in groups.OfType<JsonArray>())
         {
             members.RemoveAll(IsAtName);
         }
@@ -36,7 +40,8 @@ internal sealed record Handout(IReadOnlyList<string> Links, JsonArray Xray, Json
         return new Handout(
             [.. Links.Where(link => !IsAtName(LinkImporter.Import(link)["tag"]))],
             [.. Xray.Where(config => !IsAtName(config!["remarks"])).Select(config => config!.DeepClone())],
-            singBox
+            singBox,
+            clash
         );
 
         bool IsAtName(JsonNode? title) => ((string)title!).StartsWith(name, StringComparison.Ordinal);

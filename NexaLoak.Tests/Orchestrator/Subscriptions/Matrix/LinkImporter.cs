@@ -8,8 +8,8 @@ using System.Web;
 namespace NexaLoak.Tests.Orchestrator.Subscriptions.Matrix;
 
 /// <summary>
-/// Turns a link into an outbound as an app does, by the published formats: Xray's share link proposal, v2rayN's VMess JSON and SIP002.
-/// It shares no code with the writers.
+/// Turns a link into an outbound as an app does, by the published formats: Xray's share link proposal, v2rayN's VMess JSON, SIP002
+/// and Hysteria's URI scheme. It shares no code with the writers.
 /// </summary>
 internal static class LinkImporter
 {
@@ -33,12 +33,35 @@ internal static class LinkImporter
         }
 
         var url = new Uri(text);
+        if (url.Scheme == "hysteria2")
+        {
+            return ImportHysteria(url, HttpUtility.ParseQueryString(url.Query));
+        }
+
         return Outbound(
             url.Scheme,
             Uri.UnescapeDataString(url.Fragment[1..]),
             new JsonObject { ["address"] = url.Host, ["port"] = url.Port },
             url.UserInfo,
             HttpUtility.ParseQueryString(url.Query)
+        );
+    }
+
+    private static JsonObject ImportHysteria(Uri url, NameValueCollection query)
+    {
+        JsonObject mask = Fields(("type", query["obfs"]), ("settings", Fields(("password", query["obfs-password"]))));
+        JsonObject stream = Fields(
+            ("network", "hysteria"),
+            ("security", "tls"),
+            ("tlsSettings", Fields(("serverName", query["sni"]), ("alpn", List(query["alpn"])))),
+            ("hysteriaSettings", Fields(("version", 2), ("auth", url.UserInfo))),
+            ("finalmask", query["obfs"] is null ? null : Fields(("udp", new JsonArray(mask))))
+        );
+        return Fields(
+            ("tag", Uri.UnescapeDataString(url.Fragment[1..])),
+            ("protocol", "hysteria"),
+            ("settings", Fields(("version", 2), ("address", url.Host), ("port", url.Port))),
+            ("streamSettings", stream)
         );
     }
 

@@ -14,20 +14,32 @@ internal sealed class MatrixClient : IDisposable
     /// <param name="folder">Where the server's certificate is.</param>
     public MatrixClient(Core core, IEnumerable<string> links, Handout handout, string folder)
     {
-        JsonObject[] outbounds = core.IsSingBox
-            ? [.. handout.SingBoxOutbounds]
+        JsonObject? profile =
+            core.IsSingBox ? handout.SingBox
+            : core.IsClash ? handout.Clash
+            : null;
+        JsonObject[] outbounds =
+            core.IsSingBox ? [.. handout.SingBoxOutbounds]
+            : core.IsClash ? [.. handout.Clash["proxies"]!.AsArray().OfType<JsonObject>()]
             :
             [
                 .. links.Select(LinkImporter.Import).Select(Resolve).Select(outbound => Tagged("link", outbound)).Where(IsKnown),
                 .. handout.Links.Select(LinkImporter.Import).Select(outbound => Tagged("subscription", outbound)).Where(IsKnown),
                 .. handout.XrayOutbounds.Select(outbound => Tagged("profile", outbound)),
             ];
-        (string Tag, int Port)[] ports = [.. outbounds.Select(outbound => ((string)outbound["tag"]!, Alone.FreePort()))];
-        Entries = [.. ports.Select(one => ($"{core.Name} {(core.IsSingBox ? "profile " : "")}{one.Tag}", one.Port))];
+        (string Tag, int Port)[] ports =
+        [
+            .. outbounds.Select(outbound => ((string)outbound[core.IsClash ? "name" : "tag"]!, Alone.FreePort())),
+        ];
+        Entries = [.. ports.Select(one => ($"{core.Name} {(profile is null ? "" : "profile ")}{one.Tag}", one.Port))];
         IEnumerable<JsonObject> inbounds = ports.Select(one => core.Socks($"in {one.Tag}", one.Port));
-        JsonObject config = core.Confine(core.IsSingBox ? handout.SingBox : new JsonObject(), inbounds);
+        JsonObject config = core.Confine(profile ?? [], inbounds);
         JsonArray rules = [.. ports.Select(one => Rule(core, one.Tag))];
-        if (core.IsSingBox)
+        if (core.IsClash)
+        {
+            config["rules"] = rules;
+        }
+        else if (core.IsSingBox)
         {
             config["route"]!["rules"] = rules;
         }
@@ -56,7 +68,8 @@ internal sealed class MatrixClient : IDisposable
     // Stands in for DNS.
     private static JsonObject Resolve(JsonObject outbound)
     {
-        JsonNode server = outbound["settings"]!.AsObject().Single().Value![0]!;
+        JsonObject settings = outbound["settings"]!.AsObject();
+        JsonNode server = settings.ContainsKey("address") ? settings : settings.Single().Value![0]!;
         server["address"] =
             (string?)server["address"] == SiteCertificate.Domain
                 ? "127.0.0.1"
@@ -70,13 +83,13 @@ internal sealed class MatrixClient : IDisposable
         return outbound;
     }
 
-    private static JsonObject Rule(Core core, string tag) =>
-        core.IsSingBox
-            ? new JsonObject { ["inbound"] = $"in {tag}", ["outbound"] = tag }
-            : new JsonObject
-            {
-                ["type"] = "field",
-                ["inboundTag"] = new JsonArray($"in {tag}"),
-                ["outboundTag"] = tag,
-            };
+    private static JsonNode Rule(Core core, string tag) =>
+        core.IsClash ? JsonValue.Create($"IN-NAME,in {tag},{tag}")
+        : core.IsSingBox ? new JsonObject { ["inbound"] = $"in {tag}", ["outbound"] = tag }
+        : new JsonObject
+        {
+            ["type"] = "field",
+            ["inboundTag"] = new JsonArray($"in {tag}"),
+            ["outboundTag"] = tag,
+        };
 }

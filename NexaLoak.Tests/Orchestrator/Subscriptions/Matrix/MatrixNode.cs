@@ -97,7 +97,8 @@ internal sealed partial class MatrixNode : IAsyncDisposable
         return new Handout(
             Encoding.UTF8.GetString(Convert.FromBase64String(await GetAsync("links"))).Split('\n'),
             JsonNode.Parse(await GetAsync("xray"))!.AsArray(),
-            JsonNode.Parse(await GetAsync("sing-box"))!.AsObject()
+            JsonNode.Parse(await GetAsync("sing-box"))!.AsObject(),
+            JsonNode.Parse(await GetAsync("clash"))!.AsObject()
         );
 
         async Task<string> GetAsync(string form)

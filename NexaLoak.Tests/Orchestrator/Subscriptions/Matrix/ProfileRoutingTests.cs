@@ -19,6 +19,7 @@ public sealed class ProfileRoutingTests
     [TestCase("v2ray")]
     [TestCase("xray")]
     [TestCase("sing-box")]
+    [TestCase("mihomo")]
     public async Task Private_networks_and_the_operators_list_go_direct(string client)
     {
         Core core = Core.Require(client);
@@ -30,16 +31,7 @@ public sealed class ProfileRoutingTests
         int socks = Alone.FreePort();
         JsonObject profile = Profile(core, [server], new DirectSites(["ir", "bank.test"], ["203.0.113.0/24"]), socks);
 
-        // A mock proxy takes the place of the direct outbound, so that no request leaves loopback.
-        JsonArray outbounds = profile["outbounds"]!.AsArray();
-        Assert.That((string?)outbounds[^1]!["tag"], Is.EqualTo("direct"));
-        outbounds[^1] = JsonNode.Parse(
-            core.IsSingBox
-                ? $$"""{ "tag": "direct", "type": "http", "server": "127.0.0.1", "server_port": {{direct.Port}} }"""
-                : $$"""
-                { "tag": "direct", "protocol": "http", "settings": { "servers": [{ "address": "127.0.0.1", "port": {{direct.Port}} }] } }
-                """
-        );
+        ReplaceDirect(core, profile, direct.Port);
         using ProgramRun app = core.Start(profile, folder.Path);
 
         foreach (string host in (string[])["site.test", "notbank.test", "198.51.100.1"])
@@ -57,6 +49,8 @@ public sealed class ProfileRoutingTests
     [TestCase("xray", "STOP")]
     [TestCase("sing-box", "KILL")]
     [TestCase("sing-box", "STOP")]
+    [TestCase("mihomo", "KILL")]
+    [TestCase("mihomo", "STOP")]
     public async Task A_profile_leaves_a_server_that_has_failed(string client, string signal)
     {
         Core core = Core.Require(client);
@@ -82,6 +76,101 @@ public sealed class ProfileRoutingTests
         await TestContext.Out.WriteLineAsync($"{client} after {signal}: {Stopwatch.GetElapsedTime(failed).TotalSeconds:0.0} s");
     }
 
+    [TestCase("xray")]
+    [TestCase("sing-box")]
+    [TestCase("mihomo")]
+    public async Task A_reserve_is_used_only_after_the_ordinary_server_has_failed(string client)
+    {
+        Core core = Core.Require(client);
+        using var folder = new TempDirectory();
+        using LoopbackServer ordinarySite = Website.Start(Alone.FreePort(), "ordinary");
+        using LoopbackServer reserveSite = Website.Start(Alone.FreePort(), "reserve");
+        (ClientServer ordinary, ClientServer reserve) = (Server("ordinary"), Server("reserve") with { IsReserve = true });
+        using ProgramRun first = Serve(ordinary, ordinarySite, folder);
+        using ProgramRun second = Serve(reserve, reserveSite, folder);
+        await Eventually.Holds(
+            () => first.Output.Concat(second.Output).Count(line => line.EndsWith(" started", StringComparison.Ordinal)) == 2,
+            "both servers run"
+        );
+
+        // The ordinary server is the slower one, and the first reserve is blocked.
+        (int ordinaryConnections, int reserveConnections) = (0, 0);
+        using var slow = new LoopbackServer(Alone.FreePort(), async (stream, stop) =>
+        {
+            Interlocked.Increment(ref ordinaryConnections);
+            await Task.Delay(TimeSpan.FromMilliseconds(200), stop);
+            await LoopbackServer.ForwardAsync(stream, ordinary.Port, stop);
+        });
+        using var quick = new LoopbackServer(Alone.FreePort(), (stream, stop) =>
+        {
+            Interlocked.Increment(ref reserveConnections);
+            return LoopbackServer.ForwardAsync(stream, reserve.Port, stop);
+        });
+        ClientServer[] servers =
+        [
+            Server("blocked") with
+            {
+                IsReserve = true,
+            },
+            reserve with
+            {
+                Port = quick.Port,
+            },
+            ordinary with
+            {
+                Port = slow.Port,
+            },
+        ];
+        int socks = Alone.FreePort();
+        using ProgramRun app = core.Start(Profile(core, servers, DirectSites.None, socks), folder.Path);
+
+        // Until its first probe of the ordinary server has ended, sing-box takes any member that has answered.
+        Assert.That(await GetAsync(socks, "site.test"), core.IsSingBox ? Is.AnyOf("ordinary", "reserve") : Is.EqualTo("ordinary"));
+        if (client == "xray")
+        {
+            int rounds = Volatile.Read(ref ordinaryConnections) + 6;
+            await Eventually.Holds(() => Volatile.Read(ref ordinaryConnections) >= rounds, "the app probes again");
+            Assert.That(Volatile.Read(ref reserveConnections), Is.LessThanOrEqualTo(1), "Xray probes a reserve only at its start");
+        }
+        else
+        {
+            // They probe only while they are in use.
+            await Eventually.HoldsAsync(
+                async () => await GetAsync(socks, "site.test") == "ordinary" && Volatile.Read(ref reserveConnections) >= 2,
+                "the app probes again"
+            );
+        }
+
+        Assert.That(await GetAsync(socks, "site.test"), Is.EqualTo("ordinary"));
+
+        await ProgramRun.SignalAsync(first.Pid, "KILL");
+
+        Assert.That(await GetAsync(socks, "site.test"), Is.EqualTo("reserve"));
+    }
+
+    // A mock proxy takes the place of the direct outbound, so that no request leaves loopback.
+    private static void ReplaceDirect(Core core, JsonObject profile, int port)
+    {
+        if (core.IsClash)
+        {
+            profile["rules"] = JsonNode.Parse(profile["rules"]!.ToJsonString().Replace(",DIRECT", ",mock", StringComparison.Ordinal));
+            profile["proxies"]!
+                .AsArray()
+                .Add(JsonNode.Parse($$"""{ "name": "mock", "type": "http", "server": "127.0.0.1", "port": {{port}} }"""));
+            return;
+        }
+
+        JsonArray outbounds = profile["outbounds"]!.AsArray();
+        Assert.That((string?)outbounds[^1]!["tag"], Is.EqualTo("direct"));
+        outbounds[^1] = JsonNode.Parse(
+            core.IsSingBox
+                ? $$"""{ "tag": "direct", "type": "http", "server": "127.0.0.1", "server_port": {{port}} }"""
+                : $$"""
+                { "tag": "direct", "protocol": "http", "settings": { "servers": [{ "address": "127.0.0.1", "port": {{port}} }] } }
+                """
+        );
+    }
+
     private static ClientServer Server(string title) =>
         new()
         {
@@ -100,8 +189,14 @@ public sealed class ProfileRoutingTests
         return Core.Require("v2ray").Start(config, folder.Path);
     }
 
+    // Only the intervals and the number of probed members differ in the default mode, in which these tests would take minutes.
     private static JsonObject Profile(Core core, ClientServer[] servers, DirectSites direct, int socks) =>
-        core.Confine(core.IsSingBox ? SingBoxProfile.Of(servers, direct) : XrayProfile.Of(servers, direct)[0]!, [core.Socks("in", socks)]);
+        core.Confine(
+            core.IsSingBox ? SingBoxProfile.Of(servers, direct, mode: FailoverMode.Fast)
+                : core.IsClash ? JsonNode.Parse(ClashProfile.Write(servers, direct, FailoverMode.Fast))!
+                : XrayProfile.Of(servers, direct, FailoverMode.Fast)[0]!,
+            [core.Socks("in", socks)]
+        );
 
     private static async Task<string> GetAsync(int socks, string host)
     {

@@ -16,13 +16,14 @@ internal static class ClashReader
         ["vless"] = ["name", "server", "port", "uuid"],
         ["vmess"] = ["name", "server", "port", "uuid", "alterId", "cipher"],
         ["trojan"] = ["name", "server", "port", "password"],
+        ["hysteria2"] = ["name", "server", "port", "password"],
         ["ss"] = ["name", "server", "port", "password", "cipher"],
     };
 
     private static readonly string[] Known =
     [
         "name", "type", "server", "port", "uuid", "password", "alterId", "cipher", "udp", "network", "tls", "servername", "sni", "alpn", "flow", "client-fingerprint", "reality-opts", "ws-opts",
-        "grpc-opts", "xhttp-opts", "http-opts", "encryption",
+        "grpc-opts", "xhttp-opts", "http-opts", "encryption", "obfs", "obfs-password",
     ];
 
     public static void Check(string profile)
@@ -43,7 +44,7 @@ internal static class ClashReader
         foreach (Dictionary<object, object> group in Maps(root["proxy-groups"]))
         {
             bool isSelector = Text(group["name"]) == "proxy";
-            Assert.That(Text(group["type"]), Is.EqualTo(isSelector ? "select" : "url-test"));
+            Assert.That(Text(group["type"]), isSelector ? Is.EqualTo("select") : Is.AnyOf("url-test", "fallback"));
             Assert.That(((List<object>)group["proxies"]).Select(Text), Is.SubsetOf(names));
             Assert.That(isSelector || Uri.TryCreate(Text(group["url"]), UriKind.Absolute, out _), Is.True);
         }

@@ -17,7 +17,7 @@ public sealed class ProfilePlanTests
     {
         ClientServer[] servers = [Server(1, "NL"), Server(2, "DE"), Server(3, "NL"), Server(4, "")];
 
-        Assert.That(Groups(servers), Is.EqualTo(["auto: n1 n2 n3 n4", "auto DE: n2", "auto NL: n1 n3"]));
+        Assert.That(Groups(servers), Is.EqualTo(["auto: n1 n2 n3", "auto DE: n2", "auto NL: n1 n3"]));
         Assert.That(Groups([servers[0], servers[2]]), Is.EqualTo(["auto: n1 n3"]));
         Assert.That(
             XrayProfile.Of(servers, DirectSites.None).Select(config => (string?)config!["remarks"]),
@@ -25,27 +25,29 @@ public sealed class ProfilePlanTests
         );
     }
 
-    [Test]
-    public void Xray_fails_over_in_time_for_a_retry_while_another_member_hangs()
+    [TestCase(true, "tls", 15)]
+    [TestCase(false, "reality", 30)]
+    public void Xray_fails_over_in_time_for_a_retry_while_another_member_hangs(bool isFast, string security, int limit)
     {
         const int ProbeTimeout = 5;
         const int RetryAndResponse = 2;
-        JsonNode config = XrayProfile.Of([Server(1, ""), Server(2, ""), Server(3, "")], DirectSites.None)[0]!;
+        ClientServer[] servers = [.. DefaultEntries.Of(3).Where(server => server.Security == security)];
+        JsonNode config = XrayProfile.Of(servers, DirectSites.None, isFast ? FailoverMode.Fast : FailoverMode.Economical)[0]!;
         int pause = int.Parse(config["observatory"]!["probeInterval"]!.GetValue<string>().TrimEnd('s'), CultureInfo.InvariantCulture);
 
         // The server fails just after its probe. That round waits for the member that hangs, and the next one detects the failure.
-        Assert.That(ProbeTimeout + pause + ProbeTimeout + RetryAndResponse, Is.LessThanOrEqualTo(15));
+        Assert.That(ProbeTimeout + pause + ProbeTimeout + RetryAndResponse, Is.LessThanOrEqualTo(limit));
     }
 
     [Test]
-    public void A_large_fleet_is_probed_at_a_few_different_servers_and_transports()
+    public void A_large_fleet_is_probed_at_a_few_different_servers()
     {
         ClientServer[] servers =
         [
             .. Enumerable.Range(1, 50).Select(number => Server(number, "")).SelectMany(one => (ClientServer[])[one, AsXhttp(one)]),
         ];
 
-        Assert.That(Groups(servers), Is.EqualTo(["auto: n1 n2x n3 n4x n5 n6x"]));
+        Assert.That(Groups(servers), Is.EqualTo(["auto: n1x n2x n3x"]));
     }
 
     [Test]
@@ -76,7 +78,7 @@ public sealed class ProfilePlanTests
 
     private static IEnumerable<string> Groups(ClientServer[] servers) =>
         ProfilePlan
-            .For(ClientCore.Xray, servers, DirectSites.None)
+            .For(ClientCore.Xray, servers, DirectSites.None, FailoverMode.Economical)
             .Groups.Select(group => $"{group.Name}: {string.Join(' ', group.Members.Select(member => member.Title))}");
 
     private static ClientServer AsXhttp(ClientServer server) => server with { Title = $"{server.Title}x", Network = "xhttp" };
@@ -90,5 +92,6 @@ public sealed class ProfilePlanTests
             Host = $"203.0.113.{number}",
             Port = 443,
             Id = "a",
+            Security = "tls",
         };
 }

@@ -70,6 +70,21 @@ public sealed class ProfileTests
     public void Xray() => GoldenFile.Check("xray.json", Write(XrayProfile.Of(All, Direct)[0]!));
 
     [Test]
+    public void Xray_with_reserves() => GoldenFile.Check("xray-reserves.json", Write(XrayProfile.Of(DefaultEntries.Of(1), Direct)[0]!));
+
+    [Test]
+    public void Clash_Meta_asks_the_providers_resolver_only_for_servers_and_direct_sites()
+    {
+        JsonNode dns = JsonNode.Parse(ClashProfile.Write(All, Direct))!["dns"]!;
+
+        Assert.That((bool?)dns["enable"], Is.True);
+        Assert.That(dns["nameserver"]!.AsArray().GetValues<string>(), Is.Not.Empty.And.All.Match("^https://[0-9.]+/.*#proxy$"));
+        Assert.That(
+            dns["nameserver-policy"]!.AsObject().Select(policy => policy.Key),
+            Is.EquivalentTo(["+.localhost", "+.local", "+.lan", "+.home.arpa", "+.ir", "+.bank.example"]));
+    }
+
+    [Test]
     public async Task V2Ray_itself_accepts_what_is_for_Xray()
     {
         V2Ray.Require();

@@ -17,6 +17,7 @@ internal static class SingBoxReader
         ["vmess"] = [.. Server, "uuid", "security", "alter_id", "network", "tls", "packet_encoding", "multiplex", "transport"],
         ["trojan"] = [.. Server, "password", "network", "tls", "multiplex", "transport"],
         ["shadowsocks"] = [.. Server, "method", "password"],
+        ["hysteria2"] = [.. Server, "password", "obfs", "tls"],
         ["selector"] = ["type", "tag", "outbounds", "default", "interrupt_exist_connections"],
         ["urltest"] = ["type", "tag", "outbounds", "url", "interval", "tolerance", "idle_timeout", "interrupt_exist_connections"],
         ["direct"] = ["type", "tag"],
@@ -56,7 +57,8 @@ internal static class SingBoxReader
         if (outbound["tls"] is JsonObject tls)
         {
             Fields(tls, "enabled", "server_name", "insecure", "alpn", "utls", "reality");
-            Fields(tls["utls"]!.AsObject(), "enabled", "fingerprint");
+            Assert.That(tls.ContainsKey("utls"), Is.EqualTo((string?)outbound["type"] != "hysteria2"), "uTLS cannot do QUIC");
+            Fields(tls["utls"]?.AsObject() ?? [], "enabled", "fingerprint");
             Fields(tls["reality"]?.AsObject() ?? [], "enabled", "public_key", "short_id");
         }
 

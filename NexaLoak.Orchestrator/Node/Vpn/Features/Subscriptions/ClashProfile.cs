@@ -12,14 +12,16 @@ namespace NexaLoak.Orchestrator.Features.Subscriptions;
 internal static partial class ClashProfile
 {
     /// <summary>The profile. YAML lacks one thing that JSON has: a sign in two halves, as flags are written.</summary>
-    public static string Write(IReadOnlyList<ClientServer> servers, DirectSites direct) => Halves().Replace(
-        Of(ProfilePlan.For(ClientCore.Clash, servers, direct)).ToJsonString(ReadableJson.Options),
+    public static string Write(
+        IReadOnlyList<ClientServer> servers, DirectSites direct, FailoverMode mode = FailoverMode.Economical) => Halves().Replace(
+        Of(ProfilePlan.For(ClientCore.Clash, servers, direct, mode), mode).ToJsonString(ReadableJson.Options),
         halves => string.Concat(halves.Groups[1].Captures.Concat(halves.Groups[2].Captures).Select(half => (char)ushort.Parse(half.ValueSpan, NumberStyles.HexNumber, CultureInfo.InvariantCulture))));
 
-    private static JsonObject Of(ProfilePlan plan) => new()
+    private static JsonObject Of(ProfilePlan plan, FailoverMode mode) => new()
     {
         ["mixed-port"] = 7890,
         ["mode"] = "rule",
+        ["dns"] = Dns(plan.Direct),
         ["proxies"] = new JsonArray([.. plan.Servers.Select(Describe)]),
         ["proxy-groups"] = new JsonArray(
         [
@@ -28,7 +30,7 @@ internal static partial class ClashProfile
                 ["name"] = ProfilePlan.Selector, ["type"] = "select",
                 ["proxies"] = plan.Groups.Select(group => group.Name).Concat(plan.Servers.Select(server => server.Title)).ToJson(),
             },
-            .. plan.Groups.Select(group => Failover(group.Name, group.Members)),
+            .. plan.Groups.Select(group => Failover(group.Name, group.Members, mode)),
         ]),
         ["rules"] = plan.Direct.Domains.Select(domain => $"DOMAIN-SUFFIX,{domain},DIRECT")
             .Concat(ProfilePlan.PrivateNetworks.Select(network => $"{NetworkRule(network)},no-resolve"))
@@ -39,12 +41,29 @@ internal static partial class ClashProfile
 
     private static string NetworkRule(string network) => $"{(network.Contains(':') ? "IP-CIDR6" : "IP-CIDR")},{network},DIRECT";
 
-    // The interval is in seconds, the timeout and the tolerance in milliseconds. A lazy group probes only while it is in use.
-    private static JsonObject Failover(string name, IEnumerable<ClientServer> members) => new()
+    // Rules for networks, and UDP, make the app resolve names itself. Only servers and direct sites may go to the provider's resolver.
+    private static JsonObject Dns(DirectSites direct) => new()
     {
-        ["name"] = name, ["type"] = "url-test", ["proxies"] = members.Select(server => server.Title).ToJson(),
-        ["url"] = ProfilePlan.ProbeUrl, ["interval"] = 8, ["timeout"] = 5_000, ["tolerance"] = 50, ["lazy"] = true,
+        ["enable"] = true,
+        ["nameserver"] = new JsonArray($"https://1.1.1.1/dns-query#{ProfilePlan.Selector}"),
+        ["nameserver-policy"] = new JsonObject(direct.Domains.Select(domain => KeyValuePair.Create($"+.{domain}", (JsonNode?)"system"))),
+        ["proxy-server-nameserver"] = new JsonArray("system"),
+        ["direct-nameserver"] = new JsonArray("system"),
     };
+
+    // The interval is in seconds, the timeout and the tolerance in milliseconds. A lazy group probes only while it is in use, and failed
+    // connections make it probe at once. The type fallback takes the first member that works, and reserves are last.
+    private static JsonObject Failover(string name, IReadOnlyList<ClientServer> members, FailoverMode mode)
+    {
+        bool hasReserves = members.Any(member => member.IsReserve);
+        return new JsonObject
+        {
+            ["name"] = name, ["type"] = hasReserves ? "fallback" : "url-test",
+            ["proxies"] = members.Select(server => server.Title).ToJson(),
+            ["url"] = ProfilePlan.ProbeUrl, ["interval"] = mode == FailoverMode.Fast ? 8 : 40, ["timeout"] = 5_000,
+            ["max-failed-times"] = 2, ["lazy"] = true,
+        }.With("tolerance", hasReserves ? null : JsonValue.Create(50));
+    }
 
     private static JsonObject Describe(ClientServer server)
     {
@@ -56,6 +75,12 @@ internal static partial class ClashProfile
         if (server.Protocol == "shadowsocks")
         {
             return proxy.With("type", "ss").With("cipher", server.Cipher);
+        }
+
+        if (server.Protocol == "hysteria")
+        {
+            return proxy.With("type", "hysteria2").With("sni", server.ServerName).With("alpn", server.Alpn)
+                .With("obfs", server.SalamanderPassword is "" ? "" : "salamander").With("obfs-password", server.SalamanderPassword);
         }
 
         proxy["network"] = server.Network == "httpupgrade" ? "ws" : server.HeaderType == "http" ? "http" : server.Network;
@@ -82,7 +107,11 @@ internal static partial class ClashProfile
 
         if (server.Security == "reality")
         {
-            proxy["reality-opts"] = new JsonObject { ["public-key"] = server.PublicKey, ["short-id"] = server.ShortId };
+            // Without the last option, mihomo removes Chrome's post-quantum key share, which makes its handshake stand out.
+            proxy["reality-opts"] = new JsonObject
+            {
+                ["public-key"] = server.PublicKey, ["short-id"] = server.ShortId, ["support-x25519mlkem768"] = true,
+            };
         }
 
         return proxy.With($"{proxy["network"]}-opts", Transport(server));

@@ -6,7 +6,7 @@ using NexaLoak.Orchestrator.Features.Vpn.Documents;
 namespace NexaLoak.Orchestrator.Features.Subscriptions;
 
 /// <summary>What a client profile contains, whatever its format.</summary>
-/// <param name="Servers">The entries that the app can use, with unique titles. Never empty.</param>
+/// <param name="Servers">The entries that the app can use, with unique titles. Reserves are last. Never empty.</param>
 /// <param name="Groups">The failover groups: first <see cref="Auto"/>, then one for each country if there are several.</param>
 /// <param name="Direct">The operator's list, and the names of local networks.</param>
 internal sealed record ProfilePlan(
@@ -24,10 +24,9 @@ internal sealed record ProfilePlan(
     /// <summary>What apps request through each member. A second TLS handshake would double the cost of a probe.</summary>
     public const string ProbeUrl = "http://www.gstatic.com/generate_204";
 
-    /// <summary>The most members of a group. Each is probed every few seconds, which costs the user's data and battery.</summary>
-    public const int MaxMembers = 6;
-
-    private const int MaxMembersByName = 2;
+    // With the entries by name, a fast group probes six.
+    private const int FastOrdinaryMembers = 4;
+    private const int OrdinaryMembers = 3;
 
     private static readonly string[] LocalDomains = ["localhost", "local", "lan", "home.arpa"];
 
@@ -39,7 +38,8 @@ internal sealed record ProfilePlan(
     /// <param name="core">The core.</param>
     /// <param name="servers">All entries, the best first.</param>
     /// <param name="direct">The operator's list.</param>
-    public static ProfilePlan For(ClientCore core, IEnumerable<ClientServer> servers, DirectSites direct)
+    /// <param name="mode">How often apps probe.</param>
+    public static ProfilePlan For(ClientCore core, IEnumerable<ClientServer> servers, DirectSites direct, FailoverMode mode)
     {
         HashSet<string> titles = new(StringComparer.Ordinal) { Auto, Selector, "direct", "DIRECT", "REJECT", "GLOBAL" };
         string remedy = core == ClientCore.Xray ? "Use the links" : "Use an app with Xray";
@@ -47,6 +47,7 @@ internal sealed record ProfilePlan(
         [
             .. servers
                 .Where(core.CanUse)
+                .OrderBy(server => server.IsReserve)
                 .DefaultIfEmpty(NoticeEntry.Of($"No server supports this app. {remedy}"))
                 .Select(server => server with { Title = Unique(server.Title) }),
         ];
@@ -57,14 +58,19 @@ internal sealed record ProfilePlan(
         return new ProfilePlan(
             usable,
             [
-                (Auto, WithNames(usable)),
-                .. countries.Where(_ => countries.Length > 1).Select(one => (Unique($"{Auto} {one.Key}"), Diverse(one, MaxMembers))),
+                (Auto, Members(usable)),
+                .. countries.Where(_ => countries.Length > 1).Select(one => (Unique($"{Auto} {one.Key}"), Members([.. one]))),
             ],
             direct with
             {
                 Domains = [.. LocalDomains.Union(direct.Domains)],
             }
         );
+
+        IReadOnlyList<ClientServer> Members(ClientServer[] entries) =>
+            mode == FailoverMode.Fast
+                ? GroupMembers.Choose(entries, FastOrdinaryMembers)
+                : GroupMembers.Choose(core == ClientCore.Xray ? CheapestFirst(entries) : entries, OrdinaryMembers);
 
         string Unique(string title)
         {
@@ -78,29 +84,11 @@ internal sealed record ProfilePlan(
         }
     }
 
-    // However many servers there are, the group keeps a way to connect after all addresses have changed, or one name is blocked.
-    private static List<ClientServer> WithNames(ClientServer[] servers)
-    {
-        ClientServer[] byName = [.. servers.Where(server => server.IsByName).DistinctBy(server => server.Host).Take(MaxMembersByName)];
-        return [.. Diverse(servers.Where(server => !server.IsByName), MaxMembers - byName.Length), .. byName];
-    }
-
-    // Prefers addresses and transports that the group does not have yet, so that one outage or block does not take all members.
-    private static List<ClientServer> Diverse(IEnumerable<ClientServer> servers, int max)
-    {
-        List<ClientServer> left = [.. servers];
-        List<ClientServer> chosen = [];
-        while (chosen.Count < max && left.MinBy(Likeness) is { } next)
-        {
-            chosen.Add(next);
-            left.Remove(next);
-        }
-
-        return chosen;
-
-        int Likeness(ClientServer server) =>
-            chosen.Sum(one =>
-                (one.Host == server.Host ? 2 : 0) + ((one.Network, one.Security) == (server.Network, server.Security) ? 1 : 0)
-            );
-    }
+    // Only within a path, so that the order of the servers stays. Entries by name are not probed all the time, and keep their transport.
+    private static ClientServer[] CheapestFirst(ClientServer[] servers) =>
+        [
+            .. servers
+                .GroupBy(EntryPath.Of)
+                .SelectMany(path => path.OrderByDescending(one => !one.IsByName && XrayFailover.IsMultiplexed(one))),
+        ];
 }

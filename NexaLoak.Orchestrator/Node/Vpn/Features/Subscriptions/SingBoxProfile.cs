@@ -6,18 +6,24 @@ using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
 namespace NexaLoak.Orchestrator.Features.Subscriptions;
 
-/// <summary>Writes a profile for sing-box 1.12 or later: all traffic goes through the quickest server that answers.</summary>
+/// <summary>Writes a profile for sing-box 1.12 or later: all traffic goes through a server that answers.</summary>
 internal static class SingBoxProfile
 {
     private const string Direct = "direct";
+
+    // In milliseconds: more than a probe can take, and with it less than 16 bits.
+    private const int AnyDelay = 30_000;
 
     /// <summary>The profile.</summary>
     /// <param name="servers">All entries, the best first.</param>
     /// <param name="direct">The operator's list.</param>
     /// <param name="hasHandshakeTimeout">Whether to shorten the TLS handshake timeout from 15 s to 5 s. This needs sing-box 1.14.</param>
-    public static JsonObject Of(IReadOnlyList<ClientServer> servers, DirectSites direct, bool hasHandshakeTimeout = false)
+    /// <param name="mode">How often the app probes.</param>
+    public static JsonObject Of(
+        IReadOnlyList<ClientServer> servers, DirectSites direct, bool hasHandshakeTimeout = false,
+        FailoverMode mode = FailoverMode.Economical)
     {
-        ProfilePlan plan = ProfilePlan.For(ClientCore.SingBox, servers, direct);
+        ProfilePlan plan = ProfilePlan.For(ClientCore.SingBox, servers, direct, mode);
         return new JsonObject
         {
             ["dns"] = new JsonObject
@@ -39,7 +45,7 @@ internal static class SingBoxProfile
                     ["type"] = "selector", ["tag"] = ProfilePlan.Selector, ["interrupt_exist_connections"] = true,
                     ["outbounds"] = plan.Groups.Select(group => group.Name).Concat(plan.Servers.Select(server => server.Title)).ToJson(),
                 },
-                .. plan.Groups.Select(group => Failover(group.Name, group.Members)),
+                .. plan.Groups.Select(group => Failover(group.Name, group.Members, mode)),
                 .. plan.Servers.Select(server => Describe(server, hasHandshakeTimeout)),
                 new JsonObject { ["type"] = "direct", ["tag"] = Direct },
             ]),
@@ -57,15 +63,28 @@ internal static class SingBoxProfile
         };
     }
 
-    // sing-box skips a result that is younger than the interval, so it probes every 8 s. Connecting times out after 5 s more.
-    private static JsonObject Failover(string name, IEnumerable<ClientServer> members) => new()
+    // sing-box skips a success that is younger than the interval, so it probes every 40 s, or 8 s. A probe that hangs takes 15 s more.
+    // It stops probing after the idle timeout, and begins again with the next request.
+    private static JsonObject Failover(string name, IReadOnlyList<ClientServer> members, FailoverMode mode)
     {
-        ["type"] = "urltest", ["tag"] = name, ["outbounds"] = members.Select(server => server.Title).ToJson(),
-        ["url"] = ProfilePlan.ProbeUrl, ["interval"] = "4s", ["idle_timeout"] = "2m",
-    };
+        (string interval, string idle) = mode == FailoverMode.Fast ? ("4s", "2m") : ("20s", "1m");
+        var group = new JsonObject
+        {
+            ["type"] = "urltest", ["tag"] = name, ["outbounds"] = members.Select(server => server.Title).ToJson(),
+            ["url"] = ProfilePlan.ProbeUrl, ["interval"] = interval, ["idle_timeout"] = idle,
+        };
+
+        // sing-box has no priorities. If no delay is a reason to change, it takes the first member that works, and reserves are last.
+        return group.With("tolerance", members.Any(member => member.IsReserve) ? JsonValue.Create(AnyDelay) : null);
+    }
 
     private static JsonObject Describe(ClientServer server, bool hasHandshakeTimeout)
     {
+        if (server.Protocol == "hysteria")
+        {
+            return Hysteria(server);
+        }
+
         var outbound = new JsonObject
         {
             ["type"] = server.Protocol, ["tag"] = server.Title, ["server"] = server.Host, ["server_port"] = server.Port,
@@ -77,6 +96,15 @@ internal static class SingBoxProfile
             .With("flow", server.Flow).With("tls", Tls(server)?.With("handshake_timeout", hasHandshakeTimeout ? "5s" : ""))
             .With("transport", Transport(server));
     }
+
+    // QUIC has no uTLS, and its own handshake timeout.
+    private static JsonObject Hysteria(ClientServer server) => new JsonObject
+    {
+        ["type"] = "hysteria2", ["tag"] = server.Title, ["server"] = server.Host, ["server_port"] = server.Port, ["password"] = server.Id,
+        ["tls"] = new JsonObject { ["enabled"] = true, ["server_name"] = server.ServerName }.With("alpn", server.Alpn),
+    }.With("obfs", server.SalamanderPassword is ""
+        ? null
+        : new JsonObject { ["type"] = "salamander", ["password"] = server.SalamanderPassword });
 
     private static JsonObject? Tls(ClientServer server)
     {

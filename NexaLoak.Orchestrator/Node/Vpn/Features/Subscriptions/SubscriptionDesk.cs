@@ -86,10 +86,13 @@ internal sealed class SubscriptionDesk(
             SubscriptionForm.Outline => ("application/json; charset=utf-8", OutlineProfile.Of(servers).ToJsonString(Readable)),
             SubscriptionForm.SingBox or SubscriptionForm.SingBoxWithTimeout => (
                 "application/json; charset=utf-8",
-                SingBoxProfile.Of(servers, config.Direct, form == SubscriptionForm.SingBoxWithTimeout).ToJsonString(Readable)),
-            SubscriptionForm.Clash => ("text/yaml; charset=utf-8", ClashProfile.Write(servers, config.Direct)),
-            SubscriptionForm.Xray => ("application/json; charset=utf-8", XrayProfile.Of(servers, config.Direct).ToJsonString(Readable)),
+                SingBoxProfile.Of(servers, config.Direct, form == SubscriptionForm.SingBoxWithTimeout, config.Failover)
+                    .ToJsonString(Readable)),
+            SubscriptionForm.Clash => ("text/yaml; charset=utf-8", ClashProfile.Write(servers, config.Direct, config.Failover)),
+            SubscriptionForm.Xray => (
+                "application/json; charset=utf-8", XrayProfile.Of(servers, config.Direct, config.Failover).ToJsonString(Readable)),
             SubscriptionForm.SingBoxLinks => ("text/plain; charset=utf-8", LinkList.ForSingBox(servers)),
+            SubscriptionForm.AnyCoreLinks => ("text/plain; charset=utf-8", LinkList.ForAnyCore(servers)),
             _ => ("text/plain; charset=utf-8", LinkList.Of(servers)),
         };
         string title = Convert.ToBase64String(Encoding.UTF8.GetBytes(FleetRules.ToText(TitleOr(main), TitleLength)));
@@ -142,7 +145,7 @@ internal sealed class SubscriptionDesk(
         // The request may have come through an exit node that runs its engine, although this voter does not.
         JsonObject root = OperatorDocument.Parse(fleet.Vpn.Text, "the VPN config").ToJson();
         SubscriptionPort port = SubscriptionPort.Of(root, settings with { Run = VpnRun.Child }, site.Address.ToString());
-        return _config = new ParsedConfig(fleet.Vpn.Text, port, DirectSites.In(root));
+        return _config = new ParsedConfig(fleet.Vpn.Text, port, DirectSites.In(root), FleetOptions.FailoverOf(root));
     }
 
     private static string StateOf(FleetUser user, FleetTraffic traffic, long now)
@@ -163,5 +166,5 @@ internal sealed class SubscriptionDesk(
                 $"Valid for {TimeSpan.FromMilliseconds(user.HoldMs).TotalDays:0.#} days from the first connection")
         : "";
 
-    private sealed record ParsedConfig(string Text, SubscriptionPort Port, DirectSites Direct);
+    private sealed record ParsedConfig(string Text, SubscriptionPort Port, DirectSites Direct, FailoverMode Failover);
 }

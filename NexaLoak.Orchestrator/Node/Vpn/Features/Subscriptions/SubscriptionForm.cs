@@ -26,4 +26,7 @@ internal enum SubscriptionForm
 
     /// <summary>Links for an app that is based on sing-box.</summary>
     SingBoxLinks,
+
+    /// <summary>Links for a known app that is based on neither Xray nor sing-box.</summary>
+    AnyCoreLinks,
 }

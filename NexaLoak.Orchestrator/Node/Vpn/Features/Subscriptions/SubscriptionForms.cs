@@ -28,7 +28,9 @@ internal static partial class SubscriptionForms
     };
 
     private static SubscriptionForm LinksFor(string agent) =>
-        ClientApps.Find(agent)?.Core == ClientCore.SingBox ? SubscriptionForm.SingBoxLinks : SubscriptionForm.Links;
+        ClientApps.Find(agent) is not { } app || app.Core == ClientCore.Xray ? SubscriptionForm.Links
+        : app.Core == ClientCore.SingBox ? SubscriptionForm.SingBoxLinks
+        : SubscriptionForm.AnyCoreLinks;
 
     // Only the official apps report the version of their own core. A prerelease may lack the option.
     private static SubscriptionForm SingBoxFor(string agent) =>

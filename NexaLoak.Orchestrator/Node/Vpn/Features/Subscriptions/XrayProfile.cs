@@ -10,26 +10,29 @@ namespace NexaLoak.Orchestrator.Features.Subscriptions;
 internal static class XrayProfile
 {
     private const string Server = "server-";
+    private const string Fallback = "fallback";
     private const string Direct = "direct";
 
     // Each config repeats the direct list, so a long list leaves room for fewer single servers.
     private const int MaxDirectEntries = 40_000;
 
     /// <summary>The configs.</summary>
-    public static JsonArray Of(IReadOnlyList<ClientServer> servers, DirectSites direct)
+    public static JsonArray Of(IReadOnlyList<ClientServer> servers, DirectSites direct, FailoverMode mode = FailoverMode.Economical)
     {
-        ProfilePlan plan = ProfilePlan.For(ClientCore.Xray, servers, direct);
+        ProfilePlan plan = ProfilePlan.For(ClientCore.Xray, servers, direct, mode);
         return new JsonArray(
         [
-            .. plan.Groups.Where(_ => plan.Servers.Count > 1).Select(group => Configure(group.Name, group.Members, plan.Direct)),
+            .. plan.Groups.Where(_ => plan.Servers.Count > 1).Select(group => Configure(group.Name, group.Members, plan.Direct, mode)),
             .. plan.Servers.Take(MaxDirectEntries / (plan.Direct.Domains.Count + plan.Direct.Networks.Count))
                 .Select(server => Configure(server.Title, [server], plan.Direct)),
         ]);
     }
 
     /// <summary>One config, which fails over between the servers if there are several.</summary>
-    public static JsonObject Configure(string title, IReadOnlyList<ClientServer> servers, DirectSites direct)
+    public static JsonObject Configure(
+        string title, IReadOnlyList<ClientServer> servers, DirectSites direct, FailoverMode mode = FailoverMode.Economical)
     {
+        XrayFailover? failover = servers.Count > 1 ? XrayFailover.Of(servers, mode) : null;
         var rules = new JsonArray(DirectRule("ip", ProfilePlan.PrivateNetworks.Concat(direct.Networks)));
         if (direct.Domains.Count > 0)
         {
@@ -46,28 +49,38 @@ internal static class XrayProfile
             ["inbounds"] = new JsonArray(Listen("socks", 10_808, new JsonObject { ["udp"] = true }), Listen("http", 10_809, [])),
             ["outbounds"] = new JsonArray(
             [
-                .. servers.Select((server, i) => XrayOutbound.Of(server, $"{Server}{i + 1}")),
+                .. (failover?.Probed ?? servers).Select((server, i) => XrayOutbound.Of(server, $"{Server}{i + 1}")),
                 new JsonObject { ["tag"] = Direct, ["protocol"] = "freedom" },
             ]),
             ["routing"] = routing,
         };
-        if (servers.Count > 1)
+        if (failover is not null)
         {
-            // A probe times out after 5 s, and the pause begins when the slowest has ended: 5 + 3 + 5 s at worst.
-            // That leaves 2 s of the 15 s for the next request and its response.
-            root["observatory"] = new JsonObject
-            {
-                ["subjectSelector"] = new JsonArray(Server), ["probeUrl"] = ProfilePlan.ProbeUrl, ["probeInterval"] = "3s",
-                ["enableConcurrency"] = true,
-            };
-            routing["balancers"] = new JsonArray(new JsonObject
-            {
-                ["tag"] = ProfilePlan.Auto, ["selector"] = new JsonArray(Server), ["strategy"] = new JsonObject { ["type"] = "leastPing" },
-            });
-            rules.Add((JsonNode)new JsonObject { ["type"] = "field", ["network"] = "tcp,udp", ["balancerTag"] = ProfilePlan.Auto });
+            AddFailover(root, failover);
         }
 
         return root;
+    }
+
+    private static void AddFailover(JsonObject root, XrayFailover failover)
+    {
+        (JsonArray outbounds, JsonArray rules) = (root["outbounds"]!.AsArray(), root["routing"]!["rules"]!.AsArray());
+        XrayStandby? standby = failover.Standby.Count > 0 ? new XrayStandby(failover, Server) : null;
+        List<JsonObject> more = standby?.Outbounds ?? (failover.Fallback is { } last ? [XrayOutbound.Of(last, Fallback)] : []);
+        more.ForEach(outbound => outbounds.Insert(outbounds.Count - 1, outbound));
+        foreach ((int index, JsonObject rule) in (standby?.Rules ?? []).Index())
+        {
+            rules.Insert(index, rule);
+        }
+
+        rules.Add((JsonNode)new JsonObject { ["type"] = "field", ["network"] = "tcp,udp", ["balancerTag"] = ProfilePlan.Auto });
+        string? next = standby is not null ? XrayStandby.Entrance : failover.Fallback is not null ? Fallback : null;
+        root["routing"]!["balancers"] = new JsonArray([XrayFailover.Balancer(ProfilePlan.Auto, Server, next), .. standby?.Balancers ?? []]);
+        root["observatory"] = new JsonObject
+        {
+            ["subjectSelector"] = (standby?.Observed ?? []).Prepend(Server).ToJson(), ["probeUrl"] = ProfilePlan.ProbeUrl,
+            ["probeInterval"] = $"{failover.PauseSeconds}s", ["enableConcurrency"] = true,
+        };
     }
 
     private static JsonObject DirectRule(string key, IEnumerable<string> values) =>

@@ -1,6 +1,26 @@
 {
   "mixed-port": 7890,
   "mode": "rule",
+  "dns": {
+    "enable": true,
+    "nameserver": [
+      "https://1.1.1.1/dns-query#proxy"
+    ],
+    "nameserver-policy": {
+      "+.localhost": "system",
+      "+.local": "system",
+      "+.lan": "system",
+      "+.home.arpa": "system",
+      "+.ir": "system",
+      "+.bank.example": "system"
+    },
+    "proxy-server-nameserver": [
+      "system"
+    ],
+    "direct-nameserver": [
+      "system"
+    ]
+  },
   "proxies": [
     {
       "name": "🇩🇪 n1",
@@ -113,7 +133,8 @@
       "servername": "vpn.example.com",
       "reality-opts": {
         "public-key": "jNXHt1yRo0vDuchQlIP6Z0ZvjT3KtzVI-T4E7RoLJS0",
-        "short-id": "ab12"
+        "short-id": "ab12",
+        "support-x25519mlkem768": true
       }
     },
     {
@@ -129,7 +150,8 @@
       "servername": "vpn.example.com",
       "reality-opts": {
         "public-key": "jNXHt1yRo0vDuchQlIP6Z0ZvjT3KtzVI-T4E7RoLJS0",
-        "short-id": "ab12"
+        "short-id": "ab12",
+        "support-x25519mlkem768": true
       },
       "xhttp-opts": {
         "path": "/x"
@@ -160,16 +182,14 @@
       "proxies": [
         "🇩🇪 n1",
         "Trojan",
-        "NL \"2\": {#x} 'y' \\ud83c\\udde9 <b> & Ж",
-        "Plain",
-        "gRPC",
-        "REALITY"
+        "Plain"
       ],
       "url": "http://www.gstatic.com/generate_204",
-      "interval": 8,
+      "interval": 40,
       "timeout": 5000,
-      "tolerance": 50,
-      "lazy": true
+      "max-failed-times": 2,
+      "lazy": true,
+      "tolerance": 50
     },
     {
       "name": "auto DE",
@@ -178,10 +198,11 @@
         "VMess"
       ],
       "url": "http://www.gstatic.com/generate_204",
-      "interval": 8,
+      "interval": 40,
       "timeout": 5000,
-      "tolerance": 50,
-      "lazy": true
+      "max-failed-times": 2,
+      "lazy": true,
+      "tolerance": 50
     },
     {
       "name": "auto NL",
@@ -190,10 +211,11 @@
         "Plain"
       ],
       "url": "http://www.gstatic.com/generate_204",
-      "interval": 8,
+      "interval": 40,
       "timeout": 5000,
-      "tolerance": 50,
-      "lazy": true
+      "max-failed-times": 2,
+      "lazy": true,
+      "tolerance": 50
     }
   ],
   "rules": [

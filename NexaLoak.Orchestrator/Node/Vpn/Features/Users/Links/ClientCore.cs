@@ -38,7 +38,7 @@ internal sealed record ClientCore(string Name, Func<ClientServer, string?> WhyNo
     private static string? WhyNotOthers(ClientServer server) =>
         server switch
         {
-            { Network: "kcp" or "http" or "quic" or "hysteria" } => $"the profile does not support the transport {server.Network}",
+            { Network: "kcp" or "http" or "quic" } => $"the profile does not support the transport {server.Network}",
             { FinalMask: not "" } => "it has no finalmask",
             { Network: "grpc", ServiceName: ['/', ..] } => "it has no custom gRPC paths",
             { HeaderType: "http" } and ({ Security: not "none" } or { Protocol: "trojan" }) =>

@@ -16,6 +16,10 @@ internal static class FleetOptions
     public static bool IsReserve(JsonObject inbound) =>
         Find(inbound, "reserve") is JsonValue value && value.TryGetValue(out bool isReserve) && isReserve;
 
+    /// <summary>The failover mode of a validated config.</summary>
+    public static FailoverMode FailoverOf(JsonObject root) =>
+        (string?)Find(root, "failover") == "fast" ? FailoverMode.Fast : FailoverMode.Economical;
+
     /// <summary>Removes all of them.</summary>
     public static void Remove(JsonObject root)
     {
@@ -31,10 +35,11 @@ internal static class FleetOptions
     /// <param name="error">Creates the exception for a JSON path and a message.</param>
     public static void Check(JsonObject root, Func<string, string, OperatorException> error)
     {
-        Fields(root, Key, ["direct", "site"]);
+        Fields(root, Key, ["direct", "failover", "site"]);
         if (root[Key] is JsonObject options)
         {
             Fields(options, "site", ["port", "listen", "decoy", "html"]);
+            Text(options["failover"], text => text is "economical" or "fast", "\"economical\" or \"fast\"");
             Value(options["site"]?["port"], IsPort, "a port from 1 to 65535");
             Value(
                 options["direct"],

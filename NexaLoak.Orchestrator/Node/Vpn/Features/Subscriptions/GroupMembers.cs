@@ -1,0 +1,116 @@
+using NexaLoak.Orchestrator.Features.Users;
+
+namespace NexaLoak.Orchestrator.Features.Subscriptions;
+
+/// <summary>
+/// Chooses the members of a failover group by what they do not share. If any entry survives one or two firewall rules, so does a member.
+/// </summary>
+internal sealed class GroupMembers
+{
+    /// <summary>The most members. sing-box and Clash probe ten at a time, so an eleventh would wait for a timeout.</summary>
+    public const int Max = 10;
+
+    private const int MaxByName = 2;
+
+    private readonly Candidate[] _candidates;
+    private readonly int _room;
+    private readonly List<Candidate> _chosen = [];
+
+    private GroupMembers(IEnumerable<ClientServer> servers, int room) =>
+        (_candidates, _room) = ([.. servers.Select(server => new Candidate(server, EntryPath.Of(server).Rules()))], room);
+
+    /// <summary>The members: ordinary ones that share the least first, then those by name, then reserves. A pure function.</summary>
+    /// <param name="servers">The entries, the best first. Of those with the same path, only the first counts.</param>
+    /// <param name="ordinary">How many ordinary entries by address to take, even if fewer would survive the same blocks.</param>
+    public static IReadOnlyList<ClientServer> Choose(IReadOnlyList<ClientServer> servers, int ordinary)
+    {
+        // An app that can use nothing else needs the reserves all the time.
+        bool hasOnlyReserves = servers.All(server => server.IsReserve);
+        ClientServer[] entries =
+        [
+            .. servers
+                .Select(server => hasOnlyReserves ? server with { IsReserve = false } : server)
+                .DistinctBy(server => (EntryPath.Of(server), server.IsReserve)),
+        ];
+
+        // A name may lead to a blocked server, so it replaces no address. It works after all addresses have changed.
+        ClientServer[] byName =
+        [
+            .. entries.Where(server => server is { IsByName: true, IsReserve: false }).DistinctBy(server => server.Host).Take(MaxByName),
+        ];
+        var group = new GroupMembers(entries.Where(server => !server.IsByName), Max - byName.Length);
+        group.Fill(ordinary);
+        return
+        [
+            .. group._chosen.Select(one => one.Server).Where(server => !server.IsReserve),
+            .. byName,
+            .. group._candidates.Where(one => one.Server.IsReserve && group._chosen.Contains(one)).Select(one => one.Server),
+        ];
+    }
+
+    private static (string, string, string, string) KindOf(ClientServer server) =>
+        (server.Protocol, server.Network, server.Security, server.ServerName);
+
+    private static bool IsIpv6(Candidate one) => one.Server.Host.Contains(':', StringComparison.Ordinal);
+
+    private void Fill(int ordinary)
+    {
+        for (int count = 0; count < ordinary; count++)
+        {
+            Add(one => !one.Server.IsReserve);
+        }
+
+        // Each kind of reserve, because a censor also has rules that no path shows, such as one against a protocol's handshake.
+        foreach (var kind in _candidates.Where(one => one.Server.IsReserve).Select(one => KindOf(one.Server)).Distinct())
+        {
+            Add(one => one.Server.IsReserve && KindOf(one.Server) == kind);
+        }
+
+        // A rule that stops all members stops the first one, and so does one rule of each such pair.
+        string[] first = _chosen.Count == 0 ? [] : _chosen[0].Rules;
+        foreach (string rule in first)
+        {
+            Cover(one => !one.Rules.Contains(rule));
+        }
+
+        Cover(IsIpv6);
+        Cover(one => !IsIpv6(one));
+        foreach (string rule in first)
+        {
+            foreach (string other in _chosen.Find(one => !one.Rules.Contains(rule))?.Rules ?? [])
+            {
+                Cover(one => !one.Rules.Contains(rule) && !one.Rules.Contains(other));
+            }
+        }
+    }
+
+    private void Cover(Func<Candidate, bool> survives)
+    {
+        if (!_chosen.Any(survives))
+        {
+            Add(survives);
+        }
+    }
+
+    private void Add(Func<Candidate, bool> fits)
+    {
+        if (
+            _chosen.Count < _room
+            && _candidates.Where(fits).Except(_chosen).MinBy(one => (one.Server.IsReserve, Likeness(one))) is { } next
+        )
+        {
+            _chosen.Add(next);
+        }
+    }
+
+    // A host counts twice, because it also fails without a censor.
+    private int Likeness(Candidate candidate) =>
+        _chosen.Sum(one => one.Rules.Count(candidate.Rules.Contains) + (one.Server.Host == candidate.Server.Host ? 1 : 0));
+
+    private sealed class Candidate(ClientServer server, string[] rules)
+    {
+        public ClientServer Server => server;
+
+        public string[] Rules => rules;
+    }
+}
