@@ -44,7 +44,8 @@ internal sealed class VpnClient : IDisposable
         address ??= link.HostNameType == UriHostNameType.Dns ? (await ResolveAsync(world, link.Host))[0] : link.Host;
         (await world.TryAsync(["tee", config], Encoding.UTF8.GetBytes(Configure(link, address, port)))).Require(config);
         bool isReality = link.Query.Contains("security=reality");
-        var client = new VpnClient(world, port, isReality ? Prerequisites.Program("xray") : "v2ray", config) { UsesReality = isReality };
+        string program = isReality || link.Query.Contains("flow=") ? Prerequisites.Program("xray") : "v2ray";
+        var client = new VpnClient(world, port, program, config) { UsesReality = isReality };
         await Eventually.UntilAsync(
             () => Task.FromResult(client._engine.Text + client._engine.ErrorText),
             log => log.Contains(" started", StringComparison.Ordinal),
@@ -106,7 +107,7 @@ internal sealed class VpnClient : IDisposable
                 "protocol": "vless",
                 "settings": { "vnext": [{
                   "address": "{{address}}", "port": {{link.Port}},
-                  "users": [{ "id": "{{link.UserInfo}}", "encryption": "{{query["encryption"]}}" }]
+                  "users": [{ "id": "{{link.UserInfo}}", "encryption": "{{query["encryption"]}}", "flow": "{{query["flow"]}}" }]
                 }] },
                 "streamSettings": {
                   "security": "{{query["security"]}}", "tlsSettings": { "serverName": "{{query["sni"] ?? link.Host}}", "alpn": [{{alpn}}] }

@@ -27,7 +27,7 @@ public sealed class XrayFleetTests
         await RollOutAsync("nexaloak vpn preset reality");
         await FirstFleet.AssertServesAsync(world, subscription, FirstFleet.Servers);
         Uri[] links = LinksIn(await _n1.RunAsync("nexaloak users add bob"));
-        Assert.That(links.Select(link => link.Query), Has.One.Contains("flow=xtls-rprx-vision").And.One.Contains("type=xhttp"));
+        Assert.That(links.Select(link => link.Query), Has.Exactly(2).Contains("flow=xtls-rprx-vision").And.One.Contains("type=xhttp"));
 
         Server n2 = await world.ServerAsync("n2");
         await n2.WaitAsync("nexaloak users show bob");
@@ -78,7 +78,7 @@ public sealed class XrayFleetTests
     {
         // It logs each connection, and passes it on to the emulators' TLS server.
         using ProgramRun target = _world.Start("socat", "-d", "-d", "TCP4-LISTEN:8443,fork,reuseaddr", "TCP4:203.0.113.254:443");
-        await RollOutAsync($"nexaloak vpn preset reality --target {ThirdParty} --force");
+        await RollOutAsync($"nexaloak vpn preset reality --target {ThirdParty}");
         string printed = await _n1.RunAsync("nexaloak users add carol");
         using (VpnClient client = await VpnClient.SubscribeAsync(_world, FirstFleet.SubscriptionIn(printed), _n1.Address))
         {

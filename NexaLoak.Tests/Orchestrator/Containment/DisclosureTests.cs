@@ -106,21 +106,23 @@ internal sealed partial class DisclosureTests
     }
 
     [Test]
-    public void A_private_server_closes_the_port_that_shows_the_certificate()
+    public void A_private_server_hides_the_site_that_shows_the_certificate()
     {
         using var fleet = new LeakFleet(seed: 1, users: 2);
         Server exit = fleet.World.Servers.First(server => !fleet.World.Log.Voters.Contains(server));
-        Assert.That(SiteOn(exit), Is.EqualTo(new SiteOptions(2053, "", "", "")));
+        Assert.That(SiteOn(exit), Is.EqualTo((new SiteOptions(2053, "", "", ""), false)));
 
         fleet.Enable();
-        Assert.That(SiteOn(exit), Is.EqualTo(new SiteOptions(2053, "127.0.0.1", "", "")));
+        Assert.That(SiteOn(exit), Is.EqualTo((new SiteOptions(2053, "127.0.0.1", "", ""), true)));
         Assert.That(Extract.For(fleet.Fleet, exit.Name).Containment.Addresses, Is.Empty);
 
-        SiteOptions SiteOn(Server server)
+        (SiteOptions Options, bool IsHidden) SiteOn(Server server)
         {
             VpnConfigurator configurator = server.Process!.Get<VpnConfigurator>();
             FleetData own = Extract.For(fleet.Fleet, server.Name);
-            return SiteSettings.In(configurator.Merge(OperatorDocument.Parse(own.Vpn.Text, "it"), [], own, EngineKind.Xray))!.Options;
+            var document = OperatorDocument.Parse($$"""{ "nexaloak": { "site": { "port": 2053 } }, {{own.Vpn.Text[1..]}}""", "it");
+            SiteSettings site = SiteSettings.In(configurator.Merge(document, [], own, EngineKind.Xray))!;
+            return (site.Options, site.Shared!.IsHidden);
         }
     }
 

@@ -77,7 +77,7 @@ internal sealed class PrivateServerTests
         var options = new RealityOptions($"127.0.0.1:{targetPort}", [Target], ["0123"], "/first", "1.0.0");
         JsonNode config = JsonNode.Parse(PresetTemplates.Reality([], options, vpnPort: 0))!;
         config["inbounds"]![0]!["listen"] = "${address}";
-        config["nexaloak"]!["site"] = new JsonObject { ["port"] = Alone.FreePort(), ["listen"] = "${address}" };
+        config["nexaloak"] = JsonNode.Parse($$"""{ "site": { "port": {{Alone.FreePort()}}, "listen": "${address}" } }""");
         string file = Path.Combine(fleet.Root, "service.json");
         await File.WriteAllTextAsync(file, config.ToJsonString());
         await fleet.CommandAsync(1, "vpn", "set", file);

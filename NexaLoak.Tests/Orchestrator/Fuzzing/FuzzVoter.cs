@@ -5,6 +5,7 @@ using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Impact;
+using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Processes;
@@ -43,7 +44,7 @@ internal sealed class FuzzVoter : IRealityKey, IDisposable
         };
         var shelf = new EngineShelf(Settings, site, _launcher, fleet.State);
         var certificate = new CertificateFile(site, new FakeCertificate { Pem = "PEM" });
-        Configurator = new VpnConfigurator(Settings, site, _launcher, shelf, certificate, fleet.Time, reality: this);
+        Configurator = new VpnConfigurator(Settings, site, _launcher, shelf, certificate, fleet.Time, Adopted, reality: this);
         Impact = new ImpactCheck(Settings, site, Configurator, fleet.Time);
         var ways = new ServerWays(Configurator, FuzzFleet.Self, fleet.Time);
         var requests = new FleetRequests(fleet.State, new FleetProposer(fleet.Raft, fleet.Time), fleet.Time);
@@ -64,6 +65,8 @@ internal sealed class FuzzVoter : IRealityKey, IDisposable
     }
 
     public VpnSettings Settings { get; } = new(20_000) { Engine = EngineKind.Xray, Run = VpnRun.Child };
+
+    public AdoptedConfiguration Adopted { get; } = new();
 
     public VpnConfigurator Configurator { get; }
 

@@ -15,7 +15,11 @@ public sealed class FleetOptionsTests
     [TestCase("'nexaloak': { 'direct': 'ir' }", "", "a list of at most 2000 strings")]
     [TestCase("'nexaloak': { 'direct': [null] }", "", "a list of at most 2000 strings")]
     [TestCase("'nexaloak': { 'site': { 'port': 70000 } }", "", "$.nexaloak.site.port: this value is invalid")]
-    [TestCase("'log': {}", "'nexaloak': { 'direct': [] }", "$.inbounds[0].nexaloak.direct: this key is unknown. Use public, reserve.")]
+    [TestCase(
+        "'log': {}",
+        "'nexaloak': { 'direct': [] }",
+        "$.inbounds[0].nexaloak.direct: this key is unknown. Use public, reserve, site."
+    )]
     [TestCase("'log': {}", "'nexaloak': { 'reserve': 'yes' }", "nexaloak.reserve: this value is invalid. Write true or false.")]
     [TestCase("'log': {}", "'nexaloak': { 'public': { 'port': '443' } }", "public.port: this value is invalid")]
     [TestCase("'log': {}", "'nexaloak': { 'public': { 'security': true } }", "Write \"tls\" or \"none\"")]

@@ -1,5 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NUnit.Framework;
@@ -76,6 +77,23 @@ public sealed class ReachTests
         {
             Assert.That((await room.AskAsync(target, Api)).Length > 0, Is.EqualTo(!isMerged), target);
         }
+    }
+
+    [TestCase(ServerRoom.WebPort, "outside")]
+    [TestCase(ServerRoom.WebPort + 1, "")]
+    public async Task Another_server_of_the_fleet_answers_only_on_the_port_of_the_site(int sitePort, string answer)
+    {
+        await using ServerRoom room = await ServerRoom.OpenAsync();
+        JsonObject root = OperatorDocument.Parse(Document, "document").ToJson();
+        var port = new WebPort(sitePort, IsTls: true, IsPublic: true, HasSubscriptions: true);
+        var route = new SiteRoute([port], ["vpn.example.com"], ServerRoom.Server, MayConnect: _ => true);
+        ConfigurationMerger.Merge(root, InsideAddresses.With([IPAddress.Parse(ServerRoom.Outside)]), new SecondPassGuard("reach"), route);
+        await room.ServeAsync(root.ToJsonString());
+
+        Assert.That(await room.AskAsync(ServerRoom.Outside), Is.EqualTo(answer));
+        Assert.That(await room.AskAsync("outside.example"), Is.EqualTo(answer));
+        Assert.That(await room.AskAsync("127.0.0.1"), Is.Empty);
+        Assert.That(await room.AskAsync("inside.example"), Is.Empty);
     }
 
     [Test]

@@ -47,7 +47,7 @@ internal static class VpnTemplates
                 reality["serverNames"] = new JsonArray(input.Type(World.FirstDomain));
                 break;
             case "path":
-                inbounds[^1]!["streamSettings"]!["xhttpSettings"]?["path"] = input.Type("/second");
+                inbounds.ElementAtOrDefault(1)?["streamSettings"]!["xhttpSettings"]?["path"] = input.Type("/second");
                 break;
             case "flow":
                 clients[0].AsObject().Remove("flow");
@@ -55,6 +55,7 @@ internal static class VpnTemplates
             case "one inbound":
                 inbounds[0]!["settings"]!.AsObject().Remove("fallbacks");
                 inbounds.RemoveRange(1, inbounds.Count - 1);
+                reality["target"] = reality["target"]!.ToString() is ['@', ..] ? "${site}" : reality["target"]!.ToString();
                 break;
             default:
                 root["nexaloak"] = new JsonObject { ["site"] = new JsonObject { ["port"] = input.Choose(2053, 2035) } };

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet;
@@ -10,8 +11,6 @@ namespace NexaLoak.Orchestrator.Features.Health;
 /// <summary>Shares one connection per 10 seconds among the probers of a server with a third-party REALITY target.</summary>
 internal sealed class ProbeBudget : IProbeBudget
 {
-    private const string OwnSite = "${site}";
-
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
 
     private readonly ConditionalWeakTable<VpnDocument, StrongBox<bool>> _hasThirdPartyTarget = [];
@@ -26,8 +25,7 @@ internal sealed class ProbeBudget : IProbeBudget
     {
         try
         {
-            return document.Version > 0
-                && OperatorDocument.Parse(document.Text, "the VPN config").ToJson().Items("inbounds").Any(HasThirdPartyTarget);
+            return document.Version > 0 && HasThirdPartyTarget(OperatorDocument.Parse(document.Text, "the VPN config").ToJson());
         }
         catch (OperatorException)
         {
@@ -36,10 +34,6 @@ internal sealed class ProbeBudget : IProbeBudget
         }
     }
 
-    private static bool HasThirdPartyTarget(JsonNode? inbound) =>
-        inbound is JsonObject fields
-        && fields["streamSettings"] is JsonObject stream
-        && string.Equals(stream.Text("security"), "reality", StringComparison.OrdinalIgnoreCase)
-        && stream["realitySettings"] is JsonObject reality
-        && (reality["target"] ?? reality["dest"])?.ToString() != OwnSite;
+    private static bool HasThirdPartyTarget(JsonObject root) =>
+        root.Items("inbounds").OfType<JsonObject>().Any(inbound => RealityTarget.IsThirdParty(root, inbound));
 }

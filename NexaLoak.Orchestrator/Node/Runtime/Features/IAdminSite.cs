@@ -9,6 +9,6 @@ internal interface IAdminSite
     /// <exception cref="OperatorException">The site cannot serve this name, or exit nodes could impersonate it.</exception>
     int RequirePort(FleetData fleet, string name);
 
-    /// <summary>The port that the admin URL has under a VPN config; <c>null</c> for none.</summary>
-    int? PortIn(string config);
+    /// <summary>The ports that serve the admin name under a VPN config. The admin URL has the first.</summary>
+    IReadOnlyList<int> PortsIn(string config);
 }

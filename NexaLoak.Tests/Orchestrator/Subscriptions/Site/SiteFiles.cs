@@ -32,6 +32,8 @@ internal sealed class SiteFiles : IDisposable
 
     public VpnSite Server { get; set; }
 
+    public SiteNames Names { get; set; } = new([SiteCertificate.Domain], IsHidden: false, AdminCertificate: "");
+
     public FakeCertificate Certificate { get; } = new() { Pem = CreatePem() };
 
     public static string CreatePem()
@@ -47,25 +49,26 @@ internal sealed class SiteFiles : IDisposable
         JsonObject root = OperatorDocument
             .Parse($$"""{ "inbounds": [{{inbound}}], "nexaloak": { "site": {{options}} } }""", "test")
             .ToJson();
-        SiteMerger.Add(root, Server, Page, new CertificateFile(Server, Certificate));
+        SiteMerger.Add(root, Server, Page, new CertificateFile(Server, Certificate), Names);
         return root;
     }
 
     /// <summary>A client that connects as Xray does for a visitor at 192.0.2.7.</summary>
     public HttpClient Visitor()
     {
-        var handler = new SocketsHttpHandler { UseProxy = false, ConnectCallback = (_, _) => ConnectAsync() };
+        var handler = new SocketsHttpHandler { UseProxy = false, ConnectCallback = (_, _) => ConnectAsync(Server.SiteSocket) };
         handler.SslOptions.RemoteCertificateValidationCallback = SiteCertificate.IsSame;
         return new HttpClient(handler) { BaseAddress = new Uri($"https://{SiteCertificate.Domain}"), Timeout = Eventually.Limit };
     }
 
     public void Dispose() => _folder.Dispose();
 
-    private async ValueTask<Stream> ConnectAsync()
+    /// <summary>Connects to a socket of the site as the engine does for a visitor of 203.0.113.1.</summary>
+    public static async ValueTask<Stream> ConnectAsync(string path, string visitor = "192.0.2.7")
     {
         var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
-        await socket.ConnectAsync(new UnixDomainSocketEndPoint(Server.SiteSocket));
-        await socket.SendAsync(Encoding.ASCII.GetBytes("PROXY TCP4 192.0.2.7 203.0.113.1 50000 443\r\n"));
+        await socket.ConnectAsync(new UnixDomainSocketEndPoint(path));
+        await socket.SendAsync(Encoding.ASCII.GetBytes($"PROXY TCP4 {visitor} 203.0.113.1 50000 443\r\n"));
         return new NetworkStream(socket, ownsSocket: true);
     }
 }

@@ -29,6 +29,26 @@ internal sealed class SiteMergerTests
         Assert.That(SiteSettings.In(root.ToJsonString())!.Certificate, Is.Empty);
     }
 
+    [TestCase("", "", false)]
+    [TestCase("'h2', 'http/1.1'", "", true)]
+    [TestCase("'h2', 'http/1.1'", "{ 'alpn': 'h2', 'dest': 8080 }", false)]
+    [TestCase("'h2', 'http/1.1'", "{ 'dest': 8080 }", false)]
+    [TestCase("'http/1.1'", "{ 'dest': '${site}' }", true)]
+    public void An_inbound_that_ends_TLS_in_front_of_the_site_gets_the_admin_certificate(string alpn, string fallback, bool isInFront)
+    {
+        using var files = new SiteFiles();
+        files.Names = files.Names with { AdminCertificate = "admin.pem" };
+        string inbound = $$"""
+            { 'protocol': 'vless', 'settings': { 'clients': [{ 'id': '${user}' }], 'fallbacks': [{{fallback}}] },
+              'streamSettings': { 'security': 'tls', 'tlsSettings': { 'alpn': [{{alpn}}] } } }
+            """;
+
+        string merged = files.Merge(inbound: inbound.Replace('\'', '"'))["inbounds"]!.ToJsonString();
+
+        Assert.That(merged.Contains("admin.pem", StringComparison.Ordinal), Is.EqualTo(isInFront));
+        Assert.That(merged.Contains(files.Server.SiteHttpSocket, StringComparison.Ordinal), Is.EqualTo(isInFront));
+    }
+
     [Test]
     public void A_config_that_does_not_use_the_site_has_none()
     {

@@ -1,6 +1,9 @@
 using System.Net;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using Microsoft.AspNetCore.Builder;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Probe;
 using NexaLoak.Tests.Orchestrator.Vpn;
@@ -8,7 +11,7 @@ using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Subscriptions.Site;
 
-/// <summary>A real node whose inbounds cannot serve subscriptions or the probe page themselves.</summary>
+/// <summary>The site of a real node, behind a real engine.</summary>
 [Parallelizable]
 [Slow]
 internal sealed class SiteNodeTests : VpnNodeTests
@@ -48,6 +51,65 @@ internal sealed class SiteNodeTests : VpnNodeTests
         using ProgramRun node = await ServeWithCertificateAsync();
         await SetAsync(Write(document));
         await AssertServesAsync(Port);
+    }
+
+    [TestCase("v2ray", "tls")]
+    [TestCase("xray", "reality", "reality --target localhost:PORT", "tls", "reality --target own")]
+    [Long]
+    public async Task The_subscription_and_the_dashboard_keep_their_URLs_under_every_preset(string engine, params string[] presets)
+    {
+        Prerequisites.Program(engine);
+        Files.Edit(root => root["vpn"]!["engine"] = engine);
+        using X509Certificate2 certificate = SelfSigned.Create("localhost");
+        int targetPort = Alone.FreePort();
+        await using WebApplication target = await SharedPortTests.StartThirdPartyAsync(targetPort, certificate);
+        using ProgramRun node = await ServeWithCertificateAsync();
+        await ApplyAsync(presets[0]);
+        var subscription = new Uri((await RunAsync("users", "add", "anna")).Output[0]);
+        string file = Path.Combine(Files.Root, "admin.pem");
+        await File.WriteAllTextAsync(file, SelfSigned.Pem(AdminVisitor.Name, AdminVisitor.Name));
+        string enabled = string.Join('\n', (await RunAsync("dashboard", "enable", AdminVisitor.Name)).Output);
+        (await RunAsync("secrets", "set", "admin-tls", "--file", file)).Require();
+        var dashboard = new Uri(Regex.Match(enabled, @"https://\S+/").Value);
+        Assert.That((subscription.Port, dashboard.Port), Is.EqualTo((Port, Port)));
+
+        await AssertOpenAsync(presets[0]);
+        foreach (string preset in presets.Skip(1))
+        {
+            await ApplyAsync(preset);
+            await AssertOpenAsync(preset);
+        }
+
+        async Task ApplyAsync(string preset)
+        {
+            (await RunAsync("vpn", "preset", preset.Replace("PORT", $"{targetPort}", StringComparison.Ordinal).Split(' '))).Require();
+            (await RunAsync("vpn", "rollout", "--wait")).Require();
+        }
+
+        async Task AssertOpenAsync(string preset)
+        {
+            foreach (Version version in (Version[])[HttpVersion.Version11, HttpVersion.Version20])
+            {
+                await Eventually.HoldsAsync(() => OpensAsync(subscription, version), $"{preset}: the subscription opens in {version}");
+                await Eventually.HoldsAsync(() => OpensAsync(dashboard, version), $"{preset}: the dashboard opens in {version}");
+            }
+        }
+    }
+
+    private static async Task<bool> OpensAsync(Uri url, Version version)
+    {
+        using HttpClient browser = AdminVisitor.Create(IPAddress.Loopback);
+        (browser.DefaultRequestVersion, browser.DefaultVersionPolicy) = (version, HttpVersionPolicy.RequestVersionExact);
+        try
+        {
+            using HttpResponseMessage response = await browser.GetAsync(url);
+            return response.IsSuccessStatusCode;
+        }
+        catch (HttpRequestException)
+        {
+            // The engine is restarting.
+            return false;
+        }
     }
 
     private static JsonObject Document()

@@ -30,6 +30,21 @@ internal sealed class SiteServerTests
     }
 
     [Test]
+    public async Task Behind_an_engine_that_ends_TLS_the_site_answers_both_versions_of_HTTP([Values("1.1", "2.0")] string version)
+    {
+        using var files = new SiteFiles();
+        await using WebApplication site = await StartAsync(files, "{}");
+        using var handler = new SocketsHttpHandler { UseProxy = false };
+        handler.ConnectCallback = (_, _) => SiteFiles.ConnectAsync(files.Server.SiteHttpSocket);
+        using var visitor = new HttpClient(handler) { Timeout = Eventually.Limit };
+        (visitor.DefaultRequestVersion, visitor.DefaultVersionPolicy) = (Version.Parse(version), HttpVersionPolicy.RequestVersionExact);
+
+        using HttpResponseMessage home = await visitor.GetAsync("http://vpn.example.com/");
+
+        Assert.That($"{home.StatusCode} {home.Version}", Is.EqualTo($"OK {version}"));
+    }
+
+    [Test]
     public async Task The_node_learns_the_visitor_and_what_it_does_not_know_goes_to_the_operators_decoy()
     {
         using var files = new SiteFiles();

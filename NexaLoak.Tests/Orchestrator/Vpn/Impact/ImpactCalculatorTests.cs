@@ -29,6 +29,7 @@ internal sealed class ImpactCalculatorTests
 
     private static readonly FleetUser Anna = User(1) with { Groups = "premium" };
     private static readonly string Reality = PresetTemplates.Reality([], RealityOptions.From([]), 443);
+    private static readonly string RealityAlone = WithoutTls(Reality);
 
     private static readonly AccessSetup Setup = new(
         Template,
@@ -98,9 +99,9 @@ internal sealed class ImpactCalculatorTests
     [Test]
     public void Losing_some_links_is_a_risk_while_apps_may_lack_the_others()
     {
-        AccessSetup settled = Setup with { Template = Reality, ChangedUnixMs = Now - (2 * TimeSpan.MillisecondsPerDay) };
+        AccessSetup settled = Setup with { Template = RealityAlone, ChangedUnixMs = Now - (2 * TimeSpan.MillisecondsPerDay) };
         AccessSetup recent = settled with { ChangedUnixMs = Now - TimeSpan.MillisecondsPerHour };
-        JsonObject root = OperatorDocument.Parse(Reality, "test").ToJson();
+        JsonObject root = OperatorDocument.Parse(RealityAlone, "test").ToJson();
         root["inbounds"]![1]!["settings"]!["clients"]![0]!["id"] = "${user:premium}";
         AccessSetup grouped = settled with { Template = root.ToJsonString() };
 
@@ -140,10 +141,11 @@ internal sealed class ImpactCalculatorTests
 
         Assert.That(ImpactCalculator.Compare(Setup with { Template = ExampleDocument.Text }, tls, Now), Is.Null);
         Assert.That(ImpactCalculator.Compare(Setup with { Template = "" }, own, Now), Is.Null);
-        Expect(tls, own, "2 update, 2 at risk", "sing-box");
-        Expect(own, third, "2 lose all, refused", "from port 443 to 2053");
+        Assert.That(ImpactCalculator.Compare(Setup with { Template = RealityAlone }, own, Now), Is.Null);
+        Expect(tls, own, "2 update", "users stop working");
+        Expect(own, third, "2 update, 2 at risk", "sing-box");
         Expect(third, Retarget(third, "own"), "2 update", "SNI");
-        Expect(own, Edited(own, "xtls-rprx-vision", ""), "2 lose some", "vision stop working: its flow");
+        Expect(third, Edited(third, "xtls-rprx-vision", ""), "2 lose some", "vision stop working: its flow");
 
         static AccessSetup Retarget(AccessSetup setup, string target)
         {
@@ -167,7 +169,7 @@ internal sealed class ImpactCalculatorTests
     [Test]
     public void An_engine_that_refuses_some_apps_puts_users_at_risk()
     {
-        AccessSetup next = Setup with { Template = Reality };
+        AccessSetup next = Setup with { Template = RealityAlone };
 
         Expect(next with { Engine = ServerEngine.Of(EngineKind.Xray, "Xray 26.3.27") }, next, "2 at risk", "sing-box can no longer");
     }
@@ -236,6 +238,15 @@ internal sealed class ImpactCalculatorTests
         AccessSetup before = Setup with { Template = Reality, Users = FleetUsers.None.Set(imported, User(2)) };
 
         Assert.That(ImpactCalculator.Compare(before, Edited(before, "xtls-rprx-vision", ""), Now)?.LoseSomeLinks, Is.EqualTo(1));
+    }
+
+    // The preset as the last release wrote it.
+    private static string WithoutTls(string preset)
+    {
+        JsonNode root = JsonNode.Parse(preset)!;
+        root["inbounds"]!.AsArray().RemoveAll(inbound => (string?)inbound!["tag"] is not ("vision" or "xhttp"));
+        root["inbounds"]![0]!["streamSettings"]!["realitySettings"]!["target"] = "${site}";
+        return root.ToJsonString();
     }
 
     private static FleetUser User(int number) =>

@@ -1,6 +1,11 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Subscriptions;
+using NexaLoak.Orchestrator.Features.Users.Links;
+using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
+using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Features.Vpn.Presets;
 using NexaLoak.Tests.Orchestrator.Vpn.Keys;
 using NUnit.Framework;
@@ -10,6 +15,8 @@ namespace NexaLoak.Tests.Orchestrator.Vpn.Presets;
 /// <summary>What the presets keep of the current template, and what they say about it.</summary>
 public sealed class PresetTests
 {
+    private const string OwnReality = "'streamSettings': { 'security': 'reality', 'realitySettings': { 'target': '${site}' } }";
+
     [TestCase(null, null)]
     [TestCase("www.example.org:8443", "allow")]
     public void Applying_a_preset_again_changes_nothing(string? target, string? olderClients)
@@ -23,21 +30,61 @@ public sealed class PresetTests
     }
 
     [Test]
-    public void A_third_party_target_moves_the_site_to_a_port_that_stays()
+    public void The_site_stays_on_the_VPN_port_under_every_preset()
     {
         string own = Reality("");
         string third = Reality(own, "WWW.example.org");
         string back = Reality(third, "own");
 
-        Assert.That(Describe(own), Is.EqualTo("${site} ${domain} "));
-        Assert.That(Describe(third), Is.EqualTo("www.example.org:443 www.example.org 2053"));
-        Assert.That(Describe(back), Is.EqualTo("${site} ${domain} 2053"));
-        Assert.That(RealityOptions.From(Parse(back)).ShortIds, Is.EqualTo(RealityOptions.From(Parse(own)).ShortIds));
+        Assert.That(Describe(own), Is.EqualTo("${site} ${domain}"));
+        Assert.That(Describe(third), Is.EqualTo("www.example.org:443 www.example.org"));
+        Assert.That(back, Is.EqualTo(own));
+        Assert.That(((string[])[own, third, PresetTemplates.Tls(Parse(third))]).Select(SitePorts), Is.All.EqualTo("443"));
 
         static string Describe(string text) =>
-            RealityOptions.From(Parse(text)) is var options
-                ? $"{options.Target} {options.ServerNames.Single()} {Parse(text)["nexaloak"]?["site"]?["port"]}"
-                : "";
+            RealityOptions.From(Parse(text)) is var options ? $"{options.Target} {options.ServerNames.Single()}" : "";
+    }
+
+    [TestCase("'port': 443, 'protocol': 'socks' }], 'nexaloak': { 'site': { 'port': 2053 } }", "443 2053")]
+    [TestCase($"'port': 8443, {OwnReality} }}]", "443 8443")]
+    [TestCase($"'port': 9000, {OwnReality}, 'nexaloak': {{ 'public': {{ 'port': 8443 }} }} }}]", "443")]
+    public void Another_port_in_the_URLs_stays_unless_a_proxy_has_it(string inbound, string ports)
+    {
+        string current = $"{{ 'inbounds': [{{ {inbound} }}".Replace('\'', '"');
+
+        Assert.That(SitePorts(Reality(current)), Is.EqualTo(ports));
+        Assert.That(SitePorts(PresetTemplates.Tls(Parse(current))), Is.EqualTo(ports));
+    }
+
+    [Test]
+    public void With_the_own_target_every_core_has_an_inbound_on_which_all_limits_hold()
+    {
+        JsonObject root = Parse(Reality(""));
+        string key = RealityKey.Generate().PrivateKey;
+        Placeholders.Fill(root, name => name switch
+            {
+                "port" => "443",
+                "domain" => "vpn.example.com",
+                "reality" => key,
+                _ => $"${{{name}}}",
+            });
+        var settings = new VpnSettings(443) { Run = VpnRun.Child };
+
+        IReadOnlyList<VpnInbound> inbounds = new InboundReport(
+            root,
+            "203.0.113.1",
+            "vpn.example.com",
+            ServerEngine.LatestXray,
+            settings
+        ).Describe();
+
+        Assert.That((inbounds[0].Xray.Works, inbounds[0].SingBox.Works), Is.EqualTo((true, false)), "REALITY is strict and first");
+        VpnInbound tls = inbounds.Single(inbound => inbound.Name == "tls");
+        Assert.That(tls.Link.Detail, Is.EqualTo("vless, tcp, tls, port 443"));
+        Assert.That(
+            (VpnFeature[])[tls.Subscription, tls.SingBox, tls.Clash, tls.Quota, tls.Devices, tls.Disconnect],
+            Is.All.Matches<VpnFeature>(feature => feature!.Works)
+        );
     }
 
     [Test]
@@ -47,7 +94,8 @@ public sealed class PresetTests
 
         Assert.That(allowed, Does.Contain("\"minClientVer\": \"1.0.0\""));
         Assert.That(Reality(allowed, olderClients: "refuse"), Does.Not.Contain("minClientVer"));
-        Assert.That(PresetNotes.Of([], Parse(Reality(""))).Single(), Does.Contain("--older-clients allow"));
+        Assert.That(PresetNotes.Of([], Parse(Reality(""))), Is.Empty, "they have ordinary TLS");
+        Assert.That(PresetNotes.Of([], Parse(Reality("", "www.example.org"))).Single(), Does.Contain("--older-clients allow"));
     }
 
     [Test]
@@ -82,6 +130,9 @@ public sealed class PresetTests
     [TestCase("de.vpn.example.com:443", "loop")]
     public void A_bad_target_is_refused(string target, string refusal) =>
         Assert.That(() => Reality("", target), Throws.TypeOf<OperatorException>().With.Message.Contains(refusal));
+
+    private static string SitePorts(string text) =>
+        string.Join(' ', WebPort.In(Parse(text), 443, "").Where(one => one is { IsPublic: true, HasSite: true }).Select(one => one.Port));
 
     private static JsonObject Parse(string text) => text.Length == 0 ? [] : OperatorDocument.Parse(text, "test").ToJson();
 

@@ -109,12 +109,11 @@ internal static class InboundReader
                 };
                 return result with { ServerName = server.ServerName, Certificates = ConfiguredCertificate.ItemsOf(route.Listener) };
             case { Security: "reality" }:
-                JsonObject reality = SecurityReader.SettingsOf(route.Listener);
                 (stream["security"], stream["realitySettings"]) = ("reality", XrayOutbound.Reality(server));
                 return result with
                 {
                     ServerName = server.ServerName,
-                    RealityTarget = (reality["target"] ?? reality["dest"])?.ToString() ?? server.ServerName,
+                    RealityTarget = RealityTarget.Of(route.Listener) ?? server.ServerName,
                 };
             default:
                 return result;

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Subscriptions.Site;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
 namespace NexaLoak.Orchestrator.Features.Subscriptions;
@@ -22,7 +23,7 @@ internal static class GateFallback
         foreach (JsonObject inbound in root.Items("inbounds").OfType<JsonObject>().Where(inbound => inbounds.Contains(inbound.Text("tag") ?? "") && PageFallback.CanHave(inbound) && PageFallback.IsTls(inbound)))
         {
             JsonArray fallbacks = inbound.Part("settings").Items("fallbacks");
-            JsonObject? own = fallbacks.OfType<JsonObject>().FirstOrDefault(IsForAll);
+            JsonObject? own = SiteInbounds.FallbackFor(inbound, alpn: "");
 
             // The node learns the visitor's network by his address, and hands that on to where the operator's document wants to hear it.
             var ours = new JsonObject { ["dest"] = socket, ["xver"] = 1 };
@@ -44,6 +45,4 @@ internal static class GateFallback
            where fallback.ContainsKey(Otherwise)
            select new Decoy(inbound["port"]?.ToString() ?? "", fallback[Otherwise]?.ToString() ?? "", int.TryParse(fallback[OtherwiseVersion]?.ToString(), out int version) ? version : 0),
     ];
-
-    private static bool IsForAll(JsonObject fallback) => ((string[])["path", "alpn", "name"]).All(key => string.IsNullOrEmpty(fallback[key]?.ToString()));
 }

@@ -22,6 +22,9 @@ internal sealed record SubscriptionPort(int? Port, string? Problem)
     /// <summary>The result on a server whose node does not run the engine.</summary>
     public static SubscriptionPort NotRunByNode { get; } = new(null, $"The node serves subscriptions only with {ChildRequirement}");
 
+    /// <summary>Why some clients get no subscription on that port, and the remedy; <c>null</c> if all do.</summary>
+    public string? Conflict { get; private init; }
+
     /// <summary>Finds it: a pure function.</summary>
     /// <param name="document">The operator's config with its <c>nexaloak</c> keys, with or without its placeholders filled in.</param>
     /// <param name="settings">The server's settings.</param>
@@ -30,7 +33,7 @@ internal sealed record SubscriptionPort(int? Port, string? Problem)
         settings.Run is not VpnRun.Child ? NotRunByNode
         : WebPort.In(document, settings.Port, address).FirstOrDefault(one => one is { Port: > 0, IsPublic: true, HasSubscriptions: true })
             is { } found
-            ? new SubscriptionPort(found.Port, null)
+            ? new SubscriptionPort(found.Port, null) { Conflict = ConflictOn(found) }
         : new SubscriptionPort(null, $"No public inbound has VLESS or Trojan over TCP with TLS, or REALITY with the node's site. {Remedy}");
 
     /// <summary>A user's subscription URL at a domain; empty if there is none.</summary>
@@ -38,4 +41,10 @@ internal sealed record SubscriptionPort(int? Port, string? Problem)
         Port is null
             ? ""
             : string.Create(CultureInfo.InvariantCulture, $"https://{domain}{(Port == 443 ? "" : $":{Port}")}/{user.SubscriptionToken}");
+
+    private static string? ConflictOn(WebPort port) =>
+        port.Http2Rival is null
+            ? null
+            : $"On port {port.Port} the fallback to {port.Http2Rival} takes HTTP/2, so browsers and most apps get no subscription. "
+                + "Remove \"h2\" from alpn, or make \"${site}\" the fallback and name your web server in nexaloak.site.decoy.";
 }

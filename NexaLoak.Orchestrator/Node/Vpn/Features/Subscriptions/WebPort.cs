@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Subscriptions.Site;
-using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
@@ -20,8 +20,11 @@ internal sealed record WebPort(int Port, bool IsTls, bool IsPublic, bool HasSubs
     /// <summary>The address at which the server itself reaches the port.</summary>
     public IPAddress Listener { get; init; } = IPAddress.Loopback;
 
-    /// <summary>Whether the node's site does the TLS handshake, and so chooses the certificate.</summary>
-    public bool HasSiteTls { get; init; }
+    /// <summary>Whether it leads to the node's site, which on a voter also serves the admin name.</summary>
+    public bool HasSite { get; init; }
+
+    /// <summary>The operator's fallback that takes HTTP/2 requests from the node; <c>null</c> for none.</summary>
+    public string? Http2Rival { get; init; }
 
     /// <summary>All of a config, port 443 first and then in ascending order: a pure function.</summary>
     /// <param name="document">The operator's config, with or without its placeholders filled in.</param>
@@ -32,30 +35,33 @@ internal sealed record WebPort(int Port, bool IsTls, bool IsPublic, bool HasSubs
         var ports = new List<WebPort>();
         foreach (JsonObject inbound in document.Items("inbounds").OfType<JsonObject>())
         {
-            bool hasSite = SiteMerger.IsTargetOf(inbound);
-            if (hasSite || PageFallback.CanHave(inbound))
+            // REALITY passes visitors on untouched, so its port serves what the TLS inbound behind it serves.
+            JsonObject web = RealityTarget.InboundOf(document, inbound) is { } behind && PageFallback.IsTls(behind) ? behind : inbound;
+            if (SiteInbounds.ForwardsTls(web) || PageFallback.CanHave(web))
             {
-                ports.Add(Of(inbound, hasSite, vpnPort, address));
+                ports.Add(Of(inbound, web, vpnPort, address));
             }
         }
 
         if (SiteOptions.PortIn(document) is > 0 and var own)
         {
             IPAddress listener = ListenerAt((FleetOptions.Find(document, "site") as JsonObject)?.Text("listen"));
-            ports.Add(new WebPort(own, IsTls: true, IsPublic: true, HasSubscriptions: true) { Listener = listener, HasSiteTls = true });
+            ports.Add(new WebPort(own, IsTls: true, IsPublic: true, HasSubscriptions: true) { Listener = listener, HasSite = true });
         }
 
         return [.. ports.OrderBy(one => one.Port == 443 ? 0 : one.Port)];
     }
 
-    private static WebPort Of(JsonObject inbound, bool hasSite, int vpnPort, string address)
+    private static WebPort Of(JsonObject inbound, JsonObject web, int vpnPort, string address)
     {
-        bool isTls = hasSite || PageFallback.IsTls(inbound);
+        bool hasSite = SiteInbounds.ForwardsTls(web) || SiteInbounds.FallsBack(web);
+        bool isTls = hasSite || PageFallback.IsTls(web);
         bool isPublic = inbound.Text("listen") is not { } listen || listen == address || !ThisMachine.Any(listen.StartsWith);
-        var own = new WebPort(PortOf(inbound, vpnPort), isTls, isPublic, hasSite || (isTls && HasUsers(inbound)))
+        var own = new WebPort(PortOf(inbound, vpnPort), isTls, isPublic, hasSite || (isTls && InboundParser.SeatsOf(web).Any()))
         {
             Listener = ListenerAt(inbound.Text("listen")),
-            HasSiteTls = hasSite,
+            HasSite = hasSite,
+            Http2Rival = SiteInbounds.Http2Rival(web),
         };
 
         // A reverse proxy on this server passes the connections on. One with an address of its own is not where the domain leads.
@@ -84,9 +90,4 @@ internal sealed record WebPort(int Port, bool IsTls, bool IsPublic, bool HasSubs
     }
 
     private static int Parse(string text) => int.TryParse(text, CultureInfo.InvariantCulture, out int port) ? port : 0;
-
-    private static bool HasUsers(JsonObject inbound) =>
-        ((inbound["settings"] as JsonObject)?["clients"] as JsonArray ?? [])
-            .OfType<JsonObject>()
-            .Any(client => UserSeat.GroupOf(client) is not null);
 }

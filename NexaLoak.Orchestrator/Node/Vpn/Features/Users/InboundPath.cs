@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Features.Subscriptions;
+using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
@@ -7,7 +8,7 @@ namespace NexaLoak.Orchestrator.Features.Users;
 
 /// <summary>How connections reach an inbound, which decides what the access log says about their source.</summary>
 /// <param name="Inbound">The inbound.</param>
-/// <param name="Fallbacks">The fallbacks that lead to it, each with the inbound that has it.</param>
+/// <param name="Fallbacks">The fallbacks and the REALITY settings that lead to it, each with the inbound that has it.</param>
 internal sealed record InboundPath(JsonObject Inbound, IReadOnlyList<(JsonObject Front, JsonObject Fallback)> Fallbacks)
 {
     /// <summary>The key by which an inbound expects the PROXY protocol, in <c>sockopt</c> or in its transport's settings.</summary>
@@ -66,6 +67,9 @@ internal sealed record InboundPath(JsonObject Inbound, IReadOnlyList<(JsonObject
                 from fallback in Objects((front["settings"] as JsonObject)?["fallbacks"])
                 where DestinationKeys.Any(key => $"{fallback[key]}" is { Length: > 0 } place && places.Contains(place))
                 select (front, fallback),
+                .. from front in Objects(root["inbounds"])
+                where IsLocal(inbound) && RealityTarget.InboundOf(root, front) == inbound
+                select (front, SecurityReader.SettingsOf(front)),
             ]
         );
     }

@@ -70,8 +70,8 @@ internal sealed class InboundReport(JsonObject root, string address, string doma
 
     private VpnFeature Subscription()
     {
-        (int? port, string? problem) = SubscriptionPort.Of(root, settings, address);
-        return port is null ? Unless(problem) : new VpnFeature(Works: true, $"port {port}");
+        SubscriptionPort found = SubscriptionPort.Of(root, settings, address);
+        return (found.Problem ?? found.Conflict) is { } reason ? Unless(reason) : new VpnFeature(Works: true, $"port {found.Port}");
     }
 
     private static VpnFeature Unless(string? reason) => new(reason is null, reason?.TrimEnd('.'));

@@ -219,6 +219,7 @@ internal sealed partial class VpnConfigController(
         Address = configurator.AddressIn(fleet),
         HidesSite = configurator.HidesSite(fleet),
         IsPrivate = configurator.IsPrivate(fleet),
+        AdminCertificate = configurator.AdminCertificateIn(fleet),
         Engine = configurator.Engines.Kind,
         Stock = string.Join(',', fleet.Engine.StockOf(site.Node).Names),
         Users = fleet.Users,

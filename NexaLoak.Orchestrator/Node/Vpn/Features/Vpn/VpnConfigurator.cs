@@ -24,7 +24,7 @@ namespace NexaLoak.Orchestrator.Features.Vpn;
 /// <summary>Makes the configuration of this server's service out of the fleet's document, and asks the engine what it thinks of it.</summary>
 internal sealed class VpnConfigurator(
     VpnSettings settings, VpnSite site, ChildLauncher launcher, EngineShelf engines, CertificateFile certificate, TimeProvider time,
-    AdoptedConfiguration? adopted = null, IRealityKey? reality = null)
+    AdoptedConfiguration? adopted = null, IRealityKey? reality = null, AdminCertificate? admin = null)
 {
     private const int MostFileBytes = 64 << 10;
     private const int MaxIncludedLength = 128 << 10;
@@ -66,6 +66,9 @@ internal sealed class VpnConfigurator(
     /// <summary>Whether this is a private server, even one that may use the domain. It serves no Hysteria2.</summary>
     public bool IsPrivate(FleetData fleet) => Disclosure.IsPrivate(fleet, site.Node, site.IsExit);
 
+    /// <summary>The admin name's certificate, which the engine presents where it ends TLS in front of the site; empty for none.</summary>
+    public string AdminCertificateIn(FleetData fleet) => admin?.In(fleet) ?? "";
+
     /// <summary>The engine of a server, as far as the fleet knows it.</summary>
     public ServerEngine EngineOf(string node, FleetData fleet) => EngineNamed(fleet.Engine.On(node));
 
@@ -78,9 +81,15 @@ internal sealed class VpnConfigurator(
     /// <param name="fleet">What the fleet knows: where the observers' page is, and which address this server has.</param>
     /// <param name="kind">The engine that it is for; <c>null</c> for the one that this server should run now.</param>
     /// <exception cref="OperatorException">A file that the document names can't be read.</exception>
-    public string Merge(OperatorDocument document, IReadOnlyList<string> inside, FleetData fleet, EngineKind? kind = null) =>
-        adopted?.TryKeep(inside, Needed(fleet), Inside([], []), blocked => Build(document, blocked, fleet, kind ?? engines.Kind))
-        ?? Build(document, inside, fleet, kind ?? engines.Kind);
+    public string Merge(OperatorDocument document, IReadOnlyList<string> inside, FleetData fleet, EngineKind? kind = null)
+    {
+        // An upgrade must not disconnect users, so an engine of the last release gets the new routes with its next restart.
+        return TryKeep(hasReleasedRoutes: false) ?? TryKeep(hasReleasedRoutes: true)
+            ?? Build(document, inside, fleet, kind ?? engines.Kind, hasReleasedRoutes: false);
+
+        string? TryKeep(bool hasReleasedRoutes) => adopted?.TryKeep(
+            inside, Needed(fleet), Inside([], []), blocked => Build(document, blocked, fleet, kind ?? engines.Kind, hasReleasedRoutes));
+    }
 
     /// <summary>Like <see cref="Merge"/>, but the users are added only while the configuration is written.</summary>
     public EngineConfiguration Prepare(OperatorDocument document, IReadOnlyList<string> inside, FleetData fleet, EngineKind? kind = null)
@@ -90,7 +99,7 @@ internal sealed class VpnConfigurator(
         return new EngineConfiguration(text, content => UserLists.Write(content, UserLists.Read(text), fleet.Users.EnumerateServed(now)));
     }
 
-    private string Build(OperatorDocument document, IReadOnlyList<string> inside, FleetData fleet, EngineKind kind)
+    private string Build(OperatorDocument document, IReadOnlyList<string> inside, FleetData fleet, EngineKind kind, bool hasReleasedRoutes)
     {
         JsonObject root = Fill(document, fleet);
         if (HidesSite(fleet))
@@ -103,15 +112,15 @@ internal sealed class VpnConfigurator(
             HysteriaInbounds.RemoveFrom(root);
         }
 
-        VpnDocument current = fleet.DocumentOn(site.Node);
-        string address = AddressIn(fleet);
-        var subscriptions = new SubscriptionRoute(WebPort.In(root, settings.Port, address), current.Names, address);
-        SiteMerger.Add(root, site with { Domain = NamesIn(fleet)[0] }, fleet.Bans.Page, certificate);
+        SiteRoute route = hasReleasedRoutes ? RouteToSite(root, fleet) with { MayConnect = _ => false } : RouteToSite(root, fleet);
+        JsonObject[] beforeSite = hasReleasedRoutes ? [] : [.. root.Items("inbounds").OfType<JsonObject>().Where(SiteInbounds.FallsBack)];
+        var names = new SiteNames(NamesIn(fleet), HidesSite(fleet), admin?.Provide(fleet) ?? "");
+        SiteMerger.Add(root, site with { Domain = NamesIn(fleet)[0] }, fleet.Bans.Page, certificate, names);
         UserSeat.SetApart(root);
         string[] seats = [.. UserSeat.In(root).Select(seat => seat.Inbound).Distinct()];
         PageFallback.Add(root, fleet.Bans.Page, site.Page);
         settings.MarkEngine(root, kind);
-        ConfigurationMerger.Merge(root, inside, kind is EngineKind.Xray ? new FinalRulesGuard() : new SecondPassGuard(Site()), subscriptions);
+        ConfigurationMerger.Merge(root, inside, kind is EngineKind.Xray ? new FinalRulesGuard() : new SecondPassGuard(Site()), route);
         CheckAccess.Add(root, site.CheckUser());
         if (seats.Length > 0 && site.UsersSocket.Length > 0)
         {
@@ -122,11 +131,26 @@ internal sealed class VpnConfigurator(
 
         if (site.GateSocket.Length > 0)
         {
-            GateFallback.Add(root, seats, site.GateSocket);
+            // The site outlives the node, so nothing of the node may stand in front of it.
+            GateFallback.Add(root, [.. seats.Where(tag => beforeSite.All(inbound => inbound.Text("tag") != tag))], site.GateSocket);
         }
 
         FleetOptions.Remove(root);
         return UserLists.Write(root, fleet.Users.Served(time.GetUtcNow().ToUnixTimeMilliseconds()));
+    }
+
+    private SiteRoute RouteToSite(JsonObject root, FleetData fleet)
+    {
+        string address = AddressIn(fleet);
+        IReadOnlyList<WebPort> ports = WebPort.In(root, settings.Port, address);
+
+        // If the site listens on one address, another program may have its port on the machine's other addresses.
+        bool hasOneListener = ports.Any(port => !IPAddress.Loopback.Equals(port.Listener));
+        string[] others = hasOneListener ? [.. site.Machine().Select(own => own.ToString()).Except([address])] : [];
+
+        // A private server would show its address to the network of an entry server.
+        string[]? voters = IsPrivate(fleet) ? [.. site.Members.Select(voter => voter.ToString())] : null;
+        return new SiteRoute(ports, fleet.DocumentOn(site.Node).Names, address, peer => voters?.Contains(peer) ?? !others.Contains(peer));
     }
 
     /// <summary>The fleet's document with this server's values in it. The users are still missing.</summary>

@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Features.Subscriptions.Site;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Impact;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
@@ -24,6 +25,7 @@ internal static class VpnServices
             .AddSingleton(new EngineFiles(site.StateDirectory))
             .AddSingleton<IVpnEngine>(all => all.GetRequiredService<EngineShelf>())
             .AddSingleton<CertificateFile>()
+            .AddSingleton<AdminCertificate>()
             .AddSingleton<VpnConfigurator>()
             .AddSingleton<VpnReporter>()
             .AddSingleton<IVpnReporter>(all => all.GetRequiredService<VpnReporter>())

@@ -21,6 +21,9 @@ internal sealed record WantedService(ulong Version, IReadOnlyList<string> Inside
     /// <summary>Whether the inbounds that only public servers have are left out.</summary>
     public bool IsPrivate { get; init; }
 
+    /// <summary>The admin name's certificate, with its key; empty for none.</summary>
+    public string AdminCertificate { get; init; } = "";
+
     /// <summary>The kind of engine that the configuration is for.</summary>
     public EngineKind Engine { get; init; }
 
@@ -41,7 +44,8 @@ internal sealed record WantedService(ulong Version, IReadOnlyList<string> Inside
     /// connections, and another one once it is back.
     /// </summary>
     public bool Covers(WantedService other) => IsSameRevision(other) && Address == other.Address && UsersAtStart == other.UsersAtStart
-        && HidesSite == other.HidesSite && IsPrivate == other.IsPrivate && !other.Inside.Except(Inside).Any();
+        && HidesSite == other.HidesSite && IsPrivate == other.IsPrivate && AdminCertificate == other.AdminCertificate
+        && !other.Inside.Except(Inside).Any();
 
     /// <summary>Whether both have the same template, secrets and kind of engine.</summary>
     public bool IsSameRevision(WantedService other) =>

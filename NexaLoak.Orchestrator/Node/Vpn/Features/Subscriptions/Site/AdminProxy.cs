@@ -53,9 +53,12 @@ internal sealed class AdminProxy : IDisposable
     /// <exception cref="HttpRequestException">No voter has answered.</exception>
     public async Task<bool> TryAnswerAsync(HttpContext context)
     {
+        // Behind an engine that has ended TLS, only the request names the host.
+        string name = context.Features.Get<ITlsHandshakeFeature>()?.HostName ?? context.Request.Host.Host;
+
         // The raw target keeps a user named "a/b" apart from one named "a%2Fb".
         if (
-            _admin.Find(context.Features.Get<ITlsHandshakeFeature>()?.HostName)?.Settings is not { } settings
+            _admin.Find(name)?.Settings is not { } settings
             || context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget.Split('/', 3) is not ["", var first, .. var rest]
             || !CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(first), Encoding.UTF8.GetBytes(settings.SecretPath))
         )

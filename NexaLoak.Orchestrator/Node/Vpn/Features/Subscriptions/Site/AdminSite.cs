@@ -11,16 +11,16 @@ internal sealed class AdminSite(SiteSettings site)
     /// <summary>The certificate of the admin name; <c>null</c> until a visitor has asked for it.</summary>
     public X509Certificate2? Certificate => _loaded?.Tls.TargetCertificate;
 
-    /// <summary>The settings, if a TLS server name is the admin name; otherwise <c>null</c>.</summary>
+    /// <summary>The settings, if a TLS server name or a host is the admin name; otherwise <c>null</c>.</summary>
     public Loaded? Find(string? serverName)
     {
-        if (string.IsNullOrEmpty(serverName) || serverName == site.Domain)
+        string? directory = site.RuntimeDirectory ?? Path.GetDirectoryName(site.Certificate);
+        if (string.IsNullOrEmpty(serverName) || serverName == site.Domain || directory is null)
         {
             return null;
         }
 
-        // The domain's certificate is in the runtime directory too.
-        var file = new FileInfo(AdminSiteSettings.FileIn(Path.GetDirectoryName(site.Certificate)!));
+        var file = new FileInfo(AdminSiteSettings.FileIn(directory));
         if (!file.Exists)
         {
             return _loaded = null;

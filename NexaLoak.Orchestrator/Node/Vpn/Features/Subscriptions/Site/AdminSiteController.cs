@@ -13,6 +13,7 @@ namespace NexaLoak.Orchestrator.Features.Subscriptions.Site;
 internal sealed class AdminSiteController(
     VpnSettings settings,
     VpnSite server,
+    AdminCertificate certificate,
     IRaft raft,
     FleetState state,
     TimeProvider time,
@@ -45,34 +46,42 @@ internal sealed class AdminSiteController(
             );
         }
 
-        return PortIn(fleet.LatestDocument.Text)
-            ?? throw new OperatorException($"The admin URL needs a port on which the node's site serves TLS. {SubscriptionPort.Remedy}");
+        return PortsIn(fleet.LatestDocument.Text) is [var port, ..]
+            ? port
+            : throw new OperatorException($"The admin URL needs a port that leads to the node's site. {SubscriptionPort.Remedy}");
     }
 
     /// <inheritdoc/>
-    public int? PortIn(string config)
+    public IReadOnlyList<int> PortsIn(string config)
     {
         IReadOnlyList<WebPort> ports =
             config.Length == 0
                 ? []
                 : WebPort.In(OperatorDocument.Parse(config, "the VPN config").ToJson(), settings.Port, server.Address.ToString());
-        return ports.FirstOrDefault(one => one is { Port: > 0, IsPublic: true, HasSiteTls: true })?.Port;
+        return [.. ports.Where(one => one is { Port: > 0, IsPublic: true, HasSite: true }).Select(one => one.Port)];
     }
 
     /// <inheritdoc/>
     protected override Task ReconcileAsync(CancellationToken cancellationToken)
     {
+        // After a reboot the engine needs the certificate's file, even if the voter finds no leader.
+        FleetData fleet = state.View.Fleet;
+        certificate.Provide(fleet);
+        if (server.IsExit)
+        {
+            certificate.Delete();
+        }
+
         // A voter that is starting has an old state. Its site keeps passing requests to the others.
         if (!server.IsExit && !raft.Status.IsReady)
         {
             return Task.CompletedTask;
         }
 
-        FleetData fleet = state.View.Fleet;
-        (string name, string path, string pem) = (fleet.Names.Admin, Read(SecretNames.AdminPath), Read(SecretNames.AdminTls));
+        (string name, string path, string pem) = (fleet.Names.Admin, Read(SecretNames.AdminPath), certificate.In(fleet));
         string[] peers = [.. fleet.BehindAdminName().Nodes.Values.Where(node => node.Name != server.Node).Select(node => node.Address)];
         Write(
-            name.Length > 0 && path.Length > 0 && DomainCertificates.Covers(pem, name)
+            path.Length > 0 && pem.Length > 0
                 ? new AdminSiteSettings(name, path, pem, AdminSocket.PathIn(server.StateDirectory), peers).ToJson()
                 : ""
         );

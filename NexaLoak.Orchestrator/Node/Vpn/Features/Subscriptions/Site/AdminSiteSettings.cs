@@ -4,7 +4,7 @@ using System.Text.Json.Serialization;
 namespace NexaLoak.Orchestrator.Features.Subscriptions.Site;
 
 /// <summary>
-/// What a voter's site needs for the admin URL. It has a file of its own, so that a change restarts neither the site nor the engine.
+/// What a voter's site needs for the admin URL. It has a file of its own, so that a change does not restart the site.
 /// </summary>
 /// <param name="Name">The admin name.</param>
 /// <param name="SecretPath">The first segment of the URL's path.</param>

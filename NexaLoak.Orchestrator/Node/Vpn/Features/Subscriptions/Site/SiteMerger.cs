@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
@@ -8,30 +9,27 @@ namespace NexaLoak.Orchestrator.Features.Subscriptions.Site;
 /// <summary>Connects the inbounds that name <c>${site}</c> to the node's site, and adds the site's settings to the config.</summary>
 internal static class SiteMerger
 {
-    private const string Placeholder = "${" + Placeholders.Site + "}";
-
-    /// <summary>Whether an inbound has REALITY with the site as its target.</summary>
-    public static bool IsTargetOf(JsonObject inbound) =>
-        inbound["streamSettings"] is JsonObject stream
-        && "reality".Equals(stream.Text("security"), StringComparison.OrdinalIgnoreCase)
-        && stream["realitySettings"] is JsonObject reality
-        && reality.Text(TargetKey(reality)) == Placeholder;
+    private const string Placeholder = RealityTarget.OwnSite;
 
     /// <summary>Changes a config in place; one that does not use the site stays as it is.</summary>
     /// <param name="root">The config, with all other placeholders filled in.</param>
     /// <param name="server">This server.</param>
     /// <param name="page">The probe page's path.</param>
     /// <param name="certificate">Provides the domain's certificate.</param>
+    /// <param name="names">What the site answers for.</param>
     /// <exception cref="OperatorException">The site is set up wrongly, or cannot run on this server.</exception>
-    public static void Add(JsonObject root, VpnSite server, string page, CertificateFile certificate)
+    public static void Add(JsonObject root, VpnSite server, string page, CertificateFile certificate, SiteNames names)
     {
         var options = SiteOptions.Read(root, server.Domain);
         JsonObject[] inbounds = [.. root.Items("inbounds").OfType<JsonObject>()];
-        JsonObject[] targets = [.. inbounds.Where(IsTargetOf).Select(inbound => inbound.Part("streamSettings").Part("realitySettings"))];
+        JsonObject[] targets = [.. inbounds.Where(SiteInbounds.ForwardsTls).Select(SecurityReader.SettingsOf)];
+        SharedPort? shared = Share([.. inbounds.Where(SiteInbounds.SharesPort)], names);
+        JsonObject[] fronts = server.SiteSocket.Length > 0 ? [.. inbounds.Where(SiteInbounds.FallsBack)] : [];
+        Array.ForEach(fronts, inbound => PrepareFront(inbound, names.AdminCertificate));
         JsonObject[] fallbacks = [.. inbounds.SelectMany(FallbacksToSite)];
         foreach (JsonObject inbound in inbounds.Where(inbound => PageFallback.IsTls(inbound) && FallbacksToSite(inbound).Any()))
         {
-            // Without TLS of its own the site cannot negotiate HTTP/2.
+            // Fallbacks by path need HTTP/1.1, so HTTP/2 is offered only by choice.
             inbound.Part("streamSettings").Part("tlsSettings")["alpn"] ??= new JsonArray("http/1.1");
         }
 
@@ -46,25 +44,57 @@ internal static class SiteMerger
 
         Check(root, server, options, lacksCertificate: servesTls && certificate.Content.Length == 0);
         string file = servesTls ? certificate.Provide() : "";
-        new SiteSettings(
-            options,
-            server.Domain,
-            file,
-            server.SiteSocket,
-            server.SiteHttpSocket,
-            server.GateSocket,
-            server.Page,
-            page
-        ).AddTo(root);
+        new SiteSettings(options, server.Domain, file, server.SiteSocket, server.SiteHttpSocket, server.GateSocket, server.Page, page)
+        {
+            Shared = shared,
+            RuntimeDirectory = fronts.Length > 0 && names.AdminCertificate.Length > 0 ? server.RuntimeDirectory : null,
+        }.AddTo(root);
+    }
+
+    // An inbound that ends TLS in front of the site does so for the admin name too.
+    private static void PrepareFront(JsonObject inbound, string adminCertificate)
+    {
+        if (SiteInbounds.FallbackFor(inbound, alpn: "") is null)
+        {
+            inbound.Part("settings").Items("fallbacks").Add((JsonNode)new JsonObject { ["dest"] = Placeholder });
+        }
+
+        if (adminCertificate.Length > 0)
+        {
+            var entry = new JsonObject { ["certificateFile"] = adminCertificate, ["keyFile"] = adminCertificate };
+            inbound.Part("streamSettings").Part("tlsSettings").Items("certificates").Add((JsonNode)entry);
+        }
+    }
+
+    private static SharedPort? Share(JsonObject[] inbounds, SiteNames names)
+    {
+        if (inbounds.Length == 0)
+        {
+            return null;
+        }
+
+        string target = RealityTarget.Of(inbounds[0])!;
+        if (
+            !Uri.TryCreate($"tcp://{target}", UriKind.Absolute, out Uri? url)
+            || url is not { Port: > 0, PathAndQuery: "/", UserInfo: "" }
+            || inbounds.Any(one => RealityTarget.Of(one) != target || $"{SecurityReader.SettingsOf(one)["xver"]}" is not ("" or "0"))
+        )
+        {
+            throw new OperatorException(
+                "Inbounds with \"site\": true need one and the same REALITY target, as HOST:PORT and without xver. "
+                    + "Change the target, or remove \"site\"."
+            );
+        }
+
+        Array.ForEach(inbounds, inbound => SecurityReader.SettingsOf(inbound)[RealityTarget.OperatorsKey] = target);
+        return new SharedPort(url.IdnHost, url.Port, [.. names.Served], names.IsHidden);
     }
 
     // Xray prefers the newer name.
     private static string TargetKey(JsonObject reality) => reality["target"] is null ? "dest" : "target";
 
     private static IEnumerable<JsonObject> FallbacksToSite(JsonObject inbound) =>
-        ((inbound["settings"] as JsonObject)?["fallbacks"] as JsonArray ?? [])
-            .OfType<JsonObject>()
-            .Where(fallback => fallback.Text("dest") == Placeholder);
+        Fallbacks.Of(inbound).Where(fallback => fallback.Text("dest") == Placeholder);
 
     private static void Connect(JsonObject fields, string key, string socket)
     {

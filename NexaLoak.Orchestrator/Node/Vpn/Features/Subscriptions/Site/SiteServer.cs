@@ -60,6 +60,7 @@ internal sealed class SiteServer
     private void Listen(KestrelServerOptions kestrel, SiteSettings settings)
     {
         kestrel.AddServerHeader = false;
+        kestrel.AllowAlternateSchemes = true;
         kestrel.ResponseHeaderEncodingSelector = _ => Encoding.Latin1;
         kestrel.Limits.KeepAliveTimeout = IdleTimeout;
         kestrel.Limits.MaxRequestBodySize = MaxBodyBytes;
@@ -74,7 +75,10 @@ internal sealed class SiteServer
         if (settings.Certificate.Length > 0)
         {
             TlsHandshakeCallbackOptions tls = Tls(settings.Certificate, kestrel.ApplicationServices.GetRequiredService<AdminSite>());
-            kestrel.ListenUnixSocket(settings.TlsSocket, listen => Use(listen, tls, isProxied: true));
+            Func<ConnectionDelegate, ConnectionDelegate>? split = settings.Shared is { } shared
+                ? Split(shared, kestrel.ApplicationServices)
+                : null;
+            kestrel.ListenUnixSocket(settings.TlsSocket, listen => Use(listen, tls, isProxied: true, split));
             if (settings.Options is { Port: > 0 } own)
             {
                 Action<ListenOptions> direct = listen => Use(listen, tls, isProxied: false);
@@ -89,8 +93,45 @@ internal sealed class SiteServer
             }
         }
 
-        kestrel.ListenUnixSocket(settings.HttpSocket, listen => Use(listen, tls: null, isProxied: true));
+        kestrel.ListenUnixSocket(settings.HttpSocket, listen => Use(listen, tls: null, isProxied: true, DetectHttp2));
     }
+
+    // The fleet's names go on to the site, and everything else to the third party.
+    private static Func<ConnectionDelegate, ConnectionDelegate> Split(SharedPort shared, IServiceProvider services)
+    {
+        AdminSite admin = services.GetRequiredService<AdminSite>();
+        var relay = new TargetRelay(shared, TimeProvider.System, services.GetRequiredService<ILogger<TargetRelay>>());
+        return next =>
+            async connection =>
+            {
+                bool isFromHere =
+                    connection is { RemoteEndPoint: IPEndPoint source, LocalEndPoint: IPEndPoint target }
+                    && source.Address.Equals(target.Address);
+                string? name = await PeekAsync(connection.Transport.Input, ClientHello.MaxBytes, head =>
+                    ClientHello.ServerName(head) ?? (head.Length == ClientHello.MaxBytes ? "" : null)
+                );
+                if (name is not null)
+                {
+                    bool isOwn = (isFromHere || !shared.IsHidden) && (shared.Has(name) || admin.Find(name) is not null);
+                    await (isOwn ? next(connection) : relay.RelayAsync(connection.Transport));
+                }
+            };
+    }
+
+    private static ConnectionDelegate DetectHttp2(ConnectionDelegate next) =>
+        async connection =>
+        {
+            int length = EngineHttp2.Preface.Length;
+            if (await PeekAsync(connection.Transport.Input, length, head => head.Length == length ? head : null) is { } start)
+            {
+                if (EngineHttp2.Preface.SequenceEqual(start))
+                {
+                    EngineHttp2.Select(connection);
+                }
+
+                await next(connection);
+            }
+        };
 
     // Session tickets work only while all connections share one certificate context.
     private static TlsHandshakeCallbackOptions Tls(string file, AdminSite admin)
@@ -110,10 +151,19 @@ internal sealed class SiteServer
         };
     }
 
-    private void Use(ListenOptions listen, TlsHandshakeCallbackOptions? tls, bool isProxied)
+    private void Use(
+        ListenOptions listen,
+        TlsHandshakeCallbackOptions? tls,
+        bool isProxied,
+        Func<ConnectionDelegate, ConnectionDelegate>? inspect = null
+    )
     {
-        listen.Protocols = tls is null ? HttpProtocols.Http1 : HttpProtocols.Http1AndHttp2;
         listen.Use(next => connection => AcceptAsync(connection, isProxied, next));
+        if (inspect is not null)
+        {
+            listen.Use(inspect);
+        }
+
         if (tls is not null)
         {
             listen.UseHttps(tls);
@@ -124,7 +174,7 @@ internal sealed class SiteServer
 
     private async Task AcceptAsync(ConnectionContext connection, bool isProxied, ConnectionDelegate next)
     {
-        if ((isProxied ? await ReadVisitorAsync(connection.Transport.Input) : connection.RemoteEndPoint) is not IPEndPoint visitor)
+        if ((isProxied ? await ReadVisitorAsync(connection) : connection.RemoteEndPoint) is not IPEndPoint visitor)
         {
             return;
         }
@@ -146,7 +196,22 @@ internal sealed class SiteServer
     }
 
     /// <returns><c>null</c> if the connection ends first.</returns>
-    private static async Task<IPEndPoint?> ReadVisitorAsync(PipeReader input)
+    private static async Task<IPEndPoint?> ReadVisitorAsync(ConnectionContext connection)
+    {
+        PipeReader input = connection.Transport.Input;
+        if (await PeekAsync(input, VisitorLine.Longest, head => VisitorLine.Read(head), line => line.Bytes.Length) is not { } told)
+        {
+            return null;
+        }
+
+        connection.LocalEndPoint = told.Target;
+        return told.Source ?? new IPEndPoint(IPAddress.Any, 0);
+    }
+
+    /// <summary>Waits until the first bytes can be parsed. They stay unread, except for the <paramref name="consumed"/> ones.</summary>
+    /// <returns><c>null</c> if the connection ends or stays silent first, or if <paramref name="maxBytes"/> are not enough.</returns>
+    private static async Task<T?> PeekAsync<T>(PipeReader input, int maxBytes, Func<byte[], T?> parse, Func<T, int>? consumed = null)
+        where T : class
     {
         using var timeout = new CancellationTokenSource(HandshakeTimeout);
         try
@@ -154,15 +219,16 @@ internal sealed class SiteServer
             while (true)
             {
                 ReadResult read = await input.ReadAsync(timeout.Token);
-                ReadOnlySequence<byte> head = read.Buffer.Slice(0, Math.Min(read.Buffer.Length, VisitorLine.Longest));
-                if (VisitorLine.Read(head.ToArray()) is { } line)
+                ReadOnlySequence<byte> head = read.Buffer.Slice(0, Math.Min(read.Buffer.Length, maxBytes));
+                if (parse(head.ToArray()) is { } parsed)
                 {
-                    input.AdvanceTo(head.GetPosition(line.Bytes.Length));
-                    return line.Source ?? new IPEndPoint(IPAddress.Any, 0);
+                    input.AdvanceTo(head.GetPosition(consumed?.Invoke(parsed) ?? 0));
+                    return parsed;
                 }
 
+                bool isLast = read.IsCompleted || head.Length == maxBytes;
                 input.AdvanceTo(head.Start, head.End);
-                if (read.IsCompleted || head.Length == VisitorLine.Longest)
+                if (isLast)
                 {
                     return null;
                 }

@@ -30,6 +30,14 @@ internal sealed partial record SiteSettings(
 {
     private const string Key = "nexaloakSite";
 
+    /// <summary>The third party that gets REALITY's other visitors; <c>null</c> if the site answers all of them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public SharedPort? Shared { get; init; }
+
+    /// <summary>The directory of the <see cref="AdminSiteSettings"/>; <c>null</c> for that of the certificate.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? RuntimeDirectory { get; init; }
+
     /// <summary>Those in an engine's config; <c>null</c> if it has no site.</summary>
     /// <exception cref="JsonException">The config is damaged.</exception>
     public static SiteSettings? In(string configuration) =>

@@ -54,10 +54,14 @@ internal static class FleetOptions
 
         foreach (JsonObject inbound in root.Items("inbounds").OfType<JsonObject>())
         {
-            Fields(inbound, Key, ["public", "reserve"]);
+            Fields(inbound, Key, ["public", "reserve", "site"]);
             if (inbound[Key] is JsonObject own)
             {
-                Value(own["reserve"], node => node is JsonValue value && value.TryGetValue(out bool _), "true or false");
+                foreach (string name in (string[])["reserve", "site"])
+                {
+                    Value(own[name], node => node is JsonValue value && value.TryGetValue(out bool _), "true or false");
+                }
+
                 Fields(own, "public", ["address", "port", "security", "serverName", "host"]);
                 JsonNode? endpoint = own["public"];
                 Value(endpoint?["port"], node => IsPort(node) || node.ToString() == "${port}", "a port from 1 to 65535");

@@ -56,7 +56,7 @@ internal static partial class LocalResources
 
     [GeneratedRegex(
         @"\.((ws|xhttp|splithttp|httpupgrade|http)Settings|fallbacks|request)\.path\z"
-            + @"|\.(password|publicKey|certificate|html|spiderX|serviceName|domains?)\z|\.headers(\.[\w-]+|\['[\w-]+'\])\z"
+            + @"|\.(password|publicKey|certificate|html|spiderX|serviceName|alpn|domains?)\z|\.headers(\.[\w-]+|\['[\w-]+'\])\z"
     )]
     private static partial Regex NoFile();
 

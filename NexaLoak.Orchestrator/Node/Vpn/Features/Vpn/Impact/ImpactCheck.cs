@@ -94,10 +94,10 @@ internal sealed class ImpactCheck(
             : null;
     }
 
-    // An operator who has only the dashboard could not undo such a change.
+    // Presets keep the port, but an operator's own config can drop it. With only the dashboard, that could not be undone.
     private void RequireAdminPort(string before, string after)
     {
-        if (admin?.PortIn(before) is { } port && admin.PortIn(after) != port)
+        if (admin?.PortsIn(before) is [var port, ..] && !admin.PortsIn(after).Contains(port))
         {
             throw new OperatorException(
                 Message.Of(

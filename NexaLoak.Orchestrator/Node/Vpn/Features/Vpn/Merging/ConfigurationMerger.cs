@@ -17,18 +17,18 @@ internal sealed class ConfigurationMerger
     // Tag of the open copy of each guarded outbound.
     private readonly Dictionary<string, string> _open = new(StringComparer.Ordinal);
 
-    private ConfigurationMerger(JsonObject root, IReadOnlyList<string> inside, IExitGuard guard)
+    private ConfigurationMerger(JsonObject root, IReadOnlyList<string> inside, IExitGuard guard, SiteRoute? site)
     {
         _root = root;
         _guard = guard;
-        _added = new GuardedConfiguration(inside);
+        _added = new GuardedConfiguration(inside, site);
     }
 
     /// <summary>Changes a configuration in place.</summary>
-    public static void Merge(JsonObject root, IReadOnlyList<string> inside, IExitGuard guard, SubscriptionRoute? subscriptions = null) =>
-        new ConfigurationMerger(root, inside, guard).Merge(subscriptions);
+    public static void Merge(JsonObject root, IReadOnlyList<string> inside, IExitGuard guard, SiteRoute? site = null) =>
+        new ConfigurationMerger(root, inside, guard, site).Merge(site);
 
-    private void Merge(SubscriptionRoute? subscriptions)
+    private void Merge(SiteRoute? site)
     {
         JsonArray inbounds = _root.Items("inbounds");
         JsonArray outbounds = _root.Items("outbounds");
@@ -39,19 +39,15 @@ internal sealed class ConfigurationMerger
 
         (List<string> users, List<string> trusted) = SortInbounds(inbounds);
         string? openDefault = GuardOutbounds(outbounds);
-        subscriptions?.AddTo(_added, users, _guard);
+        site?.AddTo(_added, users, _guard);
         JsonArray rules = _root.Part("routing").Items("rules");
         LetTrustedThrough(rules, trusted, openDefault);
-        int place = 0;
-        foreach (JsonObject rule in _added.Rules)
-        {
-            rules.Insert(place++, rule);
-        }
 
         // A rule without inbounds would be one for all.
-        if (users.Count > 0)
+        int place = 0;
+        foreach (JsonObject rule in _added.Rules.Concat(users.Count > 0 ? _added.BlockInside(users) : []))
         {
-            rules.Insert(place, _added.BlockInside(users));
+            rules.Insert(place++, rule);
         }
 
         _added.Inbounds.ForEach(inbound => inbounds.Add((JsonNode)inbound));

@@ -15,6 +15,16 @@ internal sealed class FinalRulesGuard : IExitGuard
         copy.Part("settings")[FinalRules] = new JsonArray(new JsonObject { ["action"] = "allow" });
         configuration.Outbounds.Add(copy);
         exit.Part("settings").Items(FinalRules).Insert(0, new JsonObject { ["action"] = "block", ["ip"] = configuration.Inside() });
+        if (configuration.OpenAddresses.Count > 0)
+        {
+            exit.Part("settings").Items(FinalRules).Insert(0, new JsonObject
+            {
+                ["action"] = "allow",
+                ["network"] = "tcp",
+                ["ip"] = configuration.OpenAddresses.ToJson(),
+                ["port"] = string.Join(',', configuration.OpenPorts),
+            });
+        }
     }
 
     /// <inheritdoc/>

@@ -33,7 +33,7 @@ internal sealed class SecondPassGuard(string site) : IExitGuard
         });
         JsonObject names = GuardedConfiguration.Rule([judge], GuardedConfiguration.Blocked);
         names["domain"] = new JsonArray("regexp:.");
-        configuration.Rules.AddRange([configuration.BlockInside([judge]), names, GuardedConfiguration.Rule([judge], open)]);
+        configuration.Rules.AddRange([.. configuration.BlockInside([judge]), names, GuardedConfiguration.Rule([judge], open)]);
     }
 
     // There is one try for one address, so it is of the family that every server has, unless the operator says otherwise. V2Ray 4 and early versions of 5 read the

@@ -21,9 +21,15 @@ internal static class PresetNotes
                 + "Links stay valid only if you import that file: 'nexaloak vpn key import --file FILE'.";
         }
 
-        yield return reality["minClientVer"] is null
-            ? "Xray 26.7.11 and later refuse sing-box, Clash Meta and Xray before 26.3.27. To admit them, add '--older-clients allow'."
-            : "Older clients such as sing-box are admitted. Xray's authors warn that this makes blocking more likely.";
+        if (reality["minClientVer"] is not null)
+        {
+            yield return "Older clients such as sing-box are admitted. Xray's authors warn that this makes blocking more likely.";
+        }
+        else if (!RealityOptions.From(next).IsOwnSite)
+        {
+            yield return "Xray 26.7.11 and later refuse sing-box, Clash Meta and Xray before 26.3.27. "
+                + "To admit them, add '--older-clients allow'.";
+        }
     }
 
     private static IEnumerable<JsonObject> Inbounds(JsonObject template) => template.Items("inbounds").OfType<JsonObject>();

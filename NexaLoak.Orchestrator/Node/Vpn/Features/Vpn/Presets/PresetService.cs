@@ -32,7 +32,7 @@ internal sealed class PresetService(
         if (request.Name != Reality)
         {
             return request is { Target: null, OlderClients: null }
-                ? PresetTemplates.Tls(current)
+                ? PresetTemplates.Tls(current, settings.Port)
                 : throw OperatorException.Invalid("The preset tls has no target and no client limit. Leave out these options.");
         }
 

@@ -1,4 +1,7 @@
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Subscriptions;
+using NexaLoak.Orchestrator.Features.Subscriptions.Site;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Presets;
@@ -7,10 +10,7 @@ namespace NexaLoak.Orchestrator.Features.Vpn.Presets;
 internal static class PresetTemplates
 {
     private const string OwnOptions = "nexaloak";
-
-    // HTTPS ports that networks commonly let through.
-    private const int SitePort = 2053;
-    private const int OtherSitePort = 2083;
+    private const int HttpsPort = 443;
 
     // Sniffing only tells the rules the protocol. Without destOverride it never changes a destination.
     private const string TlsInbounds = """
@@ -19,7 +19,7 @@ internal static class PresetTemplates
           "settings": { "clients": [{ "id": "${user}" }], "decryption": "none", "fallbacks": [{ "dest": "${site}" }] },
           "streamSettings": {
             "network": "tcp", "security": "tls",
-            "tlsSettings": { "certificates": [{ "certificateFile": "${tls}", "keyFile": "${tls}" }] }
+            "tlsSettings": { "alpn": ["h2", "http/1.1"], "certificates": [{ "certificateFile": "${tls}", "keyFile": "${tls}" }] }
           },
           "sniffing": { "enabled": true }
         }]
@@ -43,6 +43,21 @@ internal static class PresetTemplates
         }]
         """;
 
+    // REALITY's target. It gets every client that REALITY does not admit: sing-box and Clash as users, and all others as visitors.
+    private const string TlsBehindReality = """
+        {
+          "tag": "tls", "listen": "@tls-${node}-${port}", "protocol": "vless",
+          "settings": {
+            "clients": [{ "id": "${user}", "flow": "xtls-rprx-vision" }], "decryption": "none", "fallbacks": [{ "dest": "${site}" }]
+          },
+          "streamSettings": {
+            "network": "raw", "security": "tls", "sockopt": { "acceptProxyProtocol": true },
+            "tlsSettings": { "alpn": ["h2", "http/1.1"], "certificates": [{ "certificateFile": "${tls}", "keyFile": "${tls}" }] }
+          },
+          "sniffing": { "enabled": true }
+        }
+        """;
+
     private const string Egress = """
         {
           "outbounds": [{ "tag": "direct", "protocol": "freedom" }, { "tag": "block", "protocol": "blackhole" }],
@@ -57,9 +72,10 @@ internal static class PresetTemplates
 
     /// <summary>VLESS over TLS, for V2Ray and Xray.</summary>
     /// <param name="current">The fleet's template, whose top-level NexaLoak settings are kept.</param>
-    public static string Tls(JsonObject current) => Compose(JsonNode.Parse(TlsInbounds)!, current).ToJsonString(ReadableJson.Options);
+    /// <param name="vpnPort">The value of <c>vpn.port</c>.</param>
+    public static string Tls(JsonObject current, int vpnPort = HttpsPort) => Compose(JsonNode.Parse(TlsInbounds)!, current, vpnPort);
 
-    /// <summary>VLESS with Vision and with XHTTP, both behind REALITY on one port.</summary>
+    /// <summary>VLESS with Vision and with XHTTP behind REALITY, and ordinary TLS if the target is the fleet's own, on one port.</summary>
     /// <param name="current">The fleet's template, whose top-level NexaLoak settings are kept.</param>
     /// <param name="options">What links depend on.</param>
     /// <param name="vpnPort">The value of <c>vpn.port</c>.</param>
@@ -77,20 +93,24 @@ internal static class PresetTemplates
             reality["minClientVer"] = options.MinClientVersion;
         }
 
-        JsonNode inbounds = JsonNode.Parse(RealityInbounds)!;
+        JsonArray inbounds = JsonNode.Parse(RealityInbounds)!.AsArray();
         inbounds[0]!["streamSettings"]!["realitySettings"] = reality;
         inbounds[1]!["streamSettings"]!["xhttpSettings"] = new JsonObject { ["path"] = options.Path };
-        JsonObject root = Compose(inbounds, current);
-        if (!options.IsOwnSite)
+        if (options.IsOwnSite)
         {
-            // Visitors of the VPN port reach the third party, so subscriptions need another one.
-            root.Part(OwnOptions).Part("site")["port"] ??= vpnPort == SitePort ? OtherSitePort : SitePort;
+            JsonNode tls = JsonNode.Parse(TlsBehindReality)!;
+            (reality["target"], reality["xver"]) = (tls["listen"]!.ToString(), 1);
+            inbounds.Add(tls);
+        }
+        else
+        {
+            inbounds[0]![OwnOptions] = new JsonObject { ["site"] = true };
         }
 
-        return root.ToJsonString(ReadableJson.Options);
+        return Compose(inbounds, current, vpnPort);
     }
 
-    private static JsonObject Compose(JsonNode inbounds, JsonObject current)
+    private static string Compose(JsonNode inbounds, JsonObject current, int vpnPort)
     {
         JsonObject root = JsonNode.Parse(Egress)!.AsObject();
         root.Insert(0, "inbounds", inbounds);
@@ -99,6 +119,23 @@ internal static class PresetTemplates
             root[OwnOptions] = options.DeepClone();
         }
 
-        return root;
+        KeepUrls(root, current, vpnPort);
+        return root.ToJsonString(ReadableJson.Options);
+    }
+
+    // If the URLs have the port of an inbound that the preset removes, the site takes it over. A reverse proxy's port is not free.
+    private static void KeepUrls(JsonObject next, JsonObject current, int vpnPort)
+    {
+        WebPort[] held = [.. WebPort.In(current, vpnPort, address: "").Where(one => one is { Port: > 0, IsPublic: true })];
+        int?[] inUrls = [Array.Find(held, one => one.HasSite)?.Port, Array.Find(held, one => one.HasSubscriptions)?.Port];
+        Func<int, bool> isTaken = InboundPorts.In(next);
+        if (
+            SiteOptions.PortIn(next) == 0
+            && !current.Items("inbounds").OfType<JsonObject>().Any(inbound => FleetOptions.Find(inbound, "public") is not null)
+            && Array.Find(inUrls, port => port is { } number && number != vpnPort && !isTaken(number)) is { } lost
+        )
+        {
+            next.Part(OwnOptions).Part("site")["port"] = lost;
+        }
     }
 }

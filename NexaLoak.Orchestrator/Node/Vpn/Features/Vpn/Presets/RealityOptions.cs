@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Security.Cryptography;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
+using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet;
@@ -22,7 +23,7 @@ internal sealed partial record RealityOptions(
     string? MinClientVersion
 )
 {
-    private const string OwnSite = "${site}";
+    private const string OwnSite = RealityTarget.OwnSite;
     private const string OwnDomain = "${domain}";
     private const int RandomDigits = 16;
     private const int MaxHostLength = 253;
@@ -34,12 +35,13 @@ internal sealed partial record RealityOptions(
     public static RealityOptions From(JsonObject template)
     {
         JsonObject[] inbounds = [.. template.Items("inbounds").OfType<JsonObject>()];
-        JsonObject reality = inbounds.Select(RealityKey.SettingsOf).FirstOrDefault(settings => settings is not null) ?? [];
+        JsonObject? front = Array.Find(inbounds, inbound => RealityKey.SettingsOf(inbound) is not null);
+        JsonObject reality = front is null ? [] : RealityKey.SettingsOf(front)!;
         string? path = inbounds
             .Select(inbound => ((inbound["streamSettings"] as JsonObject)?["xhttpSettings"] as JsonObject)?.Text("path"))
             .FirstOrDefault(text => text is not null);
         return new RealityOptions(
-            (reality["target"] ?? reality["dest"])?.ToString() ?? OwnSite,
+            front is not null && RealityTarget.IsThirdParty(template, front) ? RealityTarget.Of(front)! : OwnSite,
             reality.List("serverNames") ?? [OwnDomain],
             reality.List("shortIds") ?? [RandomHex()],
             path ?? $"/{RandomHex()}",

@@ -6,25 +6,31 @@ using NexaLoak.Orchestrator.Features.Subscriptions;
 namespace NexaLoak.Orchestrator.Features.Vpn.Merging;
 
 /// <summary>
-/// Lets connected users open their subscription, although the fleet's addresses are closed to them. A request for a subscription port of
-/// the fleet goes to this server's own, so it needs no DNS, and cannot reach anything that is not public.
+/// Lets connected users open the fleet's site, although the fleet's addresses are otherwise closed to them. A request by one of the
+/// fleet's names goes to this server's own site, so it needs no DNS. Only voters serve the admin name, so the site's public ports stay
+/// open at the other servers.
 /// </summary>
 /// <param name="Ports">This server's web ports.</param>
 /// <param name="Names">The fleet's names. Without any there is no route, so that an upgraded node keeps its running engine.</param>
 /// <param name="Address">This server's address.</param>
-internal sealed record SubscriptionRoute(IReadOnlyList<WebPort> Ports, IReadOnlyList<string> Names, string Address)
+/// <param name="MayConnect">Whether this server may connect to an address of the fleet. Its own site answers for the others.</param>
+internal sealed record SiteRoute(IReadOnlyList<WebPort> Ports, IReadOnlyList<string> Names, string Address, Func<string, bool> MayConnect)
 {
-    /// <summary>Adds an outbound and its rules for each subscription port.</summary>
+    /// <summary>The ports that stay open, in ascending order.</summary>
+    public int[] OpenPorts => [.. SitePorts.Select(port => port.Port).Order()];
+
+    private IEnumerable<WebPort> SitePorts =>
+        Ports.Where(one => Names.Count > 0 && one is { Port: > 0, IsPublic: true, HasSubscriptions: true }).DistinctBy(one => one.Port);
+
+    /// <summary>Adds an outbound and its rules for each port of this server's site.</summary>
     public void AddTo(GuardedConfiguration configuration, IReadOnlyList<string> inbounds, IExitGuard guard)
     {
-        if (Names.Count == 0 || inbounds.Count == 0)
+        if (inbounds.Count == 0)
         {
             return;
         }
 
-        foreach (
-            WebPort port in Ports.Where(one => one is { Port: > 0, IsPublic: true, HasSubscriptions: true }).DistinctBy(one => one.Port)
-        )
+        foreach (WebPort port in SitePorts)
         {
             string number = port.Port.ToString(CultureInfo.InvariantCulture);
             string tag = $"nexaloak-subscriptions-{number}";
@@ -39,7 +45,7 @@ internal sealed record SubscriptionRoute(IReadOnlyList<WebPort> Ports, IReadOnly
 
             // Some apps resolve the name themselves.
             AddRule("domain", Names.Select(name => $"full:{name}"));
-            AddRule("ip", configuration.FleetAddresses.Append(Address).Distinct());
+            AddRule("ip", configuration.FleetAddresses.Except(configuration.OpenAddresses).Append(Address).Distinct());
 
             void AddRule(string key, IEnumerable<string> destinations)
             {
