@@ -120,7 +120,8 @@ internal sealed class VpnTemplateService(
             await requests.WaitForAgreementAsync(Command.KindOneofCase.RenewUser, cancellationToken);
         }
 
-        if (document.ToJson().Items("inbounds").OfType<JsonObject>().Any(IsReserveOrHysteria))
+        JsonObject root = document.ToJson();
+        if (FleetOptions.Find(root, "failover") is not null || root.Items("inbounds").OfType<JsonObject>().Any(IsReserveOrHysteria))
         {
             // Earlier versions refuse such a config, and could not even write subscriptions for it.
             await requests.WaitForAgreementAsync(Command.KindOneofCase.ReportStranger, cancellationToken);
