@@ -53,6 +53,25 @@ internal sealed record XrayFailover(
     public static bool IsMultiplexed(ClientServer server) =>
         server is { Network: "xhttp" or "grpc" or "hysteria", Security: not "none", Alpn: not ["http/1.1"] };
 
+    /// <summary>Makes XHTTP keep one connection while it is idle. By default it opens three, and a probe tests only one of them.</summary>
+    public static ClientServer WithOneIdleConnection(ClientServer server)
+    {
+        if (server.Network != "xhttp")
+        {
+            return server;
+        }
+
+        // The operator's own settings win. The limits on reuse are Xray's defaults, which apply only if nothing is set.
+        JsonNode extra = JsonNode.Parse(server.Extra.Length > 0 ? server.Extra : "{}", new() { PropertyNameCaseInsensitive = true })!;
+        extra["xmux"] ??= new JsonObject
+        {
+            ["maxConcurrency"] = "16-32",
+            ["hMaxRequestTimes"] = "600-900",
+            ["hMaxReusableSecs"] = "1800-3000",
+        };
+        return server with { Extra = extra.ToJsonString() };
+    }
+
     /// <summary>A balancer that picks the quickest of the outbounds with a prefix whose last probe has succeeded.</summary>
     public static JsonObject Balancer(string tag, string prefix, string? fallback, string strategy = "leastPing")
     {

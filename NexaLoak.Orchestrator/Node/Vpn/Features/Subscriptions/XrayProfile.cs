@@ -49,7 +49,8 @@ internal static class XrayProfile
             ["inbounds"] = new JsonArray(Listen("socks", 10_808, new JsonObject { ["udp"] = true }), Listen("http", 10_809, [])),
             ["outbounds"] = new JsonArray(
             [
-                .. (failover?.Probed ?? servers).Select((server, i) => XrayOutbound.Of(server, $"{Server}{i + 1}")),
+                .. (failover?.Probed.Select(XrayFailover.WithOneIdleConnection) ?? servers)
+                    .Select((server, i) => XrayOutbound.Of(server, $"{Server}{i + 1}")),
                 new JsonObject { ["tag"] = Direct, ["protocol"] = "freedom" },
             ]),
             ["routing"] = routing,
