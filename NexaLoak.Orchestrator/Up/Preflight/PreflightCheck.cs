@@ -90,7 +90,11 @@ internal sealed class PreflightCheck(FleetConnections connections, UpProgress pr
                     ? (await connection.AskJsonAsync(["certificate"], cancellationToken))["expiresAt"] is null
                 : backup is not null ? backup.Secret(SecretNames.DomainTls) is null
                 : !isFounded || directory.AddedUsers.Count == 0,
-            NeedsConfig = voter?.Status.Vpn?.Document is null && backup?.Fleet.Vpn.Version is null or 0,
+            NeedsConfig =
+                voter?.Status.Vpn?.Document is null
+                && (
+                    backup is not null ? backup.Fleet.Vpn.Version == 0 : voter is not null || !isFounded || directory.AddedUsers.Count == 0
+                ),
         };
         return await new PortCheck(connections, progress).RunAsync(plan, hasUfw: false, cancellationToken);
 

@@ -34,7 +34,7 @@ internal static class PublicAddress
         bool stays =
             server.Interfaces.Concat(server.Resolved).Contains(listed)
             || !AddressRanges.IsPublic(listed)
-            || (isUsualLogin && member is { State: "healthy" or "drained" } or { Through.Count: > 0 });
+            || (isUsualLogin && member is not null && IsReached(member));
         return (
             listed,
             server.GivenAddress is not null ? Of(server)
@@ -53,4 +53,8 @@ internal static class PublicAddress
             : server.Resolved.Intersect(server.Interfaces).Concat(server.Interfaces).Concat(server.Resolved);
         return candidates.FirstOrDefault(AddressRanges.IsPublic);
     }
+
+    // A server that stays published although it fails its own checks has an open port.
+    private static bool IsReached(ServerStatus member) =>
+        member is { State: "healthy" or "drained" } or { Through.Count: > 0 } or { Published: true, EndToEnd: EndToEndStatus.Failed };
 }
