@@ -98,7 +98,15 @@ internal sealed class StrangerDetectionTests : IPortIdentifier
         var raft = new FakeRaft(_log, id: 1);
         raft.Lead(1);
         return RunningWork.Start(
-            new StrangerDetection(this, raft, _log.State, new FleetProposer(raft, _time), _time, NullLogger<StrangerDetection>.Instance)
+            new StrangerDetection(
+                this,
+                new ProbeBudget(),
+                raft,
+                _log.State,
+                new FleetProposer(raft, _time),
+                _time,
+                NullLogger<StrangerDetection>.Instance
+            )
         );
     }
 }

@@ -13,6 +13,7 @@ namespace NexaLoak.Orchestrator.Features.Health;
 /// </summary>
 internal sealed partial class StrangerDetection(
     IPortIdentifier identifier,
+    IProbeBudget budget,
     IRaft raft,
     FleetState state,
     FleetProposer proposer,
@@ -22,6 +23,9 @@ internal sealed partial class StrangerDetection(
 {
     private static readonly TimeSpan SuspectInterval = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan RoutineInterval = TimeSpan.FromSeconds(30);
+
+    // Each handshake reaches a third-party REALITY target.
+    private static readonly TimeSpan LimitedInterval = TimeSpan.FromMinutes(5);
 
     // Outlasts the delivery of a new certificate, and a restart of the engine.
     private static readonly TimeSpan Confirmation = TimeSpan.FromSeconds(14);
@@ -40,7 +44,9 @@ internal sealed partial class StrangerDetection(
     protected override async Task ReconcileAsync(ulong term, CancellationToken lost)
     {
         FleetData fleet = state.View.Fleet;
-        bool testsAll = _contradicted.Count > 0 || _testedAll is not { } last || Time.GetElapsedTime(last) >= RoutineInterval;
+        bool isLimited = budget.IntervalOf(fleet, fleet.NodeByRaftId(Raft.Id.Value)?.Name ?? "") > TimeSpan.Zero;
+        TimeSpan interval = isLimited ? LimitedInterval : RoutineInterval;
+        bool testsAll = _contradicted.Count > 0 || _testedAll is not { } last || Time.GetElapsedTime(last) >= interval;
         _testedAll = testsAll ? Time.GetTimestamp() : _testedAll;
         FleetNode[] servers = [.. fleet.Nodes.Values.Where(node => IsComparable(fleet, node) && (testsAll || IsSuspect(fleet, node)))];
         PortIdentity[] found = servers.Length == 0 ? [] : await identifier.IdentifyAsync([.. servers.Select(PortOf)], lost);
