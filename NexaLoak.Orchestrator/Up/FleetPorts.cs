@@ -1,6 +1,6 @@
 namespace NexaLoak.Orchestrator.Up;
 
-/// <summary>The TCP ports of a fleet that <c>nexaloak up</c> creates: the defaults. Both presets need only the VPN port.</summary>
+/// <summary>The TCP ports of a fleet that <c>nexaloak up</c> creates: the defaults. The presets work with only the VPN port.</summary>
 internal static class FleetPorts
 {
     public const int Vpn = 443;

@@ -1,6 +1,7 @@
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Features.Vpn.Presets;
 using NexaLoak.Orchestrator.Up.Preflight;
 
 namespace NexaLoak.Orchestrator.Up.Stages;
@@ -42,6 +43,11 @@ internal sealed class VpnStage(UpPlan plan, FleetConnections connections, Server
         string preset = plan.Request.Preset ?? (engine.IsXray ? "reality" : "tls");
         await voter.ChangeAsync($"apply the preset {preset}", ["vpn", "preset", preset], cancellationToken);
         progress.Detail($"{(engine.IsDistributed ? engine.Name : "V2Ray")} runs the preset {preset}");
+        if (preset == "reality")
+        {
+            progress.Detail($"its reserves use TCP and UDP port {PresetReserves.Port}: open it if the hosting company has a firewall");
+        }
+
         if (TestedXray.WarningFor(engine.Name) is { } warning)
         {
             progress.Detail(warning);

@@ -108,7 +108,7 @@ internal sealed class EntryFleetTests
 
         // All servers share one machine, whose addresses users may not reach.
         JsonNode config = JsonNode.Parse(await fleet.CommandAsync(1, "vpn", "preset", "reality", "--print"))!;
-        config["inbounds"]![0]!["listen"] = "${address}";
+        config["inbounds"]!.AsArray().Where(one => one!["port"] is not null).ToList().ForEach(one => one!["listen"] = "${address}");
         config["outbounds"]![0]!["settings"] = new JsonObject { ["redirect"] = website.Authority };
         string file = Path.Combine(fleet.Root, "service.json");
         await File.WriteAllTextAsync(file, config.ToJsonString());

@@ -8,7 +8,7 @@ namespace NexaLoak.Tests.Simulation.Fleet;
 
 /// <summary>
 /// Decides from an engine's config file whom Xray would serve. It uses none of the product's code, so it also judges the code that writes
-/// links and counts the impact of a change. It knows VLESS over TLS and REALITY, directly and behind a fallback.
+/// links and counts the impact of a change. It knows VLESS over TLS and REALITY, directly and behind a fallback, and Hysteria2.
 /// </summary>
 internal sealed class RunningConfig(string text)
 {
@@ -26,6 +26,11 @@ internal sealed class RunningConfig(string text)
 
     private string? FindRefusal(ShareLink link, int port)
     {
+        if (link.IsHysteria)
+        {
+            return WhyNoHysteria(link, port);
+        }
+
         if (InboundAt(port) is not { } outer)
         {
             return $"port {port} is closed";
@@ -76,7 +81,15 @@ internal sealed class RunningConfig(string text)
     private static string PublicKeyOf(string privateKey) =>
         Base64Url.EncodeToString(new X25519PrivateKeyParameters(Base64Url.DecodeFromChars(privateKey)).GeneratePublicKey().GetEncoded());
 
-    private JsonNode? InboundAt(int port) => Items(_root["inbounds"]).FirstOrDefault(inbound => (int?)inbound["port"] == port);
+    private JsonNode? InboundAt(int port, bool isUdp = false) =>
+        Items(_root["inbounds"]).FirstOrDefault(one => (int?)one["port"] == port && (Text(one["protocol"]) == "hysteria") == isUdp);
+
+    private string? WhyNoHysteria(ShareLink link, int port) =>
+        InboundAt(port, isUdp: true) is not { } inbound || inbound["streamSettings"] is not { } stream ? $"UDP port {port} is closed"
+        : Text(stream["finalmask"]?["udp"]![0]!["settings"]!["password"]) != link["obfs-password"] ? "the Salamander password differs"
+        : !Covers(CertificateOf(stream), link["sni"]) ? $"the certificate does not cover {link["sni"]}"
+        : !Items(inbound["settings"]!["clients"]).Any(one => Text(one["auth"]) == link.Id) ? "the inbound does not have the user"
+        : null;
 
     private string? WhyNoHandshake(JsonNode stream, ShareLink link)
     {

@@ -3,10 +3,12 @@ using System.Web;
 
 namespace NexaLoak.Tests.Simulation.Fleet;
 
-/// <summary>A VLESS link as an app reads it.</summary>
+/// <summary>A VLESS or Hysteria2 link as an app reads it.</summary>
 internal sealed class ShareLink(string text)
 {
     private readonly Uri _url = new(text);
+
+    public bool IsHysteria => _url.Scheme == "hysteria2";
 
     public string Host => _url.IdnHost;
 

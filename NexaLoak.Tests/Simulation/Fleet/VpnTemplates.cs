@@ -35,7 +35,7 @@ internal static class VpnTemplates
                 return First;
             case "group":
                 string seat = $"${{user:{input.Type(UserModel.Group)}}}";
-                Array.ForEach(clients, client => client["id"] = seat);
+                Array.ForEach(clients, client => client[client["auth"] is null ? "id" : "auth"] = seat);
                 break;
             case "one group":
                 clients[0]["id"] = $"${{user:{input.Type(UserModel.Group)}}}";

@@ -21,7 +21,7 @@ public sealed class ConcurrentPresetTests
     public async Task The_values_from_before_the_tls_preset_are_kept_while_names_are_rolled_out()
     {
         await using EmbeddedFleet fleet = await EmbeddedFleet.StartAsync();
-        string reality = PresetTemplates.Reality([], RealityOptions.From([]), 443);
+        string reality = PresetTemplates.Reality([], RealityOptions.From([]) with { HasReserves = true }, 443);
         VpnDocument tls = fleet.State.Vpn with { Version = 2, Text = PresetTemplates.Tls([]) };
         VpnRollout rollout = fleet.State.VpnRollout with
         {

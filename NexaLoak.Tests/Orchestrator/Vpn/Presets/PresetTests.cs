@@ -88,6 +88,23 @@ public sealed class PresetTests
     }
 
     [Test]
+    public void The_reserves_change_no_other_inbound_and_keep_their_links()
+    {
+        JsonObject before = Parse(Reality(""));
+        string added = WithReserves(before);
+        JsonArray inbounds = Parse(added)["inbounds"]!.AsArray();
+
+        Assert.That(WithReserves(Parse(added)), Is.EqualTo(added));
+        Assert.That(
+            inbounds.Where(inbound => !FleetOptions.IsReserve(inbound!.AsObject())).Select(inbound => inbound!.ToJsonString()),
+            Is.EqualTo(before["inbounds"]!.AsArray().Select(inbound => inbound!.ToJsonString()))
+        );
+
+        static string WithReserves(JsonObject current) =>
+            PresetTemplates.Reality(current, RealityOptions.From(current) with { HasReserves = true }, 443);
+    }
+
+    [Test]
     public void Older_clients_are_admitted_only_by_choice()
     {
         string allowed = Reality("", olderClients: "allow");

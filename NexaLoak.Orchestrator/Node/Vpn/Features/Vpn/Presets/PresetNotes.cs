@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 
@@ -13,6 +14,11 @@ internal static class PresetNotes
         if (Inbounds(next).Select(RealityKey.SettingsOf).FirstOrDefault() is not { } reality)
         {
             yield break;
+        }
+
+        if (Inbounds(next).FirstOrDefault(FleetOptions.IsReserve) is { } reserve)
+        {
+            yield return $"The reserves use TCP and UDP port {reserve["port"]}. If the hosting company has a firewall, open it there.";
         }
 
         if (Inbounds(current).Any(inbound => RealityKey.SettingsOf(inbound) is { } old && old.Text("privateKey") != "${reality}"))

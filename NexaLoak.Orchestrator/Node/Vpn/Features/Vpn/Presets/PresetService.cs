@@ -7,6 +7,7 @@ using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Presets;
@@ -42,7 +43,7 @@ internal sealed class PresetService(
             .From(Array.Find(recent, HasReality) ?? current)
             .WithTarget(request.Target, fleet.Names.Served.Append(fleet.MainName(self.Domain)))
             .WithOlderClients(request.OlderClients);
-        return PresetTemplates.Reality(current, options, settings.Port);
+        return PresetTemplates.Reality(current, options with { HasReserves = !CommandKinds.AwaitsFinish(fleet) }, settings.Port);
     }
 
     /// <summary>Sets the preset's template.</summary>

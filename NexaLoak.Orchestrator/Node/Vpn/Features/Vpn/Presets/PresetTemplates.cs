@@ -107,6 +107,11 @@ internal static class PresetTemplates
             inbounds[0]![OwnOptions] = new JsonObject { ["site"] = true };
         }
 
+        if (options.HasReserves)
+        {
+            PresetReserves.AddTo(inbounds, options, vpnPort);
+        }
+
         return Compose(inbounds, current, vpnPort);
     }
 

@@ -31,6 +31,9 @@ internal sealed partial record RealityOptions(
     /// <summary>Whether the target is the node's own TLS site.</summary>
     public bool IsOwnSite => Target == OwnSite;
 
+    /// <summary>Whether the preset has the <see cref="PresetReserves"/>, which earlier versions refuse.</summary>
+    public bool HasReserves { get; init; }
+
     /// <summary>The values of a template, with defaults and new random ones for those that it lacks.</summary>
     public static RealityOptions From(JsonObject template)
     {
