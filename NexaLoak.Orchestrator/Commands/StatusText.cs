@@ -159,6 +159,11 @@ internal sealed class StatusText(NodeStatus status, DateTimeOffset now, int? wid
             yield return $"VPN users: {users.ToString(CultureInfo.InvariantCulture)}{(status.Vpn.Traffic is { } traffic ? $", {traffic.Text}" : "")}";
         }
 
+        foreach (string note in status.PathNotes ?? [])
+        {
+            yield return note;
+        }
+
         if (status.HasObservers is false)
         {
             yield return "no observer: blocks cannot be seen, except for some that users' traffic reveals. "

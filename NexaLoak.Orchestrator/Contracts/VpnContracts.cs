@@ -21,7 +21,8 @@ internal sealed record VpnTemplateUpdateResponse(
     [property: Description("What works with each inbound.")] IReadOnlyList<VpnInbound>? Inbounds = null,
     [property: Description("The warnings of the engine's config test.")] IReadOnlyList<string>? EngineWarnings = null,
     [property: Description("Servers that changes do not reach for now.")] IReadOnlyList<string>? UnreachedServers = null,
-    [property: Description("Null if no user is affected.")] AccessImpact? Impact = null
+    [property: Description("Null if no user is affected.")] AccessImpact? Impact = null,
+    [property: Description("Names the firewall rules that would each stop all users. Null for none.")] string? SharedRules = null
 );
 
 internal sealed record VpnRolloutResponse(

@@ -51,6 +51,7 @@ internal static class Extract
             RealityKeys = fleet.RealityKeys.For(name),
             VpnRollout = fleet.VpnRollout.For(name, watched.Select(node => node.Name)),
             RestartDrains = fleet.RestartDrains.Intersect([name]),
+            Paths = FleetData.Empty.Paths.AddRange(fleet.Paths.Where(server => server.Key == name)),
             Machines = Rented(fleet.Machines.Of(name)),
             Users = fleet.Users.Nameless,
             Devices = fleet.Devices.OnlyRefused,

@@ -1,6 +1,7 @@
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Vpn.Keys;
+using NexaLoak.Orchestrator.Fleet.Vpn.Paths;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Protos;
 using static NexaLoak.Orchestrator.Fleet.CommandDefinition;
@@ -19,6 +20,16 @@ internal static class VpnCommandTable
             ),
             FromVoter(Kind.ForceVpnConfiguration, (fleet, command, origin) =>
                 AfterVpnChange(fleet, VpnCommands.Set(fleet, command.ForceVpnConfiguration, origin, isForced: true))
+            ),
+            FromVoter(Kind.ReportClosedPorts, (fleet, command, _) => PathCommands.Report(fleet, command.ReportClosedPorts)),
+            FromAnyServer(
+                Kind.ReportPathUse,
+                (fleet, command, origin) => PathCommands.Report(fleet, command.ReportPathUse, origin),
+                new ExitReport(
+                    RelayReport.ReportOneofCase.PathUse,
+                    command => new RelayReport { PathUse = command.ReportPathUse },
+                    report => new Command { ReportPathUse = report.PathUse }
+                )
             ),
             FromLeader(Kind.UseNames, (fleet, command, origin) => VpnCommands.UseNames(fleet, command.UseNames, origin)),
             FromAnyServer(

@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Vpn.Keys;
+using NexaLoak.Orchestrator.Fleet.Vpn.Paths;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Protos;
 
@@ -17,6 +18,7 @@ internal sealed class VpnStatePart : IStatePart
         snapshot.Engine = fleet.Engine.ToRecord();
         snapshot.VpnRollout = fleet.VpnRollout.ToRecord();
         snapshot.RestartDrains.AddRange(fleet.RestartDrains);
+        snapshot.Paths.AddRange(fleet.Paths.Select(server => server.Value.ToRecord(server.Key)));
     }
 
     /// <inheritdoc/>
@@ -31,6 +33,7 @@ internal sealed class VpnStatePart : IStatePart
             Engine = FleetEngine.From(snapshot.Engine),
             VpnRollout = VpnRollout.From(snapshot.VpnRollout),
             RestartDrains = FleetData.Empty.RestartDrains.Union(snapshot.RestartDrains),
+            Paths = FleetData.Empty.Paths.AddRange(snapshot.Paths.Select(one => KeyValuePair.Create(one.Server, ServerPaths.From(one)))),
         };
 
     /// <inheritdoc/>
@@ -42,5 +45,6 @@ internal sealed class VpnStatePart : IStatePart
             Engine = fleet.Engine with { Offers = fleet.Engine.Offers.Remove(node.Name), Stocks = fleet.Engine.Stocks.Remove(node.Name) },
             VpnRollout = fleet.VpnRollout with { Steps = fleet.VpnRollout.Steps.Remove(node.Name) },
             RestartDrains = fleet.RestartDrains.Remove(node.Name),
+            Paths = fleet.Paths.Remove(node.Name),
         };
 }

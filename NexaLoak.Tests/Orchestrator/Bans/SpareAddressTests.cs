@@ -1,8 +1,8 @@
 using System.Text;
 using Google.Protobuf;
-using NexaLoak.Orchestrator.Features.Bans;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Bans;
+using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Protos;
@@ -187,7 +187,7 @@ internal sealed class SpareAddressTests
     {
         _state.Send(new Command { SetVoters = new SetVoters { RaftIds = { Enumerable.Range(1, voters).Select(id => (ulong)id) } } });
 
-        Assert.That(SpareAddressTester.TesterOf(Fleet, Fleet.Nodes[server], leader: (ulong)voters)?.Name, Is.EqualTo(tester));
+        Assert.That(OutsideTester.Of(Fleet, Fleet.Nodes[server], leader: (ulong)voters)?.Name, Is.EqualTo(tester));
     }
 
     private CommandReply Add(string server, string address)

@@ -72,7 +72,7 @@ internal static class CommandGenerator
     }
 
     private static Gen<Command> Addresses() =>
-        from kind in Gen.Choose(0, 3)
+        from kind in Gen.Choose(0, 4)
         from name in Gen.Frequency((8, Gen.Elements("n1", "n2")), (1, Name))
         from address in Gen.Frequency((8, Gen.Constant("10.0.0.9")), (1, Gen.Constant("10.0.0.2")), (1, Text))
         let server = new ServerAddress { Name = name, Address = address }
@@ -81,6 +81,7 @@ internal static class CommandGenerator
             0 => new Command { ClaimAddress = new() { Address = address } },
             1 => new Command { RequestAddresses = new() { Servers = { server } } },
             2 => new Command { ReportStranger = new() { Name = name, Address = "10.0.0.1", IsPresent = address == "10.0.0.9" } },
+            3 => new Command { ReportClosedPorts = new() { Server = name, Ports = { address } } },
             _ => new Command { MoveServers = new() { Servers = { server } } },
         };
 

@@ -20,6 +20,7 @@ using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Firewall;
+using NexaLoak.Orchestrator.Features.Vpn.Paths;
 using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 
@@ -52,6 +53,7 @@ internal static class ExemptControllers
                 "It reads counters of the engine or the kernel. UserModel and ServerAgents report traffic and load.",
                 typeof(TrafficReporter),
                 typeof(DeviceWatch),
+                typeof(PathUseReporter),
                 typeof(LoadReporter),
                 typeof(ConnectionReporter),
                 typeof(VitalsReporter)

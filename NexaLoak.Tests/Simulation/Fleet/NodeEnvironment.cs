@@ -16,6 +16,7 @@ using NexaLoak.Orchestrator.Features.Membership.Registration;
 using NexaLoak.Orchestrator.Features.Secrets;
 using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Features.Vpn;
+using NexaLoak.Orchestrator.Features.Vpn.Paths;
 using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Hosting;
@@ -112,6 +113,7 @@ internal static class NodeEnvironment
             .Use<ILocalAddresses>(_ => network)
             .Use<IAddressVerifier>(_ => network)
             .Use<IPortIdentifier>(_ => network)
+            .Use<IReserveProbe>(_ => network)
             .Use<IMemberAddresses>(_ => new MemberAddresses(network))
             .Use<IWayCheck>(_ => network)
             .Use<IPackageSource>(_ => network);

@@ -3,6 +3,8 @@ using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.ControlChannel;
 using NexaLoak.Orchestrator.Features.Health;
+using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Paths;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Protos;
 
@@ -17,7 +19,8 @@ internal sealed class ServerNetwork(World world, Server server)
         IPackageSource,
         ILocalAddresses,
         IAddressVerifier,
-        IPortIdentifier
+        IPortIdentifier,
+        IReserveProbe
 {
     public IReadOnlyList<LocalAddress> Read() =>
         [
@@ -32,6 +35,9 @@ internal sealed class ServerNetwork(World world, Server server)
 
     public Task<PortIdentity[]> IdentifyAsync(IReadOnlyList<IPEndPoint> ports, CancellationToken cancellationToken) =>
         Task.FromResult<PortIdentity[]>([.. ports.Select(port => Identify(port.Address.ToString()))]);
+
+    public Task<bool> AnswersAsync(IPAddress address, ClientServer entry, CancellationToken cancellationToken) =>
+        Task.FromResult(world.AnswersProbes(address.ToString()));
 
     public Task<ClockReading?[]> ReadAsync(CancellationToken cancellationToken) =>
         Task.FromResult<ClockReading?[]>([.. world.Log.Voters.Where(voter => voter != server).Select(ReadClock)]);

@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Bans;
+using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Protos;
 using Raft.Core.Node;
@@ -30,12 +31,6 @@ internal sealed class SpareAddressTester(
     /// <inheritdoc/>
     protected override Trigger Trigger => Trigger.NowAndEvery(RetryInterval).When(state, fleet => !fleet.Bans.Spares.IsEmpty);
 
-    /// <summary>The leader tests a server, or else another voter: a server reaches its own address even if nobody else does.</summary>
-    public static FleetNode? TesterOf(FleetData fleet, FleetNode server, ulong leader) =>
-        fleet
-            .Nodes.Values.Where(node => fleet.Membership.Votes(node) && fleet.Server(node).IsConnected)
-            .MinBy(node => (node == server, node.RaftId != leader));
-
     /// <inheritdoc/>
     protected override async Task ReconcileAsync(CancellationToken cancellationToken)
     {
@@ -44,7 +39,7 @@ internal sealed class SpareAddressTester(
             from spare in fleet.Bans.Spares.Values
             let server = fleet.Nodes[spare.Server]
             where status.IsReady && spare.State != SpareState.InUse && fleet.Server(server).IsConnected
-            where TesterOf(fleet, server, status.Leader.Value)?.RaftId == raft.Id.Value
+            where OutsideTester.Of(fleet, server, status.Leader.Value)?.RaftId == raft.Id.Value
             select TestIfDueAsync(server, spare, cancellationToken);
         _tests = (await Task.WhenAll(tests).ConfigureAwait(false)).ToDictionary(test => test.Spare);
         foreach ((SpareAddress spare, _, int failures) in _tests.Values.Where(test => test.IsConclusive && !test.MatchesState))

@@ -1,5 +1,6 @@
 using System.Net;
 using NexaLoak.Orchestrator.Features.Health.Checks;
+using NexaLoak.Orchestrator.Features.Vpn.Paths;
 using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Fleet;
 
@@ -32,9 +33,10 @@ internal static class HealthServices
         .AddController<AppliedReporter>()
         .AddController<EngineWatchdog>();
 
-    /// <summary>Registers the leader's check of who answers at each VPN port. It needs <see cref="AddEngineChecks"/>.</summary>
-    public static IServiceCollection AddStrangerDetection(this IServiceCollection services) => services
+    /// <summary>Registers a voter's tests of the other servers' VPN ports. It needs <see cref="AddEngineChecks"/>.</summary>
+    public static IServiceCollection AddPortTests(this IServiceCollection services) => services
         .AddSingleton<IPortIdentifier, PortIdentifier>()
+        .AddSingleton<IReserveProbe, ReserveProbe>()
         .AddController<StrangerDetection>();
 
     /// <summary>Registers what only the leader does: it judges.</summary>

@@ -22,7 +22,7 @@ internal sealed class HealthModule : IFeatureModule
             NodeConfiguration configuration = node.Configuration;
             var site = new CheckSite(configuration.Dns.Domain, configuration.Detection.Checks.TargetsFor(configuration.Address));
             node.OnEveryNode(services => services.AddEngineChecks(site));
-            node.OnVoters(services => services.AddStrangerDetection());
+            node.OnVoters(services => services.AddPortTests());
         }
     }
 }

@@ -7,6 +7,7 @@ using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Firewall;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
+using NexaLoak.Orchestrator.Features.Vpn.Paths;
 using NexaLoak.Orchestrator.Features.Vpn.Presets;
 using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
@@ -32,6 +33,8 @@ internal sealed class VpnModule : IFeatureModule
         if (configuration.Vpn.Run is not VpnRun.Elsewhere)
         {
             node.OnEveryNode(services => services.AddController<EngineWatch>(), StartOrder.EngineUpdates);
+            node.OnEveryNode(services => services.AddPathUse());
+            node.OnVoters(services => services.AddPathReview());
         }
     }
 

@@ -87,6 +87,9 @@ internal sealed record NodeStatus
     /// <summary>Whether an observer or a probe is set up; <c>null</c> if this node cannot tell.</summary>
     public bool? HasObservers { get; init; }
 
+    /// <summary>Reserves that a firewall closes, and rules that would stop all users; <c>null</c> if this node cannot tell.</summary>
+    public IReadOnlyList<string>? PathNotes { get; init; }
+
     /// <summary>Why the node can't go on; <c>null</c> while it works.</summary>
     public string? Failure { get; init; }
 

@@ -68,6 +68,7 @@ internal static class Findings
         .. MeshReview.Of(fleet), .. OldVersions(fleet, view), .. ControllerFindings.Of(fleet, view),
         .. ContainmentReview.Findings(fleet, view),
         .. VpnFindings.UsersWithoutLink(view),
+        .. view.BlockedPath is { } blocked ? [blocked] : (Verdict[])[],
         .. SecretFindings.Of(fleet, view),
         .. ObserverFindings.Of(fleet, view.NowUnixMs),
         .. DomainHealthFindings.Of(fleet, view.NowUnixMs),

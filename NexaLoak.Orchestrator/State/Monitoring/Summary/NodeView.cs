@@ -83,6 +83,9 @@ internal sealed record NodeView
     /// <summary>How many active users the VPN config gives no link, and why the first of them has none.</summary>
     public (int Count, string Reason) UsersWithoutLink { get; init; } = (0, "");
 
+    /// <summary>The finding that users have moved to reserves, which needs the VPN config's links; <c>null</c> if they have not.</summary>
+    public Verdict? BlockedPath { get; init; }
+
     /// <summary>Which kinds of commands the nodes said that they know.</summary>
     public KindAnnouncements Announcements { get; init; } = KindAnnouncements.None;
 

@@ -451,7 +451,7 @@ export type VpnStatus = { templateError: string | null };
 export type VpnTemplate = { version: number; content: string; author: string; updatedAt: string };
 export type VpnTemplateUpdate = { version: number; changed: boolean; testedBy: string | null; warning: string | null; rollingOut: boolean;
     inbounds: ReadonlyArray<VpnInbound> | null; engineWarnings: ReadonlyArray<string> | null;
-    unreachedServers: ReadonlyArray<string> | null; impact: AccessImpact | null };
+    unreachedServers: ReadonlyArray<string> | null; impact: AccessImpact | null; sharedRules: string | null };
 export type Webhook = { name: string; url: string; usagePercents: ReadonlyArray<number>; daysLeft: ReadonlyArray<number>;
     events: ReadonlyArray<string>; queued: number; dropped: number; error: string | null };
 export type WebhookPage = { items: ReadonlyArray<Webhook>; total: number; nextCursor: string | null };

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
+using NexaLoak.Orchestrator.Features.Vpn.Paths;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Health;
@@ -51,6 +52,7 @@ internal sealed class ServerTemplates(VpnConfigurator configurator, string domai
         [
             .. template
                 .Entries.Where(entry => !isPrivate || entry.Protocol != HysteriaInbounds.Protocol)
+                .Where(entry => !entry.IsClosedOn(fleet.PathsOf(node.Name)))
                 .Select(entry => entry.With(user.LinkSettings) with { Id = user.CredentialFor(entry.Protocol) }),
         ];
     }

@@ -31,6 +31,9 @@ internal sealed partial class OpenSessions(TimeProvider time, ILogger<OpenSessio
     /// <summary>The devices of some users, given by number.</summary>
     public IReadOnlyList<DeviceUse> DevicesOf(IReadOnlySet<ulong> users) => _connections?.DevicesOf(users.Contains) ?? [];
 
+    /// <summary>The devices of all users.</summary>
+    public IReadOnlyList<DeviceUse> Devices() => _connections?.DevicesOf(_ => true) ?? [];
+
     /// <summary>The open connections of the fleet's users; none, with a warning in the log, if they cannot be listed.</summary>
     public IReadOnlyList<UserConnection> List()
     {

@@ -7,10 +7,10 @@ namespace NexaLoak.Orchestrator.Features.Users;
 /// <summary>When each user last made a request from each address. It does no I/O, and is not thread-safe.</summary>
 internal sealed class RecentRequests
 {
-    private readonly Dictionary<(ulong User, IPAddress Address), TimeSpan> _times = [];
+    private readonly Dictionary<(ulong User, IPAddress Address), AccessEntry> _latest = [];
 
     /// <summary>The users who are connected, or just were.</summary>
-    public IEnumerable<ulong> Users => _times.Keys.Select(source => source.User);
+    public IEnumerable<ulong> Users => _latest.Keys.Select(source => source.User);
 
     /// <summary>Adds requests, and forgets the addresses that have left.</summary>
     public void Update(IEnumerable<AccessEntry> entries, IEnumerable<UserConnection> connections, TimeSpan now)
@@ -18,15 +18,15 @@ internal sealed class RecentRequests
         // An app tests all its entries, also over IPv6 and through relays, and would displace itself.
         foreach (AccessEntry entry in entries.Where(entry => entry is { IsProbe: false, Connection.Label.Length: > 0 }))
         {
-            _times[SourceOf(entry.Connection)] = entry.Time;
+            _latest[SourceOf(entry.Connection)] = entry;
         }
 
         HashSet<(ulong, IPAddress)> connected = [.. connections.Select(SourceOf)];
-        foreach (((ulong, IPAddress) source, TimeSpan time) in _times)
+        foreach (((ulong, IPAddress) source, AccessEntry entry) in _latest)
         {
-            if (now - time > DevicePresence.MaxSilence && !connected.Contains(source))
+            if (now - entry.Time > DevicePresence.MaxSilence && !connected.Contains(source))
             {
-                _times.Remove(source);
+                _latest.Remove(source);
             }
         }
     }
@@ -42,15 +42,16 @@ internal sealed class RecentRequests
         ILookup<(ulong, IPAddress), long> silences = open.ToLookup(SourceOf, connection => silentMs(connection.Client));
         return
         [
-            .. from source in _times.Keys
+            .. from source in _latest.Keys
             where isMeant(source.User)
             group source by (source.User, Device: DeviceKey.Of(source.User, source.Address)) into device
             select new DeviceUse
             {
                 User = device.Key.User,
                 Device = device.Key.Device,
+                Inbound = device.Select(source => _latest[source]).MaxBy(entry => entry.Time)!.Inbound,
                 IsOpen = device.Any(source => silences.Contains(source)),
-                IdleMs = device.Min(source => silences[source].Append((long)(now - _times[source]).TotalMilliseconds).Min()),
+                IdleMs = device.Min(source => silences[source].Append((long)(now - _latest[source].Time).TotalMilliseconds).Min()),
             },
         ];
     }

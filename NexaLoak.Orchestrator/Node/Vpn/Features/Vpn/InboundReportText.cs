@@ -14,6 +14,7 @@ internal static class InboundReportText
                 .SelectMany(Describe)
                 .Concat((update.EngineWarnings ?? []).Select(warning => $"Engine warning: {warning}"))
                 .Concat(update.Warning is null ? [] : [$"Warning: {update.Warning}"])
+                .Concat(update.SharedRules is null ? [] : [update.SharedRules])
                 .Select(line => $"\n{line}")
         )
         + ImpactText.Describe(update.Impact)

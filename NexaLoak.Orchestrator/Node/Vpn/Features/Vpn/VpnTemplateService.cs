@@ -9,6 +9,7 @@ using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Impact;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
+using NexaLoak.Orchestrator.Features.Vpn.Paths;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
@@ -84,6 +85,8 @@ internal sealed class VpnTemplateService(
 
         // A voter that lags may not know the users yet.
         FleetData fleet = FleetRequests.IsDryRun || self.IsExit ? requests.Fleet : await updates.ReadAsync(cancellationToken);
+        AccessSetup next = impact.Latest(fleet) with { Template = text };
+        result = result with { SharedRules = PathReview.SharedRules(OfferedPaths.Of(next), next.Names) };
         if (fleet.LatestDocument.Text != text)
         {
             if (fleet.Containment.IsOn && ContainmentReview.ShownDomain(fleet, text) is { } shown)
@@ -91,18 +94,15 @@ internal sealed class VpnTemplateService(
                 throw new OperatorException(Message.Join(". ", shown.Problem, shown.Remedy));
             }
 
-            result = result with
-            {
-                Impact = impact.Require(impact.Stable(fleet), impact.Latest(fleet) with { Template = text }, request.Force),
-            };
+            result = result with { Impact = impact.Require(impact.Stable(fleet), next, request.Force) };
         }
 
         // The command is not simulated, so that an exit node, which accepts no commands, can test a template with its engine.
         if (FleetRequests.IsDryRun)
         {
             bool differs = requests.Fleet.LatestDocument.Text != text;
-            ulong next = differs ? requests.Fleet.LastDocumentVersion + 1 : requests.Fleet.LatestDocument.Version;
-            return result with { Version = next, Changed = differs, RollingOut = differs && VpnRevisions.NeedRollout(requests.Fleet) };
+            ulong number = differs ? requests.Fleet.LastDocumentVersion + 1 : requests.Fleet.LatestDocument.Version;
+            return result with { Version = number, Changed = differs, RollingOut = differs && VpnRevisions.NeedRollout(requests.Fleet) };
         }
 
         if (Placeholders.In(text).Any(name => Placeholders.GroupIn(name) is not null))

@@ -1,0 +1,40 @@
+using NexaLoak.Orchestrator.Features.Vpn.Impact;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Vpn.Paths;
+
+namespace NexaLoak.Orchestrator.Features.Vpn.Paths;
+
+/// <summary>The inbounds of the stable VPN config as users reach them. They are derived again only after a change. Thread-safe.</summary>
+/// <param name="stableSetup">Gives the revision whose links users get.</param>
+internal sealed class OfferedPaths(Func<FleetData, AccessSetup> stableSetup)
+{
+    private readonly Lock _gate = new();
+    private (ulong Version, ulong Secrets, string Engine) _revision;
+    private OfferedLink[] _links = [];
+
+    /// <summary>One link for each inbound; none if this node cannot read the config.</summary>
+    public static OfferedLink[] Of(AccessSetup setup) =>
+        [
+            .. (AccessOffer.Of(setup)?.Inbounds ?? [])
+                .Select(links => Array.Find(links, link => link.Server is not null))
+                .OfType<OfferedLink>(),
+        ];
+
+    /// <summary>The links of the stable config.</summary>
+    public OfferedLink[] All(FleetData fleet)
+    {
+        lock (_gate)
+        {
+            (ulong, ulong, string) revision = (fleet.Vpn.Version, fleet.Secrets.Version, fleet.Engine.Name);
+            if (revision != _revision)
+            {
+                (_links, _revision) = (Of(stableSetup(fleet)), revision);
+            }
+
+            return _links;
+        }
+    }
+
+    /// <summary>Those that are reserves.</summary>
+    public OfferedLink[] Reserves(FleetData fleet) => [.. All(fleet).Where(link => link.Server!.IsReserve).Take(PathCommands.MaxReserves)];
+}

@@ -1,0 +1,97 @@
+using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Impact;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Fleet.Vpn.Paths;
+
+namespace NexaLoak.Orchestrator.Features.Vpn.Paths;
+
+/// <summary>Tells the operator what a censor could block, and seems to block: pure functions.</summary>
+internal static class PathReview
+{
+    // A few users choose a reserve themselves.
+    private const int MinMovedUsers = 3;
+
+    /// <summary>The warning for a config that one rule would stop; <c>null</c> if there is no such rule.</summary>
+    public static string? SharedRules(IEnumerable<OfferedLink> links, IReadOnlyList<string> names) =>
+        BlockRule.SharedBy(links.Select(link => link.Server!), names) is { Length: > 0 } rules
+            ? $"One firewall rule against {Describe(rules).Text} would stop all users."
+            : null;
+
+    /// <summary>Notes on closed reserves, and on what all remaining paths share. The fleet works, so they are no findings.</summary>
+    public static IEnumerable<string> Notes(FleetData fleet, OfferedLink[] links)
+    {
+        FleetNode[] servers = [.. fleet.Nodes.Values.Where(node => fleet.Server(node).CountsAsCapacity)];
+        IEnumerable<IGrouping<string, string>> closed =
+            from node in servers
+            let ports = links.Where(link => IsClosed(node, link)).Select(link => link.Server!.PortName).Distinct().ToArray()
+            where ports.Length > 0
+            group node.Name by Words.List(ports);
+        foreach (IGrouping<string, string> same in closed)
+        {
+            yield return $"A firewall closes {same.Key} of {Words.List([.. same])}, so subscriptions omit those reserves. "
+                + "Open the ports, also at the hosting company.";
+        }
+
+        if (SharedRules(links.Where(link => servers.Any(node => !IsClosed(node, link))), NamesOf(fleet)) is { } shared)
+        {
+            yield return links.Any(link => link.Server!.IsReserve) ? shared : $"{shared} 'nexaloak vpn preset reality' has reserves.";
+        }
+
+        if (
+            fleet.Nodes.Values.ToArray() is [var only]
+            && links.Length > 0
+            && !links.Any(link => link.Server!.HasFixedHost)
+            && fleet.Names.Proxied.Length == 0
+            && fleet.Ipv6.IsEmpty
+            && !fleet.Bans.SparesOf(only.Name).Any()
+        )
+        {
+            yield return $"One firewall rule against the address of {only.Name} would stop all users. Add a server or a spare address.";
+        }
+
+        bool IsClosed(FleetNode node, OfferedLink link) => link.Server!.IsClosedOn(fleet.PathsOf(node.Name));
+    }
+
+    /// <summary>The finding if at least half of the active users are on reserves; otherwise <c>null</c>.</summary>
+    public static Verdict? BlockedPath(FleetData fleet, OfferedLink[] links)
+    {
+        ServerPaths[] counts = [.. fleet.Nodes.Values.Where(node => !fleet.Server(node).IsLost).Select(node => fleet.PathsOf(node.Name))];
+        OfferedLink[] used = [.. links.Where(link => link.Server!.IsReserve && UsersOf(link) > 0)];
+        (long moved, long active) = (used.Sum(UsersOf), counts.Sum(server => (long)server.Users));
+        if (moved < MinMovedUsers || 2 * moved < active)
+        {
+            return null;
+        }
+
+        // Different networks may block different things, so the reserve with the most users decides.
+        ClientServer refuge = used.MaxBy(UsersOf)!.Server!;
+        IEnumerable<ClientServer> ordinary = links.Select(link => link.Server!).Where(entry => !entry.IsReserve);
+        BlockRule[] suspects = [.. BlockRule.SharedBy(ordinary, NamesOf(fleet)).Except(BlockRule.Against(refuge, NamesOf(fleet)))];
+        Message reserves = Message.List([.. used.Select(link => link.Inbound)]);
+        return new Verdict(
+            VerdictLevel.NeedsYou,
+            suspects.Length == 0
+                ? Message.Of("main_path_blocked", $"The main inbounds appear to be blocked")
+                : Message.Of("path_blocked", $"A censor appears to block {Describe(suspects):rules}"),
+            0,
+            Message.Of(
+                "users_on_reserves",
+                $"{moved:count} of {active:total} active users connect through the reserve: {reserves:inbounds}."
+            ),
+            Message.Of(
+                "add_path",
+                $"Prepare for the next block: add a standby name with 'nexaloak dns add', or another inbound. "
+                    + $"If users choose the reserve themselves, remove its \"reserve\" setting."
+            )
+        );
+
+        long UsersOf(OfferedLink link) => counts.Sum(server => (long)server.ReserveUsers.GetValueOrDefault(link.Inbound));
+    }
+
+    private static string[] NamesOf(FleetData fleet) => [.. fleet.Vpn.Names.Except(fleet.Names.Retired)];
+
+    private static Message Describe(BlockRule[] rules) =>
+        rules.Select(rule => rule.ToMessage()).Aggregate((first, second) => Message.Of("either_rule", $"{first:first} or {second:second}"));
+}

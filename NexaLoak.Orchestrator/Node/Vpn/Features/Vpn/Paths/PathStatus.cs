@@ -1,0 +1,22 @@
+using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+
+namespace NexaLoak.Orchestrator.Features.Vpn.Paths;
+
+/// <summary>Adds the <see cref="PathReview"/> to a voter's status.</summary>
+internal sealed class PathStatus(OfferedPaths paths) : IStatusSource
+{
+    /// <inheritdoc/>
+    public NodeStatus AddStatus(NodeStatus status, FleetData fleet, NodeView own) =>
+        own.IsFresh ? status with { PathNotes = [.. PathReview.Notes(fleet, paths.All(fleet))] } : status;
+
+    /// <inheritdoc/>
+    public NodeView AddToView(NodeView own, FleetData fleet) =>
+        own.IsFresh && fleet.Paths.Values.Any(server => !server.ReserveUsers.IsEmpty)
+            ? own with
+            {
+                BlockedPath = PathReview.BlockedPath(fleet, paths.All(fleet)),
+            }
+            : own;
+}

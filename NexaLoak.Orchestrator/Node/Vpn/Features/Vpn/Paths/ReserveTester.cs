@@ -1,0 +1,99 @@
+using System.Net;
+using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Containment;
+using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Protos;
+using Raft.Core.Node;
+
+namespace NexaLoak.Orchestrator.Features.Vpn.Paths;
+
+/// <summary>Tests from outside that the ports of each server's reserves are open. Many hosting companies close all but a few.</summary>
+internal sealed class ReserveTester(
+    OfferedPaths paths,
+    IReserveProbe probe,
+    IRaft raft,
+    FleetState state,
+    FleetProposer proposer,
+    TimeProvider time,
+    ILogger<ReserveTester> logger
+) : Controller(time, logger)
+{
+    // The tests outlast a restart of the engine, and the time in which a node opens its own firewall.
+    private const int FailuresUntilClosed = 3;
+
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan TestInterval = TimeSpan.FromSeconds(30);
+
+    private Dictionary<(string Address, string Port), Test> _tests = [];
+
+    /// <inheritdoc/>
+    public override Placement Placement => Placement.Voters;
+
+    /// <inheritdoc/>
+    protected override Trigger Trigger => Trigger.NowAndEvery(RetryInterval).WhenAgreed(state, Command.KindOneofCase.ReportClosedPorts);
+
+    /// <inheritdoc/>
+    protected override async Task ReconcileAsync(CancellationToken cancellationToken)
+    {
+        (FleetData fleet, RaftStatus status) = (state.View.Fleet, raft.Status);
+        ClientServer[] reserves = status.IsReady ? [.. paths.Reserves(fleet).Select(link => link.Server!).Where(CanBeTested)] : [];
+        FleetNode[] servers =
+        [
+            .. from node in fleet.Nodes.Values
+            where status.IsReady && (reserves.Length > 0 || !fleet.PathsOf(node.Name).ClosedPorts.IsEmpty)
+            where fleet.Server(node) is { Works: true, IsConnected: true, HasPublicAddress: true }
+            where fleet.DocumentOn(node.Name).Version == fleet.Vpn.Version
+            where OutsideTester.Of(fleet, node, status.Leader.Value)?.RaftId == raft.Id.Value
+            select node,
+        ];
+
+        // A private server runs no Hysteria2.
+        IEnumerable<Task<Test>> tests =
+            from node in servers
+            from entry in reserves.DistinctBy(entry => entry.PortName)
+            where !(entry.IsDatagram && Disclosure.IsPrivate(fleet, node))
+            select TestIfDueAsync(node.Address, entry, cancellationToken);
+        _tests = (await Task.WhenAll(tests)).ToDictionary(test => (test.Address, test.Port));
+        ILookup<string, Test> results = _tests.Values.ToLookup(test => test.Address);
+        foreach (FleetNode node in servers)
+        {
+            IReadOnlySet<string> known = fleet.PathsOf(node.Name).ClosedPorts;
+            string[] closed =
+            [
+                .. results[node.Address].Where(test => test.IsClosed ?? known.Contains(test.Port)).Select(test => test.Port),
+            ];
+            if (!known.SetEquals(closed))
+            {
+                proposer.TryForward(
+                    new Command
+                    {
+                        ReportClosedPorts = new() { Server = node.Name, Ports = { closed } },
+                    }
+                );
+            }
+        }
+    }
+
+    // Other transports over UDP answer only their own clients.
+    private static bool CanBeTested(ClientServer entry) => !entry.HasFixedHost && (!entry.IsDatagram || entry.Network == "hysteria");
+
+    private async Task<Test> TestIfDueAsync(string address, ClientServer entry, CancellationToken cancellationToken)
+    {
+        Test? last = _tests.GetValueOrDefault((address, entry.PortName));
+        if (last is { IsClosed: not null } && Time.GetElapsedTime(last.At) < TestInterval)
+        {
+            return last;
+        }
+
+        bool answers = await probe.AnswersAsync(IPAddress.Parse(address), entry, cancellationToken);
+        return new Test(address, entry.PortName, Time.GetTimestamp(), answers ? 0 : (last?.Failures ?? 0) + 1);
+    }
+
+    private sealed record Test(string Address, string Port, long At, int Failures)
+    {
+        /// <summary>Null while the failures are too few to tell.</summary>
+        public bool? IsClosed => Failures is > 0 and < FailuresUntilClosed ? null : Failures > 0;
+    }
+}

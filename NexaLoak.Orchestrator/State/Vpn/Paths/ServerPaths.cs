@@ -1,0 +1,42 @@
+using System.Collections.Immutable;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Fleet.Vpn.Paths;
+
+/// <summary>Which of a server's reserves can be reached, and which are in use.</summary>
+internal sealed record ServerPaths
+{
+    public static ServerPaths None { get; } = new();
+
+    /// <summary>The ports of reserves that a firewall closes, such as <c>2087/udp</c>.</summary>
+    public ImmutableSortedSet<string> ClosedPorts { get; init; } = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
+
+    /// <summary>The users who have made requests in the last minutes, other than their apps' probes.</summary>
+    public uint Users { get; init; }
+
+    /// <summary>How many of them use each reserve, by the inbound's tag.</summary>
+    public ImmutableSortedDictionary<string, uint> ReserveUsers { get; init; } =
+        ImmutableSortedDictionary.Create<string, uint>(StringComparer.Ordinal);
+
+    public ReportPathUse Use =>
+        new() { Users = Users, Reserves = { ReserveUsers.Select(one => new ReserveUse { Inbound = one.Key, Users = one.Value }) } };
+
+    public static ServerPaths From(ServerPathsRecord record) => None.WithClosed(record.ClosedPorts).WithUse(record.Use ?? new());
+
+    public ServerPaths WithClosed(IEnumerable<string> ports) => this with { ClosedPorts = None.ClosedPorts.Union(ports) };
+
+    public ServerPaths WithUse(ReportPathUse use) =>
+        this with
+        {
+            Users = use.Users,
+            ReserveUsers = None.ReserveUsers.SetItems(use.Reserves.Select(one => KeyValuePair.Create(one.Inbound, one.Users))),
+        };
+
+    public ServerPathsRecord ToRecord(string server) =>
+        new()
+        {
+            Server = server,
+            ClosedPorts = { ClosedPorts },
+            Use = Use,
+        };
+}

@@ -1,0 +1,70 @@
+using NexaLoak.Orchestrator.Features.Vpn.Paths;
+using NexaLoak.Orchestrator.Features.Vpn.Presets;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Vpn.Paths;
+using NexaLoak.Orchestrator.Protos;
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Orchestrator.Vpn.Paths;
+
+/// <summary>What the status says about firewall rules.</summary>
+[Parallelizable(ParallelScope.All)]
+internal sealed class PathReviewTests
+{
+    [Test]
+    public void No_single_rule_stops_the_default_preset_on_two_servers() => Assert.That(Notes(PathFleet.Of(servers: 2)), Is.Empty);
+
+    [Test]
+    public void One_server_has_one_address() =>
+        Assert.That(Notes(PathFleet.Of(servers: 1)).Single(), Does.Contain("against the address of n1"));
+
+    [Test]
+    public void A_single_inbound_has_three_rules_and_a_standby_name_removes_one()
+    {
+        FleetData fleet = PathFleet.Of(servers: 2, PresetTemplates.Tls([]));
+        FleetData withStandby = fleet with { Vpn = fleet.Vpn with { Names = [PathFleet.Domain, "other.test"] } };
+
+        Assert.That(Notes(fleet).Single(), Does.Contain("against port 443 or the name vpn.test or all TCP traffic would"));
+        Assert.That(Notes(withStandby).Single(), Does.Contain("against port 443 or all TCP traffic would"));
+    }
+
+    [Test]
+    public void A_reserve_that_is_closed_everywhere_is_no_path()
+    {
+        FleetData fleet = With(PathFleet.Of(servers: 2), "n1", ServerPaths.None.WithClosed(["2087/udp"]));
+        Assert.That(Notes(fleet).Single(), Does.StartWith("A firewall closes 2087/udp of n1,"));
+
+        fleet = With(fleet, "n2", ServerPaths.None.WithClosed(["2087/udp"]));
+
+        Assert.That(Notes(fleet)[0], Does.Contain("of n1 and n2"));
+        Assert.That(Notes(fleet)[1], Is.EqualTo("One firewall rule against all TCP traffic would stop all users."));
+    }
+
+    [TestCase("reserve", 5u, ExpectedResult = "A censor appears to block port 443 or the name vpn.test")]
+    [TestCase("hysteria2", 5u, ExpectedResult = "A censor appears to block port 443 or the name vpn.test or all TCP traffic")]
+    [TestCase("reserve", 4u, ExpectedResult = null)]
+    [TestCase("vision", 5u, ExpectedResult = null)]
+    public string? Half_of_ten_users_on_a_reserve_show_a_block(string inbound, uint users)
+    {
+        var use = new ReportPathUse
+        {
+            Users = 5,
+            Reserves =
+            {
+                new ReserveUse { Inbound = inbound, Users = users },
+            },
+        };
+        FleetData fleet = With(PathFleet.Of(servers: 2), "n1", ServerPaths.None.WithUse(use));
+        fleet = With(fleet, "n2", ServerPaths.None with { Users = 5 });
+
+        return PathReview.BlockedPath(fleet, PathFleet.LinksOf(fleet))?.Headline;
+    }
+
+    private static string[] Notes(FleetData fleet) => [.. PathReview.Notes(fleet, PathFleet.LinksOf(fleet))];
+
+    private static FleetData With(FleetData fleet, string server, ServerPaths paths) =>
+        fleet with
+        {
+            Paths = fleet.Paths.SetItem(server, paths),
+        };
+}
