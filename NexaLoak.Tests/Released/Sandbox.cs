@@ -29,11 +29,11 @@ internal sealed class Sandbox : IAsyncDisposable
         return _started[^1];
     }
 
-    /// <summary>Sends SIGTERM to a program from <see cref="Start"/>, and waits for its end.</summary>
-    public async Task<ProgramResult> StopAsync(ProgramRun run)
+    /// <summary>Sends a signal to a program from <see cref="Start"/>, and waits for its end.</summary>
+    public async Task<ProgramResult> StopAsync(ProgramRun run, string signal = "TERM")
     {
         await Eventually.Holds(() => run.Output.Count > 0, "the program has started");
-        await RunAsync("kill", run.Output.First());
+        await RunAsync("kill", $"-{signal}", run.Output.First());
         return await run.WaitAsync(Eventually.Limit);
     }
 

@@ -123,6 +123,12 @@ internal abstract class SandboxedFleetTests(string version, string archive = "fl
         }
     }
 
+    protected async Task KillAsync(string node)
+    {
+        await Sandbox.StopAsync(_nodes[node].Run, "KILL");
+        _nodes.Remove(node);
+    }
+
     /// <summary>The command prefix that enters the node's network.</summary>
     protected virtual string[] PrefixFor(string node) => [];
 
