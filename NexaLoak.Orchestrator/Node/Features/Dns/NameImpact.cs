@@ -1,5 +1,4 @@
 using NexaLoak.Orchestrator.Contracts;
-using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Features.Vpn.Impact;
 using NexaLoak.Orchestrator.Fleet;
 
@@ -17,11 +16,7 @@ internal sealed class NameImpact(ImpactCheck check)
     }
 
     /// <summary>A warning if no inbound can use a CDN name; <c>null</c> also if this node cannot read the config.</summary>
-    public string? WarnOfUnusedCdn(FleetData fleet) =>
-        AccessOffer.Of(check.Latest(fleet)) is { } offer
-        && !offer.Inbounds.SelectMany(links => links).Any(link => link.Server is { } server && CdnWays.CanCarry(server))
-            ? CdnWays.NoneQualifies
-            : null;
+    public string? WarnOfUnusedCdn(FleetData fleet) => AccessOffer.Of(check.Latest(fleet))?.CdnWarning;
 
     /// <summary>The impact of retiring a name; <c>null</c> also if the fleet will refuse that.</summary>
     /// <exception cref="OperatorException">It locks out every active user.</exception>

@@ -22,6 +22,12 @@ internal sealed record AccessOffer(IReadOnlyList<OfferedLink[]> Inbounds, IReadO
     /// <summary>The routing rules that health checks cannot test.</summary>
     public IReadOnlyList<ClientRule> ClientRules { get; private init; } = [];
 
+    /// <summary>Says that no inbound can use a CDN name; <c>null</c> if one can.</summary>
+    public string? CdnWarning =>
+        Inbounds.SelectMany(links => links).Any(link => link.Server is { } server && CdnWays.CanCarry(server))
+            ? null
+            : CdnWays.NoneQualifies;
+
     private bool IsBlocked => ClientRules.Any(rule => rule.BlocksEveryone);
 
     /// <summary>Derives it; <c>null</c> if this node cannot read the template, or a file that it names.</summary>
