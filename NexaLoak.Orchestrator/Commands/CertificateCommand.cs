@@ -7,8 +7,8 @@ namespace NexaLoak.Orchestrator.Commands;
 /// <summary><c>nexaloak certificate</c>: that of the service's domain.</summary>
 internal static class CertificateCommand
 {
-    // Up to 3 minutes for the name servers, and 2 for each of the CA's steps.
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
+    // A name usually takes a minute: at most 3 for the name servers, and 2 for each of the CA's steps. Names are ordered in turn.
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(45);
 
     private static readonly Option<string> Email = new("--email")
     {
@@ -28,7 +28,7 @@ internal static class CertificateCommand
 
     public static Command Build()
     {
-        var get = new Command("get", "Get a wildcard certificate for the domain from Let's Encrypt, and renew it automatically.")
+        var get = new Command("get", "Get a wildcard certificate for each name from Let's Encrypt, and renew them automatically.")
         {
             Agree,
             Email,

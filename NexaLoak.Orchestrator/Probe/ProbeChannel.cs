@@ -34,7 +34,7 @@ internal sealed class ProbeChannel(IEnumerable<string> names)
             }
 
             // A CDN finds the origin by the Host header.
-            PageAddress named = name == PageAddress.OtherName ? page : page with { Name = name };
+            PageAddress named = name == PageAddress.OtherName ? page with { Aliases = Names } : page with { Name = name };
             await using PageConnection? connection = await PageConnection.SecureAsync(socket, named, name, true, cancellationToken);
             if (connection is not null)
             {

@@ -4,7 +4,7 @@ using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Dns;
 
-/// <summary>The progress of the automatic renewal of the domain's certificate. Times are Unix milliseconds.</summary>
+/// <summary>The progress of the automatic renewal of a certificate. Times are Unix milliseconds.</summary>
 internal sealed record CertificateRenewal
 {
     /// <summary>Nothing is known, and nothing has failed.</summary>

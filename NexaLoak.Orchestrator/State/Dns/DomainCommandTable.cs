@@ -18,5 +18,6 @@ internal static class DomainCommandTable
             FromVoter(Kind.ProxyName, (fleet, command, _) => NameCommands.Proxy(fleet, command.ProxyName)),
             FromVoter(Kind.SetAdminName, (fleet, command, origin) => NameCommands.SetAdmin(fleet, command.SetAdminName, origin)),
             FromLeader(Kind.ReportDomainHealth, (fleet, command, _) => DomainHealth.Report(fleet, command.ReportDomainHealth)),
+            FromLeader(Kind.ReportRenewals, (fleet, command, _) => DomainHealth.Report(fleet, command.ReportRenewals)),
         ];
 }

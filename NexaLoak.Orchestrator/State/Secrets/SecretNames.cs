@@ -9,7 +9,7 @@ internal static class SecretNames
     /// <summary>Who looks at the servers from the countries where users are.</summary>
     public const string Observers = "observers";
 
-    /// <summary>Certificate and private key of the service's domain, in PEM. Exit nodes get it too.</summary>
+    /// <summary>The certificates and private keys of the users' names, in PEM. Exit nodes get them too.</summary>
     public const string DomainTls = "domain-tls";
 
     /// <summary>Certificate and private key of the admin name, in PEM. Only voters get it.</summary>

@@ -171,6 +171,8 @@ public sealed class EvidenceTests
         Assert.That(page.Trusts(certificate, RemoteCertificateNameMismatch), Is.True);
         Assert.That(page.Trusts(certificate, RemoteCertificateNameMismatch | RemoteCertificateChainErrors), Is.False);
         Assert.That((page with { Name = "go.example.com" }).Trusts(certificate, None), Is.False);
+        PageAddress outdated = page with { Name = "go.example.com", Aliases = [page.Name] };
+        Assert.That(outdated.Trusts(certificate, RemoteCertificateNameMismatch), Is.True, "the standby name has become the main one");
     }
 
     private static ObservationPlan Read(string controls) =>

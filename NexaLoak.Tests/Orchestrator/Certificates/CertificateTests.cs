@@ -9,14 +9,15 @@ using NexaLoak.Orchestrator.Demo.Emulators.Cloudflare;
 using NexaLoak.Orchestrator.Demo.Emulators.Faults;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Certificates;
-using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Dns;
+using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Providers.Certificates;
 using NexaLoak.Orchestrator.Providers.Certificates.Acme;
 using NexaLoak.Orchestrator.Providers.Dns;
 using NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
 using NexaLoak.Tests.Orchestrator.Providers;
 using NexaLoak.Tests.Orchestrator.State;
+using NexaLoak.Tests.Orchestrator.Vpn.Rollouts;
 using Raft.Core.Membership;
 
 namespace NexaLoak.Tests.Orchestrator.Certificates;
@@ -30,6 +31,7 @@ public sealed class CertificateTests
     private static readonly string Program = Prerequisites.Find("pebble") ?? "";
 
     private SkippingTimeProvider _time = null!;
+    private FakeLog _log = null!;
     private TempDirectory _folder = null!;
     private CloudflareEmulator _cloud = null!;
     private ProgramRun _pebble = null!;
@@ -44,6 +46,7 @@ public sealed class CertificateTests
 
         _time = new SkippingTimeProvider();
         _time.Advance(DateTimeOffset.UtcNow - DateTimeOffset.UnixEpoch);
+        _log = new FakeLog();
         _folder = new TempDirectory();
         _cloud = await Alone.StartCloudAsync();
         string token = Path.Combine(_folder.Path, "token");
@@ -84,7 +87,7 @@ public sealed class CertificateTests
     public async Task The_domain_and_all_names_below_it_get_a_certificate_that_is_renewed_in_time()
     {
         var secrets = new FakeSecrets();
-        CertificateService service = CreateService(secrets, "vpn.example.com");
+        using CertificateService service = CreateService(secrets, "vpn.example.com");
         Assert.That(CertificatesV1.Describe(service.Describe()), Does.Contain("nexaloak certificate get"));
 
         string answer = CertificatesV1.Describe(await service.BeginAsync(_directory, "admin@example.com", "alice", default));
@@ -96,22 +99,42 @@ public sealed class CertificateTests
             Assert.That(certificate.HasPrivateKey, Is.True, "it fits its key");
         }
 
-        Assert.That(service.IsDue(CertificateRenewal.None), Is.False);
+        Assert.That(service.IsDue(service.Wanted[0], CertificateRenewal.None), Is.False);
         string first = secrets.Read("domain-tls")!;
-        IssuedCertificate issued = service.Current!;
+        IssuedCertificate issued = IssuedCertificate.Parse(first)!;
         RenewalWindow? window = await new AcmeClient(_http, _time).GetRenewalWindowAsync(_directory, issued.Id!, default);
         bool hasAri = (await _http.GetStringAsync(_directory)).Contains("renewalInfo", StringComparison.Ordinal);
         Assert.That(window?.Start, hasAri ? Is.InRange(issued.NotBefore, issued.NotAfter) : Is.Null);
 
         _time.Advance((issued.NotAfter - issued.NotBefore) * 0.67);
-        Assert.That(service.IsDue(CertificateRenewal.None), Is.True);
-        await service.RenewAsync(service.Account!, default);
+        Assert.That(service.IsDue(service.Wanted[0], CertificateRenewal.None), Is.True);
+        await service.RenewAsync(service.Account!, _ => true, default);
         Assert.That(secrets.Read("domain-tls"), Is.Not.EqualTo(first));
 
         // As after a rollback: the CA has seen this certificate replaced already.
         secrets.Texts["domain-tls"] = first;
-        await service.RenewAsync(service.Account!, default);
+        await service.RenewAsync(service.Account!, _ => true, default);
         Assert.That(secrets.Read("domain-tls"), Is.Not.EqualTo(first));
+    }
+
+    [Test]
+    public async Task A_name_directly_below_another_and_the_admin_name_get_certificates([Values] bool isUpgradeFinished)
+    {
+        _log.Require(isUpgradeFinished ? FleetBuilder.Agree() : FleetBuilder.AgreeBefore(Command.KindOneofCase.ReportRenewals));
+        _log.Require(new Command { SetName = new SetName { Name = "a.example.com" } });
+        _log.Require(new Command { SetName = new SetName { Name = "vpn.a.example.com", IsPrimary = true } });
+        _log.Require(new Command { SetAdminName = new SetAdminName { Name = "office.example.com" } });
+        var secrets = new FakeSecrets();
+        using CertificateService service = CreateService(secrets, "vpn.a.example.com");
+        var account = CertificateAccount.Create(_directory, "");
+
+        Dictionary<string, OperatorException?> outcomes = await service.RenewAsync(account, _ => true, default);
+
+        Assert.That(outcomes.Values, Has.Count.EqualTo(isUpgradeFinished ? 3 : 2).And.All.Null);
+        Assert.That(DomainCertificates.Covers(secrets.Read("domain-tls")!, "vpn.a.example.com"), Is.True);
+        Assert.That(DomainCertificates.Covers(secrets.Read("domain-tls")!, "a.example.com"), Is.True);
+        Assert.That(DomainCertificates.NamesOf(secrets.Read("admin-tls")!), Is.EqualTo(["*.example.com"]));
+        Assert.That(_cloud.Records, Is.Empty);
     }
 
     [Test]
@@ -120,10 +143,10 @@ public sealed class CertificateTests
         ActiveFault fault = _cloud.Faults.Add(new FaultRule { Kind = FaultKind.DropAfter, Method = "POST" });
         var late = new LateRecords(CreateRecords(), _cloud.Zone, TimeSpan.FromMinutes(1));
 
-        CertificateService service = CreateService(new FakeSecrets(), "vpn.example.com", late, late);
+        using CertificateService service = CreateService(new FakeSecrets(), "vpn.example.com", late, late);
         await service.BeginAsync(_directory, "", "alice", default);
 
-        Assert.That(service.Current, Is.Not.Null);
+        Assert.That(service.Describe().ExpiresAt, Is.Not.Null);
         Assert.That(fault.Hits, Is.EqualTo(1));
         Assert.That(_cloud.Records, Is.Empty);
     }
@@ -151,14 +174,10 @@ public sealed class CertificateTests
         var lookup = new NameServerLookup("example.com", _cloud.DnsEndPoint) { Timeout = Eventually.Limit };
         var zones = new CloudflareServiceDomains(_client, Settings);
         var propagation = new DnsPropagation(lookup, zones, clock, NullLogger<DnsPropagation>.Instance);
-        return new CertificateService(
-            new AcmeClient(_http, TimeProvider.System),
-            new ChallengeRecords(records ?? CreateRecords(), propagation, clock, NullLogger<ChallengeRecords>.Instance),
-            zones,
-            secrets,
-            new FleetState(),
-            new NodeDescription("c1", "n1", domain, "example.com", _folder.Path, "", new Dictionary<NodeId, string>()),
-            _time);
+        var challenges = new ChallengeRecords(records ?? CreateRecords(), propagation, clock, NullLogger<ChallengeRecords>.Instance);
+        var issuer = new CertificateIssuer(new StrictAuthority(new AcmeClient(_http, TimeProvider.System)), challenges, zones);
+        var self = new NodeDescription("c1", "n1", domain, "example.com", _folder.Path, "", new Dictionary<NodeId, string>());
+        return new CertificateService(issuer, new CertificateStore(secrets, _log.State, self), secrets, _log.State, self, _time);
     }
 
     private (Uri Directory, ProgramRun Run) StartPebble()

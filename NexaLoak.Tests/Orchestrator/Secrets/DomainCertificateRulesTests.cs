@@ -40,5 +40,28 @@ public sealed class DomainCertificateRulesTests
             Throws.TypeOf<OperatorException>().With.Message.Contains("does not cover vpn.example.com")
         );
 
+    [Test]
+    public void Several_certificates_are_accepted_if_each_is_valid_and_followed_by_its_key()
+    {
+        (string main, string standby) = (TestCertificates.Create("a.test"), TestCertificates.Create("b.test"));
+        static string Set(string pem, bool isFinished = true) =>
+            DomainCertificateRules.Require(pem, ["a.test", "b.test"], DateTimeOffset.UtcNow, allowsSeveral: isFinished);
+
+        Assert.That(Set(standby + main), Is.EqualTo(standby + main));
+        Assert.That(
+            () => Set(main + standby, isFinished: false),
+            Throws.TypeOf<OperatorException>().With.Message.Contains("upgrade finish")
+        );
+        Assert.That(() => Set(main + main), Throws.TypeOf<OperatorException>().With.Message.Contains("does not cover b.test"));
+        Assert.That(
+            () => Set(main + TestCertificates.Create("b.test", lastDay: -1)),
+            Throws.TypeOf<OperatorException>().With.Message.Contains("expired at")
+        );
+        Assert.That(
+            () => Set(string.Join('\n', (main + "\n" + standby).Split("\n\n").Reverse())),
+            Throws.TypeOf<OperatorException>().With.Message.Contains("directly after")
+        );
+    }
+
     private static string Require(string pem) => DomainCertificateRules.Require(pem, [TestCertificates.Domain], DateTimeOffset.UtcNow);
 }

@@ -179,6 +179,25 @@ internal sealed class LeaksTests
     }
 
     [Test]
+    public void A_server_that_was_removed_exposes_a_key_that_outlived_the_renewal_of_another()
+    {
+        string standby = TestCertificates.Create("b.test");
+        Set("domain-tls", TestCertificates.Create("a.test") + standby);
+        Send(new Command { RemoveNode = new RemoveNode { Name = "n4" } });
+        Send(new Command { ForgetNode = new ForgetNode { Name = "n4" } });
+        Set("domain-tls", TestCertificates.Create("a.test") + standby);
+
+        Send(KeyLog.Seize("n4"));
+        Assert.That(Status, Does.Contain("domain-tls"));
+
+        Set("domain-tls", TestCertificates.Create("a.test") + standby);
+        Assert.That(Status, Does.Contain("domain-tls"));
+
+        Set("domain-tls", TestCertificates.Create("a.test") + TestCertificates.Create("b.test"));
+        Assert.That(Status, Does.Not.Contain("domain-tls"));
+    }
+
+    [Test]
     public void A_new_server_with_the_name_of_a_compromised_one_is_not_taken_for_it()
     {
         Set("domain-tls", TestCertificates.Create("a.test"));

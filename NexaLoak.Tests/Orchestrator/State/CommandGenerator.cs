@@ -55,7 +55,8 @@ internal static class CommandGenerator
             // What takes several steps in the right order comes up more often.
             Begin(), Begin(), Begin(), Complete(), Complete(), Complete(), MembershipCommandGenerator.Leave(), MembershipCommandGenerator.Leave(),
             GuestCommandGenerator.Guests(), Register(), Report(), Judge(), Domain(), Names(), Names(), Vpn(), VpnRolloutCommandGenerator.Rollouts(), Gen.Constant(new Command()), Agree(), ReportServices(), JudgeService(),
-            CheckCommandGenerator.Checks(), DomainHealth(), WebhookCommandGenerator.Webhooks(), ContainmentCommandGenerator.Containment(),
+            CheckCommandGenerator.Checks(), DomainHealth(), Renewals(),
+            WebhookCommandGenerator.Webhooks(), ContainmentCommandGenerator.Containment(),
             MembershipCommandGenerator.Join(), MembershipCommandGenerator.Leave(), MembershipCommandGenerator.Vote(), MembershipCommandGenerator.Secrets(),
             MembershipCommandGenerator.Upgrade(), Bans(), Bans(), MachineCommandGenerator.Rent(), MachineCommandGenerator.Rent(),
             MachineCommandGenerator.Delete(), MachineCommandGenerator.Refuse(), ExitReportGenerator.Reports(),
@@ -299,6 +300,17 @@ internal static class CommandGenerator
                 Renewal = parts % 2 == 0 ? null : new() { Error = text, Failures = (uint)parts, FailedUnixMs = time, RetryUnixMs = time },
                 InactiveZone = parts < 2 ? null : new() { Name = time == 0 ? "" : "example.com", Status = "pending", Remedy = text },
             },
+        };
+
+    private static Gen<Command> Renewals() =>
+        from count in Gen.Choose(0, 2)
+        from names in Gen.Elements("vpn.example.com", "go.example.org", "").ListOf(count)
+        from text in Text
+        from time in Gen.Elements(-1L, 0L, FleetBuilder.Time)
+        let renewal = text.Length == 0 ? null : new CertificateRenewalRecord { Error = text, Failures = 1, RetryUnixMs = time }
+        select new Command
+        {
+            ReportRenewals = new() { Renewals = { names.Select(name => new NamedRenewalRecord { Name = name, Renewal = renewal }) } },
         };
 
     private static Gen<Command> Domain() =>

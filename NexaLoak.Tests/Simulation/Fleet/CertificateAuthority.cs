@@ -1,7 +1,9 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using NexaLoak.Orchestrator.Features.Certificates;
+using NexaLoak.Orchestrator.Fleet.Dns;
 using NexaLoak.Orchestrator.Providers.Certificates;
+using NexaLoak.Tests.Orchestrator.Certificates;
 
 namespace NexaLoak.Tests.Simulation.Fleet;
 
@@ -29,9 +31,20 @@ internal sealed class CertificateAuthority(World world) : ICertificateAuthority
             throw new CertificateAuthorityException("The CA does not answer.") { IsTransient = true };
         }
 
+        StrictAuthority.Check(order);
+        string[] domains = [.. order.Names.Select(name => name.TrimStart('*', '.')).Distinct()];
+        if (domains.Length > 1 && DomainHealth.HasSeparateCertificates(world.Fleet))
+        {
+            throw new InvalidOperationException($"One order links the names {string.Join(" and ", domains)}.");
+        }
+
         world.Change();
-        await prove($"_acme-challenge.{order.Names[0]}", ["proof"]);
-        world.Note("the fleet gets a certificate");
+        foreach (string domain in domains)
+        {
+            await prove($"_acme-challenge.{domain}", ["proof"]);
+        }
+
+        world.Note($"the fleet gets a certificate for {string.Join(" and ", domains)}");
         return Issue(order.Names, order.Key, world.UnixMs, world.Scenario.CertificateDays);
     }
 

@@ -20,6 +20,8 @@ internal sealed class RunningConfig(string text)
 
     private JsonNode? Site => _root["nexaloakSite"];
 
+    private IEnumerable<JsonNode?> SiteCertificates => [Site!["certificate"], .. Items(Site["otherCertificates"])];
+
     /// <summary>Why the engine refuses a link; null if it accepts it.</summary>
     public string? WhyRefused(ShareLink link, int port) =>
         _refusals.TryGetValue((link, port), out string? known) ? known : _refusals[(link, port)] = FindRefusal(link, port);
@@ -57,21 +59,22 @@ internal sealed class RunningConfig(string text)
     {
         if (InboundAt(url.Port) is not { } inbound)
         {
-            return (int?)Site?["options"]!["port"] == url.Port && Covers(Site["certificate"], url.Host);
+            return (int?)Site?["options"]!["port"] == url.Port && Covers(SiteCertificates, url.Host);
         }
 
         JsonNode stream = inbound["streamSettings"]!;
         return Text(stream["security"]) == "tls"
-            ? Covers(CertificateOf(stream), url.Host)
+            ? Covers(CertificatesOf(stream), url.Host)
                 && Items(inbound["settings"]!["fallbacks"]).Any(fallback => Path.GetFileName(Text(fallback["dest"])) == "gate.sock")
-            : Path.GetFileName(Text(stream["realitySettings"]!["target"])) == "site.sock" && Covers(Site!["certificate"], url.Host);
+            : Path.GetFileName(Text(stream["realitySettings"]!["target"])) == "site.sock" && Covers(SiteCertificates, url.Host);
     }
 
     private static string Text(JsonNode? node) => node?.ToString() ?? "";
 
     private static IEnumerable<JsonNode> Items(JsonNode? list) => list?.AsArray().OfType<JsonNode>() ?? [];
 
-    private static JsonNode? CertificateOf(JsonNode stream) => stream["tlsSettings"]!["certificates"]![0]!["certificateFile"];
+    private static IEnumerable<JsonNode?> CertificatesOf(JsonNode stream) =>
+        Items(stream["tlsSettings"]!["certificates"]).Select(one => one["certificateFile"]);
 
     private static bool HasTransport(JsonNode stream, ShareLink link) =>
         Text(stream["network"]) == "xhttp"
@@ -87,7 +90,7 @@ internal sealed class RunningConfig(string text)
     private string? WhyNoHysteria(ShareLink link, int port) =>
         InboundAt(port, isUdp: true) is not { } inbound || inbound["streamSettings"] is not { } stream ? $"UDP port {port} is closed"
         : Text(stream["finalmask"]?["udp"]![0]!["settings"]!["password"]) != link["obfs-password"] ? "the Salamander password differs"
-        : !Covers(CertificateOf(stream), link["sni"]) ? $"the certificate does not cover {link["sni"]}"
+        : !Covers(CertificatesOf(stream), link["sni"]) ? $"the certificate does not cover {link["sni"]}"
         : !Items(inbound["settings"]!["clients"]).Any(one => Text(one["auth"]) == link.Id) ? "the inbound does not have the user"
         : null;
 
@@ -100,7 +103,7 @@ internal sealed class RunningConfig(string text)
         }
 
         return stream["realitySettings"] is not { } reality
-            ? Covers(CertificateOf(stream), name)
+            ? Covers(CertificatesOf(stream), name)
                 ? null
                 : $"the certificate does not cover {name}"
             : !Items(reality["serverNames"]).Any(one => Text(one) == name)
@@ -111,6 +114,8 @@ internal sealed class RunningConfig(string text)
                         ? "the REALITY key differs"
                         : null;
     }
+
+    private bool Covers(IEnumerable<JsonNode?> files, string name) => files.Any(file => Covers(file, name));
 
     private bool Covers(JsonNode? file, string name)
     {

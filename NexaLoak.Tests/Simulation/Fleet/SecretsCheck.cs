@@ -1,16 +1,17 @@
+using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Certificates;
 using NexaLoak.Orchestrator.Features.Secrets;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 
 namespace NexaLoak.Tests.Simulation.Fleet;
 
-/// <summary>The leader reads the secrets if any voter can, and the fleet's certificate does not expire.</summary>
+/// <summary>The leader reads the secrets if any voter can, and every name in use has a certificate that has not expired.</summary>
 internal sealed class SecretsCheck(World world)
 {
     private static readonly TimeSpan HandoverLimit = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan RenewalLimit = TimeSpan.FromHours(12);
 
-    private (FleetSecrets? Of, DateTimeOffset? Time) _expiry;
+    private (FleetSecrets? Of, IssuedCertificate[] Certificates) _stable = (null, []);
 
     public IEnumerable<Lapse> Find(Server leader)
     {
@@ -22,13 +23,14 @@ internal sealed class SecretsCheck(World world)
                 : [];
         }
 
-        if (!ReferenceEquals(_expiry.Of, secrets))
+        if (!ReferenceEquals(_stable.Of, secrets))
         {
-            _expiry = (secrets, IssuedCertificate.Parse(leader.Process!.Get<SecretStore>().Read(SecretNames.DomainTls))?.NotAfter);
+            string bundle = leader.Process!.Get<SecretStore>().Read(SecretNames.DomainTls) ?? "";
+            _stable = (secrets, [.. CertificateBundle.Split(bundle).Select(pem => IssuedCertificate.Parse(pem)!)]);
         }
 
-        return secrets.Secrets.ContainsKey(SecretNames.Acme) && _expiry.Time?.ToUnixTimeMilliseconds() < world.UnixMs
-            ? [new(Invariant.CertificateIsRenewed, "", RenewalLimit, "The certificate has expired.")]
-            : [];
+        return from name in secrets.Secrets.ContainsKey(SecretNames.Acme) ? world.Fleet.NamesInUse(leader.Domain) : []
+            where !_stable.Certificates.Any(one => one.Covers(name) && one.NotAfter.ToUnixTimeMilliseconds() >= world.UnixMs)
+            select new Lapse(Invariant.CertificateIsRenewed, name, RenewalLimit, $"{name} has no certificate that is valid now.");
     }
 }

@@ -13,7 +13,8 @@ internal static class CertificatesV1
                 Describe(result) + DescribeRenewal(result)
             ),
             new V1Route<IssueCertificateRequest, DomainCertificateResponse>(CertificateOperations.Issue, "POST /certificate", (result, _) =>
-                $"{Describe(result)} The fleet renews it automatically."
+                $"{Describe(result)} The fleet renews {Pronoun(result)} automatically."
+                + (result.RenewalError is { } error ? $"\nWarning: {error}" : "")
             )
             {
                 DryRunText = (result, _) => $"A certificate would be requested from {result.RenewedBy}. Nothing was changed.",
@@ -25,9 +26,9 @@ internal static class CertificatesV1
 
     /// <summary>The certificate as text.</summary>
     public static string Describe(DomainCertificateResponse certificate) =>
-        certificate.ExpiresAt is { } expiry
-            ? $"The certificate for {string.Join(" and ", certificate.Names)} is valid until {Moment(expiry)}."
-                + (certificate.RenewedBy is null ? "" : $" It is renewed by {certificate.RenewedBy}.")
+        certificate.Certificates is [_, ..] all
+            ? string.Join('\n', all.Select(Describe))
+                + (certificate.RenewedBy is null ? "" : $"{(all.Count == 1 ? " It is" : "\nThey are")} renewed by {certificate.RenewedBy}.")
             : "The fleet has no certificate for its domain. Get one with 'nexaloak certificate get --agree', "
                 + "or set your own with 'nexaloak secrets set domain-tls'.";
 
@@ -38,9 +39,15 @@ internal static class CertificatesV1
             { RenewalError: { } error, FailingSince: { } since, RenewsAt: { } retry } =>
                 $"\nRenewal has been failing since {Moment(since)}: {Words.Sentence(error)}\nNext attempt: {Moment(retry)}.",
             { RenewsAt: { } next } => $"\nNext renewal: {Moment(next)}.",
-            { ExpiresAt: not null, RenewedBy: null } => "\nThe fleet does not renew it. 'nexaloak certificate get --agree' turns that on.",
+            { ExpiresAt: not null, RenewedBy: null } =>
+                $"\nThe fleet does not renew {Pronoun(certificate)}. 'nexaloak certificate get --agree' turns that on.",
             _ => "",
         };
+
+    private static string Describe(CertificateResponse certificate) =>
+        $"The certificate for {string.Join(" and ", certificate.Names)} is valid until {Moment(certificate.ExpiresAt)}.";
+
+    private static string Pronoun(DomainCertificateResponse certificate) => certificate.Certificates is { Count: > 1 } ? "them" : "it";
 
     private static string Moment(DateTimeOffset time) => Words.Moment(time.ToUnixTimeMilliseconds());
 }

@@ -102,7 +102,7 @@ internal static class ProbeOperations
             fleet.Bans.Page,
             other?.IsTls ?? served.IsTls,
             PublishedEndpoints(fleet, other?.Port),
-            Pin(context.Get<IDomainCertificate>().Pem),
+            Pin(CertificateBundle.Split(context.Get<IDomainCertificate>().Pem), fleet.MainName(node.Domain)),
             [.. context.Get<ObservationPlanReader>().Current.Controls.Select(control => control.ToString())],
             ObserversPage.NamesOf(fleet, node.Domain)
         );
@@ -133,14 +133,14 @@ internal static class ProbeOperations
                 .Take(MaxServers),
         ];
 
-    private static byte[] Pin(string pem)
+    private static byte[] Pin(string[] certificates, string mainName)
     {
-        if (pem.Length == 0)
+        if (certificates.Length == 0)
         {
             return [];
         }
 
-        using var certificate = X509Certificate2.CreateFromPem(pem);
+        using var certificate = X509Certificate2.CreateFromPem(certificates[DomainCertificates.Rank(certificates, mainName)[0]]);
         return SHA256.HashData(certificate.PublicKey.ExportSubjectPublicKeyInfo());
     }
 }

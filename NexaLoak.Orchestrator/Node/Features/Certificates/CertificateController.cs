@@ -8,104 +8,170 @@ using Raft.Core.Node;
 
 namespace NexaLoak.Orchestrator.Features.Certificates;
 
-/// <summary>While this node leads, renews the certificate of the service's domain in time.</summary>
-/// <remarks>The renewal time and failures are replicated, so that every voter shows them and a new leader keeps the backoff.</remarks>
+/// <summary>While this node leads, gets and renews the certificate of each name. A name that fails delays no other.</summary>
+/// <remarks>Renewal times and failures are replicated, so that every voter shows them and a new leader keeps the backoff.</remarks>
 internal sealed partial class CertificateController(
     IRaft raft,
     FleetState state,
     FleetProposer proposer,
     IFleetSecrets secrets,
     CertificateService certificates,
+    CertificateStore store,
     RenewalAdvisor advisor,
     TimeProvider time,
     ILogger<CertificateController> logger
 ) : LeaderController(raft, time, logger)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan DelayWhileDegraded = TimeSpan.FromMinutes(15);
+    private static readonly TimeSpan DelayAfterLostOutcome = TimeSpan.FromMinutes(15);
+    private static readonly TimeSpan OwnCertificateWarning = TimeSpan.FromDays(7);
 
-    // Holds the record until the fleet has activated the command that replicates it.
-    private CertificateRenewal _local = CertificateRenewal.None;
+    // Holds the records that the fleet cannot replicate until its upgrade is finished.
+    private Dictionary<string, CertificateRenewal> _local = [];
+    private bool _hasUnrecordedOrders;
 
     /// <inheritdoc/>
-    protected override Trigger Trigger => Trigger.OnChange(state, fleet => fleet.Names.Served, Interval);
-
-    private bool IsReplicated => CommandKinds.IsAgreed(state.View.Fleet, Command.KindOneofCase.ReportDomainHealth);
-
-    private CertificateRenewal Recorded => IsReplicated ? state.View.Fleet.DomainHealth.Renewal : _local;
+    protected override Trigger Trigger => Trigger.OnChange(state, fleet => fleet.Names, Interval);
 
     /// <inheritdoc/>
     protected override async Task ReconcileAsync(ulong term, CancellationToken lost)
     {
-        if (Health.DegradedSince is not null && certificates.IsDue(Recorded.IfCurrent(state.View.Fleet)))
+        if (_hasUnrecordedOrders && Health.DegradedSince is not null)
         {
             // The usual backoff is too short for a certificate authority's rate limits.
-            await Task.Delay(DelayWhileDegraded, Time, lost).ConfigureAwait(false);
+            await Task.Delay(DelayAfterLostOutcome, Time, lost);
         }
 
-        FleetData fleet = state.View.Fleet;
+        _hasUnrecordedOrders = false;
         if (certificates.Account is not { } account)
         {
+            RequireOwnAdminCertificate();
             return;
         }
 
-        CertificateRenewal renewal = Recorded.IfCurrent(fleet) with { Stamp = CertificateRenewal.StampOf(fleet) };
-        if (await advisor.SuggestAsync(account.Authority, certificates.Current, lost).ConfigureAwait(false) is { } suggested)
-        {
-            renewal = renewal with { SuggestedUnixMs = Math.Max(1, suggested.ToUnixTimeMilliseconds()) };
-        }
-
-        if (renewal.Stamp != CertificateRenewal.StampOf(state.View.Fleet))
+        FleetData fleet = state.View.Fleet;
+        WantedCertificate[] wanted = certificates.Wanted;
+        Dictionary<string, CertificateRenewal> renewals = await ReadRenewalsAsync(fleet, account, wanted, lost);
+        if (CertificateRenewal.StampOf(fleet) != CertificateRenewal.StampOf(state.View.Fleet))
         {
             // The operator has changed a secret meanwhile. The next pass starts from the new one.
             return;
         }
 
-        if (!certificates.IsDue(renewal))
+        if (wanted.Any(one => IsReady(one, renewals)))
         {
-            renewal = new CertificateRenewal { Stamp = renewal.Stamp, SuggestedUnixMs = renewal.SuggestedUnixMs };
+            _hasUnrecordedOrders = true;
+            await RenewAsync(fleet, account, wanted, renewals, lost);
         }
-        else if (!RenewalBackoff.IsWaiting(renewal, proposer.NowUnixMs))
+        else
         {
-            renewal = await RenewAsync(fleet, account, renewal, lost).ConfigureAwait(false);
+            await certificates.PruneAsync(lost);
         }
 
-        await RecordAsync(renewal, term, lost).ConfigureAwait(false);
+        await RecordAsync(wanted, renewals, term, lost);
+        _hasUnrecordedOrders = false;
+        if (!DomainHealth.HasSeparateCertificates(fleet) && _local.GetValueOrDefault(fleet.Names.Admin) is { Error: [_, ..] error })
+        {
+            // The state has no record for the admin name yet, so the failure shows as that of this controller.
+            throw new OperatorException(error);
+        }
     }
 
-    private async Task<CertificateRenewal> RenewAsync(
+    private static bool ReplicatesShared(FleetData fleet) => CommandKinds.IsAgreed(fleet, Command.KindOneofCase.ReportDomainHealth);
+
+    private void RequireOwnAdminCertificate()
+    {
+        if (
+            Array.Find(certificates.Wanted, one => one.IsAdmin) is { } admin
+            && !(store.Find(admin)?.NotAfter - Time.GetUtcNow() >= OwnCertificateWarning)
+        )
+        {
+            throw new OperatorException(
+                $"The certificate for {admin.Name} is missing or expires soon. Run 'nexaloak certificate get --agree', "
+                    + $"or set your own with 'nexaloak secrets set {SecretNames.AdminTls} --file FILE'."
+            );
+        }
+    }
+
+    private async Task<Dictionary<string, CertificateRenewal>> ReadRenewalsAsync(
         FleetData fleet,
         CertificateAccount account,
-        CertificateRenewal before,
+        WantedCertificate[] wanted,
         CancellationToken lost
     )
     {
-        string? oldId = certificates.Current?.Id;
-        OperatorException? failure = null;
+        Dictionary<string, CertificateRenewal> renewals = [];
+        foreach (WantedCertificate one in wanted)
+        {
+            CertificateRenewal renewal = (
+                DomainHealth.HasSeparateCertificates(fleet) ? fleet.DomainHealth.RenewalOf(one.Name)
+                : one.IsShared && ReplicatesShared(fleet) ? fleet.DomainHealth.Renewal
+                : _local.GetValueOrDefault(one.Name, CertificateRenewal.None)
+            ).IfCurrent(fleet);
+            if (await advisor.SuggestAsync(account.Authority, store.Find(one), lost) is { } suggested)
+            {
+                renewal = renewal with { SuggestedUnixMs = Math.Max(1, suggested.ToUnixTimeMilliseconds()) };
+            }
+
+            renewals[one.Name] = certificates.IsDue(one, renewal) ? renewal : new() { SuggestedUnixMs = renewal.SuggestedUnixMs };
+        }
+
+        return renewals;
+    }
+
+    private bool IsReady(WantedCertificate wanted, Dictionary<string, CertificateRenewal> renewals) =>
+        renewals.TryGetValue(wanted.Name, out CertificateRenewal? renewal)
+        && certificates.IsDue(wanted, renewal)
+        && !RenewalBackoff.IsWaiting(renewal, proposer.NowUnixMs);
+
+    private async Task RenewAsync(
+        FleetData fleet,
+        CertificateAccount account,
+        WantedCertificate[] wanted,
+        Dictionary<string, CertificateRenewal> renewals,
+        CancellationToken lost
+    )
+    {
+        string?[] oldKeys = [.. wanted.Select(one => store.Find(one)?.PublicKey)];
+        Dictionary<string, OperatorException?> outcomes;
         try
         {
             if (Leaks.IsExposed(fleet, SecretNames.Acme))
             {
                 account = CertificateAccount.Create(account.Authority, account.Email);
-                await secrets.ReplaceAsync(fleet, SecretNames.Acme, account.ToString(), "the fleet", lost).ConfigureAwait(false);
+                await secrets.ReplaceAsync(fleet, SecretNames.Acme, account.ToString(), "the fleet", lost);
             }
 
-            await certificates.RenewAsync(account, lost).ConfigureAwait(false);
-            LogRenewed(certificates.Current?.NotAfter);
+            outcomes = await certificates.RenewAsync(account, one => IsReady(one, renewals), lost);
         }
         catch (OperatorException error)
         {
-            failure = error;
+            outcomes = wanted.Where(one => IsReady(one, renewals)).ToDictionary(one => one.Name, OperatorException? (_) => error);
         }
 
-        CertificateRenewal after = before with
+        foreach ((WantedCertificate one, string? oldKey) in wanted.Zip(oldKeys))
         {
-            Stamp = CertificateRenewal.StampOf(state.View.Fleet),
-            SuggestedUnixMs = certificates.Current?.Id == oldId ? before.SuggestedUnixMs : 0,
-        };
-        if (!certificates.IsDue(after))
+            if (store.Find(one)?.PublicKey != oldKey)
+            {
+                renewals[one.Name] = renewals[one.Name] with { SuggestedUnixMs = 0 };
+            }
+
+            if (outcomes.TryGetValue(one.Name, out OperatorException? failure))
+            {
+                renewals[one.Name] = AfterOrder(one, renewals[one.Name], failure);
+            }
+        }
+    }
+
+    private CertificateRenewal AfterOrder(WantedCertificate wanted, CertificateRenewal before, OperatorException? failure)
+    {
+        if (!certificates.IsDue(wanted, before))
         {
-            if (failure is not null)
+            if (failure is null)
+            {
+                LogRenewed(wanted.Name, store.Find(wanted)?.NotAfter);
+            }
+            else
             {
                 LogObsolete(failure.Message);
             }
@@ -115,25 +181,46 @@ internal sealed partial class CertificateController(
 
         // Without a backoff, such a certificate would be renewed every minute.
         failure ??= new OperatorException(
-            "The new certificate is already due for renewal: it lacks a name, or expires too soon. Check the CA's settings and the clock."
+            $"The new certificate for {wanted.Name} is already due for renewal. Check the CA's settings and the clock."
         );
-        after = RenewalBackoff.AfterFailure(after, failure, proposer.NowUnixMs);
+        CertificateRenewal after = RenewalBackoff.AfterFailure(before, failure, proposer.NowUnixMs);
         LogFailed(failure.Message, DateTimeOffset.FromUnixTimeMilliseconds(after.RetryUnixMs));
         return after;
     }
 
-    private async Task RecordAsync(CertificateRenewal renewal, ulong term, CancellationToken lost)
+    // The new stamp keeps one name's backoff when the certificate of another has changed the secret.
+    private async Task RecordAsync(
+        WantedCertificate[] wanted,
+        Dictionary<string, CertificateRenewal> renewals,
+        ulong term,
+        CancellationToken lost
+    )
     {
-        _local = renewal is { SuggestedUnixMs: 0, Failures: 0 } ? CertificateRenewal.None : renewal;
-        if (_local != Recorded)
+        FleetData fleet = state.View.Fleet;
+        _local = renewals
+            .Where(one => one.Value is not { SuggestedUnixMs: 0, Failures: 0 })
+            .ToDictionary(one => one.Key, one => one.Value with { Stamp = CertificateRenewal.StampOf(fleet) });
+        DomainHealth health = fleet.DomainHealth;
+        if (!wanted[0].IsShared)
         {
-            var report = new ReportDomainHealth { Renewal = _local.ToRecord() };
-            await proposer.ProposeAsync(new Command { ReportDomainHealth = report }, term, lost).ConfigureAwait(false);
+            if (health.Renewal != CertificateRenewal.None || !health.Renewals.ToHashSet().SetEquals(_local))
+            {
+                var report = new ReportRenewals { Renewals = { DomainHealth.ToRecords(_local) } };
+                await proposer.ProposeAsync(new Command { ReportRenewals = report }, term, lost);
+            }
+        }
+        else if (
+            _local.GetValueOrDefault(wanted[0].Name, CertificateRenewal.None) is var shared
+            && ReplicatesShared(fleet)
+            && shared != health.Renewal
+        )
+        {
+            await proposer.ProposeAsync(new Command { ReportDomainHealth = new() { Renewal = shared.ToRecord() } }, term, lost);
         }
     }
 
-    [LoggerMessage(LogLevel.Information, "The certificate was renewed, and expires at {ExpiresAt:u}.")]
-    private partial void LogRenewed(DateTimeOffset? expiresAt);
+    [LoggerMessage(LogLevel.Information, "The certificate for {Name} was renewed, and expires at {ExpiresAt:u}.")]
+    private partial void LogRenewed(string name, DateTimeOffset? expiresAt);
 
     [LoggerMessage(LogLevel.Warning, "A renewal failed, but is no longer needed: {Reason}")]
     private partial void LogObsolete(string reason);

@@ -49,9 +49,10 @@ internal static class CertificateOperations
             .AddCertificateAuthorities()
             .AddSingleton<ChallengeRecords>()
             .AddSingleton<RenewalAdvisor>()
+            .AddSingleton<CertificateIssuer>()
+            .AddSingleton<CertificateStore>()
             .AddSingleton<CertificateService>()
-            .AddController<CertificateController>()
-            .AddController<AdminCertificateController>();
+            .AddController<CertificateController>();
 
     /// <summary>Adds the routes.</summary>
     public static void MapCertificates(this IEndpointRouteBuilder routes) => routes.MapOperations(Get, Issue, StopRenewal);

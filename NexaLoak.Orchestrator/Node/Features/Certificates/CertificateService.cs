@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
@@ -7,195 +6,189 @@ using NexaLoak.Orchestrator.Fleet.Dns;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Fleet.Secrets.Exposure;
-using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
-using NexaLoak.Orchestrator.Providers.Certificates;
-using NexaLoak.Orchestrator.Providers.Dns;
 
 namespace NexaLoak.Orchestrator.Features.Certificates;
 
-/// <summary>Gets the certificate of the service's domain, and knows when another one is due.</summary>
+/// <summary>Gets the certificates of the fleet's names, and knows when another one is due.</summary>
 internal sealed class CertificateService(
-    ICertificateAuthority authority, ChallengeRecords records, IDnsZones zones, IFleetSecrets secrets, FleetState state,
-    NodeDescription self, TimeProvider time)
+    CertificateIssuer issuer,
+    CertificateStore store,
+    IFleetSecrets secrets,
+    FleetState state,
+    NodeDescription self,
+    TimeProvider time
+) : IDisposable
 {
-    private const string Author = "the fleet";
-
     // A rollback leaves the old certificate due. Authorities issue only a few for the same names in a week.
     private static readonly TimeSpan DelayAfterRollback = TimeSpan.FromDays(1);
+
+    // Two orders for one name would overwrite each other's challenge records.
+    private readonly SemaphoreSlim _ordering = new(1);
 
     /// <summary>Whom the fleet asks; <c>null</c> when the certificate is the operator's business, or this server can't read it.</summary>
     public CertificateAccount? Account => CertificateAccount.Parse(secrets.Read(SecretNames.Acme));
 
-    private string MainName => state.View.Fleet.MainName(self.Domain);
-
-    // Each name comes with a wildcard, which covers the names directly below it.
-    private string[] Domains
-    {
-        get
-        {
-            List<string> domains = [MainName];
-            foreach (string name in state.View.Fleet.Names.Served.Remove(state.View.Fleet.Names.Admin).OrderBy(name => name.Length))
-            {
-                if (!domains.Exists(domain => name == domain || IsBelow(name, domain)))
-                {
-                    domains.Add(name);
-                }
-            }
-
-            return [.. domains];
-        }
-    }
+    /// <summary>The certificates that the fleet should have, that of the main name first.</summary>
+    public WantedCertificate[] Wanted => CertificatePlanner.Plan(state.View.Fleet, self.Domain);
 
     private bool WasJustRolledBack =>
         state.View.Fleet.VpnRollout.Rollback is { } rollback
         && rollback.Inputs.Contains(SecretNames.DomainTls)
         && (time.GetUtcNow() - Timestamp.Of(rollback.TimeUnixMs)).Duration() < DelayAfterRollback;
 
-    private static string[] WithWildcards(IEnumerable<string> domains) => [.. domains.SelectMany(name => (string[])[name, $"*.{name}"])];
-
-    private static bool IsBelow(string name, string domain) => name[(name.IndexOf('.', StringComparison.Ordinal) + 1)..] == domain;
-
-    /// <summary>The certificate that was set last; <c>null</c> if there is none that this server can read.</summary>
-    public IssuedCertificate? Current
-    {
-        get
-        {
-            FleetData fleet = state.View.Fleet;
-            string name = RevisionSecrets.Latest(fleet, SecretNames.DomainTls);
-            long stored = fleet.Secrets.Secrets.GetValueOrDefault(name)?.SetUnixMs ?? 0;
-            return IssuedCertificate.Parse(secrets.Read(name)) is { } certificate
-                ? certificate with { StoredAt = DateTimeOffset.FromUnixTimeMilliseconds(stored) }
-                : null;
-        }
-    }
-
     /// <summary>Whether the fleet must get another certificate now.</summary>
-    public bool IsDue(CertificateRenewal renewal) =>
+    public bool IsDue(WantedCertificate wanted, CertificateRenewal renewal) =>
         Account is not null
-        && !WasJustRolledBack
-        && (Leaks.IsExposed(state.View.Fleet, SecretNames.DomainTls)
-            || Current is not { } certificate
-            || !WithWildcards(Domains).All(certificate.Names.Contains)
-            || certificate.RenewsAt(TimeOf(renewal.SuggestedUnixMs)) <= time.GetUtcNow());
+        && (wanted.IsAdmin || !WasJustRolledBack)
+        && (
+            store.Find(wanted) is not { } certificate
+            || store.IsExposed(wanted.Secret, certificate)
+            || certificate.RenewsAt(TimeOf(renewal.SuggestedUnixMs)) <= time.GetUtcNow()
+        );
 
-    /// <summary>Has a certificate made from now on, and a first one at once.</summary>
-    /// <exception cref="OperatorException">There is none.</exception>
+    /// <summary>Turns renewal on, and gets new certificates for the users' names at once. The response names those that failed.</summary>
+    /// <exception cref="OperatorException">All have failed.</exception>
     public async Task<DomainCertificateResponse> BeginAsync(Uri place, string email, string author, CancellationToken cancellationToken)
     {
-        CertificateAccount account = Account is { } known && known.Authority == place && !Leaks.IsExposed(state.View.Fleet, SecretNames.Acme)
-            ? known with { Email = email }
-            : CertificateAccount.Create(place, email);
-        if (!FleetRequests.IsDryRun)
+        CertificateAccount account =
+            Account is { } known && known.Authority == place && !Leaks.IsExposed(state.View.Fleet, SecretNames.Acme)
+                ? known with
+                {
+                    Email = email,
+                }
+                : CertificateAccount.Create(place, email);
+        Dictionary<string, OperatorException?> outcomes = FleetRequests.IsDryRun
+            ? []
+            : await RenewAsync(account, wanted => !wanted.IsAdmin, cancellationToken);
+        OperatorException[] failures = [.. outcomes.Values.OfType<OperatorException>()];
+        if (failures.Length > 0 && failures.Length == outcomes.Count)
         {
-            await RenewAsync(account, cancellationToken).ConfigureAwait(false);
+            throw failures[0];
         }
 
         await secrets.SetAsync(SecretNames.Acme, account.ToString(), author, cancellationToken).ConfigureAwait(false);
-        return Describe() with { RenewedBy = place.Host };
+        string errors = string.Join(' ', failures.Select(failure => Words.Sentence(failure.Message)));
+        return Describe() with { RenewedBy = place.Host, RenewalError = errors.NullIfEmpty() };
     }
 
-    /// <summary>Forgets the ACME account. The certificate stays.</summary>
+    /// <summary>Forgets the ACME account. The certificates stay.</summary>
     public async Task<DomainCertificateResponse> StopRenewalAsync(string author, CancellationToken cancellationToken)
     {
         await secrets.SetAsync(SecretNames.Acme, "", author, cancellationToken).ConfigureAwait(false);
         return Describe() with { RenewedBy = null, RenewsAt = null, RenewalError = null, FailingSince = null };
     }
 
-    /// <summary>Gets another certificate.</summary>
-    /// <exception cref="OperatorException">There is none.</exception>
-    public Task RenewAsync(CertificateAccount account, CancellationToken cancellationToken) =>
-        IssueAsync(account, SecretNames.DomainTls, Domains, cancellationToken);
-
-    /// <summary>Gets a certificate and stores it in a secret. Only that of the service's domain has wildcards.</summary>
-    /// <exception cref="OperatorException">There is none.</exception>
-    public async Task IssueAsync(CertificateAccount account, string secret, string[] domains, CancellationToken cancellationToken)
+    /// <summary>Orders the chosen certificates, and stores them together, because each change restarts the engines.</summary>
+    /// <returns>For the name of each one that was tried, its failure or <c>null</c>.</returns>
+    public async Task<Dictionary<string, OperatorException?>> RenewAsync(
+        CertificateAccount account,
+        Func<WantedCertificate, bool> isChosen,
+        CancellationToken cancellationToken
+    )
     {
-        bool isForUsers = secret == SecretNames.DomainTls;
-
-        // Issuing takes a while. A certificate that the operator sets meanwhile must stay.
-        FleetData basis = state.View.Fleet;
-        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
-        using var own = ECDsa.Create();
-        own.ImportFromPem(account.Key);
-        var proven = new HashSet<string>(StringComparer.Ordinal);
+        await _ordering.WaitAsync(cancellationToken);
         try
         {
-            string[] names = isForUsers ? WithWildcards(await ChooseDomainsAsync(cancellationToken).ConfigureAwait(false)) : domains;
-            string chain = await authority.IssueAsync(
-                new CertificateOrder(account.Authority, own, account.Email, names, key) { Replaces = isForUsers ? Current?.Id : null },
-                async (name, texts) =>
-                {
-                    proven.Add(name);
-                    await records.PublishAsync(name, texts, cancellationToken).ConfigureAwait(false);
-                },
-                cancellationToken).ConfigureAwait(false);
-            string pem = $"{chain.Trim()}\n{key.ExportPkcs8PrivateKeyPem()}\n";
-            await secrets.ReplaceAsync(basis, secret, pem, Author, cancellationToken).ConfigureAwait(false);
-        }
-        catch (Exception error) when (error is CertificateAuthorityException or DnsException)
-        {
-            throw OperatorException.Unavailable($"Failed to get a certificate for {Words.List(domains)}: {error.Message}", error);
+            Dictionary<string, OperatorException?> outcomes = [];
+            foreach (IGrouping<string, WantedCertificate> secret in Wanted.GroupBy(wanted => wanted.Secret))
+            {
+                await RenewSecretAsync(account, secret, isChosen, outcomes, cancellationToken);
+            }
+
+            return outcomes;
         }
         finally
         {
-            foreach (string name in proven)
-            {
-                await records.RemoveAsync(name, cancellationToken).ConfigureAwait(false);
-            }
+            _ordering.Release();
         }
     }
 
-    /// <summary>The current certificate, and the progress of its renewal.</summary>
+    /// <summary>Removes the certificates that no name needs any more.</summary>
+    /// <exception cref="OperatorException">The fleet does not take the change.</exception>
+    public Task PruneAsync(CancellationToken cancellationToken) =>
+        WasJustRolledBack ? Task.CompletedTask : store.PruneAsync(cancellationToken);
+
+    /// <summary>The certificates of the users' names, and the progress of their renewal.</summary>
     public DomainCertificateResponse Describe()
     {
         FleetData fleet = state.View.Fleet;
-        IssuedCertificate? certificate = Current;
-        var response = new DomainCertificateResponse(certificate?.Names ?? [], certificate?.NotAfter, RenewedBy: null);
+        IssuedCertificate[] all = store.Read(SecretNames.DomainTls);
+        var response = new DomainCertificateResponse(
+            [.. all.SelectMany(one => one.Names).Distinct()],
+            all.Min(one => (DateTimeOffset?)one.NotAfter),
+            RenewedBy: null
+        )
+        {
+            Certificates = [.. all.Select(one => new CertificateResponse(one.Names, one.NotAfter))],
+        };
         if (Account is not { } account)
         {
             return response;
         }
 
-        CertificateRenewal renewal = fleet.DomainHealth.Renewal.IfCurrent(fleet);
+        CertificateRenewal failure = DomainHealth.FailedRenewals(fleet);
         return response with
         {
             RenewedBy = account.Authority.Host,
-            RenewsAt = TimeOf(renewal.RetryUnixMs) ?? certificate?.RenewsAt(TimeOf(renewal.SuggestedUnixMs)),
-            RenewalError = renewal.Error.NullIfEmpty(),
-            FailingSince = TimeOf(renewal.FailingSinceUnixMs),
+            RenewsAt = TimeOf(failure.RetryUnixMs) ?? Wanted.Where(wanted => !wanted.IsAdmin).Min(RenewsAt),
+            RenewalError = failure.Error.NullIfEmpty(),
+            FailingSince = TimeOf(failure.FailingSinceUnixMs),
         };
+
+        DateTimeOffset? RenewsAt(WantedCertificate wanted)
+        {
+            CertificateRenewal renewal = wanted.IsShared ? fleet.DomainHealth.Renewal : fleet.DomainHealth.RenewalOf(wanted.Name);
+            return store.Find(wanted)?.RenewsAt(TimeOf(renewal.IfCurrent(fleet).SuggestedUnixMs));
+        }
     }
 
-    // A lost zone fails the whole order, and raises an alert. Shortly before the expiry, the other names matter more.
-    private async Task<IEnumerable<string>> ChooseDomainsAsync(CancellationToken cancellationToken)
-    {
-        string[] all = Domains;
-        if (all.Length == 1 || Current is not { } current || time.GetUtcNow() < current.NotAfter - ((current.NotAfter - current.NotBefore) / 8))
-        {
-            return all;
-        }
+    /// <inheritdoc/>
+    public void Dispose() => _ordering.Dispose();
 
-        List<string> usable = [];
-        foreach (string domain in all)
+    private async Task RenewSecretAsync(
+        CertificateAccount account,
+        IGrouping<string, WantedCertificate> secret,
+        Func<WantedCertificate, bool> isChosen,
+        Dictionary<string, OperatorException?> outcomes,
+        CancellationToken cancellationToken
+    )
+    {
+        // Issuing takes a while. A certificate that the operator sets meanwhile must stay.
+        FleetData basis = state.View.Fleet;
+        Dictionary<string, IssuedCertificate> issued = [];
+        foreach (WantedCertificate wanted in secret)
         {
-            if (await IsZoneActiveAsync(domain, cancellationToken).ConfigureAwait(false))
+            try
             {
-                usable.Add(domain);
+                if (isChosen(wanted))
+                {
+                    store.RequireRoom(wanted, issued.Values);
+                    issued[wanted.Name] = await issuer.IssueAsync(account, wanted, store.Find(wanted)?.Id, cancellationToken);
+                    outcomes[wanted.Name] = null;
+                }
+            }
+            catch (OperatorException error)
+            {
+                outcomes[wanted.Name] = error;
+            }
+
+            // Without a certificate for the main name, that of a standby name would answer every client.
+            if (issued.Count == 0 && store.Read(secret.Key).Length == 0)
+            {
+                break;
             }
         }
 
-        return usable.Count > 0 ? usable : all;
-    }
-
-    private async Task<bool> IsZoneActiveAsync(string domain, CancellationToken cancellationToken)
-    {
         try
         {
-            return (await zones.ReadZoneAsync(domain, cancellationToken).ConfigureAwait(false)).Inactive is null;
+            if (issued.Count > 0)
+            {
+                await store.AddAsync(basis, secret.Key, [.. issued.Values], cancellationToken);
+            }
         }
-        catch (DnsException error) when (error.Failure is DnsFailure.NotFound or DnsFailure.Unauthorized)
+        catch (OperatorException error)
         {
-            return false;
+            issued.Keys.ToList().ForEach(name => outcomes[name] = error);
         }
     }
 

@@ -17,6 +17,12 @@ internal sealed record IssuedCertificate(string? Id, string[] Names, DateTimeOff
     /// <summary>When the fleet stored it. A CA may date <see cref="NotBefore"/> much earlier.</summary>
     public DateTimeOffset StoredAt { get; init; }
 
+    /// <summary>Its chain and private key.</summary>
+    public string Pem { get; init; } = "";
+
+    /// <summary>Its public key in hexadecimal.</summary>
+    public string PublicKey { get; init; } = "";
+
     /// <summary>Reads the first certificate of a PEM text; <c>null</c> if there is none.</summary>
     public static IssuedCertificate? Parse(string? pem)
     {
@@ -30,16 +36,23 @@ internal sealed record IssuedCertificate(string? Id, string[] Names, DateTimeOff
             using X509Certificate2 certificate = X509Certificate2.CreateFromPem(pem);
             return new IssuedCertificate(
                 CertificateId.Of(certificate),
-                [.. certificate.Extensions.OfType<X509SubjectAlternativeNameExtension>().SelectMany(names => names.EnumerateDnsNames())],
+                DomainCertificates.NamesOf(certificate),
                 certificate.NotBefore.ToUniversalTime(),
                 certificate.NotAfter.ToUniversalTime()
-            );
+            )
+            {
+                Pem = pem,
+                PublicKey = certificate.GetPublicKeyString(),
+            };
         }
         catch (CryptographicException)
         {
             return null;
         }
     }
+
+    /// <summary>Whether it is valid for a name.</summary>
+    public bool Covers(string name) => DomainCertificates.Matches(Names, name);
 
     /// <summary>A time in the CA's window. It is spread evenly across certificates, and every leader chooses the same one.</summary>
     public DateTimeOffset ChooseIn(RenewalWindow window)

@@ -9,11 +9,7 @@ internal sealed partial class RenewalAdvisor(ICertificateAuthority authority, Ti
     private static readonly TimeSpan DefaultInterval = TimeSpan.FromHours(6);
     private static readonly TimeSpan MaxInterval = TimeSpan.FromDays(1);
 
-    private string _subject = "";
-    private DateTimeOffset? _suggested;
-    private long _asked;
-    private TimeSpan _interval;
-    private int _failures;
+    private readonly Dictionary<(Uri Directory, string Id), Advice> _advice = [];
 
     /// <summary>The time that the CA last suggested for a certificate; <c>null</c> if it has not.</summary>
     public async Task<DateTimeOffset?> SuggestAsync(Uri directory, IssuedCertificate? certificate, CancellationToken cancellationToken)
@@ -23,36 +19,41 @@ internal sealed partial class RenewalAdvisor(ICertificateAuthority authority, Ti
             return null;
         }
 
-        string subject = $"{directory} {id}";
-        if (subject != _subject)
+        Advice? last = _advice.GetValueOrDefault((directory, id));
+        if (last is not null && time.GetElapsedTime(last.Asked) < last.Interval)
         {
-            (_subject, _suggested, _interval, _failures) = (subject, null, TimeSpan.Zero, 0);
+            return last.Suggested;
         }
 
-        if (_interval > TimeSpan.Zero && time.GetElapsedTime(_asked) < _interval)
-        {
-            return _suggested;
-        }
-
+        (DateTimeOffset? suggested, int failures) = (last?.Suggested, last?.Failures ?? 0);
         TimeSpan next;
         try
         {
             RenewalWindow? window = await authority.GetRenewalWindowAsync(directory, id, cancellationToken);
-            _suggested = window is null ? null : certificate.ChooseIn(window);
-            _failures = 0;
+            (suggested, failures) = (window is null ? null : certificate.ChooseIn(window), 0);
             next = window?.RetryAfter ?? DefaultInterval;
         }
         catch (CertificateAuthorityException error)
         {
             LogFailed(error.Message);
-            next = error.RetryAfter ?? (error.IsTransient && _failures < 8 ? MinInterval * (1 << _failures++) : DefaultInterval);
+            next = error.RetryAfter ?? (error.IsTransient && failures < 8 ? MinInterval * (1 << failures++) : DefaultInterval);
         }
 
-        _asked = time.GetTimestamp();
-        _interval = TimeSpan.FromTicks(Math.Clamp(next.Ticks, MinInterval.Ticks, MaxInterval.Ticks));
-        return _suggested;
+        // Nobody asks about a replaced certificate.
+        foreach (
+            (Uri, string) replaced in _advice.Where(one => time.GetElapsedTime(one.Value.Asked) > 2 * MaxInterval).Select(one => one.Key)
+        )
+        {
+            _advice.Remove(replaced);
+        }
+
+        var interval = TimeSpan.FromTicks(Math.Clamp(next.Ticks, MinInterval.Ticks, MaxInterval.Ticks));
+        _advice[(directory, id)] = new Advice(suggested, time.GetTimestamp(), interval, failures);
+        return suggested;
     }
 
     [LoggerMessage(LogLevel.Warning, "Failed to read the CA's renewal information; the renewal time stays as it is: {Reason}")]
     private partial void LogFailed(string reason);
+
+    private sealed record Advice(DateTimeOffset? Suggested, long Asked, TimeSpan Interval, int Failures);
 }

@@ -70,7 +70,7 @@ internal sealed class DnsNameService(
         AccessImpact? impact = request.Primary ? impacts.RequirePrimary(requests.Fleet, name, request.Force) : null;
         var set = new SetName { Name = name, IsPrimary = request.Primary };
         await requests.SendAsync(new Command { SetName = set }, cancellationToken).ConfigureAwait(false);
-        string?[] notes = [unverified, WarnOfOwnCertificate(name)];
+        string?[] notes = [unverified, WarnOfOwnCertificate(name), WarnOfSharedCertificate()];
         return new DnsNameResponse(name, requests.Fleet.Names.Primary == name ? "primary" : "standby", [.. notes.OfType<string>()], impact);
     }
 
@@ -103,11 +103,16 @@ internal sealed class DnsNameService(
         return new DnsNameResponse(name, "proxied", [.. notes.OfType<string>()]);
     }
 
+    private string? WarnOfSharedCertificate() =>
+        requests.Fleet.Secrets.Secrets.ContainsKey(SecretNames.Acme) && !DomainHealth.HasSeparateCertificates(requests.Fleet)
+            ? "Until you run 'nexaloak upgrade finish', one certificate lists all names, and public certificate logs keep it."
+            : null;
+
     private string? WarnOfOwnCertificate(string name) =>
         !requests.Fleet.Secrets.Secrets.ContainsKey(SecretNames.Acme)
         && secrets.Read(RevisionSecrets.Latest(requests.Fleet, SecretNames.DomainTls)) is { } pem
         && !DomainCertificates.Covers(pem, name)
-            ? $"Your certificate does not cover {name}, so the name is not used yet. Set one for all names with "
+            ? $"Your certificate does not cover {name}, so the name is not used yet. Set certificates for all names with "
                 + $"'nexaloak secrets set {SecretNames.DomainTls} --file FILE', or run 'nexaloak certificate get --agree'."
             : null;
 }

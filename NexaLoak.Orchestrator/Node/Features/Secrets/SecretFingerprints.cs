@@ -29,7 +29,7 @@ internal static class SecretFingerprints
     private static IEnumerable<string> ValuesOf(string name, string text) =>
         name switch
         {
-            SecretNames.DomainTls or SecretNames.AdminTls => [PublicKeyOf(text)],
+            SecretNames.DomainTls or SecretNames.AdminTls => CertificateBundle.Split(text).Select(PublicKeyOf),
             SecretNames.RecoverySaved => [],
             SecretNames.Acme => Fingerprints.FieldsOf(text, "key").DefaultIfEmpty(text),
             SecretNames.Alerts => Fingerprints.FieldsOf(text, "token", "webhooks", "ping"),

@@ -2,6 +2,7 @@ using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet.Access;
+using NexaLoak.Orchestrator.Fleet.Dns;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Providers.Dns;
@@ -136,7 +137,8 @@ internal static class SecretOperations
             SecretNames.DomainTls => DomainCertificateRules.Require(
                 text,
                 context.Fleet.NamesInUse(context.Get<NodeDescription>().Domain),
-                Timestamp.Of(context.NowUnixMs)
+                Timestamp.Of(context.NowUnixMs),
+                allowsSeveral: DomainHealth.HasSeparateCertificates(context.Fleet)
             ),
             SecretNames.AdminTls => context.Fleet.Names.Admin is { Length: > 0 } admin
                 ? DomainCertificateRules.Require(text, [admin], Timestamp.Of(context.NowUnixMs), name)

@@ -27,7 +27,7 @@ internal static class DomainHealthFindings
             yield return finding;
         }
 
-        if (fleet.DomainHealth.Renewal.IfCurrent(fleet) is { Error.Length: > 0 } renewal)
+        if (DomainHealth.FailedRenewals(fleet) is { Error.Length: > 0 } renewal)
         {
             yield return NotRenewed(renewal, nowUnixMs);
         }

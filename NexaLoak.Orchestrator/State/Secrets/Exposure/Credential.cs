@@ -61,7 +61,15 @@ internal sealed record Credential(string Name, string Remedy, long SinceUnixMs, 
             return new("the keys in the recovery file", remedy, since, values) { AuthorityRecord = name };
         }
 
-        return new(name, $"'{SecretNames.CommandFor(name)}'", since, values, name == SecretNames.DomainTls ? AllExitNodes : 0);
+        // Certificates are renewed one by one, so one of several keys may be older than the secret.
+        bool isShared = name == SecretNames.DomainTls;
+        return new(
+            name,
+            $"'{SecretNames.CommandFor(name)}'",
+            isShared && values.Length > 1 ? 0 : since,
+            values,
+            isShared ? AllExitNodes : 0
+        );
     }
 
     /// <summary>What is written into a VPN config.</summary>

@@ -233,6 +233,7 @@ export type Branding = { title: string | null; supportUrl: string | null };
 export type BulkUsers = { action: string; matched: number; changed: number; names: ReadonlyArray<string>; selection: string | null;
     impact: AccessImpact | null; notice: string | null };
 export type Caller = { name: string; scopes: ReadonlyArray<"read" | "operate" | "users" | "admin">; mayRunPrograms: boolean };
+export type Certificate = { names: ReadonlyArray<string>; expiresAt: string };
 export type ChatAccount = { id: string; scopes: ReadonlyArray<"read" | "operate" | "users" | "admin"> };
 export type CloudAddress = { address: string; cloud: string; server: string | null; monthlyCents: number; currency: string | null;
     state: "in_use" | "orphaned" | "kept" | "deleting" };
@@ -270,7 +271,7 @@ export type DnsNamePage = { items: ReadonlyArray<DnsName>; total: number; nextCu
 export type DnsRecord = { id: string; name: string; address: string; server: string | null; proxied: boolean; comment: string | null };
 export type DnsRecordPage = { items: ReadonlyArray<DnsRecord>; total: number; nextCursor: string | null };
 export type DomainCertificate = { names: ReadonlyArray<string>; expiresAt: string | null; renewedBy: string | null;
-    renewsAt: string | null; renewalError: string | null; failingSince: string | null };
+    renewsAt: string | null; renewalError: string | null; failingSince: string | null; certificates: ReadonlyArray<Certificate> | null };
 export type Drain = { name: string; drained: boolean; otherPublishedServers: number };
 export type EdgeBackend = { server: string; state: "up" | "down"; openConnections: number; totalConnections: number };
 export type EdgeBackendPage = { items: ReadonlyArray<EdgeBackend>; total: number; nextCursor: string | null };

@@ -17,9 +17,12 @@ internal sealed record PageAddress(string Name, string Path, bool IsTls, byte[] 
     /// <summary>The Authorization header to send; empty for none.</summary>
     public string Authorization { get; init; } = "";
 
+    /// <summary>More names of the fleet. Under <see cref="OtherName"/>, a server shows the certificate of its current main name.</summary>
+    public IReadOnlyList<string> Aliases { get; init; } = [];
+
     /// <summary>Whether whoever shows a certificate is a server of the fleet.</summary>
     public bool Trusts(X509Certificate? certificate, SslPolicyErrors errors) =>
         (errors is SslPolicyErrors.None or SslPolicyErrors.RemoteCertificateNameMismatch
-            && certificate is X509Certificate2 signed && signed.MatchesHostname(Name))
+            && certificate is X509Certificate2 signed && Aliases.Append(Name).Any(name => signed.MatchesHostname(name)))
         || (Pin.Length > 0 && certificate is X509Certificate2 shown && SHA256.HashData(shown.PublicKey.ExportSubjectPublicKeyInfo()).AsSpan().SequenceEqual(Pin));
 }

@@ -84,8 +84,8 @@ internal sealed class FleetMetrics : IDisposable
         Gauge("nexaloak_domain_failing", "1 while the DNS records cannot be read or changed.", () =>
             [new(Fleet.Domain.Error.Length > 0 ? 1 : 0)]
         );
-        Gauge("nexaloak_certificate_expiry_timestamp_seconds", "Expiry of the domain's TLS certificate, in Unix time.", Certificate);
-        Gauge("nexaloak_certificate_lifetime_seconds", "Total lifetime of the domain's TLS certificate.", CertificateLifetime);
+        Gauge("nexaloak_certificate_expiry_timestamp_seconds", "Earliest expiry of a TLS certificate, in Unix time.", Certificate);
+        Gauge("nexaloak_certificate_lifetime_seconds", "Total lifetime of the next certificate to expire.", CertificateLifetime);
         Gauge("nexaloak_disk_free_bytes", "Free space on the disk of this node's data directory.", () => [new(disk.ReadFreeBytes())]);
         Gauge("nexaloak_controller_degraded", "1 while a controller has failed and is being retried, by server and controller.", () =>
             Degraded(controllers)

@@ -4,7 +4,7 @@ using NexaLoak.Orchestrator.Configuration;
 
 namespace NexaLoak.Orchestrator.Features.Vpn;
 
-/// <summary>Lets the VPN service read the domain's certificate and key from a file that is in the machine's memory only.</summary>
+/// <summary>Lets the VPN service read each certificate and its key from a file that is in the machine's memory only.</summary>
 internal sealed class CertificateFile(VpnSite site, IDomainCertificate certificate)
 {
     private const int NameDigits = 16;
@@ -12,15 +12,26 @@ internal sealed class CertificateFile(VpnSite site, IDomainCertificate certifica
     // Concurrent writers of one file would share its draft.
     private static readonly Lock Gate = new();
 
-    /// <summary>Both in PEM; empty while there is none.</summary>
+    /// <summary>A <see cref="CertificateBundle"/>; empty while there is none.</summary>
     public string Content => certificate.Pem;
 
-    /// <summary>Whether an engine configuration names the file of the current certificate.</summary>
-    public bool IsUsedBy(string configuration) => configuration.Contains(NameOf(Content), StringComparison.Ordinal);
+    /// <summary>Whether an engine configuration names a file of the current certificates.</summary>
+    public bool IsUsedBy(string configuration) => configuration.Contains(PrefixOf(Content), StringComparison.Ordinal);
 
-    /// <summary>Writes the file and names it. Another certificate has another name, so that the service notices.</summary>
-    /// <exception cref="OperatorException">There is no certificate, or the file can't be written.</exception>
-    public string Provide()
+    /// <summary>Writes all files, and returns the first, for <c>${tls}</c>. <see cref="CertificateList"/> adds the others.</summary>
+    /// <exception cref="OperatorException">There is no certificate, or a file can't be written.</exception>
+    public string Provide() => WriteAll()[0].File;
+
+    /// <summary>Writes all files, and returns them in the order of <see cref="DomainCertificates.Rank"/>.</summary>
+    /// <exception cref="OperatorException">There is no certificate, or a file can't be written.</exception>
+    public (string File, string Pem)[] ProvideAll(string mainName)
+    {
+        (string File, string Pem)[] all = WriteAll();
+        return [.. DomainCertificates.Rank([.. all.Select(one => one.Pem)], mainName).Select(index => all[index])];
+    }
+
+    // Other certificates have other file names, so that the service notices.
+    private (string File, string Pem)[] WriteAll()
     {
         string content = Content;
         if (content.Length == 0)
@@ -30,7 +41,13 @@ internal sealed class CertificateFile(VpnSite site, IDomainCertificate certifica
                     + "'nexaloak certificate get --agree', or set your own with 'nexaloak secrets set domain-tls --file FILE'.");
         }
 
-        string file = Path.Combine(site.RuntimeDirectory, NameOf(content));
+        string prefix = Path.Combine(site.RuntimeDirectory, PrefixOf(content));
+        string[] entries = CertificateBundle.Split(content);
+        return [.. entries.Select((pem, index) => (Write(index == 0 ? $"{prefix}.pem" : $"{prefix}-{index}.pem", pem), pem))];
+    }
+
+    private string Write(string file, string content)
+    {
         try
         {
             lock (Gate)
@@ -51,6 +68,6 @@ internal sealed class CertificateFile(VpnSite site, IDomainCertificate certifica
         }
     }
 
-    private static string NameOf(string content) =>
-        $"tls-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(content)))[..NameDigits]}.pem";
+    private static string PrefixOf(string content) =>
+        $"tls-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(content)))[..NameDigits]}";
 }

@@ -102,6 +102,7 @@ internal sealed class VpnConfigurator(
     private string Build(OperatorDocument document, IReadOnlyList<string> inside, FleetData fleet, EngineKind kind, bool hasReleasedRoutes)
     {
         JsonObject root = Fill(document, fleet);
+        CertificateList.Expand(root, certificate, NamesIn(fleet)[0]);
         if (HidesSite(fleet))
         {
             SiteOptions.ListenOnLoopback(root);

@@ -43,9 +43,10 @@ internal static class SiteMerger
         }
 
         Check(root, server, options, lacksCertificate: servesTls && certificate.Content.Length == 0);
-        string file = servesTls ? certificate.Provide() : "";
-        new SiteSettings(options, server.Domain, file, server.SiteSocket, server.SiteHttpSocket, server.GateSocket, server.Page, page)
+        string[] files = servesTls ? [.. certificate.ProvideAll(server.Domain).Select(one => one.File)] : [""];
+        new SiteSettings(options, server.Domain, files[0], server.SiteSocket, server.SiteHttpSocket, server.GateSocket, server.Page, page)
         {
+            OtherCertificates = files.Length > 1 ? files[1..] : null,
             Shared = shared,
             RuntimeDirectory = fronts.Length > 0 && names.AdminCertificate.Length > 0 ? server.RuntimeDirectory : null,
         }.AddTo(root);

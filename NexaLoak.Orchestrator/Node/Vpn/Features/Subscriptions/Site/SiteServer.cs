@@ -74,7 +74,7 @@ internal sealed class SiteServer
         File.Delete(settings.HttpSocket);
         if (settings.Certificate.Length > 0)
         {
-            TlsHandshakeCallbackOptions tls = Tls(settings.Certificate, kestrel.ApplicationServices.GetRequiredService<AdminSite>());
+            TlsHandshakeCallbackOptions tls = Tls(settings.CertificateFiles(), kestrel.ApplicationServices.GetRequiredService<AdminSite>());
             Func<ConnectionDelegate, ConnectionDelegate>? split = settings.Shared is { } shared
                 ? Split(shared, kestrel.ApplicationServices)
                 : null;
@@ -133,10 +133,13 @@ internal sealed class SiteServer
             }
         };
 
-    // Session tickets work only while all connections share one certificate context.
-    private static TlsHandshakeCallbackOptions Tls(string file, AdminSite admin)
+    // Session tickets work only while all connections to a name share one certificate context.
+    private static TlsHandshakeCallbackOptions Tls(string[] files, AdminSite admin)
     {
-        SslStreamCertificateContext context = ContextOf(File.ReadAllText(file));
+        (string[] Names, SslStreamCertificateContext Context)[] certificates =
+        [
+            .. files.Select(File.ReadAllText).Select(pem => (DomainCertificates.NamesOf(pem), ContextOf(pem))),
+        ];
         return new TlsHandshakeCallbackOptions
         {
             HandshakeTimeout = HandshakeTimeout,
@@ -145,10 +148,14 @@ internal sealed class SiteServer
                     new SslServerAuthenticationOptions
                     {
                         EnabledSslProtocols = SslProtocols.Tls12 | SslProtocols.Tls13,
-                        ServerCertificateContext = admin.Find(handshake.ClientHelloInfo.ServerName)?.Tls ?? context,
+                        ServerCertificateContext = Choose(handshake.ClientHelloInfo.ServerName ?? ""),
                     }
                 ),
         };
+
+        SslStreamCertificateContext Choose(string name) =>
+            admin.Find(name)?.Tls
+            ?? certificates.FirstOrDefault(one => DomainCertificates.Matches(one.Names, name), certificates[0]).Context;
     }
 
     private void Use(

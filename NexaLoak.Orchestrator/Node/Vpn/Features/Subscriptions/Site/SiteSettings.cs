@@ -11,7 +11,7 @@ namespace NexaLoak.Orchestrator.Features.Subscriptions.Site;
 /// </summary>
 /// <param name="Options">The operator's settings.</param>
 /// <param name="Domain">The service's domain.</param>
-/// <param name="Certificate">The file with the certificate and its key; empty if the site serves no TLS itself.</param>
+/// <param name="Certificate">The file with the main name's certificate and key; empty if the site serves no TLS itself.</param>
 /// <param name="TlsSocket">The Unix socket for REALITY.</param>
 /// <param name="HttpSocket">The Unix socket for fallbacks, whose TLS the engine has removed.</param>
 /// <param name="GateSocket">The Unix socket on which the node serves subscriptions.</param>
@@ -29,6 +29,10 @@ internal sealed partial record SiteSettings(
 )
 {
     private const string Key = "nexaloakSite";
+
+    /// <summary>The certificate files of the other names, in the order of preference; <c>null</c> for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string[]? OtherCertificates { get; init; }
 
     /// <summary>The third party that gets REALITY's other visitors; <c>null</c> if the site answers all of them.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
@@ -49,6 +53,9 @@ internal sealed partial record SiteSettings(
     /// <exception cref="JsonException">It is something else.</exception>
     public static SiteSettings Parse(string json) =>
         JsonSerializer.Deserialize(json, SiteJson.Default.SiteSettings) ?? throw new JsonException("The site's settings are null.");
+
+    /// <summary>The files of all certificates, that of the main name first.</summary>
+    public string[] CertificateFiles() => Certificate.Length == 0 ? [] : [Certificate, .. OtherCertificates ?? []];
 
     /// <summary>Them as JSON.</summary>
     public string ToJson() => JsonSerializer.Serialize(this, SiteJson.Default.SiteSettings);

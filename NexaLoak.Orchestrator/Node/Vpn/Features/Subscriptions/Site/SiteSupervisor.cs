@@ -145,10 +145,7 @@ internal sealed partial class SiteSupervisor(
     private async Task StartProcessAsync(SiteSettings settings, string label, CancellationToken cancellationToken)
     {
         // After a reboot the node is still restoring the file.
-        if (
-            settings.Certificate.Length > 0
-            && !await WaitAsync(() => File.Exists(settings.Certificate), CertificateTimeout, cancellationToken)
-        )
+        if (!await WaitAsync(() => settings.CertificateFiles().All(File.Exists), CertificateTimeout, cancellationToken))
         {
             throw new OperatorException("The site cannot start until this server has the domain's certificate.");
         }
