@@ -121,7 +121,7 @@ internal sealed class VpnTemplateService(
         }
 
         JsonObject root = document.ToJson();
-        if (FleetOptions.Find(root, "failover") is not null || root.Items("inbounds").OfType<JsonObject>().Any(IsReserveOrHysteria))
+        if (FleetOptions.Find(root, "failover") is not null || root.Items("inbounds").OfType<JsonObject>().Any(NeedsThisVersion))
         {
             // Earlier versions refuse such a config, and could not even write subscriptions for it.
             await requests.WaitForAgreementAsync(Command.KindOneofCase.ReportStranger, cancellationToken);
@@ -142,8 +142,8 @@ internal sealed class VpnTemplateService(
         return result with { Version = version, Changed = !isCurrent, RollingOut = version > requests.Fleet.Vpn.Version };
     }
 
-    private static bool IsReserveOrHysteria(JsonObject inbound) =>
-        FleetOptions.Find(inbound, "reserve") is not null || HysteriaInbounds.IsForUsers(inbound);
+    private static bool NeedsThisVersion(JsonObject inbound) =>
+        (FleetOptions.Find(inbound, "reserve") ?? FleetOptions.Find(inbound, "site")) is not null || HysteriaInbounds.IsForUsers(inbound);
 
     private async Task<VpnTemplateUpdateResponse> TestAsync(OperatorDocument document, CancellationToken cancellationToken)
     {
