@@ -143,7 +143,7 @@ internal sealed partial class DisclosureTests
 
         Assert.That(fleet.Fleet.Containment.AllowsDomain, Is.EqualTo(allowsDomain));
         Assert.That(Uses(exit), Is.EqualTo((false, false)));
-        Assert.That(Uses(fleet.World.Log.Voters.First()), Is.EqualTo((true, true)));
+        Assert.That(Uses(fleet.World.Log.Voters[0]), Is.EqualTo((true, true)));
 
         (bool Serves, bool IsListed) Uses(Server server)
         {

@@ -41,7 +41,7 @@ internal sealed class PortIdentifier(CheckSite site, VpnSettings settings, VpnSi
                 )
             : null;
 
-    private async Task<PortIdentity> AskAsync(CheckedInbound inbound, CancellationToken cancellationToken) =>
+    private static async Task<PortIdentity> AskAsync(CheckedInbound inbound, CancellationToken cancellationToken) =>
         await Handshake.RunAsync(inbound, Timeout, cancellationToken) switch
         {
             { Certificate.MatchesName: true } => PortIdentity.Fleet,

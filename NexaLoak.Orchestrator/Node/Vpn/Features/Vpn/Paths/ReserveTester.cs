@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Net;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Fleet;
@@ -59,7 +60,7 @@ internal sealed class ReserveTester(
         ILookup<string, Test> results = _tests.Values.ToLookup(test => test.Address);
         foreach (FleetNode node in servers)
         {
-            IReadOnlySet<string> known = fleet.PathsOf(node.Name).ClosedPorts;
+            ImmutableSortedSet<string> known = fleet.PathsOf(node.Name).ClosedPorts;
             string[] closed =
             [
                 .. results[node.Address].Where(test => test.IsClosed ?? known.Contains(test.Port)).Select(test => test.Port),
