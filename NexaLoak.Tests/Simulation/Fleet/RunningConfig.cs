@@ -8,7 +8,8 @@ namespace NexaLoak.Tests.Simulation.Fleet;
 
 /// <summary>
 /// Decides from an engine's config file whom Xray would serve. It uses none of the product's code, so it also judges the code that writes
-/// links and counts the impact of a change. It knows VLESS over TLS and REALITY, directly and behind a fallback, and Hysteria2.
+/// links and counts the impact of a change. It knows Hysteria2, and VLESS over TLS and REALITY: directly, behind a fallback, and as
+/// REALITY's target.
 /// </summary>
 internal sealed class RunningConfig(string text)
 {
@@ -38,6 +39,7 @@ internal sealed class RunningConfig(string text)
             return $"port {port} is closed";
         }
 
+        outer = link["security"] == "tls" ? TargetOf(outer) ?? outer : outer;
         IEnumerable<JsonNode> behind =
             from fallback in Items(outer["settings"]!["fallbacks"])
             from inbound in Items(_root["inbounds"])
@@ -62,11 +64,14 @@ internal sealed class RunningConfig(string text)
             return (int?)Site?["options"]!["port"] == url.Port && Covers(SiteCertificates, url.Host);
         }
 
+        inbound = TargetOf(inbound) ?? inbound;
         JsonNode stream = inbound["streamSettings"]!;
         return Text(stream["security"]) == "tls"
             ? Covers(CertificatesOf(stream), url.Host)
-                && Items(inbound["settings"]!["fallbacks"]).Any(fallback => Path.GetFileName(Text(fallback["dest"])) == "gate.sock")
-            : Path.GetFileName(Text(stream["realitySettings"]!["target"])) == "site.sock" && Covers(SiteCertificates, url.Host);
+                && Items(inbound["settings"]!["fallbacks"]).Any(one => Path.GetFileName(Text(one["dest"])) is "gate.sock" or "http.sock")
+            : Path.GetFileName(Text(stream["realitySettings"]!["target"])) == "site.sock"
+                && Covers(SiteCertificates, url.Host)
+                && (Site!["shared"] is not { } shared || Items(shared["names"]).Any(name => Text(name) == url.Host));
     }
 
     private static string Text(JsonNode? node) => node?.ToString() ?? "";
@@ -83,6 +88,12 @@ internal sealed class RunningConfig(string text)
 
     private static string PublicKeyOf(string privateKey) =>
         Base64Url.EncodeToString(new X25519PrivateKeyParameters(Base64Url.DecodeFromChars(privateKey)).GeneratePublicKey().GetEncoded());
+
+    // REALITY passes every client that it does not admit to its target.
+    private JsonNode? TargetOf(JsonNode inbound) =>
+        inbound["streamSettings"]!["realitySettings"]?["target"] is { } target
+            ? Items(_root["inbounds"]).FirstOrDefault(one => Text(one["listen"]) == Text(target))
+            : null;
 
     private JsonNode? InboundAt(int port, bool isUdp = false) =>
         Items(_root["inbounds"]).FirstOrDefault(one => (int?)one["port"] == port && (Text(one["protocol"]) == "hysteria") == isUdp);
