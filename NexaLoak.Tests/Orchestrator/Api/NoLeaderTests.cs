@@ -16,7 +16,10 @@ public sealed class NoLeaderTests
         ApiClient api = fleet.Connect();
         await fleet.StopNodeAsync(1);
         await fleet.StopNodeAsync(2);
-        await Eventually.HoldsAsync(async () => (await api.SendAsync("GET", "readyz")).Status == 503, "the voter has no leader");
+        await Eventually.HoldsAsync(async () => (await api.SendAsync("GET", "readyz")).Status == 503, "the voter is not ready");
+
+        // Until it has forgotten the leader, it sends a write there, whose outcome is then unknown.
+        await Eventually.HoldsAsync(async () => (await api.SendAsync("GET", "api/v1/status")).Json["leader"] is null, "it has no leader");
 
         ApiReply[] replies = await Task.WhenAll(
             api.V2Async("POST", "users", """{ "name": "anna" }""", "key"),
