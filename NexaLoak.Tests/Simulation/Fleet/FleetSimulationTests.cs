@@ -208,10 +208,17 @@ internal sealed class FleetSimulationTests
         var crash = new Fault(TimeSpan.FromHours(47), FaultKind.Crash, FaultTarget.Rented, 0, TimeSpan.FromMinutes(5), IsPermanent: false);
         Fault[] crashes = [.. Enumerable.Range(0, 5).Select(index => crash with { At = crash.At + TimeSpan.FromSeconds(10 * index) })];
         Fault restore = crash with { At = crash.At + TimeSpan.FromMinutes(1), Kind = FaultKind.Restore };
-        FleetResult result = FleetRun.Run(new FleetScenario(Seed: 1, Days: 3, Servers: 8) { Faults = [.. crashes, restore] });
 
-        Assert.That(result.Violation, Is.Null, result.Describe());
-        Assert.That(result.Timeline.Select(line => line.Text), Has.Some.EndsWith(UserModel.RepeatsReport));
+        // Whether a server's last report has any traffic depends on the seed.
+        FleetResult[] results =
+        [
+            .. Enumerable
+                .Range(1, 3)
+                .Select(seed => FleetRun.Run(new FleetScenario(seed, Days: 3, Servers: 8) { Faults = [.. crashes, restore] })),
+        ];
+
+        Array.ForEach(results, result => Assert.That(result.Violation, Is.Null, result.Describe()));
+        Assert.That(results.SelectMany(result => result.Timeline).Select(line => line.Text), Has.Some.EndsWith(UserModel.RepeatsReport));
     }
 
     [Test]
