@@ -105,6 +105,14 @@ public sealed class PresetTests
     }
 
     [Test]
+    public void URLs_keep_the_VPN_port_beside_the_reserves([Values(443, 2087, 8443)] int vpnPort)
+    {
+        string preset = PresetTemplates.Reality([], RealityOptions.From([]) with { HasReserves = true }, vpnPort);
+
+        Assert.That(WebPort.In(Parse(preset), vpnPort, address: "").First(port => port.Port > 0).Port, Is.EqualTo(vpnPort));
+    }
+
+    [Test]
     public void Older_clients_are_admitted_only_by_choice()
     {
         string allowed = Reality("", olderClients: "allow");

@@ -26,7 +26,10 @@ internal sealed record WebPort(int Port, bool IsTls, bool IsPublic, bool HasSubs
     /// <summary>The operator's fallback that takes HTTP/2 requests from the node; <c>null</c> for none.</summary>
     public string? Http2Rival { get; init; }
 
-    /// <summary>All of a config, port 443 first and then in ascending order: a pure function.</summary>
+    // A firewall may close a reserve's port, so URLs do not use it.
+    private bool IsReserve { get; init; }
+
+    /// <summary>All of a config: port 443 first, the others in ascending order, and reserves last. A pure function.</summary>
     /// <param name="document">The operator's config, with or without its placeholders filled in.</param>
     /// <param name="vpnPort">The value of <c>vpn.port</c>.</param>
     /// <param name="address">The server's address, which counts as public even if it is a loopback address.</param>
@@ -49,7 +52,7 @@ internal sealed record WebPort(int Port, bool IsTls, bool IsPublic, bool HasSubs
             ports.Add(new WebPort(own, IsTls: true, IsPublic: true, HasSubscriptions: true) { Listener = listener, HasSite = true });
         }
 
-        return [.. ports.OrderBy(one => one.Port == 443 ? 0 : one.Port)];
+        return [.. ports.OrderBy(one => (one.IsReserve, one.Port == 443 ? 0 : one.Port))];
     }
 
     private static WebPort Of(JsonObject inbound, JsonObject web, int vpnPort, string address)
@@ -61,6 +64,7 @@ internal sealed record WebPort(int Port, bool IsTls, bool IsPublic, bool HasSubs
         {
             Listener = ListenerAt(inbound.Text("listen")),
             HasSite = hasSite,
+            IsReserve = FleetOptions.IsReserve(inbound),
             Http2Rival = SiteInbounds.Http2Rival(web),
         };
 
