@@ -27,11 +27,14 @@ internal sealed record SavedAddress(string[] Configured, string Current, bool Wa
 {
     private static readonly IPNetwork Mesh = IPNetwork.Parse(PrivateAddress.Network);
 
+    /// <summary>The server's unpublished spare addresses; <c>null</c> until it has had any.</summary>
+    public string[]? Spares { get; init; }
+
     public static SavedAddress First(string configured, IReadOnlyList<LocalAddress> local) =>
         new SavedAddress([configured], configured, WasLocal: false, AddressChange.None, []).MoveTo(configured, AddressChange.None, local);
 
     public SavedAddress MoveTo(string address, AddressChange change, IReadOnlyList<LocalAddress> local) =>
-        new(Configured, address, IsAmong(local, address), change, [.. local.Select(one => one.Address.ToString())]);
+        new(Configured, address, IsAmong(local, address), change, [.. local.Select(one => one.Address.ToString())]) { Spares = Spares };
 
     /// <summary>An edit of <c>address</c> counts once. After that, the server may move on without another edit.</summary>
     public SavedAddress WithConfigured(string address, IReadOnlyList<LocalAddress> local) =>
@@ -42,9 +45,9 @@ internal sealed record SavedAddress(string[] Configured, string Current, bool Wa
                 Configured = [.. Configured.Except([address]), address],
             };
 
-    /// <summary>Notes spare addresses, so that a new address from the host is preferred to them.</summary>
-    public SavedAddress WithSeen(IEnumerable<string> spares) =>
-        spares.Except(Seen).ToArray() is { Length: > 0 } unseen ? this with { Seen = [.. Seen, .. unseen] } : this;
+    /// <summary>Notes spare addresses, so that any other address is preferred to them.</summary>
+    public SavedAddress WithSpares(string[] spares) =>
+        spares.SequenceEqual(Spares ?? []) ? this : this with { Spares = spares, Seen = [.. Seen.Union(spares)] };
 
     /// <summary>Replaces an address that has left the machine.</summary>
     /// <param name="local">The machine's addresses.</param>
@@ -62,7 +65,7 @@ internal sealed record SavedAddress(string[] Configured, string Current, bool Wa
             let isNew = !Seen.Contains(address)
             where one.Address.AddressFamily == AddressFamily.InterNetwork && !managed.Contains(address)
             where AddressRanges.IsPublic(address) ? isNew || one.HasGateway : isNew && one.HasGateway && !AddressRanges.IsPublic(Current)
-            orderby one.HasGateway descending, isNew descending
+            orderby one.HasGateway descending, Spares?.Contains(address) is true, isNew descending
             select address;
         return WasLocal && !managed.Contains(Current) && candidates.FirstOrDefault() is { } next
             ? MoveTo(next, AddressChange.Detected, local)

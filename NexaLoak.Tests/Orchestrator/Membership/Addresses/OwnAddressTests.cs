@@ -22,6 +22,11 @@ internal sealed class OwnAddressTests
     public string Only_an_address_that_has_left_the_machine_is_replaced(string before, string after) =>
         SavedAddress.First(Old, Local(before)).Observe(Local(after), []).Current;
 
+    [TestCase($"{Spare} {New}", ExpectedResult = New)]
+    [TestCase(Spare, ExpectedResult = Spare)]
+    public string A_spare_address_is_the_last_choice(string left) =>
+        SavedAddress.First(Old, Local($"{Old} {left}")).WithSpares([Spare]).Observe(Local(left), []).Current;
+
     [TestCase(Old)]
     [TestCase(New)]
     public void An_address_that_the_node_adds_itself_is_neither_missed_nor_chosen(string managed) =>

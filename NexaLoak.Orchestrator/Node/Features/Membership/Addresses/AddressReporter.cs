@@ -39,7 +39,9 @@ internal sealed partial class AddressReporter(
 
         own.Update(
             (saved, local) =>
-                self is null ? saved : saved.Follow(self, local).WithSeen(fleet.Bans.SparesOf(self.Name).Select(spare => spare.Address))
+                self is null
+                    ? saved
+                    : saved.Follow(self, local).WithSpares([.. fleet.Bans.SparesOf(self.Name).Select(spare => spare.Address)])
         );
         if (own.NeedsRestart)
         {
