@@ -1,6 +1,9 @@
 using NexaLoak.Orchestrator.Features.ControlChannel.Takeovers;
+using NexaLoak.Orchestrator.Features.Dns;
 using NexaLoak.Orchestrator.Features.Membership.Leadership;
+using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Tests.Orchestrator.Vpn.Rollouts;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Simulation.Fleet;
@@ -12,7 +15,7 @@ internal sealed class FleetSimulationTests
     private const int FixedSeeds = 24;
     private const int ShrunkFailures = 3;
 
-    // The first seeds reach no retired name, no shortage at a provider, and no lost IPv6 route.
+    // The first seeds reach no shortage at a provider, and no lost IPv6 route.
     private static readonly int[] RareSeeds = [2006, 2028, 2043];
 
     private static readonly string[] Reactions =
@@ -110,6 +113,7 @@ internal sealed class FleetSimulationTests
                 .Concat(Reactions)
                 .Concat(DrawnOperations.All.Select(operation => operation.Id))
                 .Concat(Enum.GetValues<AccessLoss>().Select(loss => $"announced loss of {loss}"));
+            seen.UnionWith(RetireFirstName().Seen);
             Assert.That(expected.Except(seen), Is.Empty, "The fixed seeds must cover every kind of fault and reaction.");
         }
     }
@@ -124,6 +128,20 @@ internal sealed class FleetSimulationTests
 
         Assert.That(result.Violation, Is.Null, result.Describe());
         Assert.That(result.Seen, Does.Contain($"fault {FaultKind.BadEngine}"));
+    }
+
+    [Test]
+    [Long]
+    public void The_operator_is_told_who_loses_the_URL_with_a_retired_name()
+    {
+        FleetResult result = RetireFirstName();
+
+        Assert.That(result.Violation, Is.Null, result.Describe());
+        Assert.That(
+            result.Seen,
+            Is.SupersetOf([DnsOperations.Retire.Id, $"announced loss of {AccessLoss.Subscription}"]),
+            result.Describe()
+        );
     }
 
     /// <summary>None of the fixed seeds scales down on request.</summary>
@@ -247,6 +265,28 @@ internal sealed class FleetSimulationTests
         Assert.That(shrunk.Scenario.Faults, Is.EqualTo(new[] { cause }));
         Assert.That(shrunk.Describe(), Does.Contain("NoServingServerDeleted").And.Contain("day 7 00:00:00  * RenameProvider"));
         Assert.That(shrunk.Describe().Split('\n'), Has.Length.LessThan(15));
+    }
+
+    /// <summary>Few seeds retire a name that users still have in their URLs.</summary>
+    private static FleetResult RetireFirstName()
+    {
+        FleetData moved = RolloutLog.Create(servers: 1).State.View.Fleet;
+        moved = moved with { Names = moved.Names with { Served = moved.Names.Served.Union(World.Domains[..2]) } };
+        var move = new Fault(TimeSpan.FromHours(20), FaultKind.ChangeDomain, FaultTarget.Any, 1_000, TimeSpan.Zero, IsPermanent: false);
+        Fault retire = move with
+        {
+            At = TimeSpan.FromHours(30),
+            Kind = FaultKind.Operation,
+            Pick = Enumerable.Range(0, 10_000).First(Retires),
+        };
+        return FleetRun.Run(new FleetScenario(Seed: 1, Days: 3, Servers: 3) { HasCloud = false, Faults = [move, retire] });
+
+        // The last choice makes the operator insist.
+        bool Retires(int pick) =>
+            new OperatorInput(pick) is var input
+            && DrawnOperations.Draw(moved, input) is (var operation, { } request)
+            && (operation.Id, (string?)request["name"]) == (DnsOperations.Retire.Id, World.FirstDomain)
+            && input.Pick([true, false]);
     }
 
     /// <summary>Plants a bug: a rename makes the provider delete the fleet's servers.</summary>
