@@ -26,12 +26,12 @@ internal sealed class OfferedPaths(Func<FleetData, AccessSetup> stableSetup)
         lock (_gate)
         {
             (ulong, ulong, string) revision = (fleet.Vpn.Version, fleet.Secrets.Version, fleet.Engine.Name);
-            if (revision != _revision)
+            if (fleet.Vpn.Version > 0 && revision != _revision)
             {
                 (_links, _revision) = (Of(stableSetup(fleet)), revision);
             }
 
-            return _links;
+            return fleet.Vpn.Version > 0 ? _links : [];
         }
     }
 
