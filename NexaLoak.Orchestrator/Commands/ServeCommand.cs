@@ -37,6 +37,7 @@ internal static class ServeCommand
     {
         NodeConfiguration node = NodeConfigurationReader.ReadAsWritten(arguments.GetRequiredValue(Config));
         RequireReadableCredentials(node);
+        using IDisposable release = StartupGarbage.ReleaseSoon();
         await NodeHost.RunAsync(node with { LogLevel = LogLevels.Find(arguments.GetValue(Level)) ?? node.LogLevel }, arguments.GetValue(Logs));
         return 0;
     }
