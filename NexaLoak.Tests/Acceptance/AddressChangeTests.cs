@@ -10,6 +10,7 @@ public sealed class AddressChangeTests
     [Test]
     public async Task The_only_server_moves_and_users_and_the_operator_follow()
     {
+        Prerequisites.Program("xray");
         await using World world = await World.StartAsync();
         SmallFleet fleet = await SmallFleet.CreateAsync(world);
         Server server = fleet.Servers[0];
@@ -80,11 +81,12 @@ public sealed class AddressChangeTests
     {
         const string PrivateAddress = "10.0.0.5";
         Prerequisites.Program("/usr/sbin/nft");
+        string xray = Prerequisites.Program("xray");
         await using World world = await World.StartAsync();
         Server server = await world.ServerAsync("n1");
         await server.MoveAsync(server.Address, PrivateAddress);
         await server.BootAsync();
-        await Task.WhenAll(server.InstallAsync(), server.CopyAsync(Prerequisites.Program("xray"), "xray"));
+        await Task.WhenAll(server.InstallAsync(), server.CopyAsync(xray, "xray"));
         string printed = await server.RunAsync($"nexaloak up localhost {UpFleet.Options} --engine xray --address {server.Address}");
 
         await server.MoveAsync("203.0.113.11", PrivateAddress);

@@ -18,13 +18,16 @@ internal sealed class SmallFleet(World world, Server workstation)
 
     public Server Workstation => workstation;
 
+    public Uri Subscription => _subscription;
+
     public List<Server> Servers { get; } = [];
 
     /// <summary>Creates a fleet of one server, and saves the first user's subscription.</summary>
     public static async Task<SmallFleet> CreateAsync(World world)
     {
+        string xray = Prerequisites.Program("xray");
         Server workstation = (await Task.WhenAll(world.ServerAsync("workstation"), world.ServerAsync("n1")))[0];
-        await Task.WhenAll(workstation.InstallAsync(), workstation.CopyAsync(Prerequisites.Program("xray"), "xray"));
+        await Task.WhenAll(workstation.InstallAsync(), workstation.CopyAsync(xray, "xray"));
         await workstation.RunAsync("rm .ssh/config");
         var fleet = new SmallFleet(world, workstation);
         fleet._subscription = FirstFleet.SubscriptionIn(await fleet.GrowAsync("--token-file token --agree --engine xray"));
