@@ -15,6 +15,8 @@ internal sealed class LocalResourcesTests
     [TestCase("""{ "streamSettings": { "tlsSettings": { "MasterKeyLog": "keys" } } }""")]
     [TestCase("""{ "streamSettings": { "tlsSettings": { "masterKeyLog": "${tls}" } } }""")]
     [TestCase("""{ "streamSettings": { "tlsSettings": { "certificates": [{ "keyFile": "other.key" }] } } }""")]
+    [TestCase("""{ "streamSettings": { "hysteriaSettings": { "masquerade": { "Dir": "." } } } }""")]
+    [TestCase("""{ "streamSettings": { "hysteriaSettings": { "masquerade": { "type": "File" } } } }""")]
     [TestCase("""{ "future": { "url": "unix:///run/app.sock" } }""")]
     public void A_file_or_socket_is_found_unless_the_config_has_it_already(string inbound)
     {

@@ -38,6 +38,7 @@ internal static partial class LocalResources
         Placeholders.In(text).Any(name => name == "folder" || name.StartsWith(Placeholders.FilePrefix, StringComparison.Ordinal))
         || (text.Contains("${tls}", StringComparison.Ordinal) && !Certificate().IsMatch(setting))
         || (FileSetting().IsMatch(setting) && text is not ("" or "none" or "${tls}"))
+        || $"{setting}={text}".EndsWith(".masquerade.type=file", StringComparison.OrdinalIgnoreCase)
         || (
             text.Contains('/', StringComparison.Ordinal)
             && !NoFile().IsMatch(setting)
@@ -51,7 +52,7 @@ internal static partial class LocalResources
     [GeneratedRegex(@"\.certificates\.(certificate|key)File\z")]
     private static partial Regex Certificate();
 
-    [GeneratedRegex(@"\A\$\.(log\.(access|error)|env|geodata)|\.(masterKeyLog|dsSettings\.path)\z|File\z", RegexOptions.IgnoreCase)]
+    [GeneratedRegex(@"\A\$\.(log\.(access|error)|env|geodata)|\.(masterKeyLog|dsSettings\.path|dir)\z|File\z", RegexOptions.IgnoreCase)]
     private static partial Regex FileSetting();
 
     [GeneratedRegex(
