@@ -47,6 +47,25 @@ internal sealed class AddressSimulationTests
         Assert.That(result.Seen, Is.SupersetOf([nameof(MoveServers), AddressCheck.SpareUsed, "removeSpareAddress"]));
     }
 
+    [Test]
+    public void The_only_server_is_not_moved_to_an_address_that_it_has_lost_again_behind_NAT()
+    {
+        var running = new Fault(TimeSpan.FromHours(7), FaultKind.AddressGoesToStranger, FaultTarget.Any, Pick: 0, TimeSpan.Zero, true);
+        Fault rebooted = running with { At = running.At + TimeSpan.FromSeconds(3), Pick = 1_000 };
+
+        FleetResult result = FleetRun.Run(
+            new FleetScenario(Seed: 1, Days: 1, 1)
+            {
+                HasCloud = false,
+                HasNat = true,
+                Faults = [running, rebooted],
+            }
+        );
+
+        Assert.That(result.Violation, Is.Null, result.Describe());
+        Assert.That(result.Seen, Does.Contain(nameof(MoveServers)));
+    }
+
     /// <summary>The last voter, or an exit node, is off for an hour.</summary>
     [Test]
     public void A_stranger_at_the_old_address_is_noticed([Values(3, 4)] int servers, [Values] bool hasNat)

@@ -13,6 +13,10 @@ internal sealed class OwnAddress(SavedAddress atStart, AddressFile file, ILocalA
 
     public string Current => (_saved ?? atStart).Current;
 
+    /// <summary>Whether the address is on an interface or in the configuration file. Otherwise only a call can confirm it.</summary>
+    public bool IsLocalOrConfigured =>
+        Current == atStart.Configured[^1] || LocalAddresses.Contain(machine.Read(), IPAddress.Parse(Current));
+
     /// <summary>Whether the node runs at a previous address, and may restart now.</summary>
     public bool NeedsRestart => (Current != atStart.Current || _hasMovedBehindNat) && Volatile.Read(ref _postponements) == 0;
 

@@ -73,8 +73,9 @@ internal sealed partial class AddressController(
     {
         string address = node.Requested!.Address;
 
-        // Behind NAT, the leader may be unable to reach itself.
-        bool runsThere = node.RaftId == Raft.Id.Value && address == own.Current;
+        // Behind NAT, the leader may be unable to reach itself. It then has its address from another member, or from its configuration.
+        bool runsThere =
+            node.RaftId == Raft.Id.Value && address == own.Current && (fleet.Membership.Voters.Count > 1 || own.IsLocalOrConfigured);
         return runsThere || IsTrusted(fleet, node) || await verifier.AnswersAsync(node, address, lost)
             ? new ServerAddress { Name = node.Name, Address = address }
             : null;
