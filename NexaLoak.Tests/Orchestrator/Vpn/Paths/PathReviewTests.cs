@@ -41,6 +41,7 @@ internal sealed class PathReviewTests
     }
 
     [TestCase("reserve", 5u, ExpectedResult = "A censor appears to block port 443 or the name vpn.test")]
+    [TestCase("tls-reserve", 5u, ExpectedResult = "A censor appears to block port 443")]
     [TestCase("hysteria2", 5u, ExpectedResult = "A censor appears to block port 443 or the name vpn.test or all TCP traffic")]
     [TestCase("reserve", 4u, ExpectedResult = null)]
     [TestCase("vision", 5u, ExpectedResult = null)]

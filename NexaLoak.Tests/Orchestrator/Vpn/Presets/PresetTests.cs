@@ -2,12 +2,15 @@ using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Subscriptions;
+using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
+using NexaLoak.Orchestrator.Features.Vpn.Paths;
 using NexaLoak.Orchestrator.Features.Vpn.Presets;
 using NexaLoak.Tests.Orchestrator.Vpn.Keys;
+using NexaLoak.Tests.Orchestrator.Vpn.Paths;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Vpn.Presets;
@@ -102,6 +105,17 @@ public sealed class PresetTests
 
         static string WithReserves(JsonObject current) =>
             PresetTemplates.Reality(current, RealityOptions.From(current) with { HasReserves = true }, 443);
+    }
+
+    [Test]
+    public void Every_core_has_a_reserve_over_TCP_and_one_over_UDP()
+    {
+        ClientServer[] reserves = [.. PathFleet.LinksOf(PathFleet.Of(1)).Select(link => link.Server!).Where(entry => entry.IsReserve)];
+
+        Assert.That(
+            ClientCore.All.Select(core => string.Join(' ', reserves.Where(core.CanUse).Select(entry => entry.PortName).Distinct().Order())),
+            Is.All.EqualTo("2087/tcp 2087/udp")
+        );
     }
 
     [Test]

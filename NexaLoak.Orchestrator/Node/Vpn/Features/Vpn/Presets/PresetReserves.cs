@@ -14,6 +14,7 @@ internal static class PresetReserves
     private const int OtherPort = 2083;
     private const int Syllables = 5;
     private const int PasswordBytes = 16;
+    private const string TlsSocket = "@tls-reserve-${node}-${port}";
     private const string Consonants = "bdfgklmnprstvz";
     private const string Vowels = "aeiou";
 
@@ -42,12 +43,6 @@ internal static class PresetReserves
         // The name and the password differ between fleets, and stay the same for as long as the other links do.
         byte[] seed = SHA256.HashData(Encoding.UTF8.GetBytes($"{options.Path} {string.Join(' ', options.ShortIds)}"));
         JsonNode reality = RealityKey.SettingsOf(inbounds[0]!.AsObject())!.DeepClone();
-        if (options.IsOwnSite)
-        {
-            // The fleet's site completes a handshake for any name. A third party may not.
-            reality["serverNames"] = new JsonArray(NameFrom(seed));
-        }
-
         JsonNode[] reserves = [.. JsonNode.Parse(Inbounds)!.AsArray().Select(inbound => inbound!.DeepClone())];
         reserves[0]["streamSettings"]!["realitySettings"] = reality;
         reserves[1]["streamSettings"]!["finalmask"]!["udp"]![0]!["settings"]!["password"] = Convert.ToHexStringLower(
@@ -57,6 +52,18 @@ internal static class PresetReserves
         {
             reserve["port"] = vpnPort == Port ? OtherPort : Port;
             inbounds.Add(reserve);
+        }
+
+        if (options.IsOwnSite)
+        {
+            // The fleet's site completes a handshake for any name. A third party may not.
+            reality["serverNames"] = new JsonArray(NameFrom(seed));
+
+            // As on the VPN port, ordinary TLS serves the apps that REALITY refuses.
+            JsonNode tls = inbounds.Single(inbound => $"{inbound!["listen"]}" == $"{reality["target"]}")!.DeepClone();
+            (tls["tag"], tls["listen"], reality["target"]) = ("tls-reserve", TlsSocket, TlsSocket);
+            tls["nexaloak"] = new JsonObject { ["reserve"] = true };
+            inbounds.Add(tls);
         }
     }
 
