@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Sockets;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Mesh;
@@ -33,22 +32,9 @@ internal sealed class LocalAddressReporter(
         return Task.CompletedTask;
     }
 
-    // Of all that a machine has, for containers and tunnels too, the one that its packets to the router carry. Connecting sends nothing over UDP.
-    private static string AddressTowards(MeshPeer voter)
-    {
-        try
-        {
-            using var socket = new Socket(AddressFamily.InterNetwork, SocketType.Dgram, ProtocolType.Udp);
-            socket.Connect(IPAddress.Parse(voter.Address), MeshAddresses.LinkPort);
-            string address = ((IPEndPoint)socket.LocalEndPoint!).Address.ToString();
-            return LocalNetworks.Contains(address) ? address : "";
-        }
-        catch (SocketException)
-        {
-            // No way leads out just now, so there is no such address.
-            return "";
-        }
-    }
+    // A machine also has addresses for containers and tunnels.
+    private static string AddressTowards(MeshPeer voter) =>
+        LocalAddresses.SourceFor(IPAddress.Parse(voter.Address))?.ToString() is { } own && LocalNetworks.Contains(own) ? own : "";
 
     private bool CanTell(FleetData fleet) => fleet.Mesh.Members.ContainsKey(raft.Id.Value) && CommandKinds.IsAgreed(fleet, Command.KindOneofCase.AnnounceLocalAddress);
 }

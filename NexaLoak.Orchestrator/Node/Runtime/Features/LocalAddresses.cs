@@ -10,6 +10,7 @@ namespace NexaLoak.Orchestrator.Features;
 internal sealed class LocalAddresses : ILocalAddresses
 {
     private const string Ipv6Table = "/proc/net/if_inet6";
+    private const int DiscardPort = 9;
 
     // IFA_F_TEMPORARY and IFA_F_DADFAILED.
     private const int UnusableFlags = 0x01 | 0x08;
@@ -17,6 +18,21 @@ internal sealed class LocalAddresses : ILocalAddresses
     /// <summary>Whether a socket can listen at an address.</summary>
     public static bool Contain(IReadOnlyList<LocalAddress> local, IPAddress address) =>
         IPAddress.IsLoopback(address) || local.Any(one => one.Address.Equals(address));
+
+    /// <summary>The address from which the kernel would send to a destination; <c>null</c> without a route. It sends nothing.</summary>
+    public static IPAddress? SourceFor(IPAddress destination)
+    {
+        try
+        {
+            using var socket = new Socket(destination.AddressFamily, SocketType.Dgram, ProtocolType.Udp);
+            socket.Connect(destination, DiscardPort);
+            return ((IPEndPoint)socket.LocalEndPoint!).Address;
+        }
+        catch (SocketException)
+        {
+            return null;
+        }
+    }
 
     /// <summary>The configured IPv6 address, or the public one that has replaced it; empty if none is configured.</summary>
     public static string Ipv6For(IPAddress? configured, ILocalAddresses machine)

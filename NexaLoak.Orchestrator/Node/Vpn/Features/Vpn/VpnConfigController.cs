@@ -217,6 +217,7 @@ internal sealed partial class VpnConfigController(
     {
         RealityKey = configurator.RealityKey,
         Address = configurator.AddressIn(fleet),
+        HasSecondaryAddress = configurator.HasSecondaryAddress(fleet),
         HidesSite = configurator.HidesSite(fleet),
         IsPrivate = configurator.IsPrivate(fleet),
         AdminCertificate = configurator.AdminCertificateIn(fleet),

@@ -60,6 +60,9 @@ internal sealed class VpnConfigurator(
         fleet.FindServer(site.Node) is { HasPublicAddress: false } ? IPAddress.Loopback.ToString()
         : fleet.Nodes.GetValueOrDefault(site.Node)?.Address ?? site.Address.ToString();
 
+    /// <summary>Whether that is a <see cref="SecondaryAddress"/>.</summary>
+    public bool HasSecondaryAddress(FleetData fleet) => SecondaryAddress.Is(AddressIn(fleet), site);
+
     /// <summary>Whether this is a private server, whose site answers only through the tunnel: it has the domain's certificate.</summary>
     public bool HidesSite(FleetData fleet) => Disclosure.HidesDomain(fleet, site.Node, site.IsExit);
 
@@ -111,6 +114,10 @@ internal sealed class VpnConfigurator(
         if (IsPrivate(fleet))
         {
             HysteriaInbounds.RemoveFrom(root);
+        }
+        else if (HasSecondaryAddress(fleet))
+        {
+            SecondaryAddress.Bind(root, AddressIn(fleet));
         }
 
         SiteRoute route = hasReleasedRoutes ? RouteToSite(root, fleet) with { MayConnect = _ => false } : RouteToSite(root, fleet);

@@ -15,6 +15,9 @@ internal sealed record WantedService(ulong Version, IReadOnlyList<string> Inside
     /// <summary>The address that the domain announces for the server.</summary>
     public string Address { get; init; } = "";
 
+    /// <summary>Whether that is an additional address, from which the kernel does not send by itself.</summary>
+    public bool HasSecondaryAddress { get; init; }
+
     /// <summary>Whether the site's port is closed to other machines.</summary>
     public bool HidesSite { get; init; }
 
@@ -45,7 +48,7 @@ internal sealed record WantedService(ulong Version, IReadOnlyList<string> Inside
     /// </summary>
     public bool Covers(WantedService other) => IsSameRevision(other) && Address == other.Address && UsersAtStart == other.UsersAtStart
         && HidesSite == other.HidesSite && IsPrivate == other.IsPrivate && AdminCertificate == other.AdminCertificate
-        && !other.Inside.Except(Inside).Any();
+        && HasSecondaryAddress == other.HasSecondaryAddress && !other.Inside.Except(Inside).Any();
 
     /// <summary>Whether both have the same template, secrets and kind of engine.</summary>
     public bool IsSameRevision(WantedService other) =>

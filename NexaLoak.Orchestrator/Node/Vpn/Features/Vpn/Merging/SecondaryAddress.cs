@@ -1,0 +1,39 @@
+using System.Net;
+using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
+using NexaLoak.Orchestrator.Fleet.Vpn;
+
+namespace NexaLoak.Orchestrator.Features.Vpn.Merging;
+
+/// <summary>
+/// Makes Hysteria2 answer at an additional address, such as a spare one. With a mask, Xray lets the kernel choose the source of its
+/// replies, which is the machine's first address unless the socket is bound to another.
+/// </summary>
+internal static class SecondaryAddress
+{
+    // Reserved for documentation, so only the default route leads there.
+    private static readonly IPAddress Internet = IPAddress.Parse("192.0.2.1");
+
+    /// <summary>Whether an address is on one of the server's interfaces, but is not the source of its default route.</summary>
+    public static bool Is(string address, VpnSite server) =>
+        IPAddress.Parse(address) is var parsed
+        && !IPAddress.IsLoopback(parsed)
+        && server.Machine().Contains(parsed)
+        && LocalAddresses.SourceFor(Internet)?.Equals(parsed) is false;
+
+    /// <summary>Binds the masked Hysteria2 inbounds that would listen on all addresses.</summary>
+    public static void Bind(JsonObject root, string address)
+    {
+        foreach (JsonObject inbound in root.Items("inbounds").Where(HysteriaInbounds.IsForUsers).Cast<JsonObject>())
+        {
+            if (
+                inbound.Text("listen") is null or "" or "0.0.0.0" or "::"
+                && (inbound["streamSettings"] as JsonObject)?["finalmask"] is JsonObject masks
+                && masks["udp"] is JsonArray { Count: > 0 }
+            )
+            {
+                inbound["listen"] = address;
+            }
+        }
+    }
+}
