@@ -23,7 +23,10 @@ internal static class SecretCommands
             return Transition.Refused(fleet, "The fleet's state key has changed meanwhile. Try again.");
         }
 
-        string stored = RevisionSecrets.ForNewValue(fleet, set.Name);
+        // The VPN config works without the admin name's certificate.
+        string stored = set is { Name: SecretNames.AdminTls, Sealed.IsEmpty: true }
+            ? RevisionSecrets.Latest(fleet, set.Name)
+            : RevisionSecrets.ForNewValue(fleet, set.Name);
         if (set.Sealed.IsEmpty && stored != set.Name)
         {
             return Transition.Refused(fleet, $"The VPN config uses {set.Name}, so it was not deleted. First set a config that does not use it.");

@@ -31,15 +31,15 @@ internal sealed class CertificateService(
     /// <summary>The certificates that the fleet should have, that of the main name first.</summary>
     public WantedCertificate[] Wanted => CertificatePlanner.Plan(state.View.Fleet, self.Domain);
 
-    private bool WasJustRolledBack =>
+    private bool WasJustRolledBack(string secret) =>
         state.View.Fleet.VpnRollout.Rollback is { } rollback
-        && rollback.Inputs.Contains(SecretNames.DomainTls)
+        && rollback.Inputs.Contains(secret)
         && (time.GetUtcNow() - Timestamp.Of(rollback.TimeUnixMs)).Duration() < DelayAfterRollback;
 
     /// <summary>Whether the fleet must get another certificate now.</summary>
     public bool IsDue(WantedCertificate wanted, CertificateRenewal renewal) =>
         Account is not null
-        && (wanted.IsAdmin || !WasJustRolledBack)
+        && !WasJustRolledBack(wanted.Secret)
         && (
             store.Find(wanted) is not { } certificate
             || store.IsExposed(wanted.Secret, certificate)
@@ -106,7 +106,7 @@ internal sealed class CertificateService(
     /// <summary>Removes the certificates that no name needs any more.</summary>
     /// <exception cref="OperatorException">The fleet does not take the change.</exception>
     public Task PruneAsync(CancellationToken cancellationToken) =>
-        WasJustRolledBack ? Task.CompletedTask : store.PruneAsync(cancellationToken);
+        WasJustRolledBack(SecretNames.DomainTls) ? Task.CompletedTask : store.PruneAsync(cancellationToken);
 
     /// <summary>The certificates of the users' names, and the progress of their renewal.</summary>
     public DomainCertificateResponse Describe()

@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
+using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Secrets;
+using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 
@@ -23,6 +25,7 @@ internal static class RevisionSecrets
     [
         (SecretNames.DomainTls, "${tls}"),
         (SecretNames.RealityKey, "${reality}"),
+        (SecretNames.AdminTls, "${tls}"),
     ];
 
     private static readonly string[] SiteMarks = ["${site}", "\"site\""];
@@ -30,6 +33,7 @@ internal static class RevisionSecrets
     /// <summary>Whether the secret has a value that the stable or a pending template uses.</summary>
     public static bool IsInUse(FleetData fleet, string name) =>
         fleet.Secrets.Secrets.ContainsKey(name)
+        && (name != SecretNames.AdminTls || CommandKinds.IsAgreed(fleet, Command.KindOneofCase.ReportRenewals))
         && Inputs.Any(input =>
             input.Name == name
             && new[] { fleet.Vpn, fleet.VpnRollout.IsActive ? fleet.VpnRollout.Document : null, fleet.VpnRollout.QueuedDocument }.Any(

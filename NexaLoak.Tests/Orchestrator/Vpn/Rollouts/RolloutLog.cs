@@ -56,12 +56,12 @@ internal static class RolloutLog
             }
         );
 
-    public static Command SetCertificate(string text) =>
+    public static Command SetCertificate(string text, string secret = SecretNames.DomainTls) =>
         new()
         {
-            SetSecret = new SetSecret { Name = SecretNames.DomainTls, Sealed = ByteString.CopyFromUtf8(text) },
+            SetSecret = new SetSecret { Name = secret, Sealed = ByteString.CopyFromUtf8(text) },
         };
 
-    public static string CertificateOn(FleetData fleet, string server) =>
-        fleet.Secrets.Secrets.GetValueOrDefault(RevisionSecrets.On(fleet, SecretNames.DomainTls, server))?.Sealed.ToStringUtf8() ?? "";
+    public static string CertificateOn(FleetData fleet, string server, string secret = SecretNames.DomainTls) =>
+        fleet.Secrets.Secrets.GetValueOrDefault(RevisionSecrets.On(fleet, secret, server))?.Sealed.ToStringUtf8() ?? "";
 }

@@ -5,6 +5,7 @@ using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Protos;
@@ -88,6 +89,30 @@ public sealed partial class VpnRolloutPlannerTests
         Plan();
         PassAll();
         Assert.That(Shown, Is.Empty);
+    }
+
+    [Test]
+    public void A_renewed_admin_certificate_reaches_one_server_first_once_the_upgrade_is_finished([Values] bool isFinished)
+    {
+        Serve(3, isFinished ? FleetBuilder.Agree() : FleetBuilder.AgreeBefore(Command.KindOneofCase.ReportRenewals));
+        _log.Require(RolloutLog.SetCertificate("old", SecretNames.AdminTls));
+        _log.Require(RolloutLog.SetCertificate("new", SecretNames.AdminTls));
+        Plan();
+        if (isFinished)
+        {
+            Report(1, VpnStepPhase.Testing);
+            Assert.That(Certificates(), Is.EqualTo(["new", "old", "old"]));
+            Report(1, VpnStepPhase.Passed);
+            Plan();
+            PassAll();
+        }
+
+        Assert.That(Certificates(), Is.All.EqualTo("new"));
+        _log.Require(RolloutLog.SetCertificate("", SecretNames.AdminTls));
+        Assert.That(Certificates(), Is.All.Empty);
+
+        IEnumerable<string> Certificates() =>
+            Fleet.Nodes.Keys.Select(server => RolloutLog.CertificateOn(Fleet, server, SecretNames.AdminTls));
     }
 
     [Test]

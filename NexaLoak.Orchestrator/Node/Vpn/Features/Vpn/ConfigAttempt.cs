@@ -11,6 +11,9 @@ internal sealed record ConfigAttempt(ulong Version, string Certificate, string R
     /// <summary>The kind of engine that they were applied for.</summary>
     public EngineKind Engine { get; init; }
 
+    /// <summary>The admin name's certificate with its key; empty for none.</summary>
+    public string AdminCertificate { get; init; } = "";
+
     /// <summary>Why the engine does not use them; empty if it does.</summary>
     public string Error { get; init; } = "";
 

@@ -55,7 +55,7 @@ internal sealed record WantedService(ulong Version, IReadOnlyList<string> Inside
         Version == other.Version && Certificate == other.Certificate && RealityKey == other.RealityKey && Engine == other.Engine;
 
     /// <summary>A successful attempt to apply it.</summary>
-    public ConfigAttempt ToAttempt() => new(Version, Certificate, RealityKey) { Engine = Engine };
+    public ConfigAttempt ToAttempt() => new(Version, Certificate, RealityKey) { Engine = Engine, AdminCertificate = AdminCertificate };
 
     /// <summary>True when nothing differs.</summary>
     public bool IsSameAs(WantedService other) => Covers(other) && other.Covers(this) && ReferenceEquals(Users, other.Users)

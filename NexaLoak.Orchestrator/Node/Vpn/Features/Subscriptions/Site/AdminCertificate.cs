@@ -4,6 +4,7 @@ using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Secrets;
+using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 
 namespace NexaLoak.Orchestrator.Features.Subscriptions.Site;
 
@@ -20,7 +21,10 @@ internal sealed class AdminCertificate(VpnSite server, IFleetSecrets? secrets = 
     public string In(FleetData fleet)
     {
         string name = fleet.Names.Admin;
-        string pem = name.Length > 0 && !server.IsExit ? secrets?.Read(SecretNames.AdminTls) ?? "" : "";
+
+        // The rollout may have ended since the caller read the state.
+        string stored = RevisionSecrets.On(fleet, SecretNames.AdminTls, server.Node);
+        string pem = name.Length > 0 && !server.IsExit ? secrets?.Read(stored) ?? secrets?.Read(SecretNames.AdminTls) ?? "" : "";
         lock (_gate)
         {
             if ((_checked.Name, _checked.Pem) != (name, pem))

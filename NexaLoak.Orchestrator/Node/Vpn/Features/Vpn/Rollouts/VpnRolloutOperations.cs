@@ -65,7 +65,8 @@ internal static class VpnRolloutOperations
                 : null,
             rollout.Rollback?.Change,
             rollout.Rollback?.Cause,
-            string.Join(' ', fleet.Vpn.Version, SetAt(SecretNames.DomainTls), SetAt(SecretNames.RealityKey), fleet.Engine.Name),
+            string.Join(' ', fleet.Vpn.Version, SetAt(SecretNames.DomainTls), SetAt(SecretNames.RealityKey), fleet.Engine.Name)
+                + (SetAt(SecretNames.AdminTls) is { } admin ? $" {admin}" : ""),
             UnreachedServers.In(fleet)
         );
 

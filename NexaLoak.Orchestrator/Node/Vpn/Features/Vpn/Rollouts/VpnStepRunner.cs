@@ -128,7 +128,7 @@ internal sealed class VpnStepRunner(
         }
 
         return attempt?.Version != fleet.DocumentOn(site.Node).Version || attempt.Certificate != certificate.Content ? null
-            : attempt.RealityKey != configurator.RealityKey ? null
+            : attempt.RealityKey != configurator.RealityKey || attempt.AdminCertificate != configurator.AdminCertificateIn(fleet) ? null
             : attempt.HasCrashed ? Failed(attempt.Error)
             : attempt.Error.Length > 0 ? new ReportVpnStep { Phase = VpnStepPhase.Skipped, Cause = FleetRules.ToText(attempt.Error) }
             : await CompareAsync(rollout, cancellationToken);
