@@ -27,7 +27,7 @@ if command -v ip >/dev/null && command -v ss >/dev/null; then
     device="$(ip -6 route get 2001:db8:: 2>/dev/null | sed -n 's/.* dev \([^ ]*\).*/\1/p')"
     [ -z "$device" ] || ip -6 -o address show dev "$device" scope global -temporary -deprecated -tentative |
         awk '{ sub("/.*", "", $4); print "address6", $4 }'
-    ss -Hltnp | awk '{ sub(".*:", "", $4); split($0, quoted, "\""); print "listener", $4, quoted[2] }'
+    ss -Hltunp | awk '{ sub(".*:", "", $5); split($0, quoted, "\""); print ($1 == "udp" ? "udp-listener" : "listener"), $5, quoted[2] }'
 fi
 
 [ ! -f /etc/nexaloak/nexaloak.json ] || echo "configuration $(base64 -w0 /etc/nexaloak/nexaloak.json)"

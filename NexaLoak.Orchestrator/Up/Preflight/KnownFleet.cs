@@ -16,6 +16,9 @@ internal sealed record KnownFleet(string Directory, FleetIdentity? Identity, boo
     /// <summary>The servers of earlier runs.</summary>
     public IReadOnlyList<FleetServer> Profile { get; init; } = [];
 
+    /// <summary>Whether this run may apply the preset that has reserves.</summary>
+    public bool GetsReserves { get; init; }
+
     /// <summary>Whether the first server gets the state of a backup.</summary>
     public bool IsToBeRestored { get; init; }
 }

@@ -55,6 +55,7 @@ internal sealed class PreflightCheck(FleetConnections connections, UpProgress pr
         var fleet = new KnownFleet(directory.Location, identity, isFounded, voter?.Status)
         {
             Profile = known,
+            GetsReserves = backup is null && voter?.Status.Vpn?.Document is null && request.Preset != "tls",
             UsedNames =
             [
                 .. directory.ServerNames,

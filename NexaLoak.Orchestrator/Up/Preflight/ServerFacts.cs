@@ -67,9 +67,9 @@ internal sealed class ServerFacts
     /// <summary>All values of a key.</summary>
     public IEnumerable<string> All(string key) => _values[key];
 
-    /// <summary>The process that listens on a TCP port: empty if it has no name, and <c>null</c> if the port is free.</summary>
-    public string? ListenerOn(int port) =>
-        All("listener")
+    /// <summary>The process that listens on a port: empty if it has no name, and <c>null</c> if the port is free.</summary>
+    public string? ListenerOn(int port, bool isUdp = false) =>
+        All(isUdp ? "udp-listener" : "listener")
             .Select(value => value.Split(' ', 2))
             .Where(pair => pair[0] == port.ToString(CultureInfo.InvariantCulture))
             .Select(pair => pair is [_, var process] ? process : "")

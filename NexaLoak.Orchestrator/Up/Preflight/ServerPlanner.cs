@@ -71,7 +71,7 @@ internal static class ServerPlanner
         {
             _ when server.Has("busy") =>
                 $"Another 'nexaloak up' has been at work on {server.Host} for 15 minutes. Check there whether apt hangs.",
-            null => ServerRequirements.ProblemOf(server),
+            null => ServerRequirements.ProblemOf(server) ?? (fleet.GetsReserves ? ServerRequirements.TakenReserve(server) : null),
             var node when node.Cluster != fleet.Identity?.Cluster =>
                 $"{server.Host} is already the node {node.Name} of the fleet {node.Cluster} for {node.Domain}, whose CA is not in "
                     + $"{fleet.Directory}. To extend that fleet, name its directory with --out, or add --recovery-file. "

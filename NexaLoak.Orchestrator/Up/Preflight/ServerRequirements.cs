@@ -1,5 +1,6 @@
 using System.Globalization;
 using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Features.Vpn.Presets;
 
 namespace NexaLoak.Orchestrator.Up.Preflight;
 
@@ -19,6 +20,13 @@ internal static class ServerRequirements
 
     /// <summary>The first problem of a server that is no node yet; <c>null</c> for none.</summary>
     public static string? ProblemOf(ServerFacts server) => Platform(server) ?? Occupant(server) ?? Disk(server) ?? DeniedPort(server);
+
+    /// <summary>The problem if another program has the port of the preset's reserves; otherwise <c>null</c>.</summary>
+    public static string? TakenReserve(ServerFacts server) =>
+        (server.ListenerOn(PresetReserves.Port) ?? server.ListenerOn(PresetReserves.Port, isUdp: true)) is { } process
+            ? $"Port {PresetReserves.Port} on {server.Host} is in use by {(process.Length > 0 ? process : "another program")}, and the "
+                + "preset reality needs it for its reserves. Stop it or move it to another port, or add '--preset tls'."
+            : null;
 
     /// <summary>The problem of the server whose clock is furthest off; <c>null</c> for none.</summary>
     public static string? ClockProblemOf(IReadOnlyList<ServerFacts> servers)

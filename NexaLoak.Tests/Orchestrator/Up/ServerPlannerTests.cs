@@ -115,6 +115,15 @@ public sealed class ServerPlannerTests
     public void An_unfit_server_is_refused_with_the_cause(string facts, string cause) =>
         Assert.That(Refusal(NoFleet, Empty(1), Empty(2, facts)), Does.Contain(cause).And.Contain("h2"));
 
+    [Test]
+    public void The_port_of_the_reserves_must_be_free_only_if_the_fleet_gets_them([Values("listener", "udp-listener")] string kind)
+    {
+        ServerFacts server = Empty(1, $"{kind} 2087 cpsrvd");
+
+        Assert.That(Refusal(NoFleet with { GetsReserves = true }, server), Does.StartWith("Port 2087 on h1 is in use by cpsrvd"));
+        Assert.That(Plan(NoFleet, server), Is.EqualTo("n1 founds"));
+    }
+
     [TestCase("os-version 13")]
     [TestCase("os-version")]
     [TestCase("os ubuntu\nos-version 24.04")]
