@@ -14,9 +14,9 @@ internal static class SubscriptionCheck
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
-    /// <summary>Why the subscription can't be used, and what to do; <c>null</c> if it has links.</summary>
+    /// <summary>The subscription's links; or why it can't be used, and what to do.</summary>
     /// <remarks>It does not resolve the domain: a resolver would cache that the new name does not exist yet.</remarks>
-    public static async Task<string?> ProblemOfAsync(
+    public static async Task<(string[] Links, string? Problem)> FetchAsync(
         Uri subscription,
         IPAddress server,
         string networkRemedy,
@@ -34,23 +34,24 @@ internal static class SubscriptionCheck
         using var http = new HttpClient(handler) { Timeout = Timeout, MaxResponseContentBufferSize = MaxBytes };
         try
         {
-            return HasLinks(await http.GetByteArrayAsync(subscription, cancellationToken))
-                ? null
-                : $"the answer has no links. {networkRemedy}";
+            string[] links = LinksIn(await http.GetByteArrayAsync(subscription, cancellationToken));
+            return (links, links.Length > 0 ? null : $"the answer has no links. {networkRemedy}");
         }
         catch (HttpRequestException error)
         {
             Exception cause = error.GetBaseException();
-            return $"{cause.Message.TrimEnd('.')}. {(cause is AuthenticationException ? CertificateRemedy : networkRemedy)}";
+            return ([], $"{cause.Message.TrimEnd('.')}. {(cause is AuthenticationException ? CertificateRemedy : networkRemedy)}");
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            return $"no answer within {Timeout.TotalSeconds:0} s. {networkRemedy}";
+            return ([], $"no answer within {Timeout.TotalSeconds:0} s. {networkRemedy}");
         }
     }
 
-    /// <summary>Whether an answer is a list of links in Base64, and not the decoy site.</summary>
-    public static bool HasLinks(byte[] body) =>
-        Base64.IsValid(body)
-        && Encoding.UTF8.GetString(Convert.FromBase64String(Encoding.ASCII.GetString(body))).Contains("://", StringComparison.Ordinal);
+    /// <summary>The links of an answer in Base64. The decoy site has none.</summary>
+    public static string[] LinksIn(byte[] body)
+    {
+        string text = Base64.IsValid(body) ? Encoding.UTF8.GetString(Convert.FromBase64String(Encoding.ASCII.GetString(body))) : "";
+        return [.. text.Split('\n').Where(line => line.Contains("://", StringComparison.Ordinal))];
+    }
 }

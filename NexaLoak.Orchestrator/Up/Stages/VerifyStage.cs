@@ -84,9 +84,9 @@ internal sealed class VerifyStage(UpPlan plan, ServerConnection voter, UpProgres
         if (isFetched)
         {
             string remedy = $"{FirewallRemedy} Check that this machine's network does not block the server.";
-            string? problem = await Polling.UntilAsync(
-                () => SubscriptionCheck.ProblemOfAsync(subscription!, IPAddress.Parse(server.Address), remedy, cancellationToken),
-                problem => problem is null,
+            (string[] links, string? problem) = await Polling.UntilAsync(
+                () => SubscriptionCheck.FetchAsync(subscription!, IPAddress.Parse(server.Address), remedy, cancellationToken),
+                answer => answer.Problem is null,
                 SettlingTimeout,
                 cancellationToken
             );
@@ -94,6 +94,14 @@ internal sealed class VerifyStage(UpPlan plan, ServerConnection voter, UpProgres
             {
                 throw new OperatorException(
                     $"This machine can't fetch the subscription from {server.Id} at {server.Address}:{subscription!.Port}: {problem}"
+                );
+            }
+
+            if (await ReserveCheck.ClosedPortsAsync(links, server.Address, cancellationToken) is [_, ..] closed)
+            {
+                progress.Detail(
+                    $"This machine can't reach the reserves of {server.Id} on {string.Join(" and ", closed)}. Users need them during a "
+                        + "block. Open them in the provider's firewall, and run this command again to test them."
                 );
             }
         }

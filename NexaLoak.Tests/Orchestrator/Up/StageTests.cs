@@ -76,7 +76,7 @@ public sealed class StageTests
     [TestCase("<a href=\"https://example.com\">", false)]
     [TestCase("", false)]
     public void Only_links_count_as_a_subscription(string body, bool hasLinks) =>
-        Assert.That(SubscriptionCheck.HasLinks(Encoding.UTF8.GetBytes(body)), Is.EqualTo(hasLinks));
+        Assert.That(SubscriptionCheck.LinksIn(Encoding.UTF8.GetBytes(body)), hasLinks ? Is.EqualTo(["vless://a"]) : Is.Empty);
 
     [Test]
     public async Task An_untrusted_certificate_is_not_blamed_on_the_firewall()
@@ -101,8 +101,11 @@ public sealed class StageTests
         );
         Assert.That(problem, Does.Contain("trusts the authority").And.Not.Contain("firewall"));
 
-        Task<string?> ProblemAsync() =>
-            SubscriptionCheck.ProblemOfAsync(new($"https://vpn.example.com:{server.Port}/"), server.Address, "Open the firewall.", default);
+        async Task<string?> ProblemAsync()
+        {
+            var url = new Uri($"https://vpn.example.com:{server.Port}/");
+            return (await SubscriptionCheck.FetchAsync(url, server.Address, "Open the firewall.", default)).Problem;
+        }
     }
 
     [Test]
