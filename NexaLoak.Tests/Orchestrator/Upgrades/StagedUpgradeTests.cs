@@ -103,6 +103,20 @@ public sealed class StagedUpgradeTests : IDisposable
     }
 
     [Test]
+    public void The_trial_of_an_entry_server_waits_for_the_check_of_its_proxy()
+    {
+        Begin(2);
+        Send(new Command { SetVoters = new SetVoters { RaftIds = { 1 } } });
+        Send(new Command { SetEntry = new SetEntry { Name = "n2", IsEntry = true } });
+        Send(new Command { ReportChecks = new ReportChecks { Results = { new CheckResult("", "edge proxy").ToRecord() } } }, 2);
+        Run(PackageTrial.Steady);
+        Break(2, Fault.Down);
+        Run(Ample);
+
+        Assert.That(RolledBack, Is.EqualTo([2]).And.EqualTo(_installed));
+    }
+
+    [Test]
     public void A_server_without_a_quorum_rolls_back_although_the_state_calls_it_healthy()
     {
         Begin(2);

@@ -77,7 +77,8 @@ internal sealed partial class PackageTrial(
         // An operator who starts the upgrade again does not excuse an outage that the first attempt has caused.
         long turn = rollout.Id == id ? rollout.TurnUnixMs : Rollout.StartOf(id);
         (TurnResult result, string symptom) = StagedChange.Judge(fleet, self, turn, Time.GetUtcNow().ToUnixTimeMilliseconds());
-        TimeSpan steady = fleet.ChecksOf(self.Name).Results.Any(check => check.IsRequest) ? Steady : SteadyWithoutChecks;
+        bool isChecked = fleet.Server(self).Role == ServerRole.Entry || fleet.ChecksOf(self.Name).Results.Any(check => check.IsRequest);
+        TimeSpan steady = isChecked ? Steady : SteadyWithoutChecks;
         if (result is TurnResult.Waiting or TurnResult.Failed)
         {
             OnFailing(self.Name, symptom);
