@@ -36,7 +36,7 @@ internal sealed class PortResults(PlannedServer server, string output)
             closed.Length > 0 ? $"open {ports} before you add servers"
             : !IsOpen($"{server.Address}/{FleetPorts.Vpn}") ? "the ports could not be tested"
             : isAlone && server is { Facts.IsLocal: true, HasAddress: true } ? "its own firewall passes the ports"
-            : "the ports are open";
+            : "the required ports are open";
         string target = $"{server.Ipv6}/{FleetPorts.Vpn}";
         return server.Ipv6 is null ? (server, ipv4)
             : IsClosed(target) ? (server with { Ipv6 = null }, $"{ipv4}; {server.Ipv6} is left out, because connections to it fail")

@@ -19,7 +19,7 @@ public sealed class PortCheckTests
             Throws.TypeOf<OperatorException>().With.Message.Contains(ports).And.Message.Contains("iptables")
         );
 
-    [TestCase("+443 -7400 +7401 +7400", false, "the ports are open")]
+    [TestCase("+443 -7400 +7401 +7400", false, "the required ports are open")]
     [TestCase("+443 -7400 +7401", true, "open TCP port 7400 before you add servers")]
     [TestCase("", true, "the ports could not be tested")]
     public void A_port_must_be_open_only_to_those_who_need_it(string results, bool isAlone, string report) =>

@@ -8,6 +8,7 @@ using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Features.Vpn.Presets;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Tests.Orchestrator.Users;
+using NexaLoak.Tests.Orchestrator.Vpn.Paths;
 using NUnit.Framework;
 
 namespace NexaLoak.Tests.Orchestrator.Vpn.Impact;
@@ -60,6 +61,25 @@ internal sealed class ImpactCalculatorTests
     [TestCase("\"site\": { \"port\": 2053 }", "", "2 lose URL", "no longer serves subscriptions")]
     public void A_changed_setting_is_counted_and_named(string old, string next, string counts, string reason) =>
         Expect(Setup, Edited(Setup, old, next), counts, reason);
+
+    [Test]
+    public void A_new_primary_name_affects_no_link_of_the_default_preset()
+    {
+        AccessSetup before = Setup with { Template = PathFleet.Preset };
+
+        Assert.That(ImpactCalculator.Compare(before, before with { Names = ["new.test", "vpn.test"] }, Now), Is.Null);
+    }
+
+    [TestCase("hysteria2", "2087", "2083", ExpectedResult = "hysteria2")]
+    [TestCase("reserve", "\"www.", "\"web.", ExpectedResult = "reserve")]
+    [TestCase("hysteria2", "\"www.", "\"web.", ExpectedResult = "")]
+    [TestCase("hysteria2", "\"hysteria2\"", "\"renamed\"", ExpectedResult = "")]
+    public string A_change_that_breaks_the_links_of_a_needed_reserve_is_found(string needed, string old, string next)
+    {
+        AccessSetup before = Setup with { Template = PathFleet.Preset, NeededReserves = [needed] };
+
+        return string.Join(' ', ImpactCalculator.LostReserves(before, Edited(before, old, next)));
+    }
 
     [TestCase("pass w&rd", "another", "obfuscation")]
     [TestCase(HysteriaInbound.Salamander, "", "obfuscation")]

@@ -61,6 +61,17 @@ internal sealed class PathReviewTests
         return PathReview.BlockedPath(fleet, PathFleet.LinksOf(fleet))?.Headline;
     }
 
+    [TestCase(2u, ExpectedResult = "A censor appears to block port 443")]
+    [TestCase(9u, ExpectedResult = "A censor appears to block port 443 or the name vpn.test or all TCP traffic")]
+    public string? A_rule_that_many_users_pass_is_not_suspected(uint overUdp)
+    {
+        ReserveUse[] reserves = [new() { Inbound = "tls-reserve", Users = 1 }, new() { Inbound = "hysteria2", Users = overUdp }];
+        var use = new ReportPathUse { Users = overUdp + 1, Reserves = { reserves } };
+        FleetData fleet = With(PathFleet.Of(servers: 1), "n1", ServerPaths.None.WithUse(use));
+
+        return PathReview.BlockedPath(fleet, PathFleet.LinksOf(fleet))?.Headline;
+    }
+
     private static string[] Notes(FleetData fleet) => [.. PathReview.Notes(fleet, PathFleet.LinksOf(fleet))];
 
     private static FleetData With(FleetData fleet, string server, ServerPaths paths) =>

@@ -20,6 +20,9 @@ internal sealed record AccessSetup(string Template, IReadOnlyList<string> Names,
     /// <summary>Whether the fleet has an admin URL.</summary>
     public bool HasAdminUrl { get; init; }
 
+    /// <summary>The tags of the reserves that users have moved to, because the other inbounds appear to be blocked.</summary>
+    public IReadOnlyList<string> NeededReserves { get; init; } = [];
+
     /// <summary>Whether any server has an IPv6 address that users are given.</summary>
     public bool HasIpv6 { get; init; }
 

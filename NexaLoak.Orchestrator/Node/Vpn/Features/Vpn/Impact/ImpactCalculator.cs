@@ -31,6 +31,19 @@ internal sealed class ImpactCalculator(AccessSetup before, AccessOffer held, Acc
             ? new ImpactCalculator(before, held, after, offered, nowUnixMs).Count()
             : null;
 
+    /// <summary>The <see cref="AccessSetup.NeededReserves"/> whose links stop working. Their users could not even update.</summary>
+    public static string[] LostReserves(AccessSetup before, AccessSetup after) =>
+        before.NeededReserves.Count > 0 && AccessOffer.Of(before) is { } held && AccessOffer.Of(after) is { } offered
+            ?
+            [
+                .. held
+                    .Inbounds.Select(links => links[0])
+                    .Where(link => link.Server is not null && before.NeededReserves.Contains(link.Inbound))
+                    .Where(link => offered.Inbounds.All(links => links[0].WhyRejected(link.Server!, after.Names) is not null))
+                    .Select(link => link.Inbound),
+            ]
+            : [];
+
     private AccessImpact? Count()
     {
         int[] counts = new int[(int)Outcome.LosesAccess + 1];

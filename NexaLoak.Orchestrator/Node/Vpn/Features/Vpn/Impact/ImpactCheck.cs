@@ -5,6 +5,7 @@ using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Fleet.Vpn;
+using NexaLoak.Orchestrator.Fleet.Vpn.Paths;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Impact;
@@ -39,12 +40,26 @@ internal sealed class ImpactCheck(
         );
 
     /// <summary>The impact of a change; <c>null</c> if nobody is affected.</summary>
-    /// <exception cref="OperatorException">It is not forced, and locks out all users (unless in a dry run) or the dashboard.</exception>
+    /// <exception cref="OperatorException">
+    /// It is not forced, and locks out all users (unless in a dry run), the dashboard, or the users who depend on a reserve.
+    /// </exception>
     public AccessImpact? Require(AccessSetup before, AccessSetup after, bool? force)
     {
         if (force is not true && before.HasAdminUrl && before.Template != after.Template)
         {
             RequireAdminPort(before.Template, after.Template);
+        }
+
+        if (force is not true && ImpactCalculator.LostReserves(before, after) is [_, ..] lost)
+        {
+            throw new OperatorException(
+                Message.Of(
+                    "needed_reserve_lost",
+                    $"Nothing was changed, because users depend on a reserve whose links would stop working: "
+                        + $"{Message.List(lost):inbounds}. During the block, they could not update their subscriptions. "
+                        + $"Keep these links, or add --force."
+                )
+            );
         }
 
         AccessImpact? impact = Compare(before, after);
@@ -122,6 +137,7 @@ internal sealed class ImpactCheck(
         )
         {
             ChangedUnixMs = Math.Max(document.SetUnixMs, fleet.Secrets.Secrets.GetValueOrDefault(keyName)?.SetUnixMs ?? 0),
+            NeededReserves = [.. ReserveDemand.In(fleet).Users.Keys],
             HasIpv6 = !fleet.Ipv6.IsEmpty,
             HasAdminUrl = fleet.Names.Admin.Length > 0,
             Address = configurator.AddressIn(fleet),

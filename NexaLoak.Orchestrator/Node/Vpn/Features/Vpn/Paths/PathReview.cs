@@ -10,9 +10,6 @@ namespace NexaLoak.Orchestrator.Features.Vpn.Paths;
 /// <summary>Tells the operator what a censor could block, and seems to block: pure functions.</summary>
 internal static class PathReview
 {
-    // A few users choose a reserve themselves.
-    private const int MinMovedUsers = 3;
-
     /// <summary>The warning for a config that one rule would stop; <c>null</c> if there is no such rule.</summary>
     public static string? SharedRules(IEnumerable<OfferedLink> links, IReadOnlyList<string> names) =>
         BlockRule.SharedBy(links.Select(link => link.Server!), names) is { Length: > 0 } rules
@@ -31,7 +28,7 @@ internal static class PathReview
         foreach (IGrouping<string, string> same in closed)
         {
             yield return $"A firewall closes {same.Key} of {Words.List([.. same])}, so subscriptions omit those reserves. "
-                + "Open the ports, also at the hosting company.";
+                + "To offer them, open the ports, also at the hosting company.";
         }
 
         if (SharedRules(links.Where(link => servers.Any(node => !IsClosed(node, link))), NamesOf(fleet)) is { } shared)
@@ -57,18 +54,17 @@ internal static class PathReview
     /// <summary>The finding if at least half of the active users are on reserves; otherwise <c>null</c>.</summary>
     public static Verdict? BlockedPath(FleetData fleet, OfferedLink[] links)
     {
-        ServerPaths[] counts = [.. fleet.Nodes.Values.Where(node => !fleet.Server(node).IsLost).Select(node => fleet.PathsOf(node.Name))];
+        var demand = ReserveDemand.In(fleet);
         OfferedLink[] used = [.. links.Where(link => link.Server!.IsReserve && UsersOf(link) > 0)];
-        (long moved, long active) = (used.Sum(UsersOf), counts.Sum(server => (long)server.Users));
-        if (moved < MinMovedUsers || 2 * moved < active)
+        (long moved, long active) = (used.Sum(UsersOf), demand.Active);
+        if (moved == 0)
         {
             return null;
         }
 
-        // Different networks may block different things, so the reserve with the most users decides.
-        ClientServer refuge = used.MaxBy(UsersOf)!.Server!;
+        // Different networks may block different things, so a rule is cleared only if a quarter of these users get past it.
         IEnumerable<ClientServer> ordinary = links.Select(link => link.Server!).Where(entry => !entry.IsReserve);
-        BlockRule[] suspects = [.. BlockRule.SharedBy(ordinary, NamesOf(fleet)).Except(BlockRule.Against(refuge, NamesOf(fleet)))];
+        BlockRule[] suspects = [.. BlockRule.SharedBy(ordinary, NamesOf(fleet)).Where(rule => 4 * UsersPassing(rule) < moved)];
         Message reserves = Message.List([.. used.Select(link => link.Inbound)]);
         return new Verdict(
             VerdictLevel.NeedsYou,
@@ -80,14 +76,26 @@ internal static class PathReview
                 "users_on_reserves",
                 $"{moved:count} of {active:total} active users connect through the reserve: {reserves:inbounds}."
             ),
-            Message.Of(
-                "add_path",
-                $"Prepare for the next block: add a standby name with 'nexaloak dns add', or another inbound. "
-                    + $"If users choose the reserve themselves, remove its \"reserve\" setting."
-            )
+            Message.Join(" ", Remedies(suspects))
         );
 
-        long UsersOf(OfferedLink link) => counts.Sum(server => (long)server.ReserveUsers.GetValueOrDefault(link.Inbound));
+        long UsersPassing(BlockRule rule) => used.Where(link => BlockRule.Against(link.Server!, NamesOf(fleet)).Contains(rule)).Sum(UsersOf);
+
+        long UsersOf(OfferedLink link) => demand.Users.GetValueOrDefault(link.Inbound);
+    }
+
+    private static IEnumerable<Message> Remedies(BlockRule[] suspects)
+    {
+        if (suspects.Any(rule => rule.Name.Length > 0))
+        {
+            yield return Message.Of("add_standby_name", $"Add a standby name with 'nexaloak dns add'.");
+        }
+
+        yield return Message.Of(
+            "send_reserve_link",
+            $"If a new user cannot open the subscription URL, first send that reserve's link from 'nexaloak users show NAME'. "
+                + $"If users choose the reserve themselves, remove its \"reserve\" setting."
+        );
     }
 
     private static string[] NamesOf(FleetData fleet) => [.. fleet.Vpn.Names.Except(fleet.Names.Retired)];

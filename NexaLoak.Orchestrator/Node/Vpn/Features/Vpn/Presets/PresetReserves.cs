@@ -59,11 +59,11 @@ internal static class PresetReserves
             // The fleet's site completes a handshake for any name. A third party may not.
             reality["serverNames"] = new JsonArray(NameFrom(seed));
 
-            // As on the VPN port, ordinary TLS serves the apps that REALITY refuses.
+            // As on the VPN port, ordinary TLS serves the apps that REALITY refuses. They try it before the costlier Hysteria2.
             JsonNode tls = inbounds.Single(inbound => $"{inbound!["listen"]}" == $"{reality["target"]}")!.DeepClone();
             (tls["tag"], tls["listen"], reality["target"]) = ("tls-reserve", TlsSocket, TlsSocket);
             tls["nexaloak"] = new JsonObject { ["reserve"] = true };
-            inbounds.Add(tls);
+            inbounds.Insert(inbounds.Count - 1, tls);
         }
     }
 
