@@ -47,6 +47,24 @@ public sealed class BadUpgradeTests
     }
 
     [Nightly]
+    [Test]
+    public async Task A_server_still_starts_at_boot_after_a_package_has_disabled_its_units()
+    {
+        await using World world = await World.StartAsync();
+        Server n1 = await world.ServerAsync("n1");
+        await n1.InstallAsync("v2ray");
+        using VpnClient client = await SingleVoter.SetUpAsync(world);
+        const string Edit = "sed -i 's/helper enable/helper disable/' repack/DEBIAN/postinst";
+
+        await n1.RunAsync($"nexaloak upgrade {await n1.RepackAsync(Bad, edit: Edit)}");
+        await n1.WaitForUpgradeAsync(servers: 1);
+        await n1.RebootAsync();
+
+        await n1.RunAsync("systemctl is-enabled nexaloak-upgrade.path");
+        Assert.That(await client.LoadPageAsync(), Is.EqualTo(n1.Address));
+    }
+
+    [Nightly]
     [TestCase("tcp dport 443", "its VPN service is down")]
     [TestCase("tcp dport != 22", "it has no contact with the fleet")]
     public async Task The_first_of_three_servers_rolls_back_and_no_other_installs_it(string closed, string symptom)
