@@ -248,8 +248,8 @@ internal sealed class StatusReader(
     {
         RaftHealth health = RaftHealth.Evaluate(status with { SinceLeaderContact = TimeSpan.Zero, Leader = status.Id, Peers = [] });
 
-        // Without a leader nothing is committed, which is no fault of this node's disk.
-        bool onlyWaits = health.State == RaftHealthState.Degraded && status is { Leader.IsNone: true, SnapshotFailures: 0 }
+        // Until the node has reached a leader nothing is committed, which is no fault of this node's disk.
+        bool onlyWaits = health.State == RaftHealthState.Degraded && (status.Leader.IsNone || !status.IsReady) && status.SnapshotFailures == 0
             && status is { IsStorageStalled: false, IsStateMachineStalled: false, IsStateDisputed: false, IdentityConflict: null }
             && status.AppliedIndex >= status.CommitIndex;
         return Joined(onlyWaits ? null : health.Reason, disk.Trouble, DnsTrouble());

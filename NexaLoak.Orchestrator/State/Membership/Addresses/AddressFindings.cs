@@ -9,6 +9,7 @@ namespace NexaLoak.Orchestrator.Fleet.Membership.Addresses;
 internal static class AddressFindings
 {
     private const long VerificationMs = 45_000;
+    private const long ReconnectionMs = 15_000;
 
     // What a change of address looks like if the server cannot detect or report it.
     private static readonly string?[] Symptoms =
@@ -33,6 +34,26 @@ internal static class AddressFindings
             VerificationMs,
             RemedyFor(fleet, node, request.Address)
         ).At(nowUnixMs);
+
+    /// <summary>The finding of a member that hears its leader but does not catch up, while nothing answers at that address.</summary>
+    public static Verdict? UnreachedLeader(FleetData fleet, NodeView view) =>
+        view.Leader is { } name
+        && name != view.Name
+        && fleet.Nodes.TryGetValue(name, out FleetNode? leader)
+        && view.Sightings.GetValueOrDefault(name) is { State: ServiceState.Down }
+        && view.NowUnixMs - view.StartOf(ObservedWaits.CatchingUp) >= ReconnectionMs
+            ? new Verdict(
+                VerdictLevel.NeedsYou,
+                Message.Of("leader_unreached", $"The leader {name:server} is running, but does not answer at {leader.Address:address}"),
+                view.StartOf(ObservedWaits.CatchingUp),
+                Message.Of("serves_outdated", $"{view.Name:server} keeps serving, but its status and its subscriptions are out of date."),
+                Message.Of(
+                    "locate_leader",
+                    $"If {name:server} has a new IP address, run 'nexaloak address set {name:server}=ADDRESS'. "
+                        + $"Otherwise check its firewall, and run 'nexaloak doctor' there."
+                )
+            )
+            : null;
 
     /// <summary>What to do about an address that the leader does not accept.</summary>
     public static Message RemedyFor(FleetData fleet, FleetNode node, string address) =>

@@ -26,7 +26,7 @@ internal static class Findings
         ImmutableArray<ServerSummary> others = servers.RemoveAll(server => interrupted.Contains(server.Name));
         IEnumerable<Verdict> found = view.IsFresh
             ? [.. ServerFindings.Of(fleet, view, others), .. Beside(fleet, view, servers)]
-            : [TakeoverFindings.Of(fleet, view) ?? WithoutLeader(view)];
+            : [TakeoverFindings.Of(fleet, view) ?? AddressFindings.UnreachedLeader(fleet, view) ?? WithoutLeader(view)];
 
         // Unreadable secrets cause most other findings, whose own remedies would not help. Suspended DNS is only ever an effect.
         return

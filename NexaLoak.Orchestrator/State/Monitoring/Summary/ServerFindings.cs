@@ -105,7 +105,8 @@ internal static class ServerFindings
             ? remedies
             : remedies.Append(Message.Of("restart_vpn",
                 $"Restart the VPN service of {Names(failed):servers}. If it keeps failing after an upgrade, run 'nexaloak upgrade' "
-                + $"with the previous package, or with a corrected one once new features are active.")));
+                + $"with the previous package, or with a corrected one once new features are active. "
+                + $"If the service runs, check that no firewall closes its port.")));
     }
 
     private static Verdict Silent(FleetData fleet, List<ServerSummary> servers)

@@ -116,6 +116,10 @@ internal sealed class FleetSummaryTests
                 "last known status: healthy since 17:46:40 UTC"),
             new("election", well, Alone with { LeaderHeardUnixMs = Now - 2_000 }, VerdictLevel.Handled,
                 "No leader at the moment", "n3", ServerState.Unknown, "last known status: healthy since 17:46:40 UTC"),
+            new("leader has moved", well,
+                Alone with { Leader = "n2", WaitStarts = Alone.WaitStarts.Add(ObservedWaits.CatchingUp, Now - 15_000) },
+                VerdictLevel.NeedsYou, $"The leader n2 is running, but does not answer at {well.Nodes["n2"].Address}", "n1",
+                ServerState.Healthy, "according to its own probe"),
             new("catching up", well, Alone with { Leader = "n2" }, VerdictLevel.Handled,
                 "n1 is catching up with the fleet", "n3", ServerState.Unknown, "last known status: healthy since 17:46:40 UTC"),
         ];

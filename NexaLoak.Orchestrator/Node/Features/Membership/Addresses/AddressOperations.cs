@@ -57,7 +57,8 @@ internal static class AddressOperations
         {
             await (needsRequest ? RequestAsync(servers) : Task.CompletedTask);
         }
-        catch (OperatorException error) when (error.Error == ApiError.NoLeader && unassigned.Length > 0)
+        catch (OperatorException error)
+            when (unassigned.Length > 0 && (error.Error == ApiError.NoLeader || IsLeaderAmong(unassigned, error)))
         {
             throw NotVerified(fleet, unassigned);
         }
@@ -68,6 +69,11 @@ internal static class AddressOperations
             await (needsRequest ? RequestAsync(failed.Select(server => new ServerAddress { Name = server.Name })) : Task.CompletedTask);
             throw NotVerified(fleet, failed);
         }
+
+        // A leader that has moved is still heard, but gets no request.
+        bool IsLeaderAmong(ServerAddress[] lost, OperatorException error) =>
+            error.Error == ApiError.OutcomeUnknown
+            && lost.Any(server => fleet.Nodes[server.Name].RaftId == context.Get<IRaft>().Status.Leader.Value);
 
         ServerAddress[] Remaining(FleetData now) =>
             [.. servers.Where(server => now.Nodes.GetValueOrDefault(server.Name)?.Address != server.Address)];
