@@ -22,8 +22,9 @@ internal sealed class FleetSetUp(UpPlan plan, FleetConnections connections, UpPr
         {
             await new InstallStage(plan, connections, progress).RunAsync(cancellationToken);
             plan = await new PortCheck(connections, progress).RunAsync(plan, hasUfw: true, cancellationToken);
-            (ServerConnection voter, NodeStatus status) = await new ClusterStage(plan, connections, progress).RunAsync(cancellationToken);
-            await SaveProfileAsync(plan.Servers.Where(server => !server.IsNew || server.Founds), status, cancellationToken);
+            var cluster = new ClusterStage(plan, connections, progress, SaveMembersAsync);
+            (ServerConnection voter, NodeStatus status) = await cluster.RunAsync(cancellationToken);
+            await SaveMembersAsync(status);
             await new CertificateStage(plan, voter, progress).RunAsync(cancellationToken);
             await new VpnStage(plan, connections, voter, progress).RunAsync(status, cancellationToken);
             await new JoinStage(plan, connections, voter, progress).RunAsync(cancellationToken);
@@ -47,6 +48,9 @@ internal sealed class FleetSetUp(UpPlan plan, FleetConnections connections, UpPr
         {
             throw new OperatorException($"{error.Message} To continue, run the command again.", error);
         }
+
+        Task SaveMembersAsync(NodeStatus status) =>
+            SaveProfileAsync(plan.Servers.Where(server => !server.IsNew || server.Founds), status, cancellationToken);
     }
 
     private async Task<FleetProfile> SaveProfileAsync(

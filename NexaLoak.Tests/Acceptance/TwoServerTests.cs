@@ -5,6 +5,7 @@ namespace NexaLoak.Tests.Acceptance;
 /// <summary>A fleet of two loses each of its servers in turn.</summary>
 [Acceptance]
 [Nightly]
+[Parallelizable(ParallelScope.All)]
 public sealed class TwoServerTests
 {
     [Test]
@@ -42,5 +43,32 @@ public sealed class TwoServerTests
 
         Assert.That(await fleet.GrowAsync(), Does.Contain("Voters: n1, n2, n3."));
         await fleet.AssertServesAsync(fleet.Servers);
+    }
+
+    [Test]
+    public async Task The_advice_on_the_workstation_repairs_a_voter_behind_NAT_and_a_standby_that_moved_without_its_voter()
+    {
+        Prerequisites.Program("/usr/sbin/nft");
+        await using World world = await World.StartAsync();
+        SmallFleet fleet = await SmallFleet.CreateAsync(world);
+        await fleet.GrowAsync();
+        (Server workstation, Server n1, Server n2) = (fleet.Workstation, fleet.Servers[0], fleet.Servers[1]);
+
+        await n1.MoveAsync(fleet.NextAddress(), "10.0.0.5");
+        await n1.BootAsync();
+        await workstation.WaitForStatusAsync("nexaloak address set n1=ADDRESS");
+        Assert.That((await workstation.TryAsync("nexaloak status")).AllText, Does.Not.Contain("reports an error"));
+        ProgramResult mistyped = await workstation.TryAsync($"nexaloak address set n1={fleet.NextAddress()}");
+        Assert.That(mistyped.ErrorText, Does.Contain("n1 could not be verified"));
+        await workstation.RunAsync($"nexaloak address set n1={n1.Address}");
+        await fleet.AssertServesAsync(n1, n2);
+
+        await n1.CutPowerAsync();
+        await n2.MoveAsync(fleet.NextAddress());
+        await n2.BootAsync();
+        ProgramResult up = await workstation.TryAsync($"nexaloak up root@{n2.Address} --domain {World.Domain}");
+        Assert.That(up.ErrorText, Does.Contain("nexaloak takeover"));
+        await workstation.RunAsync("nexaloak takeover");
+        await fleet.AssertServesAsync(n2);
     }
 }

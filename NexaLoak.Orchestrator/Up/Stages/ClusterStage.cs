@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Recovery;
 using NexaLoak.Orchestrator.Remote;
@@ -7,7 +8,7 @@ using NexaLoak.Orchestrator.Up.Preflight;
 namespace NexaLoak.Orchestrator.Up.Stages;
 
 /// <summary>Founds the fleet or starts its stopped nodes, and finds the voter that takes the later stages' commands.</summary>
-internal sealed class ClusterStage(UpPlan plan, FleetConnections connections, UpProgress progress)
+internal sealed class ClusterStage(UpPlan plan, FleetConnections connections, UpProgress progress, Func<NodeStatus, Task> saveProfile)
 {
     private static readonly TimeSpan ElectionTimeout = TimeSpan.FromMinutes(1);
 
@@ -82,6 +83,9 @@ internal sealed class ClusterStage(UpPlan plan, FleetConnections connections, Up
     private async Task MoveAsync(CancellationToken cancellationToken)
     {
         (ServerConnection voter, NodeStatus status) = await WaitForVoterAsync(status => status.Nodes.Count > 0, cancellationToken);
+
+        // If the fleet stays without a leader, the operator's next command must still find these servers.
+        await saveProfile(status);
         string[] moves =
         [
             .. from server in plan.Servers
@@ -93,7 +97,14 @@ internal sealed class ClusterStage(UpPlan plan, FleetConnections connections, Up
         if (moves.Length > 0)
         {
             progress.Detail($"setting new addresses: {string.Join(", ", moves)}");
-            await voter.ChangeAsync("set the addresses", ["address", "set", .. moves], cancellationToken);
+            try
+            {
+                await voter.ChangeAsync("set the addresses", ["address", "set", .. moves], cancellationToken);
+            }
+            catch (OperatorException error) when (status.Verdict is { Code: FindingCodes.VoterLost })
+            {
+                throw new OperatorException($"{error.Message} If the voter stays down, first run 'nexaloak takeover'.", error);
+            }
 
             // A node restarts at its new address.
             await WaitForVoterAsync(
