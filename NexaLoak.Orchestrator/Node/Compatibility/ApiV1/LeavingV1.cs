@@ -37,6 +37,7 @@ internal static class LeavingV1
                     server.Seized
                         ? $"{server.Name} is locked out. 'nexaloak status' lists the secrets that it had access to: rotate them."
                         : $"{server.Name} is removed from DNS now, and from the fleet {At(server)}. After that, every server rejects it."
+                            + " On a machine that you keep, 'apt purge nexaloak' then deletes its keys and data."
                             + LastServerWarning(server)
                             + RecoveryFileWarning(server, context)
             )

@@ -83,7 +83,7 @@ internal sealed partial class TakeoverWatch(
         lifetime.StopApplication();
     }
 
-    [LoggerMessage(LogLevel.Warning, "{Voter} has continued without this server, which drops its copy of the state and rejoins.")]
+    [LoggerMessage(LogLevel.Warning, "{Voter} has continued without this server, which stops using its own state and asks to rejoin.")]
     private partial void LogFollows(string voter);
 
     [LoggerMessage(LogLevel.Warning, "DNS shows that {Voter} has taken over. This server keeps serving, and makes no changes.")]
