@@ -27,7 +27,7 @@ public sealed class XrayFleetTests
         await RollOutAsync("nexaloak vpn preset reality");
         await FirstFleet.AssertServesAsync(world, subscription, FirstFleet.Servers);
         Uri[] links = LinksIn(await _n1.RunAsync("nexaloak users add bob"));
-        Assert.That(links.Select(link => link.Query), Has.Exactly(3).Contains("flow=xtls-rprx-vision").And.One.Contains("type=xhttp"));
+        Assert.That(links.Select(link => link.Query), Has.Exactly(4).Contains("flow=xtls-rprx-vision").And.One.Contains("type=xhttp"));
 
         Server n2 = await world.ServerAsync("n2");
         await n2.WaitAsync("nexaloak users show bob");
