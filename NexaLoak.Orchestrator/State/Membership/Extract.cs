@@ -6,6 +6,7 @@ using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Mesh;
 using NexaLoak.Orchestrator.Fleet.Mesh.Guests;
 using NexaLoak.Orchestrator.Fleet.Provisioning;
+using NexaLoak.Orchestrator.Fleet.Relays;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Membership;
@@ -57,7 +58,7 @@ internal static class Extract
             Devices = fleet.Devices.OnlyRefused,
             Traffic = fleet.Traffic.OnlyMark(name),
             Engine = fleet.Engine.For(name),
-            Relays = fleet.Relays.Of(name),
+            Relays = RelayWatch.ToExitNode(fleet, name),
             Bans = PageAccess(fleet.Bans) with { Bans = own.Bans.Bans, Spares = own.Bans.Spares },
             Mesh = FleetMesh.Extract(fleet, self.RaftId),
             Guests = FleetGuests.Extract(fleet.Guests, self.RaftId),

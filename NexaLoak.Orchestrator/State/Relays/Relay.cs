@@ -43,6 +43,9 @@ internal sealed record Relay
     /// <summary>Since when it is so, in milliseconds since 1970-01-01 UTC.</summary>
     public required long SinceUnixMs { get; init; }
 
+    /// <summary>Whether the exit node must test it. Only that node's part of the state says so: it does not know who votes.</summary>
+    public bool IsTestedByExit { get; init; }
+
     /// <summary>All ports that it has on the entry.</summary>
     public IEnumerable<int> EntryPorts => Ports.Select(port => port.Public).Concat(JoinPort == 0 ? [] : [JoinPort]);
 
@@ -64,6 +67,7 @@ internal sealed record Relay
         State = State,
         Trouble = Trouble,
         SinceUnixMs = SinceUnixMs,
+        IsTestedByExit = IsTestedByExit,
     };
 
     /// <summary>What <see cref="ToRecord"/> was called on.</summary>
@@ -81,5 +85,6 @@ internal sealed record Relay
         State = record.State,
         Trouble = record.Trouble,
         SinceUnixMs = record.SinceUnixMs,
+        IsTestedByExit = record.IsTestedByExit,
     };
 }

@@ -1,16 +1,29 @@
 namespace NexaLoak.Orchestrator.Fleet.Relays;
 
-/// <summary>Says who tries a relay: one of the servers that vote, and a third one where there is any, for it sees what users see.</summary>
+/// <summary>Chooses the server that tests a relay path.</summary>
 internal static class RelayWatch
 {
-    /// <summary>The server's name; <c>null</c> when nobody can tell.</summary>
-    public static string? WatcherOf(FleetData fleet, Relay relay)
+    /// <summary>A voter outside the path, which sees what users see. Without one, the end whose connection passes both.</summary>
+    public static string WatcherOf(FleetData fleet, Relay relay)
     {
         string[] able = [.. fleet.Nodes.Values.Where(node => fleet.Membership.Votes(node) && !fleet.Server(node).IsDisconnected)
             .Select(node => node.Name)];
         string[] third = [.. able.Where(name => name != relay.Entry && name != relay.Exit)];
+        return third.Length > 0 ? third[relay.Number % (ulong)third.Length] : relay.IsReverse ? relay.Entry : relay.Exit;
+    }
 
-        // Else the end whose own connection takes the whole way: the exit's goes out to the entry and comes back, and where the exit has joined, the entry's goes through it.
-        return third.Length > 0 ? third[relay.Number % (ulong)third.Length] : able.FirstOrDefault(name => name == (relay.IsReverse ? relay.Entry : relay.Exit));
+    /// <summary>Whether a server must test a path, by its own state. That of an exit node lists no voters.</summary>
+    public static bool IsAssigned(FleetData fleet, Relay relay, string server) =>
+        fleet.Membership.Voters.IsEmpty ? relay.IsTestedByExit : WatcherOf(fleet, relay) == server;
+
+    /// <summary>An exit node's part of the relays, in which those that it must test are marked.</summary>
+    public static FleetRelays ToExitNode(FleetData fleet, string server)
+    {
+        FleetRelays own = fleet.Relays.Of(server);
+        IEnumerable<KeyValuePair<ulong, Relay>> tested =
+            from relay in own.Relays.Values
+            where relay.Exit == server && WatcherOf(fleet, relay) == server
+            select KeyValuePair.Create(relay.Number, relay with { IsTestedByExit = true });
+        return own with { Relays = own.Relays.SetItems(tested) };
     }
 }

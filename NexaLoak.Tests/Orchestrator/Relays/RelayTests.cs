@@ -2,6 +2,7 @@ using NexaLoak.Orchestrator.Features.Relays;
 using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Health;
+using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Relays;
@@ -198,13 +199,22 @@ public sealed class RelayTests
         two.Send(Open("n1", "n2", wish: 0));
         Assert.That(Watcher(two), Is.EqualTo("n2"), "what the exit sends to the entry comes back to it");
 
-        FakeLog nobody = LedBy(2, [1], "n1");
-        nobody.Send(Open("n1", "n2", wish: 0));
-        Assert.That(Watcher(nobody), Is.Null);
-        Assert.That(Findings(nobody, Now + 29_000), Is.Empty);
-        Assert.That(Findings(nobody, Now + 30_000), Is.EqualTo(["No voter has tested the relay path to n2 through n1"]));
+        FakeLog withExit = LedBy(2, [1], "n1");
+        withExit.Send(Open("n1", "n2", wish: 0));
+        Assert.That(Watcher(withExit), Is.EqualTo("n2"), "also without a vote");
+        Assert.That(IsTestedByN2(withExit), Is.True);
+        Assert.That(Findings(withExit, Now + 29_000), Is.Empty);
+        Assert.That(Findings(withExit, Now + 30_000), Is.EqualTo(["No server has tested the relay path to n2 through n1"]));
+
+        FakeLog withThird = LedBy(3, [3], "n1");
+        withThird.Send(Open("n1", "n2", wish: 0));
+        Assert.That(IsTestedByN2(withThird), Is.False);
+
+        static bool IsTestedByN2(FakeLog log) =>
+            Extract.For(log.State.View.Fleet, "n2") is var own
+            && RelayWatch.IsAssigned(own, Relay.From(own.Relays.Relays[1].ToRecord()), "n2");
 
         static string[] Findings(FakeLog log, long now) => [.. RelayFindings.Of(log.State.View.Fleet, now).Select(verdict => verdict.Headline)];
-        static string? Watcher(FakeLog log) => RelayWatch.WatcherOf(log.State.View.Fleet, log.State.View.Fleet.Relays.Relays[1]);
+        static string Watcher(FakeLog log) => RelayWatch.WatcherOf(log.State.View.Fleet, log.State.View.Fleet.Relays.Relays[1]);
     }
 }

@@ -7,7 +7,7 @@ using Raft.Core.Node;
 
 namespace NexaLoak.Orchestrator.Features.Relays;
 
-/// <summary>On servers that vote, tries the relays that this one is to watch: only what a third server gets through is told to users.</summary>
+/// <summary>Tests the relay paths that <see cref="RelayWatch"/> assigns to this server. Users get only those that pass.</summary>
 internal sealed class RelayProber(
     IWayCheck check, RelayReporter reporter, IRaft raft, FleetState state, TimeProvider time, ILogger<RelayProber> logger,
     IProbeBudget? budget = null)
@@ -21,10 +21,7 @@ internal sealed class RelayProber(
     private readonly ConcurrentDictionary<ulong, Task> _tries = [];
 
     /// <inheritdoc/>
-    public override Placement Placement => Placement.Voters;
-
-    /// <inheritdoc/>
-    protected override Trigger Trigger => Trigger.Every(Interval);
+    protected override Trigger Trigger => Trigger.Every(Interval).When(state, fleet => !fleet.Relays.Relays.IsEmpty);
 
     /// <inheritdoc/>
     protected override Task ReconcileAsync(CancellationToken cancellationToken)
@@ -35,7 +32,7 @@ internal sealed class RelayProber(
             return Task.CompletedTask;
         }
 
-        foreach (Relay relay in fleet.Relays.Relays.Values.Where(relay => RelayWatch.WatcherOf(fleet, relay) == self.Name))
+        foreach (Relay relay in fleet.Relays.Relays.Values.Where(relay => RelayWatch.IsAssigned(fleet, relay, self.Name)))
         {
             if (!_tries.TryGetValue(relay.Number, out Task? last) || last.IsCompleted)
             {

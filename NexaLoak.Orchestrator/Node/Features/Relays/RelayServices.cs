@@ -9,13 +9,13 @@ internal static class RelayServices
     public static IServiceCollection AddRelays(this IServiceCollection services, string folder) => services
         .AddSingleton<RelayReporter>()
         .AddController<PortForwardController>()
+        .AddController<RelayProber>()
         .AddController(all => ActivatorUtilities.CreateInstance<ReverseRelaySupervisor>(all, folder));
 
-    /// <summary>Registers what servers do that vote: they make the relays, and try them.</summary>
+    /// <summary>Registers what servers do that vote: they make the relays.</summary>
     /// <param name="services">The node's services.</param>
     /// <param name="dataDirectory">Where the lists of relays are written.</param>
     public static IServiceCollection AddRelayMaking(this IServiceCollection services, string dataDirectory) => services
         .AddController<RelayController>()
-        .AddController<RelayProber>()
         .AddController(all => ActivatorUtilities.CreateInstance<RelayFiles>(all, dataDirectory));
 }

@@ -18,7 +18,8 @@ internal sealed class BansModule : IFeatureModule
             services => services.AddSingleton<ObserversPage>().AddConnections(configuration.Vpn.Port, configuration.Connections),
             StartOrder.ConnectionReports
         );
-        node.OnVoters(services => services.AddReachSources().AddSingleton<IWayCheck, WayCheck>().AddBans(), StartOrder.BanDetection);
+        node.OnEveryNode(services => services.AddSingleton<IWayCheck, WayCheck>());
+        node.OnVoters(services => services.AddReachSources().AddBans(), StartOrder.BanDetection);
         node.OnVoters(services => services.AddSingleton<IStatusSource, MissingObservers>());
     }
 

@@ -36,21 +36,17 @@ internal static class RelayFindings
                 Words.Sentence(shut.First().Trouble));
         }
 
-        foreach (IGrouping<string?, Relay> untried in fleet.Relays.Relays.Values
+        foreach (IGrouping<string, Relay> untried in fleet.Relays.Relays.Values
             .Where(relay => relay.State == RelayState.Made && nowUnixMs - relay.SinceUnixMs >= PatienceMs && AreAlive(fleet, relay)).GroupBy(relay => RelayWatch.WatcherOf(fleet, relay)))
         {
             yield return new Verdict(
                 VerdictLevel.NeedsYou,
                 Message.Of("relay_untested",
-                    $"No voter has tested the relay path to "
+                    $"No server has tested the relay path to "
                         + $"{Message.List([.. untried.Select(relay => $"{relay.Exit} through {relay.Entry}")]):paths}"),
                 untried.Min(relay => relay.SinceUnixMs),
-                Message.Of("path_awaits_test", $"The path is added to subscriptions once a voter has connected through it."),
-                untried.Key is { } watcher
-                    ? Message.Of("check_watcher", $"Check that nexaloak is running on {watcher:server}.")
-                    : Message.Of("add_voter_for_relay",
-                        $"Add another voter with 'nexaloak admit': a relay cannot test its own path to a server that has a public "
-                            + $"address."));
+                Message.Of("path_awaits_test", $"The path is added to subscriptions once a server has connected through it."),
+                Message.Of("check_watcher", $"Check that nexaloak is running on {untried.Key:server}."));
         }
     }
 
