@@ -18,12 +18,14 @@ internal sealed record Core(string Name, string Program)
     {
         string file = Path.Combine(folder, $"{Name}-{Guid.NewGuid():N}.json");
         File.WriteAllText(file, config.ToJsonString());
-        string[] arguments =
-            Name == "v2ray" ? ["-config", file]
-            : IsClash ? ["-d", $"{file}.home", "-f", file]
-            : ["run", "-c", file];
-        return ProgramRun.StartCommand([$"SSL_CERT_FILE={folder}/site.crt", $"SSL_CERT_DIR={folder}/none", Program, .. arguments]);
+        return ProgramRun.StartCommand([$"SSL_CERT_FILE={folder}/site.crt", $"SSL_CERT_DIR={folder}/none", .. CommandFor(file)]);
     }
+
+    /// <summary>The command that runs a config file.</summary>
+    public string[] CommandFor(string file) =>
+        Name == "v2ray" ? [Program, "-config", file]
+        : IsClash ? [Program, "-d", $"{file}.home", "-f", file]
+        : [Program, "run", "-c", file];
 
     /// <summary>A SOCKS inbound on loopback.</summary>
     public JsonObject Socks(string tag, int port) =>

@@ -1,0 +1,38 @@
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Acceptance;
+
+/// <summary>The reserves of a fleet's only server, which no other server can test.</summary>
+[Acceptance]
+[Nightly]
+public sealed class ReservePortTests
+{
+    [Test]
+    public async Task Up_names_a_closed_reserve_and_Hysteria2_works_at_a_second_address()
+    {
+        Prerequisites.Program("iptables");
+        await using World world = await World.StartAsync();
+        SmallFleet fleet = await SmallFleet.CreateAsync(world);
+        Server server = fleet.Servers[0];
+        Assert.That(await fleet.UpAsync("", server), Does.Not.Contain("can't reach"));
+
+        await fleet.Workstation.RunAsync("ip rule add ipproto 17 dport 2087 prohibit");
+        Assert.That(await fleet.UpAsync("", server), Does.Contain("can't reach the reserves of n1 on 2087/udp."));
+
+        string second = fleet.NextAddress();
+        await server.RunAsync($"ip address add {second}/24 dev eth0; nexaloak address set n1={second}");
+        await Eventually.UntilAsync(() => world.ResolveAsync(), found => found.SequenceEqual([second]), $"DNS has {second}");
+        await server.WaitAsync($"ss -Hlun | grep -F {second}:2087");
+        await Eventually.UntilAsync(
+            () => VpnClient.FetchLinksAsync(world, fleet.Subscription),
+            links => links.Contains("hysteria2://", StringComparison.Ordinal),
+            "the subscription has Hysteria2"
+        );
+        using var device = new UserDevice(world, "xray", fleet.Subscription, number: 1);
+        await device.ConnectAsync();
+        await device.BlockAsync("-p tcp");
+        await device.BlockAsync($"--source {server.Address}");
+        Assert.That(await device.LoadPageAsync(), Is.EqualTo(server.Address));
+        await server.WaitForStatusAsync("All well");
+    }
+}
