@@ -107,7 +107,12 @@ public sealed class StagedUpgradeTests : IDisposable
     {
         Begin(2);
         Send(new Command { SetVoters = new SetVoters { RaftIds = { 1 } } });
-        Send(new Command { SetEntry = new SetEntry { Name = "n2", IsEntry = true } });
+        Send(
+            new Command
+            {
+                SetEntry = new SetEntry { Name = "n2", IsEntry = true },
+            }
+        );
         Send(new Command { ReportChecks = new ReportChecks { Results = { new CheckResult("", "edge proxy").ToRecord() } } }, 2);
         Run(PackageTrial.Steady);
         Break(2, Fault.Down);

@@ -77,7 +77,7 @@ internal sealed record OfferedLink(string Inbound, string Group, ClientServer? S
     {
         (ClientServer? server, string? refusal) = parser.ForApp(inbound, seat, id: "");
         JsonObject listener = server is null ? inbound : parser.Route(inbound, seat, id: "").Listener;
-        
+
         // REALITY's names and short IDs do not apply to the TLS inbound that is its target.
         JsonObject? reality = server?.Security == "reality" ? RealityKey.SettingsOf(inbound) ?? RealityKey.SettingsOf(listener) : null;
         return new OfferedLink(InboundReport.NameOf(inbound), UserSeat.GroupOf(seat)!, server, refusal)

@@ -79,7 +79,8 @@ internal static class PathReview
             Message.Join(" ", Remedies(suspects))
         );
 
-        long UsersPassing(BlockRule rule) => used.Where(link => BlockRule.Against(link.Server!, NamesOf(fleet)).Contains(rule)).Sum(UsersOf);
+        long UsersPassing(BlockRule rule) =>
+            used.Where(link => BlockRule.Against(link.Server!, NamesOf(fleet)).Contains(rule)).Sum(UsersOf);
 
         long UsersOf(OfferedLink link) => demand.Users.GetValueOrDefault(link.Inbound);
     }
