@@ -10,7 +10,7 @@ namespace NexaLoak.Tests.Released;
 [Platform("Linux")]
 [Long]
 [TestFixture(ReleasedVersions.Last)]
-[TestFixture("e240c47")]
+[TestFixture("e240c47", Category = FaultCampaignAttribute.Category)]
 [TestFixture("a0c6518", Category = FaultCampaignAttribute.Category)]
 internal sealed class MixedFleetTests(string version) : SandboxedFleetTests(version)
 {

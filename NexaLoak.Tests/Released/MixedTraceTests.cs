@@ -14,6 +14,7 @@ internal sealed class MixedTraceTests
     public Task Commands_are_applied_and_answered_in_both_directions() => RunAsync(ReleasedVersions.Last, answers: true, traces: true);
 
     [Test]
+    [FaultCampaign]
     public Task Commands_are_applied_and_answered_in_both_directions_with_the_third_release() =>
         RunAsync("e240c47", answers: true, traces: true);
 
