@@ -7,7 +7,7 @@ namespace NexaLoak.Tests.Acceptance;
 [Nightly]
 [TestFixture(1)]
 [TestFixture(3)]
-public sealed class FirewallRuleTests(int servers)
+public sealed class BlockedPathTests(int servers)
 {
     private const string Xray = "xray";
 
@@ -82,7 +82,7 @@ public sealed class FirewallRuleTests(int servers)
         using UserDevice device = NewDevice(core);
         await device.ConnectAsync();
 
-        // The block begins just after a round of probes, which is the worst moment.
+        // An app probes its reserves at its start, so the block begins soon after a later round.
         await device.BrowseAsync(pages: 2, TimeSpan.FromSeconds(core == Xray ? 19 : 21));
         string inUse = await device.LoadPageAsync();
         await Task.WhenAll(block.Select(rule => device.BlockAsync(rule.Match(inUse))));
