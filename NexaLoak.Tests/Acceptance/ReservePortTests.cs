@@ -2,9 +2,10 @@ using NUnit.Framework;
 
 namespace NexaLoak.Tests.Acceptance;
 
-/// <summary>The reserves of a fleet's only server, which no other server can test.</summary>
+/// <summary>The reserves behind a firewall, and at a server's second address.</summary>
 [Acceptance]
 [Nightly]
+[Parallelizable(ParallelScope.All)]
 public sealed class ReservePortTests
 {
     [Test]
@@ -34,5 +35,23 @@ public sealed class ReservePortTests
         await device.BlockAsync($"--source {server.Address}");
         Assert.That(await device.LoadPageAsync(), Is.EqualTo(server.Address));
         await server.WaitForStatusAsync("All well");
+    }
+
+    [Test]
+    public async Task A_standby_without_its_voter_serves_after_a_reboot_has_removed_its_second_address()
+    {
+        await using World world = await World.StartAsync();
+        SmallFleet fleet = await SmallFleet.CreateAsync(world);
+        await fleet.GrowAsync();
+        (Server voter, Server standby, string second) = (fleet.Servers[0], fleet.Servers[1], fleet.NextAddress());
+        using VpnClient client = await VpnClient.SubscribeAsync(world, fleet.Subscription, standby.Address);
+        await standby.RunAsync($"ip address add {second}/24 dev eth0");
+        await voter.RunAsync($"nexaloak address set n2={second}");
+        await standby.WaitAsync($"ss -Hlun | grep -F {second}:2087; test ! -e /var/lib/nexaloak/vpn-last.json");
+
+        await voter.CutPowerAsync();
+        await standby.RebootAsync();
+
+        Assert.That(await client.LoadPageAsync(), Is.EqualTo(standby.Address));
     }
 }

@@ -1,7 +1,9 @@
+using System.Text;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
+using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Users;
@@ -177,6 +179,7 @@ internal sealed partial class VpnConfigController(
         try
         {
             await trial.GoBackAsync(stopping);
+            await ReleaseLostAddressAsync(stopping);
         }
         catch (Exception error) when (error is OperatorException or IOException or UnauthorizedAccessException)
         {
@@ -186,6 +189,17 @@ internal sealed partial class VpnConfigController(
         if (File.Exists(host.File))
         {
             service.Start();
+        }
+    }
+
+    // A new configuration needs a leader, and the other inbounds must serve without one.
+    private async Task ReleaseLostAddressAsync(CancellationToken stopping)
+    {
+        if (File.Exists(host.File) && SecondaryAddress.IsLost(UserLists.ReadFile(host.File), site))
+        {
+            byte[] unbound = Encoding.UTF8.GetBytes(SecondaryAddress.Unbind(await File.ReadAllTextAsync(host.File, stopping)));
+            await host.ConfigureAsync(content => content.Write(unbound), stopping);
+            service.Restart();
         }
     }
 
@@ -264,7 +278,9 @@ internal sealed partial class VpnConfigController(
             string engine = await configurator.TestAsync(configuration, stopping);
             if (await trial.RunAsync(configuration, configurator.StartupTime, stopping) is { } failure)
             {
-                Refuse(wanted, failure, hasCrashed: true);
+                // A candidate is rolled back, so a restart would not try it again.
+                string remedy = wanted.IsOnTrial ? "" : $" Fix the cause, then run 'nexaloak vpn restart {site.Node}'.";
+                Refuse(wanted, $"{failure.TrimEnd('.')}.{remedy}", hasCrashed: true);
                 return false;
             }
 
@@ -330,6 +346,6 @@ internal sealed partial class VpnConfigController(
 
     [LoggerMessage(
         LogLevel.Error,
-        "The VPN service starts with a configuration that has not passed its trial, because restoring the previous one failed: {Reason}")]
+        "The VPN service starts with a configuration that may not work, because repairing it failed: {Reason}")]
     private partial void LogNotBack(string reason);
 }

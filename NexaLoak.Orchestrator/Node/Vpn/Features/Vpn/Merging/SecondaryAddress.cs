@@ -1,6 +1,6 @@
 using System.Net;
 using System.Text.Json.Nodes;
-using NexaLoak.Orchestrator.Features.Vpn.Documents;
+using System.Text.RegularExpressions;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Merging;
@@ -9,8 +9,11 @@ namespace NexaLoak.Orchestrator.Features.Vpn.Merging;
 /// Makes Hysteria2 answer at an additional address, such as a spare one. With a mask, Xray lets the kernel choose the source of its
 /// replies, which is the machine's first address unless the socket is bound to another.
 /// </summary>
-internal static class SecondaryAddress
+internal static partial class SecondaryAddress
 {
+    // It tells the node's binding from one that the operator wrote. The engine ignores unknown keys.
+    private const string Mark = "nexaloakBound";
+
     // Reserved for documentation, so only the default route leads there.
     private static readonly IPAddress Internet = IPAddress.Parse("192.0.2.1");
 
@@ -32,8 +35,20 @@ internal static class SecondaryAddress
                 && masks["udp"] is JsonArray { Count: > 0 }
             )
             {
+                inbound.Remove("listen");
+                inbound[Mark] = true;
                 inbound["listen"] = address;
             }
         }
     }
+
+    /// <summary>Whether <see cref="Bind"/> has given a config an address that the machine lacks now, so the engine cannot start.</summary>
+    public static bool IsLost(string config, VpnSite server) =>
+        Binding().Match(config) is { Success: true } binding && !server.Machine().Contains(IPAddress.Parse(binding.Groups[1].ValueSpan));
+
+    /// <summary>Undoes <see cref="Bind"/> in the text of a config.</summary>
+    public static string Unbind(string config) => Binding().Replace(config, "");
+
+    [GeneratedRegex(@$",\s*""{Mark}"":\s*true,\s*""listen"":\s*""([0-9.]+)""")]
+    private static partial Regex Binding();
 }

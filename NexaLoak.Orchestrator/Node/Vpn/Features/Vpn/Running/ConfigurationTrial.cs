@@ -78,7 +78,7 @@ internal sealed class ConfigurationTrial(VpnSite site, IServiceHost host, Engine
             bool wasStarted = service.Runs != runs;
             if (wasStarted)
             {
-                _failed = (Core(configuration), $"{end} Fix the cause, then run 'nexaloak vpn restart {site.Node}'.");
+                _failed = (Core(configuration), end);
             }
 
             await GoBackAsync(stopping);
