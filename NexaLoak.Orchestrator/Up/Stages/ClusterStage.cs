@@ -101,7 +101,7 @@ internal sealed class ClusterStage(UpPlan plan, FleetConnections connections, Up
             {
                 await voter.ChangeAsync("set the addresses", ["address", "set", .. moves], cancellationToken);
             }
-            catch (OperatorException error) when (status.Verdict is { Code: FindingCodes.VoterLost })
+            catch (OperatorException error) when (status.Problems?.Any(problem => problem.Code == FindingCodes.VoterLost) is true)
             {
                 throw new OperatorException($"{error.Message} If the voter stays down, first run 'nexaloak takeover'.", error);
             }
