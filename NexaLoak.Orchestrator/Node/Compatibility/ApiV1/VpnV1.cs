@@ -70,7 +70,8 @@ internal static class VpnV1
             ),
             ServiceRoute(VpnServiceOperations.Start, "start", _ => "will start. Its address returns to DNS once it answers."),
             ServiceRoute(VpnServiceOperations.Stop, "stop", name =>
-                $"will stop, and its address will be removed from DNS. Start it again with 'nexaloak vpn start {name}'."
+                "will stop, which disconnects its users. Its address will be removed from DNS if another server works. "
+                + $"Start it again with 'nexaloak vpn start {name}'."
             ),
         ];
 

@@ -249,9 +249,9 @@ internal sealed class StatusReader(
         RaftHealth health = RaftHealth.Evaluate(status with { SinceLeaderContact = TimeSpan.Zero, Leader = status.Id, Peers = [] });
 
         // Until the node has reached a leader nothing is committed, which is no fault of this node's disk.
-        bool onlyWaits = health.State == RaftHealthState.Degraded && (status.Leader.IsNone || !status.IsReady) && status.SnapshotFailures == 0
+        bool onlyWaits = health.State == RaftHealthState.Degraded && (status.Leader.IsNone || !status.IsReady)
             && status is { IsStorageStalled: false, IsStateMachineStalled: false, IsStateDisputed: false, IdentityConflict: null }
-            && status.AppliedIndex >= status.CommitIndex;
+            && status.SnapshotFailures == 0 && status.AppliedIndex >= status.CommitIndex;
         return Joined(onlyWaits ? null : health.Reason, disk.Trouble, DnsTrouble());
     }
 
