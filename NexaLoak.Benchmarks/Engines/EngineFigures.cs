@@ -34,26 +34,35 @@ internal static class EngineFigures
                 continue;
             }
 
-            await CompareAsync(engine, index => new MeasuredEngine(engine, site, launcher, Path.Combine(scratch.Path, $"{kind}{index}")));
+            string folder = Path.Combine(scratch.Path, $"{kind}");
+            await CompareAsync(engine, (index, transport) => new MeasuredEngine(engine, transport, site, launcher, $"{folder}{index}"));
             measured++;
         }
 
         return measured > 0 ? 0 : 1;
     }
 
-    private static async Task CompareAsync(Engine engine, Func<int, MeasuredEngine> create)
+    private static async Task CompareAsync(Engine engine, Func<int, EngineTransport, MeasuredEngine> create)
     {
-        (string[] names, int bytes) =
+        (string Name, EngineTransport Transport, int Bytes)[] configs =
             engine.Kind is EngineKind.Xray
-                ? ((string[])["bare", "NexaLoak", "NexaLoak without splice"], 1 << 30)
-                : (["bare", "NexaLoak"], 64 << 20);
+                ?
+                [
+                    ("bare", EngineTransport.Tcp, 1 << 30),
+                    ("NexaLoak", EngineTransport.Tcp, 1 << 30),
+                    ("NexaLoak without splice", EngineTransport.Tcp, 1 << 30),
+                    ("NexaLoak over XHTTP", EngineTransport.Xhttp, 64 << 20),
+                    ("NexaLoak over Hysteria2", EngineTransport.Hysteria, 64 << 20),
+                ]
+                : [("bare", EngineTransport.Tcp, 64 << 20), ("NexaLoak", EngineTransport.Tcp, 64 << 20)];
+        string[] names = [.. configs.Select(config => config.Name)];
         List<MeasuredEngine> engines = [];
         try
         {
             for (int index = 0; index < names.Length; index++)
             {
-                engines.Add(create(index));
-                await engines[index].StartAsync(isBare: index == 0, maySplice: index < 2);
+                engines.Add(create(index, configs[index].Transport));
+                await engines[index].StartAsync(isBare: index == 0, maySplice: index != 2);
                 await engines[index].MeasureAsync(WarmUpBytes);
             }
 
@@ -63,7 +72,7 @@ internal static class EngineFigures
                 // Each round starts with another config.
                 int round = turn / names.Length;
                 int index = (turn + round) % names.Length;
-                rounds[round][index] = await engines[index].MeasureAsync(bytes);
+                rounds[round][index] = await engines[index].MeasureAsync(configs[index].Bytes);
             }
 
             foreach ((int index, string name) in names.Index())

@@ -5,6 +5,7 @@ using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
 using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn;
@@ -17,12 +18,16 @@ using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Benchmarks.Engines;
 
-/// <summary>A serving engine and its client: V2Ray with VLESS over TLS, or Xray with REALITY and Vision.</summary>
-internal sealed class MeasuredEngine(Engine engine, DownloadSite site, ChildLauncher launcher, string folder)
+/// <summary>A serving engine and its client.</summary>
+internal sealed class MeasuredEngine(Engine engine, EngineTransport transport, DownloadSite site, ChildLauncher launcher, string folder)
     : IDomainCertificate,
         IAsyncDisposable
 {
     private const string User = "00000000-0000-4000-8000-000000000001";
+    private const string Certificates = """ "certificates": [{ "certificateFile": "${tls}", "keyFile": "${tls}" }] """;
+    private const string Quic = """
+        "network": "hysteria", "security": "tls", "finalmask": { "udp": [{ "type": "salamander", "settings": { "password": "bench" } }] }
+        """;
 
     private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(30);
 
@@ -111,7 +116,24 @@ internal sealed class MeasuredEngine(Engine engine, DownloadSite site, ChildLaun
         return await launcher.StartAsync(name, engine.Run(file), environment);
     }
 
-    private string Document(string user)
+    private string Document(string user) =>
+        $$"""
+            {
+              "inbounds": [{{(transport is EngineTransport.Hysteria ? HysteriaInbound(user) : VlessInbounds(user))}}],
+              "outbounds": [{ "protocol": "freedom", "settings": { "finalRules": [{ "action": "allow" }] } }]
+            }
+            """;
+
+    private static string HysteriaInbound(string user) =>
+        $$"""
+            {
+              "listen": "127.0.0.1", "port": "${port}", "protocol": "hysteria",
+              "settings": { "version": 2, "clients": [{ "auth": "{{user}}" }] },
+              "streamSettings": { {{Quic}}, "hysteriaSettings": { "version": 2 }, "tlsSettings": { "alpn": ["h3"], {{Certificates}} } }
+            }
+            """;
+
+    private string VlessInbounds(string user)
     {
         string security = IsXray
             ? $$"""
@@ -120,20 +142,51 @@ internal sealed class MeasuredEngine(Engine engine, DownloadSite site, ChildLaun
                   "privateKey": "${file:reality.key}", "shortIds": ["01"]
                 }
                 """
-            : """ "security": "tls", "tlsSettings": { "certificates": [{ "certificateFile": "${tls}", "keyFile": "${tls}" }] } """;
-        return $$"""
+            : $$""" "security": "tls", "tlsSettings": { {{Certificates}} } """;
+        string fallback = transport is EngineTransport.Xhttp ? """, "fallbacks": [{ "dest": "@xhttp-${port}", "xver": 1 }]""" : "";
+        string front = $$"""
+            {
+              "listen": "127.0.0.1", "port": "${port}", "protocol": "vless", "streamSettings": { {{security}} },
+              "settings": { "clients": [{ "id": "{{user}}", "flow": "{{Flow}}" }], "decryption": "none"{{fallback}} }
+            }
+            """;
+        string xhttp = $$"""
+            {
+              "listen": "@xhttp-${port}", "protocol": "vless", "settings": { "clients": [{ "id": "{{user}}" }], "decryption": "none" },
+              "streamSettings": { "network": "xhttp", "sockopt": { "acceptProxyProtocol": true } }
+            }
+            """;
+        return transport is EngineTransport.Xhttp ? $"{front}, {xhttp}" : front;
+    }
+
+    private string Client() =>
+        $$"""
             {
               "inbounds": [{
-                "listen": "127.0.0.1", "port": "${port}", "protocol": "vless", "streamSettings": { {{security}} },
-                "settings": { "clients": [{ "id": "{{user}}", "flow": "{{Flow}}" }], "decryption": "none" }
+                "listen": "127.0.0.1", "port": {{_ports[1]}}, "protocol": "dokodemo-door",
+                "settings": { "address": "127.0.0.1", "port": {{site.Port}} }
               }],
-              "outbounds": [{ "protocol": "freedom", "settings": { "finalRules": [{ "action": "allow" }] } }]
+              "outbounds": [{{(transport is EngineTransport.Hysteria ? HysteriaOutbound() : VlessOutbound())}}]
+            }
+            """;
+
+    private string HysteriaOutbound()
+    {
+        using var certificate = X509Certificate2.CreateFromPem(site.Pem);
+        return $$"""
+            {
+              "protocol": "hysteria", "settings": { "version": 2, "address": "127.0.0.1", "port": {{_ports[0]}} },
+              "streamSettings": {
+                {{Quic}}, "hysteriaSettings": { "version": 2, "auth": "{{User}}" },
+                "tlsSettings": { "alpn": ["h3"], "pinnedPeerCertSha256": "{{certificate.GetCertHashString(HashAlgorithmName.SHA256)}}" }
+              }
             }
             """;
     }
 
-    private string Client()
+    private string VlessOutbound()
     {
+        (string network, string flow) = transport is EngineTransport.Xhttp ? ("xhttp", "") : ("tcp", Flow);
         string security = IsXray
             ? $$"""
                 "security": "reality", "realitySettings": {
@@ -144,16 +197,10 @@ internal sealed class MeasuredEngine(Engine engine, DownloadSite site, ChildLaun
             : """ "security": "tls", "tlsSettings": { "allowInsecure": true } """;
         return $$"""
             {
-              "inbounds": [{
-                "listen": "127.0.0.1", "port": {{_ports[1]}}, "protocol": "dokodemo-door",
-                "settings": { "address": "127.0.0.1", "port": {{site.Port}} }
-              }],
-              "outbounds": [{
-                "protocol": "vless", "streamSettings": { {{security}} },
-                "settings": { "vnext": [{
-                  "address": "127.0.0.1", "port": {{_ports[0]}}, "users": [{ "id": "{{User}}", "encryption": "none", "flow": "{{Flow}}" }]
-                }] }
-              }]
+              "protocol": "vless", "streamSettings": { "network": "{{network}}", {{security}} },
+              "settings": { "vnext": [{
+                "address": "127.0.0.1", "port": {{_ports[0]}}, "users": [{ "id": "{{User}}", "encryption": "none", "flow": "{{flow}}" }]
+              }] }
             }
             """;
     }
