@@ -31,7 +31,9 @@ internal sealed class XrayStandby
         Outbounds.AddRange([Loopback(Watch), Loopback(Gate), new JsonObject { ["tag"] = Drop, ["protocol"] = "blackhole" }]);
         Rules.Add(From(Watch).With("domain", [$"full:{Marker}"]).With("outboundTag", Drop));
         Rules.Add(From(Watch).With("balancerTag", Watch));
-        Balancers.Add(XrayFailover.Balancer(Watch, probed, Drop, "random"));
+
+        // While all probed members count as dead, it tries the first, and so recovers in the same round as they do.
+        Balancers.Add(XrayFailover.Balancer(Watch, probed, $"{probed}1", "random"));
         foreach ((int index, ClientServer member) in failover.Standby.Index())
         {
             AddMember(member, index + 1);
