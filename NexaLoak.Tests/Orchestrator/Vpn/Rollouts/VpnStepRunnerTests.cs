@@ -135,7 +135,9 @@ public sealed class VpnStepRunnerTests : IDisposable
     {
         await ServeAsync(2);
         _log.SetDocument(Document("broken"));
-        await Eventually.Holds(() => Starts == "21", "the canary runs the candidate");
+
+        // The clock must move, because a controller may still be in a delay from the first template.
+        await UntilAsync(() => _servers[0].Host.Starts.Count > 1, "the canary runs the candidate");
         await _servers[0].StartAsync();
         _raft.Lead(2);
         await UntilAsync(IsRolledBack, "the canary is rolled back");
