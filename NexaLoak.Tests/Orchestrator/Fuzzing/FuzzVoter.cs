@@ -58,7 +58,6 @@ internal sealed class FuzzVoter : IRealityKey, IDisposable
             Settings,
             site,
             FuzzFleet.Self,
-            fleet.Raft,
             Fetches,
             fleet.Time
         );

@@ -54,13 +54,11 @@ public sealed class WayTests
         var direct = new ClientServer { Title = "n4", Protocol = "vless", Host = "10.0.0.4", Port = 443, Id = "" };
         Assert.That(ServerWays.Into(fleet, OrderedServer.Find(fleet, fleet.Nodes["n4"], "", ""), [direct], null).Select(way =>
             $"{way.Title} {way.Host}:{way.Port}"), Is.EqualTo(["n4 10.0.0.1:20040", "n4 (2) 10.0.0.2:20040", "n4 (3) 10.0.0.4:443"]));
-        Assert.That(SubscriptionDesk.HoursFor(fleet), Is.EqualTo(1), "the ban may come back");
 
         Carry(log, Now + (6 * 3_600_000L));
         fleet = log.State.View.Fleet;
         Assert.That(ServerWays.Into(fleet, OrderedServer.Find(fleet, fleet.Nodes["n4"], "", ""), [direct], null)
             .Select(way => $"{way.Title} {way.Host}:{way.Port}"), Is.EqualTo(["n4 10.0.0.4:443"]));
-        Assert.That(SubscriptionDesk.HoursFor(fleet), Is.EqualTo(12));
     }
 
     [Test]

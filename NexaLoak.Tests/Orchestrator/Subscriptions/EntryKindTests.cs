@@ -78,14 +78,12 @@ internal sealed class EntryKindTests : IDisposable
         Assert.That(Links(mayNeedIpv6: true).Except(Links(mayNeedIpv6: false)).Select(link => link.Host), Is.EqualTo([$"[{Ipv6}]"]));
     }
 
-    [TestCase(true, "12")]
-    [TestCase(false, "1")]
-    public void Apps_update_soon_after_an_answer_from_a_voter_that_is_cut_off(bool isReady, string hours)
+    [Test]
+    public void Apps_are_asked_to_update_hourly_even_while_all_is_well()
     {
         FleetData none = FleetData.Empty;
         _fleet.Reset(fleet => fleet with { Vpn = fleet.Vpn with { Text = Reality }, Bans = none.Bans, Relays = none.Relays });
-        _fleet.Raft.Alter(status => status with { IsReady = isReady });
-        Assert.That(_voter.Subscribe(new SubscriptionQuery(FuzzFleet.Token))!.Headers["profile-update-interval"], Is.EqualTo(hours));
+        Assert.That(_voter.Subscribe(new SubscriptionQuery(FuzzFleet.Token))!.Headers["profile-update-interval"], Is.EqualTo("1"));
     }
 
     private void Use(string config) =>

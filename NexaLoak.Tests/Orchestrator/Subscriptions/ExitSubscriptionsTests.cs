@@ -49,7 +49,7 @@ internal sealed class ExitSubscriptionsTests : IVoterSubscriptions
 
     [TestCase("id")]
     [TestCase("signed-by-another-panel")]
-    public async Task It_repeats_the_same_form_in_any_network_and_asks_the_app_to_come_back_soon(string token)
+    public async Task It_repeats_the_same_form_in_any_network(string token)
     {
         await ServeOnceAsync(Anna, token);
 
@@ -58,7 +58,7 @@ internal sealed class ExitSubscriptionsTests : IVoterSubscriptions
             default
         );
 
-        Assert.That((again!.Body, again.Headers["profile-update-interval"]), Is.EqualTo(("links", "1")));
+        Assert.That(again, Is.EqualTo(Links));
         AssertNone(new SubscriptionQuery(token) { Agent = "clash-verge" });
         AssertNone(new SubscriptionQuery(token) { Form = "assign" });
         AssertNone(new SubscriptionQuery("another"));

@@ -5,7 +5,7 @@ namespace NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 /// <summary>Finds servers whose <c>vpn.port</c> was edited. No impact check precedes a change of a server's file.</summary>
 internal static class PortFindings
 {
-    // Apps that can still update their subscription do so within 12 hours.
+    // Some apps update their subscription less often than they are asked to.
     private const long ReportMs = 24 * TimeSpan.MillisecondsPerHour;
 
     /// <summary>Whether users may still hold the server's former port.</summary>

@@ -47,7 +47,7 @@ internal sealed class ExitSubscriptions(IVoterSubscriptions voters, Subscription
         Subscription? fallback = Recall(key, query);
         if (fallback is not null && _hasLastCallFailed && Volatile.Read(ref _waiting) > 0)
         {
-            return WithEarlyUpdate(fallback);
+            return fallback;
         }
 
         FleetUser? known = before.Users.Find(query.Token, Now);
@@ -59,7 +59,7 @@ internal sealed class ExitSubscriptions(IVoterSubscriptions voters, Subscription
         }
         catch (OperatorException) when (Recall(key, query) is { } cached)
         {
-            return WithEarlyUpdate(cached);
+            return cached;
         }
 
         if (form is not null && answer is not null && (before.Users.ByNumber.GetValueOrDefault(answer.ServedUser) ?? known) is { } user)
@@ -73,12 +73,6 @@ internal sealed class ExitSubscriptions(IVoterSubscriptions voters, Subscription
 
         return answer;
     }
-
-    private static Subscription WithEarlyUpdate(Subscription cached) =>
-        cached with
-        {
-            Headers = new Dictionary<string, string>(cached.Headers) { ["profile-update-interval"] = "1" },
-        };
 
     private async Task<Subscription?> AskAsync(SubscriptionQuery query, int maxWaiting, TimeSpan timeout, CancellationToken cancellation)
     {

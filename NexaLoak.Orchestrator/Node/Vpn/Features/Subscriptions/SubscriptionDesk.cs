@@ -15,17 +15,17 @@ using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Fleet.Users;
-using Raft.Core.Node;
 
 namespace NexaLoak.Orchestrator.Features.Subscriptions;
 
 /// <summary>Writes the subscriptions, on servers that vote: they know all servers, and which of them serve.</summary>
 internal sealed class SubscriptionDesk(
     FleetState state, ServerWays ways, ServerAssignment assignment, IFleetSecrets secrets, VpnSettings settings, VpnSite site,
-    NodeDescription self, IRaft raft, PendingFetches fetches, TimeProvider time) : ISubscriptions
+    NodeDescription self, PendingFetches fetches, TimeProvider time) : ISubscriptions
 {
-    private const int UsualHours = 12;
-    private const int SoonHours = 1;
+    /// <summary>How often apps are asked to update. A ban or a crash comes without warning, and the header allows no less.</summary>
+    public const int UpdateHours = 1;
+
     private const int TitleLength = 25;
 
     // What apps show of it.
@@ -96,13 +96,10 @@ internal sealed class SubscriptionDesk(
             _ => ("text/plain; charset=utf-8", LinkList.Of(servers)),
         };
         string title = Convert.ToBase64String(Encoding.UTF8.GetBytes(FleetRules.ToText(TitleOr(main), TitleLength)));
-
-        // The links may soon be outdated during a rollout, and may already be on a voter that is cut off.
-        int hours = hasAccess && !fleet.VpnRollout.IsActive && raft.Status.IsReady ? HoursFor(fleet) : SoonHours;
         var headers = new Dictionary<string, string>
         {
             ["profile-title"] = $"base64:{title}",
-            ["profile-update-interval"] = hours.ToString(CultureInfo.InvariantCulture),
+            ["profile-update-interval"] = UpdateHours.ToString(CultureInfo.InvariantCulture),
             ["subscription-userinfo"] = string.Create(CultureInfo.InvariantCulture, $"upload={up}; download={down}; total={user.QuotaBytes}; expire={user.ExpiresUnixMs / 1_000}"),
             ["profile-web-page-url"] = address,
             ["cache-control"] = "no-store",
@@ -131,9 +128,6 @@ internal sealed class SubscriptionDesk(
 
         string TitleOr(string name) => fleet.Branding.Title.Length > 0 ? fleet.Branding.Title : name;
     }
-
-    /// <summary>After how many hours an app looks again: soon while there is a ban, or a way around one that may come back.</summary>
-    public static int HoursFor(FleetData fleet) => fleet.Bans.Bans.IsEmpty && fleet.Relays.Relays.Values.All(relay => relay.IsReverse) ? UsualHours : SoonHours;
 
     private ParsedConfig ConfigOf(FleetData fleet)
     {

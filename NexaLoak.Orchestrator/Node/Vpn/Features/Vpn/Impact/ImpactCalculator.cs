@@ -10,7 +10,7 @@ internal sealed class ImpactCalculator(AccessSetup before, AccessOffer held, Acc
 {
     private const int MaxReasons = 10;
 
-    // Apps update every 12 hours, and a rollout takes time too.
+    // Some apps update less often than they are asked to, and a rollout takes time too.
     private const long UpdateWindowMs = 24 * TimeSpan.MillisecondsPerHour;
 
     private readonly List<string> _reasons = [];

@@ -10,7 +10,7 @@ internal static class ImpactText
         impact is null
             ? ""
             : $"\n{Counts(impact)}{string.Concat(impact.Reasons.Select(reason => $"\n  {reason}"))}"
-                + (impact.MustUpdate > 0 ? "\n  Apps update within 12 hours. Users without a subscription need a new link." : "")
+                + (impact.MustUpdate > 0 ? "\n  Apps are asked to update hourly. Users without a subscription need a new link." : "")
                 + (impact.LocksOutEveryone ? "\n  A change that locks out every active user needs --force." : "");
 
     /// <summary>The counts and the reasons on one line.</summary>
