@@ -68,10 +68,10 @@ public sealed class GroupMembersTests
         XrayFailover three = Xray(DefaultEntries.Of(3));
 
         Assert.That(Titles(one.Probed), Is.EqualTo("n1-xhttp"));
-        Assert.That(Titles(one.Standby), Is.EqualTo($"{DefaultEntries.Name} n1-tcp n1-udp"));
+        Assert.That(Titles(one.Standby), Is.EqualTo($"{DefaultEntries.Name} n1-tcp n1-udp {DefaultEntries.Name} (4)"));
         Assert.That(one.Fallback!.Title, Is.EqualTo("n1-tcp"));
         Assert.That(Titles(three.Probed), Is.EqualTo("n1-xhttp n2-xhttp"));
-        Assert.That(three.Standby.Count(member => member.IsReserve), Is.EqualTo(4));
+        Assert.That(three.Standby.Count(member => member.IsReserve), Is.EqualTo(5));
         Assert.That(three.Fallback!.Title, Is.EqualTo("n3-xhttp"));
     }
 

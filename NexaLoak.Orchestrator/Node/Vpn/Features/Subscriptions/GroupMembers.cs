@@ -40,11 +40,18 @@ internal sealed class GroupMembers
         ];
         var group = new GroupMembers(entries.Where(server => !server.IsByName), Max - byName.Length);
         group.Fill(ordinary);
+
+        // Users who depend on a reserve must follow a change of all addresses too.
+        IEnumerable<ClientServer> reserveByName = entries
+            .Where(server => server is { IsByName: true, IsReserve: true })
+            .OrderBy(server => server.ServerName == server.Host && server.SalamanderPassword.Length == 0)
+            .Take(Math.Min(1, group._room - group._chosen.Count));
         return
         [
             .. group._chosen.Select(one => one.Server).Where(server => !server.IsReserve),
             .. byName,
             .. group._candidates.Where(one => one.Server.IsReserve && group._chosen.Contains(one)).Select(one => one.Server),
+            .. reserveByName,
         ];
     }
 
