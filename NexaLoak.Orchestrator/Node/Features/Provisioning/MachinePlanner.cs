@@ -57,7 +57,7 @@ internal static class MachinePlanner
         && nowUnixMs - machine.StageUnixMs < (machine.IsRequested && !machine.IsMade ? RefusedRequestMs : TimeSpan.MillisecondsPerDay)
         && (machine.Replaces.Length == 0 || (MachineMembers.ReplacedBy(fleet, machine) is { } replaced
             && !IsSucceeded(fleet, replaced, machine.OrderedUnixMs)
-            && (machine.Removes || fleet.Server(replaced).NeedsReplacementSince is not null)));
+            && (machine is { Removes: true, IsRequested: true } || fleet.Server(replaced).NeedsReplacementSince is not null)));
 
     /// <summary>Whether the retry of a failed order still waits for the deletion, which frees its share of the limits.</summary>
     public static bool DelaysRetry(Machine machine, long nowUnixMs) =>
