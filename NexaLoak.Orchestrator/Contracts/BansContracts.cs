@@ -30,12 +30,13 @@ internal sealed record ObserverResponse(
     [property: Description("Why its last round failed.")] string? Error,
     DateTimeOffset? FailureStartedAt,
     [property: Description("A problem that did not stop its last round.")] string? Warning,
-    ObserverQuota? Quota
+    ObserverQuota? Quota,
+    [property: Description("The time between its routine rounds.")] double IntervalSeconds
 );
 
 internal sealed record ObserverQuota(
     string Observer,
-    [property: Description("What the observer needs for the current servers.")] int TestsPerHour,
+    [property: Description("What routine rounds need for the current servers.")] int TestsPerHour,
     int FreeTestsPerHour
 );
 
@@ -46,7 +47,17 @@ internal sealed record ObserverNetwork(
     [property: Description("Whether it reaches no server at all. Its reports are then ignored.")] bool Isolated
 );
 
-internal sealed record ObserverConfigResponse(IReadOnlyList<string> Observers, double IntervalSeconds, IReadOnlyList<ObserverQuota> Quotas);
+internal sealed record ObserverConfigResponse(
+    IReadOnlyList<string> Observers,
+    [property: Description("The shortest interval of any observer.")] double IntervalSeconds,
+    IReadOnlyList<ObserverQuota> Quotas,
+    IReadOnlyList<ObserverInterval> Intervals
+);
+
+internal sealed record ObserverInterval(
+    string Observer,
+    [property: Description("The time between its routine rounds.")] double IntervalSeconds
+);
 
 internal sealed record CreateProbeRequest(
     string Name,

@@ -25,6 +25,14 @@ internal sealed class ProbeAgent(ProbeToken token, TimeSpan every, TextWriter ou
     // The fleet's name in a handshake would reveal these to the censor.
     private readonly ConcurrentDictionary<string, IPEndPoint> _private = new(StringComparer.Ordinal);
 
+    private readonly SpeedCheck _speed = new();
+    private readonly NameCheck _names = new(Dns.GetHostAddressesAsync);
+    private string _otherName = PageAddress.OtherName;
+
+    // Older tokens contain the former defaults, which China blocks.
+    private IReadOnlyList<string> Controls =>
+        token.Controls is null or ["1.1.1.1:443", "9.9.9.9:443"] ? OutsideCheck.DefaultControls : token.Controls;
+
     private PageAddress Page => new(_channel.Names[0], token.Page, token.IsTls, token.Pin);
 
     /// <summary>Runs one round, and returns its results and whether a server accepted them.</summary>
@@ -33,7 +41,7 @@ internal sealed class ProbeAgent(ProbeToken token, TimeSpan every, TextWriter ou
         using ECDsa key = token.OpenKey();
         await FindAsync(key, cancellationToken);
         var sights = new ConcurrentBag<ReachSight>();
-        var check = new TransferCheck(Page);
+        var check = new TransferCheck(Page, _otherName);
         var options = new ParallelOptions { MaxDegreeOfParallelism = TestsAtOnce, CancellationToken = cancellationToken };
         await Parallel.ForEachAsync(_known.Concat(_private), options, async (server, cancellation) =>
         {
@@ -41,10 +49,11 @@ internal sealed class ProbeAgent(ProbeToken token, TimeSpan every, TextWriter ou
                 await check.TryAsync(server.Value, onlyConnects: _private.ContainsKey(server.Key), cancellation);
             sights.Add(new ReachSight { Node = server.Key, Address = server.Value.Address.ToString(), Reach = reach, Evidence = evidence });
         });
+        IPEndPoint[] controls = await TryControlsAsync(cancellationToken);
         var round = new ProbeRound
         {
-            Sights = { sights.OrderBy(sight => sight.Node, StringComparer.Ordinal) },
-            Control = await TryControlsAsync(cancellationToken),
+            Sights = { sights.OrderBy(sight => sight.Node, StringComparer.Ordinal).Select(ComparePort) },
+            Control = controls.Length > 0 ? ReachClass.Ok : Controls.Count > 0 ? ReachClass.Dark : ReachClass.Unknown,
             EverySeconds = (uint)every.TotalSeconds,
             Number = (ulong)DateTimeOffset.UtcNow.ToUnixTimeSeconds(),
         };
@@ -59,22 +68,48 @@ internal sealed class ProbeAgent(ProbeToken token, TimeSpan every, TextWriter ou
             await output.WriteLineAsync("No control target answers. This network is shut down, or the fleet needs other 'controls'.");
         }
 
+        round.Warnings = await FindWarningsAsync(round.Sights, cancellationToken);
         return (round.Sights, await ReportAsync(key, round, cancellationToken));
+
+        ReachSight ComparePort(ReachSight sight) =>
+            OutsideCheck.ComparePort(sight, (_known.GetValueOrDefault(sight.Node) ?? _private[sight.Node]).Port, controls);
     }
 
-    private async Task<ReachClass> TryControlsAsync(CancellationToken cancellationToken)
+    // One on the servers' port comes first, because it also shows whether that port is blocked everywhere.
+    private async Task<IPEndPoint[]> TryControlsAsync(CancellationToken cancellationToken)
     {
-        IReadOnlyList<string> controls = token.Controls ?? OutsideCheck.DefaultControls;
-        foreach (string control in controls)
+        foreach (IPEndPoint control in Controls.Select(IPEndPoint.Parse).OrderBy(control => control.Port != token.Port))
         {
-            using Socket? socket = await PageConnection.ConnectAsync(IPEndPoint.Parse(control), cancellationToken);
+            using Socket? socket = await PageConnection.ConnectAsync(control, cancellationToken);
             if (socket is not null)
             {
-                return ReachClass.Ok;
+                return [control];
             }
         }
 
-        return controls.Count > 0 ? ReachClass.Dark : ReachClass.Unknown;
+        return [];
+    }
+
+    private async Task<ProbeWarnings> FindWarningsAsync(IEnumerable<ReachSight> sights, CancellationToken cancellationToken)
+    {
+        var warnings = new ProbeWarnings();
+        string[] reached = [.. sights.Where(sight => sight.Reach == ReachClass.Ok).Select(sight => sight.Node).Where(_known.ContainsKey)];
+        foreach (string server in reached)
+        {
+            if (await _speed.IsThrottledAsync(_known[server], Page, cancellationToken))
+            {
+                warnings.ThrottledServers.Add(server);
+                await output.WriteLineAsync($"{server} appears throttled: downloads stay below {SpeedCheck.MinKilobytesPerSecond} KiB/s.");
+            }
+        }
+
+        if (reached.Length > 0 && await _names.IsPoisonedAsync(Page.Name, _known.Values, cancellationToken))
+        {
+            warnings.PoisonedName = Page.Name;
+            await output.WriteLineAsync($"{Page.Name} appears poisoned: DNS here gives none of the servers' addresses.");
+        }
+
+        return warnings;
     }
 
     // DNS has some servers, and each of them knows more. Known servers stay, so a banned one is tested again.
@@ -102,6 +137,8 @@ internal sealed class ProbeAgent(ProbeToken token, TimeSpan every, TextWriter ou
             lists.Where(work => work.Names.Count > 0).GroupBy(work => work.Names[0]).MaxBy(same => same.Count())
                 ?.MaxBy(work => work.Names.Count)?.Names
             ?? _channel.Names;
+        _otherName =
+            lists.Where(work => work.OtherName.Length > 0).GroupBy(work => work.OtherName).MaxBy(same => same.Count())?.Key ?? _otherName;
         if (lists.Count > 0 && lists.TrueForAll(work => work.IsRestricted))
         {
             await output.WriteLineAsync(

@@ -14,7 +14,11 @@ internal static class ProbeList
         try
         {
             ProbeWork sent = ProbeWork.Parser.ParseFrom(body);
-            var list = new ProbeWork { IsRestricted = sent.IsRestricted };
+            var list = new ProbeWork
+            {
+                IsRestricted = sent.IsRestricted,
+                OtherName = DomainName.TryParse(sent.OtherName, out string other) ? other : "",
+            };
             list.Servers.AddRange(sent.Servers.Where(IsValid).Take(FleetLimits.Nodes));
             list.PrivateServers.AddRange(sent.PrivateServers.Where(IsValid).Take(FleetLimits.Nodes));
             list.Names.AddRange(

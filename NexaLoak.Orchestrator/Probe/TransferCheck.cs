@@ -11,7 +11,7 @@ namespace NexaLoak.Orchestrator.Probe;
 /// Tries a server as its users do, and tells what is in the way. A block in wide use lets connections open, shows a short page, and then freezes: so a whole transfer has to come through,
 /// in both directions, and several at once.
 /// </summary>
-internal sealed class TransferCheck(PageAddress page)
+internal sealed class TransferCheck(PageAddress page, string otherName = PageAddress.OtherName)
 {
     private const int AtOnce = 4;
 
@@ -45,7 +45,7 @@ internal sealed class TransferCheck(PageAddress page)
         await using PageConnection? connection = await PageConnection.SecureAsync(socket, page, page.Name, mustBeTrusted: false, cancellationToken);
         if (connection is null)
         {
-            await using PageConnection? other = await OpenAsync(server, PageAddress.OtherName, cancellationToken);
+            await using PageConnection? other = await OpenAsync(server, otherName, cancellationToken);
             return other is null
                 ? (ReachClass.Dark, "connections open, but carry no data")
                 : (ReachClass.Name, $"SNI {page.Name} is blocked, another name works");
@@ -92,7 +92,8 @@ internal sealed class TransferCheck(PageAddress page)
             : (ReachClass.Policed, string.Create(CultureInfo.InvariantCulture, $"{opened} of {AtOnce} parallel connections opened"));
     }
 
-    private async Task<PageConnection?> OpenAsync(IPEndPoint server, string name, CancellationToken cancellationToken) =>
+    /// <summary>Connects under a name; <c>null</c> if that fails.</summary>
+    public async Task<PageConnection?> OpenAsync(IPEndPoint server, string name, CancellationToken cancellationToken) =>
         await PageConnection.ConnectAsync(server, cancellationToken) is { } socket
             ? await PageConnection.SecureAsync(socket, page, name, mustBeTrusted: false, cancellationToken)
             : null;

@@ -66,6 +66,17 @@ internal static class BanCommands
             };
         }
 
+        if (CommandKinds.IsAgreed(fleet, Command.KindOneofCase.ReportPathUse))
+        {
+            // A blocked port hides the controls only for as long as it lasts.
+            bool areBlocked = report.Control == ReachClass.Dark && !next.Servers.Values.Any(reach => reach.Class == ReachClass.Port);
+            next = next with
+            {
+                AreControlsBlocked = report.ReachesSome ? areBlocked : before.AreControlsBlocked,
+                Warnings = report.Warnings is { } warnings ? Bounded(fleet, warnings) : null,
+            };
+        }
+
         return Transition.Accepted(fleet with { Bans = fleet.Bans with { Observers = observers.SetItem(report.Observer, next) } });
     }
 
@@ -142,6 +153,9 @@ internal static class BanCommands
 
         FleetData told = fleet with
         {
+            Paths = fleet.PathsOf(node.Name) is { Loss: not null } paths
+                ? fleet.Paths.SetItem(node.Name, paths with { Loss = null, RecentUsers = [] })
+                : fleet.Paths,
             Bans = fleet.Bans with
             {
                 Observers = fleet.Bans.Observers.SetItems(
@@ -174,6 +188,12 @@ internal static class BanCommands
         };
         return Transition.Accepted(Set(told, node, known, ban, origin));
     }
+
+    private static ProbeWarnings Bounded(FleetData fleet, ProbeWarnings sent) => new()
+    {
+        PoisonedName = FleetRules.ToText(sent.PoisonedName),
+        ThrottledServers = { fleet.Nodes.Keys.Intersect(sent.ThrottledServers) },
+    };
 
     // An observer that is still dismissed has not reached the server since, so a confirmed ban rests on it and ends with its block.
     private static Reach Undismissed(FleetData fleet, Reach reach) =>

@@ -19,8 +19,7 @@ internal static class Diagnosis
     public static IReadOnlyList<NetworkDiagnosis> Of(FleetData fleet, long nowUnixMs) =>
         [
             .. fleet
-                .Bans.Observers.Values.Where(observer => !IsSuperseded(fleet, observer, nowUnixMs))
-                .GroupBy(observer => observer.Network)
+                .Bans.Observers.Values.GroupBy(observer => observer.Network)
                 .OrderBy(network => network.Key, StringComparer.Ordinal)
                 .Select(network => Diagnose(fleet, [.. network], nowUnixMs)),
         ];
@@ -54,14 +53,6 @@ internal static class Diagnosis
     public static bool IsConnectedAndTested(FleetData fleet, FleetNode node) =>
         !node.IsBehindNat && fleet.Server(node).Condition is NodeCondition.Healthy or NodeCondition.Banned;
 
-    // Globalping picks other networks from round to round, so one that is silent may never be asked again.
-    private static bool IsSuperseded(FleetData fleet, Observer observer, long nowUnixMs) =>
-        observer.Source == Observer.Globalping
-        && !observer.IsFresh(nowUnixMs)
-        && fleet.Bans.Observers.Values.Any(other =>
-            other.Source == observer.Source && other.Country == observer.Country && other.BlindSinceUnixMs == 0 && other.IsFresh(nowUnixMs)
-        );
-
     private static NetworkDiagnosis Diagnose(FleetData fleet, Observer[] all, long nowUnixMs)
     {
         Observer[] fresh = [.. all.Where(observer => observer.IsFresh(nowUnixMs))];
@@ -69,7 +60,7 @@ internal static class Diagnosis
         Observer[] blind = [.. active.Where(observer => observer.BlindSinceUnixMs > 0)];
         BlockCause outage =
             blind.Length * 2 <= active.Length ? BlockCause.None
-            : blind.Any(observer => observer.IsShutDown) ? BlockCause.Shutdown
+            : blind.Any(observer => observer is { IsShutDown: true, AreControlsBlocked: false }) ? BlockCause.Shutdown
             : BlockCause.Unknown;
         var servers = new Dictionary<string, NetworkDiagnosis.Result>(StringComparer.Ordinal);
         foreach (FleetNode node in fleet.Nodes.Values)

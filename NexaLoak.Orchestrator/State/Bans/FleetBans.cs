@@ -36,6 +36,10 @@ internal sealed record FleetBans
     /// <summary>The ban of a server at its present address, or <c>null</c>.</summary>
     public Ban? Of(FleetNode node) => Bans.GetValueOrDefault(node.Name) is { } ban && ban.Address == node.Address ? ban : null;
 
+    /// <summary>The observers of a source in the config: one for each network that it tests from.</summary>
+    public IEnumerable<Observer> ObserversOf(string source) =>
+        Observers.Where(observer => observer.Value.IsFrom(observer.Key, source)).Select(observer => observer.Value);
+
     /// <summary>A server's spare addresses, without the one that it uses.</summary>
     public IEnumerable<SpareAddress> SparesOf(string server) =>
         Spares.Values.Where(spare => spare.Server == server && spare.State != SpareState.InUse);

@@ -19,7 +19,7 @@ internal sealed record Observer
     /// <summary>The kind of URLs that the operator has marked as their own.</summary>
     public const string OwnUrl = "own-url";
 
-    // Shared services are asked every quarter of an hour, and may miss some rounds.
+    // An observer may miss some rounds, for example until its quota resets.
     private const long FreshMs = TimeSpan.MillisecondsPerHour;
 
     /// <summary>What kind of observer it is.</summary>
@@ -46,7 +46,13 @@ internal sealed record Observer
     /// <summary>Whether a control target answered when it last reached the outside world.</summary>
     public bool HasReachedControl { get; init; }
 
-    /// <summary>The interval of a probe; 0 if it has not reported one.</summary>
+    /// <summary>Whether all control targets failed while servers answered. Their failure then shows no shutdown.</summary>
+    public bool AreControlsBlocked { get; init; }
+
+    /// <summary>What a probe found in its last round besides blocks; <c>null</c> for nothing.</summary>
+    public ProbeWarnings? Warnings { get; init; }
+
+    /// <summary>The interval of a probe or a shared service; 0 if it has not reported one.</summary>
     public uint EverySeconds { get; init; }
 
     /// <summary>How it reaches the servers, by name.</summary>
@@ -85,6 +91,8 @@ internal sealed record Observer
             IsShutDown = IsShutDown,
             HasReachedControl = HasReachedControl,
             EverySeconds = EverySeconds,
+            AreControlsBlocked = AreControlsBlocked,
+            Warnings = Warnings,
         };
         record.Servers.AddRange(Servers.Select(server => server.Value.ToRecord(server.Key)));
         return record;
@@ -102,6 +110,8 @@ internal sealed record Observer
         IsShutDown = record.IsShutDown,
         HasReachedControl = record.HasReachedControl,
         EverySeconds = record.EverySeconds,
+        AreControlsBlocked = record.AreControlsBlocked,
+        Warnings = record.Warnings,
         Servers = ImmutableSortedDictionary.Create<string, Reach>(StringComparer.Ordinal)
             .AddRange(record.Servers.Select(server => KeyValuePair.Create(server.Node, Reach.From(server)))),
     };

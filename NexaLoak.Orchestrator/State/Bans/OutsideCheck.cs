@@ -1,3 +1,4 @@
+using System.Net;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Protos;
 
@@ -6,8 +7,19 @@ namespace NexaLoak.Orchestrator.Fleet.Bans;
 /// <summary>Decides whether an observer reached the outside world in a round. If not, the round says nothing about servers.</summary>
 internal static class OutsideCheck
 {
-    /// <summary>The public resolvers of Cloudflare and Quad9.</summary>
-    public static IReadOnlyList<string> DefaultControls { get; } = ["1.1.1.1:443", "9.9.9.9:443"];
+    /// <summary>
+    /// The web servers of IANA, Debian and OpenBSD. Censors block public resolvers, and exempt large platforms from shutdowns.
+    /// </summary>
+    public static IReadOnlyList<string> DefaultControls { get; } = ["192.0.43.8:443", "130.89.148.77:443", "199.185.178.80:443"];
+
+    /// <summary>A port that is open at a control target is blocked only together with this address, so another address helps.</summary>
+    /// <param name="sight">The result for a server.</param>
+    /// <param name="port">The port that was tested.</param>
+    /// <param name="reached">The control targets that answered.</param>
+    public static ReachSight ComparePort(ReachSight sight, int port, IEnumerable<IPEndPoint> reached) =>
+        sight.Reach == ReachClass.Port && reached.Any(control => control.Port == port)
+            ? new ReachSight(sight) { Reach = ReachClass.Dark, Evidence = "the VPN port is blocked at this address, and open elsewhere" }
+            : sight;
 
     /// <summary>Sets a report's verdict on the outside.</summary>
     /// <param name="fleet">The state.</param>

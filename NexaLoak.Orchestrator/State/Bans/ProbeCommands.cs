@@ -85,6 +85,7 @@ internal static class ProbeCommands
             ReachesSome = round.Sights.Any(sight => sight.Reach == ReachClass.Ok),
             Sights = { round.Sights },
             EverySeconds = round.EverySeconds,
+            Warnings = round.Warnings,
         };
         if (!BanCommands.StoresCauses(fleet))
         {

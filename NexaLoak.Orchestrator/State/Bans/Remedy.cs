@@ -72,7 +72,8 @@ internal sealed record Remedy(Message Cause, string Name, Message Advice)
             Message.Of("cause_unknown", $"unknown"),
             "a manual test",
             Message.Of("advice_unknown",
-                $"No control target was tested. If other foreign sites open there, run 'nexaloak ban confirm NAME' for each server.")
+                $"No control target is known to work there. If other foreign sites open there, "
+                    + $"run 'nexaloak ban confirm NAME' for each server.")
         ),
     };
 

@@ -103,13 +103,13 @@ public sealed class BanClockTests
     [Test]
     public void A_shared_service_is_asked_again_after_the_clock_was_ahead()
     {
-        var pace = new SourcePace(TimeSpan.FromMinutes(15), _clock);
+        var pace = new SourcePace(_clock);
         _clock.Skew = TimeSpan.FromDays(3);
-        Assert.That(pace.TryBegin(), Is.True);
+        pace.Rest(TimeSpan.FromMinutes(15));
         _clock.Skew = TimeSpan.Zero;
-        Assert.That(pace.TryBegin(), Is.False);
+        Assert.That(pace.IsResting, Is.True);
         _time.Advance(TimeSpan.FromMinutes(15));
-        Assert.That(pace.TryBegin(), Is.True);
+        Assert.That(pace.IsResting, Is.False);
     }
 
     [Test]

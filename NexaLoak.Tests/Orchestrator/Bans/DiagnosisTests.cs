@@ -141,6 +141,17 @@ public sealed class DiagnosisTests
     }
 
     [Test]
+    public void A_control_that_failed_while_servers_answered_is_reported_and_shows_no_shutdown()
+    {
+        Rounds("....", ReachClass.Dark);
+        Assert.That(InterferenceFindings.Of(_fleet, _now).Single().Headline, Is.EqualTo("No control target answers in AS1 (IR)"));
+
+        Rounds("DDDD", ReachClass.Dark);
+
+        Assert.That(Alerts, Does.Contain("The cause is unknown").And.Contain("ban confirm"));
+    }
+
+    [Test]
     public void Controls_that_the_censor_blocks_later_hide_no_ban()
     {
         Rounds("D...");

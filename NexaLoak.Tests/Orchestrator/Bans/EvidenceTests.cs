@@ -53,7 +53,7 @@ public sealed class EvidenceTests
     }
 
     [Test]
-    public async Task Globalping_compares_another_name_and_port_once_a_server_fails()
+    public async Task Globalping_runs_only_the_comparisons_that_a_failure_leaves_open()
     {
         var fleet = new BannedFleet(2);
         Command failed = fleet.Report("gp/AS64501", ReachClass.Dark, 1, 2);
@@ -70,7 +70,7 @@ public sealed class EvidenceTests
 
         ReachRound round = (await source.LookAsync([.. servers, .. more], default))!.Rounds.Single();
 
-        Assert.That(service.Measurements.Skip(2), Is.EqualTo(["ping 10.0.0.2", "http 10.0.0.2", "ping 10.0.0.2", "ping 192.0.2.1"]));
+        Assert.That(service.Measurements.Skip(2), Is.EqualTo(["http 10.0.0.2", "ping 192.0.2.1"]));
         Assert.That(ReachTargets.SightsOf(round, null).Select(sight => sight.Reach), Is.EqualTo([ReachClass.Ok, ReachClass.Name]));
         Assert.That(ReachTargets.ControlOf(round), Is.EqualTo(ReachClass.Ok));
     }

@@ -138,7 +138,7 @@ public sealed class GlobalpingTests : IDisposable
     [TestCase("", 250)]
     [TestCase("token", 500)]
     public void The_quota_counts_servers_countries_probes_and_rounds(string token, int free) =>
-        Assert.That(_api.CreateSource(token, "RU").QuotaFor(11), Is.EqualTo(new ReachQuota(264, free)));
+        Assert.That(_api.CreateSource(token, "RU").QuotaFor(11, TimeSpan.FromMinutes(15)), Is.EqualTo(new ReachQuota(264, free)));
 
     private static async Task<ReachResult> LookAsync(GlobalpingSource source) => (await source.LookAsync(Servers, default))!;
 }

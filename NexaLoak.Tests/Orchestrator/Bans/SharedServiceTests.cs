@@ -45,7 +45,6 @@ public sealed class SharedServiceTests
         Assert.That(rounds[0].Sights.Select(sight => sight.Reach), Is.EqualTo([ReachClass.Ok, ReachClass.Frozen]));
         Assert.That((string)asked[1]["locations"]!, Is.EqualTo("m1"));
         Assert.That(asked[0]["measurementOptions"]!["request"]!.ToJsonString(), Is.EqualTo("""{"method":"GET","host":"vpn.example.com","path":"/abc"}"""));
-        Assert.That(await source.LookAsync(Servers, CancellationToken.None), Is.Null, "it is not due yet");
     }
 
     [TestCase(429, """{ "error": { "type": "rate_limit_exceeded" } }""")]

@@ -50,17 +50,7 @@ internal sealed class FuzzVoter : IRealityKey, IDisposable
         var requests = new FleetRequests(fleet.State, new FleetProposer(fleet.Raft, fleet.Time), fleet.Time);
         var assignment = new ServerAssignment(fleet.State, requests, ways, fleet.Time);
         var secrets = new FakeSecrets { Texts = { [SecretNames.Marzban] = PanelKey } };
-        _subscriptions = new SubscriptionDesk(
-            fleet.State,
-            ways,
-            assignment,
-            secrets,
-            Settings,
-            site,
-            FuzzFleet.Self,
-            Fetches,
-            fleet.Time
-        );
+        _subscriptions = new SubscriptionDesk(fleet.State, ways, assignment, secrets, Settings, site, FuzzFleet.Self, Fetches, fleet.Time);
     }
 
     public VpnSettings Settings { get; } = new(20_000) { Engine = EngineKind.Xray, Run = VpnRun.Child };

@@ -42,7 +42,7 @@ public sealed class MalformedResponseTests
             from method in contract.GetMethods()
             where method.Name.EndsWith("Async", StringComparison.Ordinal)
             select $"{client.Name}.{method.Name}";
-        Assert.That(Names, Is.EquivalentTo(calls));
+        Assert.That(Names, Is.EquivalentTo(calls.Distinct()));
 
         static bool IsProvider(Type type) =>
             type.Namespace?.StartsWith("NexaLoak.Orchestrator.Providers", StringComparison.Ordinal) is true;

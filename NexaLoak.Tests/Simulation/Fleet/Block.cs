@@ -20,11 +20,17 @@ internal sealed record Block(BlockKind Kind, int Network, TimeSpan At, TimeSpan 
             BlockKind.Shutdown => BlockCause.Shutdown,
             BlockKind.Range => BlockCause.Range,
             BlockKind.Address or BlockKind.AllAddresses => BlockCause.Address,
-            BlockKind.Port => BlockCause.Port,
+            BlockKind.Port => ClosesPortEverywhere ? BlockCause.Port : BlockCause.Address,
             BlockKind.Name => BlockCause.Name,
             BlockKind.Freeze or BlockKind.FreezeAll => BlockCause.Freeze,
             _ => BlockCause.None,
         };
+
+    /// <summary>Half of the port blocks apply to all foreign hosts, and the others only to the fleet.</summary>
+    public bool ClosesPortEverywhere => Kind == BlockKind.Port && Pick % 2 == 0;
+
+    /// <summary>Whether it stays at its targets, although its kind would follow the fleet to new addresses.</summary>
+    public bool SparesNewAddresses { get; init; }
 
     public bool DropsAllPackets => Kind <= BlockKind.AllAddresses;
 
@@ -34,6 +40,7 @@ internal sealed record Block(BlockKind Kind, int Network, TimeSpan At, TimeSpan 
         {
             BlockKind.Range => Diagnosis.ShareSite(address, Targets[0]),
             BlockKind.Address or BlockKind.AllAddresses or BlockKind.Freeze => Targets.Contains(address),
+            _ when SparesNewAddresses => Targets.Contains(address),
             _ => Cause != BlockCause.None,
         };
 }

@@ -23,6 +23,9 @@ internal sealed class Censor(World world) : IReachSourceReader, IReachSource
 
     public List<InsideObserver> Observers { get; } = [];
 
+    /// <summary>Creates a node's reader of the observer config from its clock, in place of these simulated observers.</summary>
+    public Func<TimeProvider, IReachSourceReader>? RealReader { get; set; }
+
     public bool HasDomesticServer { get; set; }
 
     public bool IsCampaign => Observers.Count > 0;

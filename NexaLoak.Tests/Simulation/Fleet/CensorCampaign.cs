@@ -59,13 +59,14 @@ internal sealed record CensorCampaign(
             world.Censor.Observers.AddRange(Observers.Select((kind, index) => new InsideObserver(world, index, kind, check.Judge)));
             foreach (Block block in Blocks)
             {
-                world.After(block.At, () => Begin(world, check, block));
+                world.After(block.At, () => Begin(world, block, check));
             }
         });
         return (result, check!);
     }
 
-    private static void Begin(World world, DiagnosisCheck check, Block drawn)
+    /// <summary>Aims a block at the current addresses, and schedules its end.</summary>
+    public static void Begin(World world, Block drawn, DiagnosisCheck? check = null)
     {
         string[] addresses = [.. world.Fleet.Nodes.Values.Select(node => node.Address).Where(address => !world.Censor.IsDomestic(address))];
         bool isSingle = drawn.Kind is BlockKind.Address or BlockKind.Range or BlockKind.Freeze;
@@ -76,16 +77,16 @@ internal sealed record CensorCampaign(
         world.Disturb($"{text} for {block.Duration}");
         world.Seen.Add($"block {block.Kind}");
         world.Censor.Active.Add(block);
-        check.OnChange(block);
+        check?.OnChange(block);
         world.After(block.Duration, () =>
         {
-            check.BeforeEnd(block);
+            check?.BeforeEnd(block);
             world
                 .Servers.FindAll(server => server.Addresses.Exists(world.Censor.Hinders))
                 .ForEach(server => server.FailedUntil = world.Now);
             world.Disturb($"{text} ends");
             world.Censor.Active.Remove(block);
-            check.OnChange(block);
+            check?.OnChange(block);
         });
     }
 }

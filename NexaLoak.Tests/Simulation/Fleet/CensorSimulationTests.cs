@@ -33,7 +33,7 @@ internal sealed class CensorSimulationTests
     }
 
     [Test]
-    [Long]
+    [Nightly]
     public void The_diagnosis_is_right_and_the_costs_are_limited()
     {
         int? seeds = CampaignSetting.Read("FLEET_SEEDS", 1);

@@ -116,7 +116,7 @@ internal sealed class DiagnosisCheck(World world)
             .Of(world.Fleet, world.Fleet.Bans.Observers[observer.Name].SeenUnixMs)
             .Single(one => one.Network == observer.Network);
         Block[] active = [.. world.Censor.Active.Where(block => block.Network == observer.Index).OrderBy(block => block.Kind)];
-        Block? port = Array.Find(active, block => block.Kind == BlockKind.Port);
+        Block? port = Array.Find(active, block => block.ClosesPortEverywhere);
         if (active is [{ Kind: BlockKind.Shutdown } shutdown, ..])
         {
             Record(shutdown, BlockCause.Shutdown, network.Outage, "the network");
@@ -166,6 +166,13 @@ internal sealed class DiagnosisCheck(World world)
             }
         }
 
+        // A port that is blocked only at the fleet's addresses is a block of those addresses, and so of their ranges.
+        if (block is { Kind: BlockKind.Port } && !world.Censor.BlocksOf(observer.Index, node.Address).Any(one => one.ClosesPortEverywhere))
+        {
+            Record(block, BlockCause.Address, found == BlockCause.Range ? BlockCause.Address : found, $"{node.Name} at {node.Address}");
+            return;
+        }
+
         // The observer's results are the same whether or not the earlier block of this address has ended.
         if (block?.Kind == BlockKind.Port && found is BlockCause.Address or BlockCause.Range && observer.MissesEndOfBlock(node.Address))
         {
@@ -193,6 +200,7 @@ internal sealed class DiagnosisCheck(World world)
     private Block? Visible(InsideObserver observer, FleetNode node) =>
         world
             .Censor.BlocksOf(observer.Index, node.Address)
+            .OrderBy(block => (block.Kind, !block.ClosesPortEverywhere))
             .FirstOrDefault(block => observer.Kind != InsideObserver.Url || block.Kind <= BlockKind.Port);
 
     private void Record(Block block, BlockCause expected, BlockCause found, string subject)

@@ -79,9 +79,9 @@ internal sealed class InsideObserver(World world, int index, string kind, Action
 
     private Block? Fault(BlockKind fault) => world.Censor.Active.Find(block => block.Network == index && block.Kind == fault);
 
-    private ReachClass Answer(ReachTarget target)
+    public ReachClass Answer(ReachTarget target)
     {
-        bool isControl = target.Address == Censor.Control;
+        bool isControl = target.Address == Censor.Control || OutsideCheck.DefaultControls.Contains($"{target.Address}:{target.Port}");
         if (Fault(BlockKind.ObserverFails) is { } failure && (failure.Pick % 2 == 0 || isControl))
         {
             return ReachClass.Unknown;
@@ -105,11 +105,8 @@ internal sealed class InsideObserver(World world, int index, string kind, Action
                 : ReachClass.Ok;
     }
 
-    // Half of the port blocks apply to all foreign hosts.
     private ReachClass TestControl() =>
-        world
-            .Censor.BlocksOf(index, Censor.Control)
-            .Any(block => block.Kind == BlockKind.Shutdown || (block.Kind, block.Pick % 2) is (BlockKind.Port, 0))
+        world.Censor.BlocksOf(index, Censor.Control).Any(block => block.Kind == BlockKind.Shutdown || block.ClosesPortEverywhere)
             ? ReachClass.Dark
             : ReachClass.Ok;
 
@@ -128,7 +125,7 @@ internal sealed class InsideObserver(World world, int index, string kind, Action
             ? HasOpenSsh(server)
                 ? ReachClass.Ok
                 : ReachClass.Dark
-            : Has(BlockCause.Port)
+            : blocks.Any(block => block.Kind == BlockKind.Port)
                 ? isProbe && HasOpenSsh(server)
                     ? ReachClass.Port
                     : ReachClass.Dark

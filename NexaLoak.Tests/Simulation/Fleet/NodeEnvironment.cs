@@ -92,7 +92,7 @@ internal static class NodeEnvironment
             .Use<ITextRecords>(all => all.GetRequiredService<DnsProvider>())
             .Use(_ => new TokenFile(server.IsFounder ? new FoundersToken() : null))
             .Use<ICertificateAuthority>(_ => new CertificateAuthority(world))
-            .Use<IReachSourceReader>(_ => world.Censor)
+            .Use<IReachSourceReader>(all => world.Censor.RealReader?.Invoke(all.GetRequiredService<TimeProvider>()) ?? world.Censor)
             .Use<ICloudReader>(_ => new CloudProvider(world))
             .Use<IServerShells>(_ => new ServerShells(world));
 

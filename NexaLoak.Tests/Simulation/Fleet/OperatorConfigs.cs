@@ -12,6 +12,11 @@ internal sealed class OperatorConfigs(World world)
 
     public TimeSpan ObserverInterval { get; set; } = TimeSpan.FromMinutes(1);
 
+    /// <summary>The observer config, in place of one with the censor's simulated observers.</summary>
+    public string? Observers { get; set; }
+
+    public bool HasDefaultRates { get; set; }
+
     public int OrdersPerDay { get; set; } = 200;
 
     /// <summary>Which mistake the cloud config has while <see cref="FaultKind.BadCloudConfig"/> is active.</summary>
@@ -44,7 +49,8 @@ internal sealed class OperatorConfigs(World world)
             { "everySeconds": {{(int)ObserverInterval.TotalSeconds}}, "controls": "{{Censor.Control}}",
               "observers": [{{string.Join(',', sources)}}] }
             """;
-        return (world.Scenario.HasCloud && Upload(voter, SecretNames.Clouds, Clouds())) | Upload(voter, SecretNames.Observers, observers);
+        return (world.Scenario.HasCloud && Upload(voter, SecretNames.Clouds, Clouds()))
+            | Upload(voter, SecretNames.Observers, Observers ?? observers);
     }
 
     private static bool Upload(NodeProcess voter, string name, string text)
@@ -79,9 +85,10 @@ internal sealed class OperatorConfigs(World world)
         (int most, int perHour, int perDay) = world.Censor.IsCampaign
             ? (servers + 6, servers, servers + 4)
             : ((2 * servers) + 20, servers + 10, OrdersPerDay);
+        string rates = HasDefaultRates ? "" : $""" "perHour": {perHour}, "perDay": {perDay}, """;
         string document = $$"""
             {
-              "limits": { "servers": {{most}}, "perHour": {{perHour}}, "perDay": {{perDay}}, "monthly": 10000 }, {{scale}}
+              "limits": { "servers": {{most}}, {{rates}} "monthly": 10000 }, {{scale}}
               "clouds": [{{string.Join(
                 ',',
                 entries.Select(entry => $$"""{ "name": "{{entry.Name}}", "simulated": "{{entry.Token}}" }""")

@@ -76,13 +76,19 @@ internal static class BansV1
     private static string Describe(ObserverConfigResponse config)
     {
         string who = config.Observers.Count == 1 ? "1 observer checks" : $"{config.Observers.Count} observers check";
+        string when = config.Intervals.All(one => one.IntervalSeconds == config.IntervalSeconds)
+            ? Every(config.IntervalSeconds)
+            : Words.List([.. config.Intervals.Select(one => $"{Every(one.IntervalSeconds)} ({one.Observer})")]);
         return config.Observers.Count == 0
             ? "Ban detection now uses only the users' connections."
-            : string.Create(
-                CultureInfo.InvariantCulture,
-                $"From now on {who} the servers every {config.IntervalSeconds:0} s. 'nexaloak ban list' shows the results."
-            ) + string.Concat(config.Quotas.Select(quota => $"\n{quota.Observer} needs {Describe(quota)}"));
+            : $"From now on {who} the servers {when}. 'nexaloak ban list' shows the results."
+                + string.Concat(config.Quotas.Select(quota => $"\n{quota.Observer} needs {Describe(quota)}"));
     }
+
+    private static string Every(double seconds) =>
+        seconds > TimeSpan.SecondsPerMinute && seconds % TimeSpan.SecondsPerMinute == 0
+            ? string.Create(CultureInfo.InvariantCulture, $"every {seconds / TimeSpan.SecondsPerMinute:0} min")
+            : string.Create(CultureInfo.InvariantCulture, $"every {seconds:0} s");
 
     private static string Describe(ObserverResponse observer, long nowUnixMs) =>
         $"{observer.Name}: "
@@ -93,14 +99,15 @@ internal static class BansV1
                 : ""
         )
         + (observer.Warning is null ? "" : $"\n  warning: {observer.Warning}")
+        + $"\n  rounds: {Every(observer.IntervalSeconds)}"
         + (observer.Quota is null ? "" : $"\n  quota: {Describe(observer.Quota)}");
 
     private static string Describe(ObserverQuota quota) =>
         string.Create(CultureInfo.InvariantCulture, $"{quota.TestsPerHour} tests an hour; {quota.FreeTestsPerHour} are free.")
         + (
-            quota.TestsPerHour > quota.FreeTestsPerHour
-                ? " The rest are refused, or cost credits if the token has any. Raise 'everyMinutes', or lower 'probes'."
-                : ""
+            quota.TestsPerHour > (1 - RoundSchedule.LeftForRoutine) * quota.FreeTestsPerHour
+                ? " That leaves too few for retests, so rounds are skipped, or may cost a token's credits. Remove or raise 'everyMinutes'."
+                : " The rest are for retests of failing and new servers."
         );
 
     private static string Describe(ObserverNetwork seen, long nowUnixMs)

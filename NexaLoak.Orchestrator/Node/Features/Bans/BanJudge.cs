@@ -3,6 +3,7 @@ using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Dns;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Provisioning;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.Bans;
@@ -25,7 +26,7 @@ internal static class BanJudge
         foreach (FleetNode node in fleet.Nodes.Values.OrderBy(node => fleet.Machines.Of(node.Name) is null || fleet.Membership.Votes(node)))
         {
             JudgeBan verdict = Judge(fleet, node, networks, rules, nowUnixMs);
-            if (Changes(fleet, verdict, fleet.Bans.Of(node)))
+            if (Changes(fleet, verdict, fleet.Bans.Of(node)) && !(verdict.State == BanState.None && AwaitsRetest(networks, node)))
             {
                 verdicts.Add(verdict);
                 fleet = BanCommands.Judge(fleet, verdict, new CommandOrigin(0, 0, nowUnixMs)).Fleet;
@@ -58,8 +59,9 @@ internal static class BanJudge
         // However few users a network has, they need one address that works.
         bool isStanding = known is { State: BanState.Standing };
         bool isTrial = Remedy.For(worst.Cause).Replaces && MayTry(fleet, node, cut, isWidespread);
-        bool isStillNeeded = isStanding && cut.Any(network => network.IsCutOff);
-        if (!isWidespread && !isTrial && !isStillNeeded && known is not { IsConfirmed: true })
+        bool isStillNeeded = isStanding && (cut.Any(network => network.IsCutOff) || ReplacedServers.HasSuccessor(fleet, node));
+        bool triesSpare = cut.Any(network => network.IsCutOff) && MayTrySpare(fleet, node, nowUnixMs);
+        if (!isWidespread && !isTrial && !isStillNeeded && !triesSpare && known is not { IsConfirmed: true })
         {
             return new JudgeBan { Name = node.Name };
         }
@@ -76,6 +78,11 @@ internal static class BanJudge
             Networks = { cut.Select(network => network.Network) },
         };
     }
+
+    // A network that replaces a vanished one needs some rounds to confirm the ban.
+    private static bool AwaitsRetest(IEnumerable<NetworkDiagnosis> networks, FleetNode node) =>
+        networks.Any(network => network.IsCurrent && network.Observers.Any(observer =>
+            observer.Source == Observer.Globalping && observer.Of(node) is { IsCut: false, BadRounds: > 0 }));
 
     // Networks without an observer count too, if the server's users there get through.
     private static bool IsWidespread(
@@ -117,6 +124,12 @@ internal static class BanJudge
             && !NewerThan(fleet, reach.SinceUnixMs).Any(other => other != node || !isWidespread)
         )
         && !BanRepairs.IsUnderWay(fleet, node);
+
+    // One a day, so that a small network that blocks every address does not use up the spares.
+    private static bool MayTrySpare(FleetData fleet, FleetNode node, long nowUnixMs) =>
+        fleet.Bans.SparesOf(node.Name).Any(spare => spare.State == SpareState.Ready)
+        && !fleet.Bans.Spares.Values.Any(spare =>
+            spare.State == SpareState.InUse && nowUnixMs - spare.SinceUnixMs < TimeSpan.MillisecondsPerDay);
 
     private static IEnumerable<FleetNode> NewerThan(FleetData fleet, long unixMs) =>
         fleet.Nodes.Values.Where(node => fleet.Server(node).Works && BanRepairs.AddressSince(fleet, node) > unixMs);

@@ -62,13 +62,14 @@ internal static class BanMapping
             status.Error.NullIfEmpty(),
             Timestamp.OrNull(status.FailingSinceUnixMs),
             status.Warning.NullIfEmpty(),
-            ToQuota(source, plan, fleet)
+            ToQuota(source, plan, fleet),
+            plan.IntervalOf(source, fleet).TotalSeconds
         );
     }
 
     /// <summary>An observer's use of its service's free quota; <c>null</c> if the service has none.</summary>
     public static ObserverQuota? ToQuota(IReachSource source, ObservationPlan plan, FleetData fleet) =>
-        source.QuotaFor(ReachTargets.Servers(fleet, source).Count() + plan.Controls.Count) is { } quota
+        (source as ISharedSource)?.QuotaFor(plan.TargetsOf(source, fleet), plan.IntervalOf(source, fleet)) is { } quota
             ? new ObserverQuota(source.Name, quota.TestsPerHour, quota.FreeTestsPerHour)
             : null;
 

@@ -99,10 +99,15 @@ internal static class BanOperations
     {
         ObservationPlan plan = OperatorException.Validate(() => context.Get<ObservationDocument>().Read(request.Content, context.Fleet));
         await context.Get<IFleetSecrets>().SetAsync(SecretNames.Observers, request.Content, context.Caller.Name, context.Cancellation);
+        ObserverInterval[] intervals =
+        [
+            .. plan.Sources.Select(one => new ObserverInterval(one.Name, plan.IntervalOf(one, context.Fleet).TotalSeconds)),
+        ];
         return new ObserverConfigResponse(
             [.. plan.Sources.Select(source => source.Name)],
-            plan.Every.TotalSeconds,
-            [.. plan.Sources.Select(source => BanMapping.ToQuota(source, plan, context.Fleet)).OfType<ObserverQuota>()]
+            intervals.Select(one => one.IntervalSeconds).DefaultIfEmpty(plan.Every.TotalSeconds).Min(),
+            [.. plan.Sources.Select(source => BanMapping.ToQuota(source, plan, context.Fleet)).OfType<ObserverQuota>()],
+            intervals
         );
     }
 }

@@ -1,4 +1,5 @@
 using System.Net;
+using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Providers.Reach;
 
@@ -21,4 +22,11 @@ internal sealed record ObservationPlan
 
     /// <summary>What follows from it.</summary>
     public BanRules Rules { get; init; } = new();
+
+    /// <summary>The targets of a routine round in which everything answers: the servers and one control.</summary>
+    public int TargetsOf(IReachSource source, FleetData fleet) => ReachTargets.Servers(fleet, source).Count() + Math.Min(1, Controls.Count);
+
+    /// <summary>The time between a source's routine rounds.</summary>
+    public TimeSpan IntervalOf(IReachSource source, FleetData fleet) =>
+        source is ISharedSource shared && shared.IntervalFor(TargetsOf(source, fleet)) is var own && own > Every ? own : Every;
 }

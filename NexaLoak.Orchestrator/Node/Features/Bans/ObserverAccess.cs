@@ -15,7 +15,7 @@ internal sealed class ObserverAccess(ObservationPlanReader plan, FleetState stat
     // The voter that each source last answered. It is tried first, because the others cost a timeout.
     private readonly ConcurrentDictionary<string, string> _answered = new(StringComparer.Ordinal);
 
-    /// <summary>Runs one round; <c>null</c> if the source is not due yet.</summary>
+    /// <summary>Runs one round; <c>null</c> while the source has asked for a pause.</summary>
     public async Task<ReachResult?> LookAsync(IReachSource source, IReadOnlyList<ReachTarget> targets, CancellationToken cancellationToken)
     {
         string first = _answered.GetValueOrDefault(source.Name, self.Name);

@@ -93,16 +93,16 @@ internal static class ProbeOperations
             throw RequestContext.Repeated(Credential);
         }
 
-        (int Port, bool IsTls)? other = served.OtherPagePort;
+        var route = TestRoute.For(Observer.Probe, fleet, served, node.Domain);
         var token = new ProbeToken(
             admit.Name,
             key.ExportPkcs8PrivateKey(),
-            fleet.MainName(node.Domain),
-            other?.Port ?? fleet.Nodes[node.Name].ServicePort,
-            fleet.Bans.Page,
-            other?.IsTls ?? served.IsTls,
-            PublishedEndpoints(fleet, other?.Port),
-            Pin(CertificateBundle.Split(context.Get<IDomainCertificate>().Pem), fleet.MainName(node.Domain)),
+            route.Name,
+            route.To(fleet, fleet.Nodes[node.Name]).Port,
+            route.Page,
+            route.IsTls,
+            PublishedEndpoints(fleet, route),
+            Pin(CertificateBundle.Split(context.Get<IDomainCertificate>().Pem), route.Name),
             [.. context.Get<ObservationPlanReader>().Current.Controls.Select(control => control.ToString())],
             ObserversPage.NamesOf(fleet, node.Domain)
         );
@@ -125,11 +125,11 @@ internal static class ProbeOperations
         let seen = bans.Observers.GetValueOrDefault(ProbeCommands.ObserverOf(probe.Key))?.SeenUnixMs
         select new ProbeResponse(probe.Key, probe.Value.Network, probe.Value.Country.NullIfEmpty(), Timestamp.OrNull(seen ?? 0));
 
-    private static string[] PublishedEndpoints(FleetData fleet, int? port) =>
+    private static string[] PublishedEndpoints(FleetData fleet, TestRoute route) =>
         [
             .. fleet
                 .Nodes.Values.Where(node => fleet.Published.ContainsKey(node.Address))
-                .Select(node => string.Create(CultureInfo.InvariantCulture, $"{node.Address}:{port ?? node.ServicePort}"))
+                .Select(node => string.Create(CultureInfo.InvariantCulture, $"{node.Address}:{route.To(fleet, node).Port}"))
                 .Take(MaxServers),
         ];
 

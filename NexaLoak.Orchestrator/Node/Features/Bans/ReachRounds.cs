@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Bans;
-using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Providers.Reach;
@@ -19,10 +19,15 @@ internal sealed partial class ReachRounds(
     ObserverAccess access, NodeDescription self, IServedPort port, TimeProvider time, ILogger<ReachRounds> logger)
     : LeaderController(raft, time, logger)
 {
+    private const string SavingQuota = "Routine rounds pause until the hourly quota resets. The rest of it is reserved for retests.";
+
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
 
     // The last error and warning of each source. Each is logged once.
     private readonly ConcurrentDictionary<string, string> _logged = new(StringComparer.Ordinal);
+
+    // A new config has new sources, which start with a routine round.
+    private readonly ConditionalWeakTable<ISharedSource, RoundSchedule> _schedules = [];
 
     // One task per source, so that a slow source does not delay the others.
     private readonly Dictionary<string, (TimeSpan Begun, Task Looking)> _running = new(StringComparer.Ordinal);
@@ -38,13 +43,13 @@ internal sealed partial class ReachRounds(
         TimeSpan uptime = Time.GetElapsedTime(0);
         foreach (IReachSource source in now.Sources.Append(connections))
         {
-            bool isDue = _running.TryGetValue(source.Name, out (TimeSpan Begun, Task Looking) last)
-                ? last.Looking.IsCompleted && last.Begun.Ticks / now.Every.Ticks < uptime.Ticks / now.Every.Ticks
-                : !HasJustReported(source, now.Every);
-            if (isDue && CommandKinds.IsAgreed(state.View.Fleet, Command.KindOneofCase.ReportReach))
+            bool hasRun = _running.TryGetValue(source.Name, out (TimeSpan Begun, Task Looking) last);
+            bool isFree = hasRun ? last.Looking.IsCompleted : !HasJustReported(source, now.Every);
+            if (isFree && CommandKinds.IsAgreed(state.View.Fleet, Command.KindOneofCase.ReportReach)
+                && Next(source, now, hasRun ? last.Begun : null, uptime) is { } planned)
             {
                 await (last.Looking ?? Task.CompletedTask).ConfigureAwait(false);
-                _running[source.Name] = (uptime, LookAsync(source, term, lost));
+                _running[source.Name] = (uptime, LookAsync(source, planned, term, lost));
             }
         }
     }
@@ -55,6 +60,13 @@ internal sealed partial class ReachRounds(
         await Task.WhenAll(_running.Values.Select(one => one.Looking)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _running.Clear();
     }
+
+    private RoundSchedule ScheduleOf(ISharedSource source) => _schedules.GetValue(source, static one => new RoundSchedule(one));
+
+    private PlannedRound? Next(IReachSource source, ObservationPlan now, TimeSpan? last, TimeSpan uptime) =>
+        source is ISharedSource shared ? ScheduleOf(shared).Next(state.View.Fleet, now, uptime, proposer.NowUnixMs)
+        : last?.Ticks / now.Every.Ticks >= uptime.Ticks / now.Every.Ticks ? null
+        : new PlannedRound([.. ReachTargets.Servers(state.View.Fleet, source)], IsPartial: false, Kept: []);
 
     // A new leader waits for the rest of the interval, so that a series of elections does not count as several rounds.
     private bool HasJustReported(IReachSource source, TimeSpan every) => state.View.Fleet.Bans.Observers.Any(observer =>
@@ -76,24 +88,9 @@ internal sealed partial class ReachRounds(
         }
     }
 
-    private async Task LookAsync(IReachSource source, ulong term, CancellationToken lost)
+    private async Task LookAsync(IReachSource source, PlannedRound planned, ulong term, CancellationToken lost)
     {
-        FleetData fleet = state.View.Fleet;
-        string page = port.IsTls ? fleet.Bans.Page : "";
-        string domain = fleet.MainName(self.Domain);
-        ReachTarget[] servers =
-        [
-            .. from node in ReachTargets.Servers(fleet, source)
-               let isHidden = Disclosure.HidesDomain(fleet, node.Name, isExitView: false)
-               select new ReachTarget(node.Name, node.Address, node.ServicePort)
-               {
-                   Domain = isHidden ? "" : domain,
-                   Page = isHidden ? "" : page,
-               },
-        ];
-        ReachTarget[] targets =
-            source == connections ? servers : [.. servers, .. ReachTargets.Comparisons(fleet, source, servers, plan.Current.Controls)];
-        if (servers.Length == 0 || await access.LookAsync(source, targets, lost).ConfigureAwait(false) is not { } result)
+        if (planned.Servers.Count == 0 || await TestAsync(source, planned, lost).ConfigureAwait(false) is not { } result)
         {
             return;
         }
@@ -107,26 +104,39 @@ internal sealed partial class ReachRounds(
 
         foreach (ReachRound round in result.Rounds)
         {
-            Observer? known = state.View.Fleet.Bans.Observers.GetValueOrDefault(round.Observer);
-            ReachSight[] sights = [.. ReachTargets.SightsOf(round, known)];
-            var report = new ReportReach
+            if (RoundReports.Of(state.View.Fleet, source, planned, round) is { } report)
             {
-                Observer = round.Observer,
-                Source = source.Kind,
-                Network = round.Network,
-                Country = round.Country,
-                Round = (known?.Round ?? 0) + 1,
-                ReachesSome = true,
-            };
-            report = round.IsPartial ? report : OutsideCheck.Complete(state.View.Fleet, report, sights, ReachTargets.ControlOf(round));
-            report.Sights.AddRange(sights.Where(sight => report.ReachesSome && IsNews(known, sight)));
-
-            // Who says nothing at all has not seen that nothing is reached.
-            if (round.IsPartial || sights.Any(sight => sight.Reach != ReachClass.Unknown))
-            {
+                report.EverySeconds = source is ISharedSource ? (uint)plan.Current.IntervalOf(source, state.View.Fleet).TotalSeconds : 0;
                 await proposer.ProposeAsync(new Command { ReportReach = report }, term, lost).ConfigureAwait(false);
             }
         }
+
+        if (source is ISharedSource shared && RoundReports.Retire(state.View.Fleet, plan.Current, shared, planned, result) is { } staying)
+        {
+            await proposer.ProposeAsync(new Command { NameObservers = staying }, term, lost).ConfigureAwait(false);
+        }
+    }
+
+    private async Task<ReachResult?> TestAsync(IReachSource source, PlannedRound planned, CancellationToken lost)
+    {
+        FleetData fleet = state.View.Fleet;
+        var route = TestRoute.For(source.Kind, fleet, source == connections ? null : port, self.Domain);
+        ReachTarget[] servers = [.. planned.Servers.Select(node => route.To(fleet, node))];
+        ReachTarget[] targets = source == connections
+            ? servers
+            : [.. servers, .. ReachTargets.Comparisons(fleet, source, servers, plan.Current.Controls, route.OtherName, planned.IsPartial)];
+        if (source is not ISharedSource shared)
+        {
+            return await access.LookAsync(source, targets, lost).ConfigureAwait(false);
+        }
+
+        if (await shared.LookAsync(targets, planned.Kept, lost).ConfigureAwait(false) is not { } result)
+        {
+            ScheduleOf(shared).Postpone();
+            return null;
+        }
+
+        return RoundSchedule.SavesQuota(shared) ? result with { Warning = $"{SavingQuota} {result.Warning}".TrimEnd() } : result;
     }
 
     private void Log(string source, ReachResult result)
@@ -162,9 +172,6 @@ internal sealed partial class ReachRounds(
             await proposer.ProposeAsync(new Command { ReportSourceStatus = report }, term, lost).ConfigureAwait(false);
         }
     }
-
-    private static bool IsNews(Observer? observer, ReachSight sight) => sight.Reach != ReachClass.Unknown
-        && (observer?.Servers.GetValueOrDefault(sight.Node) is not { } known || known.After(sight, known.SinceUnixMs, isAlone: false) != known);
 
     [LoggerMessage(LogLevel.Warning, "Observer {Name}: {Problems}")]
     private partial void LogProblems(string name, string problems);

@@ -26,15 +26,20 @@ internal static class ReachTargets
     public static IEnumerable<FleetNode> Servers(FleetData fleet, IReachSource source) =>
         fleet.Nodes.Values.Where(node => Diagnosis.IsTested(fleet, node) && !Disclosure.IsHiddenFrom(fleet, node, source.Kind));
 
-    /// <summary>What a source tests besides the servers: another port and name on a few failing ones, and the control targets.</summary>
+    /// <summary>
+    /// What a source tests besides the servers: another port and name on a few failing ones, and the control targets. A shared service
+    /// runs each of these only if the earlier results leave its question open.
+    /// </summary>
     public static IEnumerable<ReachTarget> Comparisons(
         FleetData fleet,
         IReachSource source,
         IEnumerable<ReachTarget> servers,
-        IEnumerable<IPEndPoint> controls
+        IEnumerable<IPEndPoint> controls,
+        string otherName = PageAddress.OtherName,
+        bool isPartial = false
     )
     {
-        Observer[] observers = [.. fleet.Bans.Observers.Where(one => one.Value.IsFrom(one.Key, source.Name)).Select(one => one.Value)];
+        Observer[] observers = [.. fleet.Bans.ObserversOf(source.Name)];
         (ReachTarget Target, FleetNode Node)[] failing =
         [
             .. from server in servers
@@ -57,40 +62,70 @@ internal static class ReachTargets
         // A blocked name hides the bans of all servers, and a blocked port the end of a ban.
         bool isNameBlocked = observers.Any(observer => Finds(observer, ReachClass.Name));
         bool isPortBlocked = observers.Any(observer => Finds(observer, ReachClass.Port));
+        List<ReachTarget> otherPorts = [];
         foreach ((int index, (ReachTarget server, bool isKept)) in ordered.Index())
         {
             bool isCompared = index < MaxCompared || (isPortBlocked && isKept);
             bool usesTls = source.LoadsPage && server.Page.Length > 0;
-            if (isCompared)
-            {
-                yield return new ReachTarget(server.Node + OtherPort, server.Address, SshPort);
-            }
-
             if (usesTls && (isCompared || isNameBlocked))
             {
                 yield return server with
                 {
                     Node = server.Node + OtherName,
-                    Domain = PageAddress.OtherName,
+                    Domain = otherName,
+                    AcceptsAnyPage = true,
+                    IsNeeded = MayBeName,
                 };
             }
 
             if (usesTls && isCompared)
             {
-                yield return server with
-                {
-                    Node = server.Node + WithoutTls,
-                    Page = "",
-                };
+                otherPorts.Add(
+                    server with
+                    {
+                        Node = server.Node + WithoutTls,
+                        Page = "",
+                        IsNeeded = seen => MayBeName(seen) && MayBePort(seen),
+                    }
+                );
             }
+
+            if (isCompared)
+            {
+                otherPorts.Add(new ReachTarget(server.Node + OtherPort, server.Address, SshPort) { IsNeeded = MayBePort });
+            }
+
+            bool MayBeName(IEnumerable<ReachSight> seen) =>
+                seen.Any(sight => sight is { Reach: ReachClass.Dark, Evidence: not ReachTarget.NoConnection } && sight.Node == server.Node);
+
+            bool MayBePort(IEnumerable<ReachSight> seen) =>
+                seen.Any(sight => sight.Reach == ReachClass.Dark && sight.Node == server.Node)
+                && !seen.Any(sight => sight.Reach == ReachClass.Ok && sight.Address == server.Address)
+                && !ReachedControls(seen).Any(control => control.Port == server.Port);
         }
 
-        // Last, so that a shutdown that begins during the round is noticed.
-        foreach (IPEndPoint control in controls)
+        // After the servers, so that a shutdown that begins during the round is noticed.
+        foreach (IPEndPoint control in controls.OrderBy(control => !servers.Any(server => server.Port == control.Port)))
         {
-            yield return new ReachTarget($"{Control}{control}", control.Address.ToString(), control.Port);
+            yield return new ReachTarget($"{Control}{control}", control.Address.ToString(), control.Port)
+            {
+                IsNeeded = seen =>
+                    !ReachedControls(seen).Any()
+                    && seen.Any(sight => sight.Reach != ReachClass.Unknown && !(isPartial && sight.Reach == ReachClass.Ok)),
+            };
+        }
+
+        foreach (ReachTarget target in otherPorts)
+        {
+            yield return target;
         }
     }
+
+    /// <summary>The control targets that have answered.</summary>
+    public static IEnumerable<IPEndPoint> ReachedControls(IEnumerable<ReachSight> sights) =>
+        from sight in sights
+        where sight.Reach == ReachClass.Ok && sight.Node.StartsWith(Control, StringComparison.Ordinal)
+        select IPEndPoint.Parse(sight.Node.AsSpan(Control.Length));
 
     /// <summary>The best result for a control target.</summary>
     public static ReachClass ControlOf(ReachRound round) =>
@@ -100,7 +135,7 @@ internal static class ReachTargets
             .OrderBy(reach => reach != ReachClass.Ok)
             .FirstOrDefault();
 
-    /// <summary>Warns of control targets that fail while all servers answer: a block of all servers would pass for a shutdown.</summary>
+    /// <summary>Warns of control targets that fail while all servers answer: they cannot tell a block from a shutdown.</summary>
     public static ReachResult WithControlWarning(ReachResult result) =>
         result.Rounds.FirstOrDefault(round =>
             ControlOf(round) == ReachClass.Dark && SightsOf(round, null).All(sight => sight.Reach == ReachClass.Ok)

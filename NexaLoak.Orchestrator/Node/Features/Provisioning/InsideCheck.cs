@@ -13,8 +13,11 @@ namespace NexaLoak.Orchestrator.Features.Provisioning;
 /// <param name="Text">Who says so, or what is missing.</param>
 internal sealed record InsideCheck(bool? IsFit, string Text)
 {
-    private const uint EnoughRounds = 2;
+    /// <summary>How many equal rounds decide in one network.</summary>
+    public const uint EnoughRounds = 2;
+
     private const double Most = 0.6;
+    private const long SilenceMs = 15 * TimeSpan.MillisecondsPerMinute;
 
     /// <summary>What is known as of now. Without anybody inside the other servers' word has to do.</summary>
     public static InsideCheck Of(FleetData fleet, FleetNode node, long nowUnixMs)
@@ -42,6 +45,14 @@ internal sealed record InsideCheck(bool? IsFit, string Text)
 
         // A blocked name or port is no fault of the address.
         networks.RemoveAll(network => network.Servers.GetValueOrDefault(node.Name)?.Cause is BlockCause.Name or BlockCause.Port);
+
+        // Nor is an observer that is down, or out of quota. Waiting for it would end with the deletion of a healthy server.
+        if (nowUnixMs - BanRepairs.AddressSince(fleet, node) >= SilenceMs)
+        {
+            networks.RemoveAll(network =>
+                network.Servers.GetValueOrDefault(node.Name) is null or { Cause: BlockCause.None, Reach.GoodRounds: < EnoughRounds });
+        }
+
         if (networks.Count == 0)
         {
             return new InsideCheck(true, "checked from the other servers only, because no observer is active");

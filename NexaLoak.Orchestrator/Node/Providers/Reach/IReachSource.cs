@@ -15,9 +15,6 @@ internal interface IReachSource
     /// <summary>
     /// Tries all servers once. Whatever goes wrong on the way there makes a sight unknown, never bad: what the source says is learned, and its silence teaches nothing.
     /// </summary>
-    /// <returns>The rounds and what went wrong; <c>null</c> if the source is not due yet.</returns>
+    /// <returns>The rounds and what went wrong; <c>null</c> while the service has asked for a pause.</returns>
     Task<ReachResult?> LookAsync(IReadOnlyList<ReachTarget> servers, CancellationToken cancellationToken);
-
-    /// <summary>How much of the service's free quota a fleet of this size uses; <c>null</c> if the service publishes none.</summary>
-    ReachQuota? QuotaFor(int servers) => null;
 }

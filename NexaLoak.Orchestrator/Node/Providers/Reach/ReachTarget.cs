@@ -1,3 +1,5 @@
+using NexaLoak.Orchestrator.Protos;
+
 namespace NexaLoak.Orchestrator.Providers.Reach;
 
 /// <summary>A server that is to be tried.</summary>
@@ -6,6 +8,15 @@ namespace NexaLoak.Orchestrator.Providers.Reach;
 /// <param name="Port">TCP port of its VPN service.</param>
 internal sealed record ReachTarget(string Node, string Address, int Port)
 {
+    /// <summary>The evidence for a test in which not even TCP connects.</summary>
+    public const string NoConnection = "no connection opens";
+
+    /// <summary>For a comparison: whether one network's results so far call for it. Shared services skip it otherwise.</summary>
+    public Func<IEnumerable<ReachSight>, bool>? IsNeeded { get; init; }
+
+    /// <summary>Whether any HTTP response is a success, because another site may answer under this name.</summary>
+    public bool AcceptsAnyPage { get; init; }
+
     /// <summary>The service's domain.</summary>
     public string Domain { get; init; } = "";
 

@@ -1,52 +1,47 @@
 using System.Net;
+using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Providers.Reach;
 
-/// <summary>Keeps to the limits of a service that many people share: asks it as often as is allowed, and not before it wants to be asked again. For one caller at a time.</summary>
-internal sealed class SourcePace(TimeSpan every, TimeProvider time)
+/// <summary>Keeps to a service's rate limit. For one caller at a time.</summary>
+internal sealed class SourcePace(TimeProvider time)
 {
     private static readonly TimeSpan MaxRest = TimeSpan.FromDays(1);
 
     private TimeSpan _next = TimeSpan.MinValue;
     private int _resumeAt;
 
-    /// <summary>Whether it is time; if so, the next time is later.</summary>
-    public bool TryBegin()
-    {
-        TimeSpan now = time.GetElapsedTime(0);
-        if (now < _next)
-        {
-            return false;
-        }
-
-        _next = now + every;
-        return true;
-    }
+    /// <summary>Whether the service has asked for a pause that is not over yet.</summary>
+    public bool IsResting => time.GetElapsedTime(0) < _next;
 
     /// <summary>
-    /// Tests one server after another, until a failure that would also affect the rest. After a rate limit, the next pass starts where
-    /// this one stopped, so that a small quota does not always leave out the same servers.
+    /// Tests the servers, and then the comparisons that are needed, until a failure that would also affect the rest. After a rate limit,
+    /// the next pass starts where this one stopped, so that a small quota does not always leave out the same servers.
     /// </summary>
+    /// <param name="targets">The servers and comparisons.</param>
+    /// <param name="results">A query for each network's results so far.</param>
+    /// <param name="test">Tests one target.</param>
     /// <returns>The last error; empty for none.</returns>
-    public async Task<string> TestEachAsync(IReadOnlyList<ReachTarget> servers, Func<ReachTarget, Task> test)
+    public async Task<string> TestEachAsync(
+        IReadOnlyList<ReachTarget> targets, Func<IEnumerable<IEnumerable<ReachSight>>> results, Func<ReachTarget, Task> test)
     {
         string error = "";
-        int first = _resumeAt;
+        List<ReachTarget> servers = [.. targets.Where(target => target.IsNeeded is null)];
+        ReachTarget[] ordered = [.. servers.Skip(_resumeAt), .. servers.Take(_resumeAt), .. targets.Except(servers)];
         _resumeAt = 0;
-        for (int i = 0; i < servers.Count; i++)
+        foreach (ReachTarget target in ordered.Where(target => target.IsNeeded is null || results().Any(target.IsNeeded)))
         {
-            int index = (first + i) % servers.Count;
             try
             {
-                await test(servers[index]).ConfigureAwait(false);
+                await test(target).ConfigureAwait(false);
             }
             catch (ReachException failure) when (failure.Status is HttpStatusCode.BadRequest)
             {
-                error = $"{servers[index].Node} was not tested. {failure.Message}";
+                error = $"{target.Node} was not tested. {failure.Message}";
             }
             catch (ReachException failure)
             {
-                _resumeAt = failure.Status is HttpStatusCode.TooManyRequests ? index : 0;
+                _resumeAt = failure.Status is HttpStatusCode.TooManyRequests ? Math.Max(0, servers.IndexOf(target)) : 0;
                 return failure.Message;
             }
         }

@@ -12,6 +12,9 @@ internal interface IServedPort
     /// <summary>The port that probes use instead, because only it has the page; <c>null</c> for none.</summary>
     (int Port, bool IsTls)? OtherPagePort => null;
 
+    /// <summary>The name of the other site that REALITY imitates on this port; <c>null</c> for none.</summary>
+    string? ForeignName => null;
+
     /// <summary>Why the VPN config has the page on no port, and the remedy; <c>null</c> if it has, or if there is no config.</summary>
     string? PageProblem => null;
 }

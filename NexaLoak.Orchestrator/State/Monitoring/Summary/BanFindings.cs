@@ -12,7 +12,7 @@ namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 /// <summary>Finds the blocks of servers and of whole networks, each with its cause and remedy.</summary>
 internal static class BanFindings
 {
-    // A new address may take several orders, and each is tested in rounds of up to 15 minutes.
+    // A new address may take several orders, and their tests may wait for an observer's quota.
     private const long LimitMs = 2 * 3_600_000;
 
     /// <summary>The findings for standing bans, for bans that are held back, and for networks.</summary>

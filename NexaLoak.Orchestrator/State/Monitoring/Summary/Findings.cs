@@ -70,6 +70,8 @@ internal static class Findings
         .. VpnFindings.UsersWithoutLink(view),
         .. view.BlockedPath is { } blocked ? [blocked] : (Verdict[])[],
         .. SecretFindings.Of(fleet, view),
+        .. UserLossFindings.Of(fleet, view.NowUnixMs),
+        .. InterferenceFindings.Of(fleet, view.NowUnixMs),
         .. ObserverFindings.Of(fleet, view.NowUnixMs),
         .. DomainHealthFindings.Of(fleet, view.NowUnixMs),
         .. PortFindings.Of(fleet, view.NowUnixMs),

@@ -5,7 +5,7 @@ namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 /// <summary>Finds ban observers that keep failing, and probes that have fallen silent.</summary>
 internal static class ObserverFindings
 {
-    // Shared services run every 15 minutes by default, and one failed round needs no action.
+    // Shared services have only a few rounds an hour, and one failed round needs no action.
     private const long AlertAfterMs = 20 * TimeSpan.MillisecondsPerMinute;
 
     // Older probes do not report their interval, and this was its default.

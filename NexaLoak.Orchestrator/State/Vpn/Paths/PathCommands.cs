@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Vpn.Paths;
@@ -22,7 +23,7 @@ internal static class PathCommands
         && AreValid([.. report.Reserves.Select(reserve => reserve.Inbound)])
         && report.Reserves.Sum(reserve => (long)reserve.Users) <= report.Users
         && report.Users <= fleet.Users.ByNumber.Count
-            ? Set(fleet, node.Name, fleet.PathsOf(node.Name).WithUse(report))
+            ? Set(fleet, node.Name, UserLoss.Track(fleet.PathsOf(node.Name), report.Users, origin.TimeUnixMs).WithUse(report))
             : Transition.Refused(fleet, "The node is not registered, or its counts of users are impossible.");
 
     private static bool AreValid(string[] names) =>

@@ -18,10 +18,21 @@ internal sealed record ServerPaths
     public ImmutableSortedDictionary<string, uint> ReserveUsers { get; init; } =
         ImmutableSortedDictionary.Create<string, uint>(StringComparer.Ordinal);
 
+    /// <summary>The last few values of <see cref="Users"/>.</summary>
+    public ImmutableArray<UserCount> RecentUsers { get; init; } = [];
+
+    /// <summary>The count before a sudden loss of users; <c>null</c> once they are back.</summary>
+    public UserCount? Loss { get; init; }
+
     public ReportPathUse Use =>
         new() { Users = Users, Reserves = { ReserveUsers.Select(one => new ReserveUse { Inbound = one.Key, Users = one.Value }) } };
 
-    public static ServerPaths From(ServerPathsRecord record) => None.WithClosed(record.ClosedPorts).WithUse(record.Use ?? new());
+    public static ServerPaths From(ServerPathsRecord record) =>
+        None.WithClosed(record.ClosedPorts).WithUse(record.Use ?? new()) with
+        {
+            RecentUsers = [.. record.RecentUsers],
+            Loss = record.Loss,
+        };
 
     public ServerPaths WithClosed(IEnumerable<string> ports) => this with { ClosedPorts = None.ClosedPorts.Union(ports) };
 
@@ -38,5 +49,7 @@ internal sealed record ServerPaths
             Server = server,
             ClosedPorts = { ClosedPorts },
             Use = Use,
+            RecentUsers = { RecentUsers },
+            Loss = Loss,
         };
 }

@@ -9,7 +9,7 @@ import { ago, countryName } from "../ui/format.js";
 import { ask, type Preview } from "../ui/task.js";
 import { button, card, copyable, facts, hint, isolated, loaded, note, paragraph, remarks, rows } from "../ui/widgets.js";
 
-const example = { observers: [{ name: "volunteers", globalping: ["IR", "RU"], probes: 3, everyMinutes: 15 }] };
+const example = { observers: [{ name: "volunteers", globalping: ["IR", "RU"] }] };
 
 export const observersCard = () => card("observers", t("Observers"),
   [button(t("Add a probe…"), addProbe), button(t("Edit as text…"), editConfig)],

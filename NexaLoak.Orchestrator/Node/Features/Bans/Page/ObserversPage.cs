@@ -9,6 +9,7 @@ using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Protos;
+using NexaLoak.Orchestrator.Providers.Reach;
 
 namespace NexaLoak.Orchestrator.Features.Bans.Page;
 
@@ -39,6 +40,12 @@ internal sealed class ObserversPage(FleetState state, FleetProposer proposer, No
     /// <summary>It wants the long page. Servers of earlier versions send the short one.</summary>
     public const string Download = "download";
 
+    /// <summary>It wants <see cref="SpeedBytes"/> at full speed. Servers of earlier versions send the short page.</summary>
+    public const string Speed = "speed";
+
+    /// <summary>Enough to outlast TCP's slow start and the burst that a throttle allows.</summary>
+    public const int SpeedBytes = 240 << 10;
+
     private const int Drops = 40;
     private const int DropBytes = 200;
     private const int LongestReport = 256 << 10;
@@ -62,6 +69,7 @@ internal sealed class ObserversPage(FleetState state, FleetProposer proposer, No
                 RefuseAsync(context, StatusCodes.Status400BadRequest),
             ("POST", Sights) when isPage => TakeSightsAsync(context),
             ("GET", Download) when isPage => DripAsync(context, DownloadBytes),
+            ("GET", Speed) when isPage => WriteAsync(context, new byte[SpeedBytes]),
             ("GET", _) when isPage => DripAsync(context, Length),
             ("POST", _) when isPage => CountAsync(context),
             _ => RefuseAsync(context, StatusCodes.Status404NotFound),
@@ -105,14 +113,16 @@ internal sealed class ObserversPage(FleetState state, FleetProposer proposer, No
         // Older agents do not sign, and still test the servers that they find in DNS. An unpublished server does not even name itself:
         // the client may have come through a relay, or to an address that the server had before a ban.
         var work = new ProbeWork { IsRestricted = !isAgent, Names = { isAgent ? NamesOf(fleet, self.Domain) : [] } };
-        int? port = served?.OtherPagePort?.Port;
-        ILookup<bool, FleetNode> byPrivacy = fleet.Nodes.Values
+        var route = TestRoute.For(Observer.Probe, fleet, served, self.Domain);
+        work.OtherName = isAgent ? route.OtherName : "";
+        ILookup<bool, ProbeTarget> byPrivacy = fleet.Nodes.Values
             .Where(node => fleet.Server(node) is { IsLeaving: false, HasPublicAddress: true })
             .Where(node => isAgent || (node.Name == self.Name && fleet.Published.ContainsKey(node.Address)))
             .Where(node => isDirect || !self.IsExit || node.Name == self.Name || fleet.Server(node).Role == ServerRole.Entry)
-            .ToLookup(node => Disclosure.HidesDomain(fleet, node.Name, self.IsExit));
-        work.Servers.AddRange(byPrivacy[false].Select(node => Server(node, port ?? node.ServicePort)));
-        work.PrivateServers.AddRange(byPrivacy[true].Select(node => Server(node, node.ServicePort)));
+            .Select(node => route.To(fleet, node, self.IsExit))
+            .ToLookup(target => target.Page.Length == 0, Server);
+        work.Servers.AddRange(byPrivacy[false]);
+        work.PrivateServers.AddRange(byPrivacy[true]);
         return WriteAsync(context, work.ToByteArray());
     }
 
@@ -139,7 +149,7 @@ internal sealed class ObserversPage(FleetState state, FleetProposer proposer, No
             : StatusCodes.Status503ServiceUnavailable;
     }
 
-    private static ProbeTarget Server(FleetNode node, int port) => new() { Node = node.Name, Address = node.Address, Port = (uint)port };
+    private static ProbeTarget Server(ReachTarget target) => new() { Node = target.Node, Address = target.Address, Port = (uint)target.Port };
 
     private static Task WriteAsync(HttpContext context, byte[] body)
     {

@@ -6,7 +6,7 @@ using NexaLoak.Orchestrator.Protos;
 namespace NexaLoak.Orchestrator.Providers.Reach.CheckHost;
 
 /// <summary>Machines of check-host.net, which try whether a port opens. That is all they can tell: a server whose connections freeze is well for them.</summary>
-internal sealed class CheckHostSource : IReachSource
+internal sealed class CheckHostSource : ISharedSource
 {
     private const string NoResult = "the node did not complete the test";
 
@@ -14,6 +14,7 @@ internal sealed class CheckHostSource : IReachSource
     private static readonly TimeSpan ResultTimeout = TimeSpan.FromSeconds(20);
 
     private readonly IReadOnlyList<string> _machines;
+    private readonly TimeSpan _every;
     private readonly SourcePace _pace;
     private readonly ReachApi _api;
 
@@ -21,7 +22,8 @@ internal sealed class CheckHostSource : IReachSource
     {
         Name = name;
         _machines = machines;
-        _pace = new SourcePace(every, time);
+        _pace = new SourcePace(time);
+        _every = every;
         _api = new ReachApi("check-host.net", api, token: "", _pace, http, time);
     }
 
@@ -32,15 +34,20 @@ internal sealed class CheckHostSource : IReachSource
     public string Kind => "check-host";
 
     /// <inheritdoc/>
+    public TimeSpan IntervalFor(int targets) => _every;
+
+    /// <inheritdoc/>
     public async Task<ReachResult?> LookAsync(IReadOnlyList<ReachTarget> servers, CancellationToken cancellationToken)
     {
-        if (!_pace.TryBegin())
+        if (_pace.IsResting)
         {
             return null;
         }
 
         var seen = new List<(string Machine, string Network, string Country, ReachSight Sight)>();
-        string error = await _pace.TestEachAsync(servers, server => TestAsync(server, seen, cancellationToken)).ConfigureAwait(false);
+        string error = await _pace.TestEachAsync(
+            servers, () => seen.GroupBy(one => one.Machine, one => one.Sight), server => TestAsync(server, seen, cancellationToken))
+            .ConfigureAwait(false);
         ReachRound[] rounds =
         [
             .. seen.GroupBy(one => one.Machine).Select(machine => new ReachRound(

@@ -21,9 +21,10 @@ internal sealed class GlobalpingReader(HttpClient http, TimeProvider time) : IRe
             throw section.Error(Key, "a list of two-letter country codes is expected, such as [\"IR\", \"RU\"].");
         }
 
-        var every = TimeSpan.FromMinutes(section.Number("everyMinutes", 1, 1_440, fallback: 15));
+        TimeSpan? every = section.Number("everyMinutes", 1, 1_440, fallback: 0) is > 0 and var set ? TimeSpan.FromMinutes(set) : null;
         var options = new GlobalpingOptions(
-            section.Address("api", Api), [.. countries.Select(country => country.ToUpperInvariant())], section.Number("probes", 1, 50, fallback: 3), every, section.Text("token", "").Trim());
+            section.Address("api", Api), [.. countries.Select(country => country.ToUpperInvariant()).Distinct()],
+            section.Number("probes", 1, 50, fallback: 3), every, section.Text("token", "").Trim());
         return options.Token.All(sign => sign is > ' ' and <= '~')
             ? new GlobalpingSource(name, options, http, time)
             : throw section.Error("token", "it contains a space or a non-ASCII character. Copy it again from the Globalping dashboard.");

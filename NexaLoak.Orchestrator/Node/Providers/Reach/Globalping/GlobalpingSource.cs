@@ -1,4 +1,4 @@
-using System.Globalization;
+using System.Net;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Fleet.Bans;
@@ -9,18 +9,15 @@ using ProbeResult = NexaLoak.Orchestrator.Providers.Reach.Globalping.GlobalpingM
 namespace NexaLoak.Orchestrator.Providers.Reach.Globalping;
 
 /// <summary>
-/// Volunteers' probes at <c>globalping.io</c>, those in the networks of homes and phones. They load the observers' page, or where there is none, they only try to connect. Each probe and server costs one
-/// test: without a token 250 an hour are free, with one 500.
+/// Volunteers' probes at <c>globalping.io</c>, in home and mobile networks. They load the observers' page, or only connect if there is none.
 /// </summary>
-internal sealed class GlobalpingSource : IReachSource
+internal sealed class GlobalpingSource : ISharedSource
 {
-    private const int FreeTests = 250;
-    private const int FreeTestsWithToken = 500;
-
     // The probes give up after 30 s at the latest.
     private static readonly TimeSpan ResultTimeout = TimeSpan.FromSeconds(40);
 
     private readonly GlobalpingOptions _options;
+    private readonly GlobalpingQuota _quota;
     private readonly SourcePace _pace;
     private readonly ReachApi _api;
 
@@ -28,7 +25,8 @@ internal sealed class GlobalpingSource : IReachSource
     {
         Name = name;
         _options = options;
-        _pace = new SourcePace(options.Every, time);
+        _pace = new SourcePace(time);
+        _quota = new GlobalpingQuota(options, time);
         _api = new ReachApi("Globalping", options.Api, options.Token, _pace, http, time);
     }
 
@@ -42,20 +40,31 @@ internal sealed class GlobalpingSource : IReachSource
     public bool LoadsPage => true;
 
     /// <inheritdoc/>
-    public ReachQuota QuotaFor(int servers) => new(
-        (int)Math.Min(int.MaxValue, Math.Ceiling((double)servers * _options.Countries.Count * _options.Probes / _options.Every.TotalHours)),
-        _options.Token.Length > 0 ? FreeTestsWithToken : FreeTests);
+    public double QuotaLeft => _quota.Left;
 
     /// <inheritdoc/>
-    public async Task<ReachResult?> LookAsync(IReadOnlyList<ReachTarget> servers, CancellationToken cancellationToken)
+    public TimeSpan IntervalFor(int targets) => _quota.IntervalFor(targets);
+
+    /// <inheritdoc/>
+    public ReachQuota QuotaFor(int targets, TimeSpan interval) => _quota.For(targets, interval);
+
+    /// <inheritdoc/>
+    public Task<ReachResult?> LookAsync(IReadOnlyList<ReachTarget> servers, CancellationToken cancellationToken) =>
+        LookAsync(servers, [], cancellationToken);
+
+    /// <inheritdoc/>
+    public async Task<ReachResult?> LookAsync(
+        IReadOnlyList<ReachTarget> targets, IReadOnlyList<Observer> kept, CancellationToken cancellationToken)
     {
-        if (!_pace.TryBegin())
+        if (_pace.IsResting)
         {
             return null;
         }
 
-        var pass = new Pass();
-        string error = await _pace.TestEachAsync(servers, server => TestAsync(server, pass, cancellationToken)).ConfigureAwait(false);
+        var pass = new Pass(new GlobalpingPanel(_options, kept.Where(observer => observer.Source == Kind)));
+        string error = await _pace.TestEachAsync(
+            targets, () => pass.Seen.GroupBy(one => one.Network, one => one.Sight), target => TestAsync(target, pass, cancellationToken))
+            .ConfigureAwait(false);
         ReachRound[] rounds =
         [
             .. pass.Seen.GroupBy(one => one.Network).Select(network => new ReachRound(
@@ -88,7 +97,8 @@ internal sealed class GlobalpingSource : IReachSource
     private async Task TestAsync(ReachTarget server, Pass pass, CancellationToken cancellationToken)
     {
         bool isPage = server.Page.Length > 0;
-        IReadOnlyList<ProbeResult> results = await MeasureAsync(server, isPage, pass, cancellationToken).ConfigureAwait(false);
+        IReadOnlyList<ProbeResult> results = await MeasureWithFullPanelAsync(server, isPage, pass, cancellationToken)
+            .ConfigureAwait(false);
         IReadOnlyList<ProbeResult>? pings = null;
         for (int i = 0; i < results.Count; i++)
         {
@@ -97,7 +107,8 @@ internal sealed class GlobalpingSource : IReachSource
                 continue;
             }
 
-            GlobalpingVerdict verdict = isPage ? GlobalpingVerdict.OfPage(finding) : GlobalpingVerdict.OfPing(finding);
+            GlobalpingVerdict verdict =
+                isPage ? GlobalpingVerdict.OfPage(finding, server.AcceptsAnyPage) : GlobalpingVerdict.OfPing(finding);
             if (verdict.NeedsPing)
             {
                 // A measurement that reuses probes lists them in the same order.
@@ -106,19 +117,45 @@ internal sealed class GlobalpingSource : IReachSource
             }
 
             var sight = new ReachSight { Node = server.Node, Address = server.Address, Reach = verdict.Reach, Evidence = verdict.Evidence };
-            pass.Seen.Add((string.Create(CultureInfo.InvariantCulture, $"AS{probe.Asn}"), probe.Country ?? "", sight));
+            pass.Seen.Add((GlobalpingPanel.NetworkOf(probe), probe.Country ?? "", sight));
         }
+    }
+
+    // A network without a probe is silently left out, so the first measurement is repeated with a replacement.
+    private async Task<IReadOnlyList<ProbeResult>> MeasureWithFullPanelAsync(
+        ReachTarget server, bool isPage, Pass pass, CancellationToken cancellationToken)
+    {
+        try
+        {
+            bool isFirst = pass.FirstId is null;
+            IReadOnlyList<ProbeResult> results = await MeasureAsync(server, isPage, pass, cancellationToken).ConfigureAwait(false);
+            if (!isFirst || !pass.Panel.VacateAllBut(results.Select(result => result?.Probe)))
+            {
+                return results;
+            }
+        }
+        catch (ReachException error) when (error.Status is HttpStatusCode.UnprocessableEntity && pass.FirstId is null)
+        {
+            if (!pass.Panel.VacateAllBut([]))
+            {
+                throw;
+            }
+        }
+
+        pass.FirstId = null;
+        return await MeasureAsync(server, isPage, pass, cancellationToken).ConfigureAwait(false);
     }
 
     private async Task<IReadOnlyList<ProbeResult>> MeasureAsync(
         ReachTarget server, bool isPage, Pass pass, CancellationToken cancellationToken)
     {
-        ReachApi.Response created = await _api.SendAsync("v1/measurements", Request(server, isPage, pass.FirstId), cancellationToken)
+        ReachApi.Response created = await _api.SendAsync("v1/measurements", Request(server, isPage, pass), cancellationToken)
             .ConfigureAwait(false);
         string id = created.Body.Text("id") is { Length: > 0 } text ? text : throw _api.Malformed();
 
         // All servers are tried from the same places: only so a network can be seen to reach one and not another.
         pass.FirstId ??= id;
+        _quota.Update(created.Headers);
         pass.Credits += ReachApi.Number(created.Headers, "X-Credits-Consumed") ?? 0;
         pass.CreditsLeft = ReachApi.Number(created.Headers, "X-Credits-Remaining") ?? pass.CreditsLeft;
         JsonElement result = await _api.PollAsync(
@@ -134,14 +171,9 @@ internal sealed class GlobalpingSource : IReachSource
         }
     }
 
-    private JsonObject Request(ReachTarget server, bool isPage, string? probesOf)
+    private JsonObject Request(ReachTarget server, bool isPage, Pass pass)
     {
-        JsonNode places = probesOf is not null
-            ? JsonValue.Create(probesOf)
-            : new JsonArray([.. _options.Countries.Select(country => new JsonObject
-            {
-                ["country"] = country, ["tags"] = new JsonArray("eyeball-network"), ["limit"] = _options.Probes,
-            })]);
+        JsonNode places = pass.FirstId is { } id ? JsonValue.Create(id) : pass.Panel.ToLocations();
         var page = new JsonObject { ["method"] = "GET", ["host"] = server.Domain, ["path"] = $"/{server.Page}" };
         JsonObject measurement = isPage
             ? new() { ["protocol"] = "HTTPS", ["port"] = server.Port, ["request"] = page }
@@ -152,8 +184,10 @@ internal sealed class GlobalpingSource : IReachSource
         };
     }
 
-    private sealed class Pass
+    private sealed class Pass(GlobalpingPanel panel)
     {
+        public GlobalpingPanel Panel => panel;
+
         public List<(string Network, string Country, ReachSight Sight)> Seen { get; } = [];
 
         public string? FirstId { get; set; }

@@ -14,7 +14,7 @@ internal sealed record GlobalpingVerdict(ReachClass Reach, string Evidence)
     private const string Target = "target";
 
     private static readonly GlobalpingVerdict Reached = new(ReachClass.Ok, "");
-    private static readonly GlobalpingVerdict Dropped = new(ReachClass.Dark, "no connection opens");
+    private static readonly GlobalpingVerdict Dropped = new(ReachClass.Dark, ReachTarget.NoConnection);
     private static readonly GlobalpingVerdict Stalled = new(ReachClass.Frozen, "the probe page download stalled");
 
     /// <summary>The probe timed out without naming the phase, so only a TCP ping can tell a dropped address from a stall.</summary>
@@ -30,10 +30,11 @@ internal sealed record GlobalpingVerdict(ReachClass Reach, string Evidence)
         };
 
     /// <summary>Evaluates a download of the probe page.</summary>
-    public static GlobalpingVerdict OfPage(Finding page) =>
+    public static GlobalpingVerdict OfPage(Finding page, bool acceptsAnyPage) =>
         page switch
         {
             { Status: "finished", StatusCode: 200, RawBody.Length: >= PageBytes } => Reached,
+            { Status: "finished" } when acceptsAnyPage => Reached,
             { Status: "finished" } => new(ReachClass.Unknown, Invariant($"the probe page was not found (status {page.StatusCode})")),
 
             // Older probes do not send the source of a failure.

@@ -26,7 +26,7 @@ internal sealed class UrlSource(string name, string template, string network, st
     // Such a service may wait for a connection that never comes.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
 
-    private readonly SourcePace _pace = new(TimeSpan.Zero, time ?? TimeProvider.System);
+    private readonly SourcePace _pace = new(time ?? TimeProvider.System);
     private readonly Lock _paceLock = new();
 
     /// <inheritdoc/>
@@ -38,7 +38,7 @@ internal sealed class UrlSource(string name, string template, string network, st
     /// <inheritdoc/>
     public async Task<ReachResult?> LookAsync(IReadOnlyList<ReachTarget> servers, CancellationToken cancellationToken)
     {
-        if (!_pace.TryBegin())
+        if (_pace.IsResting)
         {
             return null;
         }

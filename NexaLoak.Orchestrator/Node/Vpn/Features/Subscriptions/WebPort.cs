@@ -26,6 +26,9 @@ internal sealed record WebPort(int Port, bool IsTls, bool IsPublic, bool HasSubs
     /// <summary>The operator's fallback that takes HTTP/2 requests from the node; <c>null</c> for none.</summary>
     public string? Http2Rival { get; init; }
 
+    /// <summary>The name of the other site that REALITY imitates here; <c>null</c> for none.</summary>
+    public string? ForeignName { get; init; }
+
     // A firewall may close a reserve's port, so URLs do not use it.
     private bool IsReserve { get; init; }
 
@@ -42,7 +45,7 @@ internal sealed record WebPort(int Port, bool IsTls, bool IsPublic, bool HasSubs
             JsonObject web = RealityTarget.InboundOf(document, inbound) is { } behind && PageFallback.IsTls(behind) ? behind : inbound;
             if (SiteInbounds.ForwardsTls(web) || PageFallback.CanHave(web))
             {
-                ports.Add(Of(inbound, web, vpnPort, address));
+                ports.Add(Of(inbound, web, vpnPort, address) with { ForeignName = ForeignNameOf(document, inbound) });
             }
         }
 
@@ -79,6 +82,11 @@ internal sealed record WebPort(int Port, bool IsTls, bool IsPublic, bool HasSubs
             }
             : own;
     }
+
+    private static string? ForeignNameOf(JsonObject document, JsonObject inbound) =>
+        RealityTarget.IsThirdParty(document, inbound)
+            ? SecurityReader.SettingsOf(inbound).List("serverNames")?.FirstOrDefault(name => Uri.CheckHostName(name) == UriHostNameType.Dns)
+            : null;
 
     private static IPAddress ListenerAt(string? listen) =>
         IPAddress.TryParse(listen, out IPAddress? address) && !address.Equals(IPAddress.Any) && !address.Equals(IPAddress.IPv6Any)

@@ -20,6 +20,9 @@ internal sealed class ServedPort(FleetState state, VpnSettings settings) : IServ
             : null;
 
     /// <inheritdoc/>
+    public string? ForeignName => Own()?.ForeignName;
+
+    /// <inheritdoc/>
     public string? PageProblem =>
         All() is { Count: 0 } ? $"No inbound of the VPN config can serve the probe page. {SubscriptionPort.Remedy}" : null;
 

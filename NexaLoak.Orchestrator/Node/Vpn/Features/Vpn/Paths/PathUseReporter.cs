@@ -6,7 +6,7 @@ using Raft.Core.Node;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Paths;
 
-/// <summary>Reports how many of this server's active users are on each reserve, if the config has any.</summary>
+/// <summary>Reports how many users are active on this server, and how many of them are on each reserve.</summary>
 internal sealed class PathUseReporter(
     OfferedPaths paths,
     OpenSessions sessions,
@@ -37,7 +37,7 @@ internal sealed class PathUseReporter(
         }
 
         string[] reserves = [.. paths.Reserves(fleet).Select(link => link.Inbound)];
-        IEnumerable<DeviceUse> devices = reserves.Length == 0 ? [] : sessions.Devices();
+        IEnumerable<DeviceUse> devices = sessions.Devices();
         foreach (DeviceUse device in devices.Where(one => one.IdleMs < Interval.TotalMilliseconds).OrderByDescending(one => one.IdleMs))
         {
             _users[device.User] = (device.Inbound, Time.GetTimestamp());
