@@ -14,6 +14,7 @@ internal static class BlockFigures
     private static readonly string[] Cases =
     [
         .. from kind in Censor.Kinds from observer in BlockTrial.Observers select $"{kind}/{observer}",
+        .. from kind in Censor.Kinds.Take(2) from observer in BlockTrial.Globalping.Keys select $"{kind}/{observer}",
     ];
 
     /// <returns>0 if every case was measured, whatever its result.</returns>

@@ -14,7 +14,10 @@ using NexaLoak.Orchestrator.Processes;
 
 namespace NexaLoak.Benchmarks.Blocks;
 
-/// <summary>One block against a fleet of a voter and a provisioned server, with two providers and a standby name.</summary>
+/// <summary>
+/// One block against a fleet with two providers and a standby name. With Globalping it has three voters, as from <c>nexaloak up</c>, and
+/// otherwise a voter and a provisioned server.
+/// </summary>
 internal sealed class BlockTrial(string kind, string observer) : INetworkScenario
 {
     public const string Domain = "vpn.example.com";
@@ -40,18 +43,24 @@ internal sealed class BlockTrial(string kind, string observer) : INetworkScenari
 
     public static IReadOnlyList<string> Observers { get; } = ["url", "probe"];
 
+    /// <summary>The further observers, each with its value of <c>up --observe</c>.</summary>
+    public static IReadOnlyDictionary<string, string> Globalping { get; } =
+        new Dictionary<string, string> { ["globalping1"] = "RU", ["globalping2"] = "IR,RU" };
+
     /// <summary>How long the fleet gets.</summary>
-    public static TimeSpan Limit { get; } = TimeSpan.FromMinutes(15);
+    public static TimeSpan Limit { get; } = TimeSpan.FromMinutes(25);
 
     /// <inheritdoc/>
     public string Name => $"{kind}/{observer}";
+
+    private bool UsesGlobalping => Globalping.ContainsKey(observer);
 
     /// <inheritdoc/>
     public async Task RunAsync(NetworkFleet fleet, CancellationToken cancellationToken)
     {
         fleet.Prepare = RestoreDefaultsAsync;
         Machine users = await fleet.World.AttachAsync("users", UserNetwork, cancellationToken);
-        await FoundAsync(fleet, cancellationToken);
+        await FoundAsync(fleet, voters: UsesGlobalping ? 3 : 1, cancellationToken);
         await using var first = new Provider(fleet, CloudCatalog.Hetzner, "fsn1", firstNetwork: 120);
         await using var second = new Provider(fleet, CloudCatalog.DigitalOcean, "ams3", firstNetwork: 160);
         await File.WriteAllTextAsync(Path.Combine(fleet.Folder, "set-up.sh"), "true\n", cancellationToken);
@@ -80,7 +89,7 @@ internal sealed class BlockTrial(string kind, string observer) : INetworkScenari
         await File.WriteAllTextAsync(server.Configuration, root.ToJsonString(), cancellationToken);
     }
 
-    private static async Task FoundAsync(NetworkFleet fleet, CancellationToken cancellationToken)
+    private static async Task FoundAsync(NetworkFleet fleet, int voters, CancellationToken cancellationToken)
     {
         // Every process here trusts the certificate, and asks the emulated name server.
         string certificate = Path.Combine(fleet.Folder, "names.pem");
@@ -96,7 +105,7 @@ internal sealed class BlockTrial(string kind, string observer) : INetworkScenari
             """,
             cancellationToken
         );
-        await fleet.FoundAsync(["de"], cancellationToken);
+        await fleet.FoundAsync([.. Enumerable.Repeat("de", voters)], cancellationToken);
         NetworkServer voter = fleet.Servers[0];
         await voter.CommandAsync(cancellationToken, "secrets", "set", "domain-tls", "--file", certificate);
         JsonNode config = JsonNode.Parse(await voter.CommandAsync(cancellationToken, "vpn", "preset", "reality", "--print"))!;
@@ -150,15 +159,19 @@ internal sealed class BlockTrial(string kind, string observer) : INetworkScenari
     private async Task MeasureAsync(NetworkFleet fleet, Machine users, CancellationToken cancellationToken)
     {
         NetworkServer voter = fleet.Servers[0];
-        await voter.CommandAsync(cancellationToken, "provision", "--cloud", CloudCatalog.Hetzner);
+        if (!UsesGlobalping)
+        {
+            await voter.CommandAsync(cancellationToken, "provision", "--cloud", CloudCatalog.Hetzner);
+        }
+
         await voter.CommandAsync(cancellationToken, "vpn", "rollout", "--wait");
         await NetworkFleet.ExpectAsync(
-            "both servers are in DNS",
-            () => Task.FromResult(Published(fleet).Length == 2),
+            "all servers are in DNS",
+            () => Task.FromResult(Published(fleet).Length == (UsesGlobalping ? 3 : 2)),
             SetUpTimeout,
             cancellationToken
         );
-        string victim = Published(fleet).Single(address => address != voter.Machine.Address.ToString());
+        string victim = Published(fleet).First(address => address != voter.Machine.Address.ToString());
         await using var client = new PinnedClient(fleet, users, await fleet.AddUserAsync("anna", cancellationToken), 10_801);
         await using var neighbor = new PinnedClient(fleet, users, await fleet.AddUserAsync("boris", cancellationToken), 10_802);
         await ConnectAsync(client, victim, cancellationToken);
@@ -169,13 +182,22 @@ internal sealed class BlockTrial(string kind, string observer) : INetworkScenari
         // The worst case: the block begins just after a round.
         var observed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await using WebApplication service = await UrlObserver.StartAsync(users, () => observed.TrySetResult(), cancellationToken);
-        await using ChildProcess? probe = await ObserveAsync(fleet, users, observed, cancellationToken);
+        await using var globalping = new GlobalpingObserver(users, () => observed.TrySetResult());
+        await using ChildProcess? probe = UsesGlobalping ? null : await ObserveAsync(fleet, users, observed, cancellationToken);
+        if (UsesGlobalping)
+        {
+            string config = await globalping.StartAsync(fleet, Globalping[observer], cancellationToken);
+            await ApplyAsync(fleet, config, ["ban", "observers"], cancellationToken);
+        }
+
         await observed.Task.WaitAsync(SetUpTimeout, cancellationToken);
         await Task.Delay(Pause, cancellationToken);
+        await Task.WhenAll(client.BrowseAsync(cancellationToken), neighbor.BrowseAsync(cancellationToken));
         string[] usual = await ProblemsAsync(fleet, cancellationToken);
         await Censor.BlockAsync(fleet, kind, users, IPAddress.Parse(victim), cancellationToken);
         fleet.Note("the block begins");
-        await FollowAsync(fleet, client, neighbor, [.. usual], cancellationToken);
+        string times = await FollowAsync(fleet, client, neighbor, victim, [.. usual], cancellationToken);
+        fleet.Note(UsesGlobalping ? $"{Result}{times}; {globalping.Service.MostTestsInAnHour} tests" : Result + times);
     }
 
     private async Task<ChildProcess?> ObserveAsync(
@@ -211,18 +233,19 @@ internal sealed class BlockTrial(string kind, string observer) : INetworkScenari
         return probe;
     }
 
-    private async Task FollowAsync(
+    private async Task<string> FollowAsync(
         NetworkFleet fleet,
         PinnedClient client,
         PinnedClient neighbor,
+        string victim,
         HashSet<string> problems,
         CancellationToken cancellationToken
     )
     {
         var clock = Stopwatch.StartNew();
         string[] before = Published(fleet);
-        (TimeSpan? loaded, TimeSpan? replaced, int pages) = (null, null, 0);
-        while (clock.Elapsed < Limit && (pages < PagesInARow || (replaced is null && kind != "name")))
+        (TimeSpan? loaded, TimeSpan? removed, TimeSpan? replaced, int pages) = (null, null, null, 0);
+        while (clock.Elapsed < Limit && (pages < PagesInARow || ((replaced is null || removed is null) && kind != "name")))
         {
             foreach (string problem in (await ProblemsAsync(fleet, cancellationToken)).Where(problems.Add))
             {
@@ -235,6 +258,7 @@ internal sealed class BlockTrial(string kind, string observer) : INetworkScenari
                 }
             }
 
+            removed ??= Published(fleet).Contains(victim) ? null : clock.Elapsed;
             replaced ??= Published(fleet).Except(before).Any() ? clock.Elapsed : null;
             Task other = neighbor.BrowseAsync(cancellationToken);
             if (pages < PagesInARow)
@@ -250,7 +274,7 @@ internal sealed class BlockTrial(string kind, string observer) : INetworkScenari
             );
         }
 
-        fleet.Note($"{Result}a page loads {After(loaded)}; a new address is in DNS {After(replaced)}");
+        return $"a page loads {After(loaded)}; the address leaves DNS {After(removed)}; a new one is in DNS {After(replaced)}";
 
         string After(TimeSpan? time) =>
             time is { } elapsed

@@ -29,7 +29,7 @@ internal static class Censor
         IEnumerable<string> rules = kind switch
         {
             "address" => Drop($"{server}"),
-            "all" => Drop($"{{ {server}, {fleet.Servers[0].Machine.Address} }}"),
+            "all" => Drop($"{{ {string.Join(',', fleet.Servers.Select(one => one.Machine.Address).Union([server]))} }}"),
             "range" => Drop($"{string.Join('.', server.GetAddressBytes()[..2])}.0.0/16"),
             "name" => [$"ip saddr {users.Address} tcp dport 443 jump name"],
             "port" => [$"ip saddr {users.Address} ip daddr {server} tcp dport 443 drop"],

@@ -38,6 +38,7 @@ internal sealed class PinnedClient(NetworkFleet fleet, Machine network, DemoUser
                 .AsArray()
                 .Where(config => config!["observatory"] is null)
                 .Select(config => config!["outbounds"]![0]!.DeepClone())
+                .Where(link => (string?)link["protocol"] == "vless")
                 .Where(link => IPAddress.TryParse(AddressOf(link), out _) && (wanted is null || AddressOf(link) == wanted)),
         ];
         if (links.Length == 0 || links.Any(link => JsonNode.DeepEquals(link, _link)))

@@ -15,14 +15,15 @@ internal sealed class Provider(NetworkFleet fleet, string vendor, string region,
 
     private readonly ConcurrentDictionary<int, Server> _servers = new();
     private CloudEmulator? _api;
-    private Doorway? _doorway;
+    private Doorway[] _doorways = [];
 
     /// <summary>Starts its API, and returns its entry for the cloud config.</summary>
     public async Task<JsonObject> OpenAsync(CancellationToken cancellationToken)
     {
         var datacenter = new Datacenter(this, TimeSpan.Zero, TimeProvider.System) { Network = $"10.{firstNetwork}" };
         _api = await CloudEmulator.StartAsync(datacenter, TimeProvider.System, cancellationToken);
-        _doorway = new Doorway(fleet.Servers[0].Machine, _api.Address.Port, new IPEndPoint(IPAddress.Loopback, _api.Address.Port));
+        var api = new IPEndPoint(IPAddress.Loopback, _api.Address.Port);
+        _doorways = [.. fleet.Servers.Select(server => new Doorway(server.Machine, api.Port, api))];
         return new JsonObject
         {
             ["name"] = vendor,
@@ -73,7 +74,7 @@ internal sealed class Provider(NetworkFleet fleet, string vendor, string region,
     /// <inheritdoc/>
     public async ValueTask DisposeAsync()
     {
-        await (_doorway?.DisposeAsync() ?? ValueTask.CompletedTask);
+        await Task.WhenAll(_doorways.Select(doorway => doorway.DisposeAsync().AsTask()));
         await (_api?.DisposeAsync() ?? ValueTask.CompletedTask);
     }
 

@@ -26,25 +26,28 @@ internal static class UrlObserver
         {
             IQueryCollection query = context.Request.Query;
             var target = new IPEndPoint(IPAddress.Parse(query["host"]!), int.Parse(query["port"]!, CultureInfo.InvariantCulture));
-            await context.Response.WriteAsync(await ConnectsAsync(users, target) ? "1" : "0", context.RequestAborted);
+            using Socket? socket = await ConnectAsync(users, target, Timeout);
+            await context.Response.WriteAsync(socket is null ? "0" : "1", context.RequestAborted);
             answered();
         });
         await app.StartAsync(cancellationToken);
         return app;
     }
 
-    private static async Task<bool> ConnectsAsync(Machine users, IPEndPoint target)
+    /// <summary>Connects from the users' network; <c>null</c> if that fails.</summary>
+    public static async Task<Socket?> ConnectAsync(Machine users, IPEndPoint target, TimeSpan limit)
     {
-        using Socket socket = users.In(() => new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp));
-        using var timeout = new CancellationTokenSource(Timeout);
+        Socket socket = users.In(() => new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp));
+        using var timeout = new CancellationTokenSource(limit);
         try
         {
             await socket.ConnectAsync(target, timeout.Token);
-            return true;
+            return socket;
         }
         catch (Exception error) when (error is SocketException or OperationCanceledException)
         {
-            return false;
+            socket.Dispose();
+            return null;
         }
     }
 }
