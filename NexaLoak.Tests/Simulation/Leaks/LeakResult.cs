@@ -7,4 +7,13 @@ namespace NexaLoak.Tests.Simulation.Leaks;
 /// <param name="Caught">Leakers in quarantine.</param>
 /// <param name="MaxAddressesPerDay">The most new addresses within any 24 hours.</param>
 /// <param name="Revisions">The log entries of leak containment.</param>
-internal sealed record LeakResult(double Online, int Addresses, int Wronged, int Caught, int MaxAddressesPerDay, int Revisions);
+/// <param name="UrlReachable">The share of time in which the subscription URL opens without a tunnel.</param>
+internal sealed record LeakResult(
+    double Online,
+    int Addresses,
+    int Wronged,
+    int Caught,
+    int MaxAddressesPerDay,
+    int Revisions,
+    double UrlReachable
+);

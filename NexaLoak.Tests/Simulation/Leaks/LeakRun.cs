@@ -1,18 +1,18 @@
+using NexaLoak.Orchestrator.Features.Subscriptions;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Tests.Simulation.Fleet;
 
 namespace NexaLoak.Tests.Simulation.Leaks;
 
 /// <summary>
-/// A censor and the users' apps around a <see cref="LeakFleet"/>. A leaker reads its subscription after every change. An app updates every
-/// 12 hours, and hourly while none of its addresses works.
+/// A censor and the users' apps around a <see cref="LeakFleet"/>. After every change, a leaker reads its subscription and resolves its URL.
+/// An app updates only as often as the subscription asks, and only if it reaches the URL directly or through a tunnel.
 /// </summary>
 internal sealed class LeakRun
 {
     private const int AccountsPerDay = 6;
 
-    private static readonly TimeSpan UpdateInterval = TimeSpan.FromHours(12);
-    private static readonly TimeSpan RetryInterval = TimeSpan.FromHours(1);
+    private static readonly TimeSpan UpdateInterval = TimeSpan.FromHours(SubscriptionDesk.UpdateHours);
     private static readonly TimeSpan NewAccountAge = TimeSpan.FromDays(7);
 
     private readonly LeakFleet _fleet;
@@ -26,6 +26,8 @@ internal sealed class LeakRun
     private HashSet<string> _working = [];
     private long _changes = -1;
     private int _revisions;
+    private TimeSpan _elapsed;
+    private TimeSpan _urlReachable;
 
     public LeakRun(LeakFleet fleet, LeakScenario scenario, int days)
     {
@@ -74,7 +76,8 @@ internal sealed class LeakRun
             _apps.Count(app => IsQuarantined(app.User)),
             Leakers.Count(IsQuarantined),
             _spentAt.Select(first => _spentAt.Count(at => at >= first && at < first + TimeSpan.FromDays(1))).DefaultIfEmpty().Max(),
-            _revisions
+            _revisions,
+            _urlReachable / _elapsed
         );
     }
 
@@ -108,6 +111,8 @@ internal sealed class LeakRun
     private void UpdateAppsUntil(TimeSpan end)
     {
         bool isUrlReachable = _world.Records.Exists(record => _working.Contains(record.Address));
+        _elapsed += end - _world.Now;
+        _urlReachable += isUrlReachable ? end - _world.Now : TimeSpan.Zero;
         foreach (App app in _apps)
         {
             for (TimeSpan at = app.UpdatesAt; at < end; at = app.UpdatesAt)
@@ -116,12 +121,10 @@ internal sealed class LeakRun
                 if ((isUrlReachable || app.OfflineSince is null) && app.FetchedAfter != _world.Changes)
                 {
                     (app.Addresses, app.FetchedAfter) = (_fleet.AddressesOf(app.User), _world.Changes);
+                    Check(app, at);
                 }
 
                 app.UpdatesAt = at + UpdateInterval;
-                app.Count(at);
-                app.OfflineSince = null;
-                Check(app, at);
             }
         }
     }
@@ -133,9 +136,9 @@ internal sealed class LeakRun
             app.Count(now);
             app.OfflineSince = null;
         }
-        else if (app.OfflineSince is null)
+        else
         {
-            (app.OfflineSince, app.UpdatesAt) = (now, now + RetryInterval);
+            app.OfflineSince ??= now;
         }
     }
 
@@ -158,9 +161,8 @@ internal sealed class LeakRun
         (double min, double max) = _scenario.DelayHours;
         foreach ((FleetUser leaker, HashSet<string> known) in _leakers)
         {
-            foreach (
-                string address in _fleet.AddressesOf(leaker).Where(known.Add).Where(_ => _random.NextDouble() < _scenario.BlockedShare)
-            )
+            IEnumerable<string> learned = _fleet.AddressesOf(leaker).Concat(_world.Records.Select(record => record.Address));
+            foreach (string address in learned.Where(known.Add).Where(_ => _random.NextDouble() < _scenario.BlockedShare))
             {
                 _world.After(TimeSpan.FromHours(min + ((max - min) * _random.NextDouble())), () => _fleet.Block(address));
             }

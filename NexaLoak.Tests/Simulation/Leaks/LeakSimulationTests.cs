@@ -130,6 +130,7 @@ internal sealed class LeakSimulationTests
             Invariant($"{scenario}, mode {(isOn ? "on" : "off")}, median (worst) of {seeds} seeds: ")
                 + Invariant($"online {Median(results, one => one.Online):P2} ({results.Min(one => one.Online):P2}), ")
                 + Invariant($"addresses {Median(results, one => one.Addresses)} ({results.Max(one => one.Addresses)}), ")
+                + Invariant($"URL reachable {Median(results, one => one.UrlReachable):P1}, ")
                 + Invariant($"honest in quarantine {Median(results, one => one.Wronged)} ({results.Max(one => one.Wronged)}), ")
                 + Invariant(
                     $"leakers in quarantine {Median(results, one => one.Caught)}, log entries {Median(results, one => one.Revisions)}"
