@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Fleet.Countries;
+using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Provisioning;
@@ -101,7 +102,9 @@ internal static class ContainmentReview
 
     /// <summary>The findings for the status; none while the mode is off.</summary>
     public static IEnumerable<Verdict> Findings(FleetData fleet, NodeView view) =>
-        fleet.Containment.IsOn ? [.. Problems(fleet), .. Unobserved(fleet), .. Waiting(fleet, view), .. Quarantine(fleet.Containment)] : [];
+        fleet.Containment.IsOn
+            ? [.. Problems(fleet), .. Unobserved(fleet), .. Waiting(fleet, view), .. Quarantine(fleet.Containment), .. PrivateSpares(fleet)]
+            : [];
 
     private static Verdict NeedsYou(Message problem, Message remedy) => new(VerdictLevel.NeedsYou, problem, 0, "", remedy);
 
@@ -132,6 +135,20 @@ internal static class ContainmentReview
                 OverdueProblem = problem,
                 Advice = remedy,
             }.At(view.NowUnixMs);
+    }
+
+    private static IEnumerable<Verdict> PrivateSpares(FleetData fleet)
+    {
+        string[] admitted = [.. PrivateServers(fleet).Select(node => node.Name).Where(fleet.Membership.Admissions.ContainsKey)];
+        if (admitted.Length > 0 && !Spares.Of(fleet).Any())
+        {
+            yield return Verdict.Notice(
+                Message.Of("private_spares", $"{Message.List(admitted):servers} cannot replace a lost voter"),
+                0,
+                Message.Of("private_gets_no_vote", $"A private server gets no vote, because that would publish its address."),
+                Message.Of("add_public_spare", $"Add a server, and run 'nexaloak admit' for it before users get its address.")
+            );
+        }
     }
 
     private static IEnumerable<Verdict> Quarantine(FleetContainment containment)

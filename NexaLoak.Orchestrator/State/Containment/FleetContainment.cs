@@ -34,7 +34,7 @@ internal sealed record FleetContainment
     /// <summary>The private server of the quarantined users; empty while there are none.</summary>
     public string QuarantineServer { get; init; } = "";
 
-    /// <summary>The exit nodes that are public, because they replaced a public server.</summary>
+    /// <summary>The servers that are public even as exit nodes. <see cref="PublicServerChoice"/> chooses them.</summary>
     public ImmutableSortedSet<string> PublicServers { get; init; } = ImmutableSortedSet.Create<string>(StringComparer.Ordinal);
 
     /// <summary>How many users outside quarantine have no working address.</summary>

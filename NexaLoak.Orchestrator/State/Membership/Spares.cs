@@ -1,3 +1,4 @@
+using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
@@ -11,9 +12,11 @@ internal static class Spares
     /// <summary>How many spares a fleet asks for by default: one for each of two losses before the operator reacts.</summary>
     public const int DefaultCount = 2;
 
-    /// <summary>Whether the fleet could promote a server, as far as its admission and its version go.</summary>
+    /// <summary>Whether the fleet could promote a server once it is healthy. A vote would publish a private server's address.</summary>
     public static bool IsEligible(FleetData fleet, FleetNode node) =>
-        fleet.Membership.Admissions.ContainsKey(node.Name) && !ServerVersion.IsTooOldFor(node, fleet.AgreedKinds);
+        fleet.Membership.Admissions.ContainsKey(node.Name)
+        && !ServerVersion.IsTooOldFor(node, fleet.AgreedKinds)
+        && !Disclosure.IsPrivate(fleet, node);
 
     /// <summary>The admitted exit nodes that are not lost, and stay in the fleet.</summary>
     public static IEnumerable<FleetNode> Of(FleetData fleet) =>
@@ -24,10 +27,13 @@ internal static class Spares
     {
         FleetNode[] voters = [.. fleet.Nodes.Values.Where(fleet.Membership.Votes)];
         return from node in fleet.Nodes.Values
-            where fleet.Server(node) is { Role: ServerRole.Exit, CanVote: true } && !IsEligible(fleet, node)
+            where fleet.Server(node) is { Role: ServerRole.Exit, CanVote: true } && !fleet.Membership.Admissions.ContainsKey(node.Name)
+            where !Disclosure.IsPrivate(fleet, node) || PublicServerChoice.CanBecomePublic(fleet, node)
             where !ServerVersion.IsTooOldFor(node, fleet.AgreedKinds)
             where !fleet.Machines.IsTested(node.Name) && !fleet.Membership.Unconfirmed.Contains(node.Name)
-            orderby fleet.Bans.IsStanding(node), voters.Count(voter => node.Profile.IsNeighbourOf(voter.Profile))
+            orderby Disclosure.IsPrivate(fleet, node), fleet.Bans.IsStanding(node), voters.Count(voter =>
+                node.Profile.IsNeighbourOf(voter.Profile)
+            )
             select node;
     }
 

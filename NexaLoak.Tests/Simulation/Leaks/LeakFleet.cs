@@ -23,9 +23,9 @@ internal sealed class LeakFleet : IDisposable
     private (FleetData? View, string[] Addresses) _listed = (null, []);
     private int _added;
 
-    public LeakFleet(int seed, int users, bool hidesDomain = true)
+    public LeakFleet(int seed, int users, bool hidesDomain = true, int spares = 0)
     {
-        World = new World(new FleetScenario(seed, Days: 30, Servers: 8));
+        World = new World(new FleetScenario(seed, Days: 30, Servers: 8) { Spares = spares });
         World.Log.OnAccepted = new RemovalCheck(World).OnAccepted;
         var model = new UserModel(World);
         (_api, _agents) = (new OperatorApi(World), new ServerAgents(World));

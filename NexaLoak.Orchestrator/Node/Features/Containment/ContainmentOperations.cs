@@ -108,6 +108,7 @@ internal static class ContainmentOperations
 
     private static ContainmentResponse ToResponse(FleetData fleet, long nowUnixMs)
     {
+        fleet = PublicServerChoice.Apply(fleet);
         FleetContainment containment = fleet.Containment;
         return new ContainmentResponse(
             containment.IsOn,
@@ -115,11 +116,7 @@ internal static class ContainmentOperations
             containment.UsersPerServer == 0 ? null : (int)containment.UsersPerServer,
             containment.AllowsDomain,
             [.. ContainmentReview.PrivateServers(fleet).Select(node => node.Name)],
-            [
-                .. fleet
-                    .Nodes.Values.Where(node => fleet.Server(node).HasPublicAddress && !Disclosure.CanBePrivate(fleet, node))
-                    .Select(node => node.Name),
-            ],
+            [.. fleet.Nodes.Values.Where(node => PublicServerChoice.IsPublic(fleet, node)).Select(node => node.Name)],
             ContainmentReview.NeededServers(fleet),
             containment.QuarantineServer.NullIfEmpty(),
             containment.QuarantinedUsers,

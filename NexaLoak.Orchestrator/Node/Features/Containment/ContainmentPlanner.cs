@@ -12,15 +12,14 @@ internal static class ContainmentPlanner
     private const double ReleaseBelow = 0.5;
     private const long MemoryMs = 30 * TimeSpan.MillisecondsPerDay;
     private const int MaxEndedAddresses = 256;
-    private const int MinPublicServers = 2;
 
     /// <summary>The next decisions, as one command; <c>null</c> if there are none.</summary>
     public static ReviseContainment? Plan(FleetData fleet, long nowUnixMs)
     {
         FleetContainment known = fleet.Containment;
         var plan = new ReviseContainment { Version = known.Version, QuarantineServer = known.QuarantineServer };
-        plan.PublicServers.AddRange(PublicServers(fleet));
-        fleet = ContainmentCommands.Revise(fleet, plan).Fleet;
+        fleet = PublicServerChoice.Apply(fleet);
+        plan.PublicServers.AddRange(fleet.Containment.PublicServers);
         plan.Addresses.AddRange(Ends(fleet, nowUnixMs));
         plan.ForgottenAddresses.AddRange(Forgotten(known, nowUnixMs).Except(plan.Addresses.Select(change => change.Address)));
         fleet = fleet with { Containment = fleet.Containment.With(plan.Addresses) };
@@ -39,19 +38,6 @@ internal static class ContainmentPlanner
             && (plan.QuarantineServer, plan.WaitingUsers) == (known.QuarantineServer, known.WaitingUsers)
             && known.PublicServers.SetEquals(plan.PublicServers);
         return isUnchanged ? null : plan;
-    }
-
-    // While few public servers work, the successor of one is public too. That is decided before it can be given to users.
-    private static IEnumerable<string> PublicServers(FleetData fleet)
-    {
-        FleetNode[] current = [.. Disclosure.ToAnyone(fleet).Nodes.Values.Where(node => fleet.Server(node).HasPublicAddress)];
-        bool areFew = current.Count(node => fleet.Server(node).Serves) < MinPublicServers;
-        return from machine in fleet.Machines.Machines.Values
-            where machine.IsStanding
-            where
-                fleet.Containment.PublicServers.Contains(machine.Name)
-                || (areFew && machine.IsComing && Array.Exists(current, node => node.Name == machine.Replaces))
-            select machine.Name;
     }
 
     // A ban may be lifted, or turn out to have another cause. A provider may also hand a banned address out again, which changes nothing

@@ -81,7 +81,7 @@ internal static class SpareFindings
             " ",
             Message.Of("command_with_ca_key", $"'{command:command}' on the machine that holds ca.key"),
             servers.Any(node => Disclosure.IsPrivate(fleet, node))
-                ? Message.Of("voter_is_public", $"(a private server becomes public when it gets a vote)")
+                ? Message.Of("voter_is_public", $"(a private server becomes public when it is admitted)")
                 : ""
         );
     }
