@@ -8,8 +8,8 @@ using NexaLoak.Orchestrator.Features.Containment;
 namespace NexaLoak.Orchestrator.Demo.Scenarios;
 
 /// <summary>
-/// One of ten users is the censor, and blocks every address in its subscription. With leak containment, that user ends up in quarantine,
-/// and the others connect through servers that the censor has never seen.
+/// One of ten users is the censor, and blocks every private address in its subscription. With leak containment, that user ends up in
+/// quarantine, and the others connect through servers that the censor has never seen.
 /// </summary>
 internal sealed class Leaker : IScenario
 {
@@ -117,7 +117,7 @@ internal sealed class Leaker : IScenario
         return quarantined is [{ Name: "censor" }] ? blocked : throw new DemoException("The censor is not the only user in quarantine.");
     }
 
-    // A server in a user's subscription that is not blocked.
+    // A private server in a user's subscription that is not blocked.
     private static async Task<DemoServer?> NextAsync(ScenarioContext context, DemoServer voter, DemoUser user, List<DemoServer> blocked)
     {
         using var app = new HttpClient(DemoUser.CreateHandler());
@@ -125,6 +125,6 @@ internal sealed class Leaker : IScenario
         string links = Encoding.UTF8.GetString(Convert.FromBase64String(body));
         return context
             .Fleet.Servers.Except(blocked)
-            .FirstOrDefault(server => links.Contains($"@{server.VpnEndPoint}", StringComparison.Ordinal));
+            .FirstOrDefault(server => server.IsNewcomer && links.Contains($"@{server.VpnEndPoint}", StringComparison.Ordinal));
     }
 }

@@ -18,7 +18,11 @@ internal static class ContainmentReview
 
     /// <summary>What the fleet does about the loss of private servers.</summary>
     public static Message UsersMove { get; } =
-        Message.Of("private_users_move", $"The affected users get other private servers, if any are free, within two minutes.");
+        Message.Of(
+            "private_users_move",
+            $"The affected users get other private servers, if any are free, when their apps next update the subscription. "
+                + $"Apps are asked to do so hourly, and need a public server or a tunnel that works."
+        );
 
     /// <summary>The servers that are private while the mode is on, without those that are leaving or replaced.</summary>
     public static IEnumerable<FleetNode> PrivateServers(FleetData fleet) =>
@@ -160,7 +164,7 @@ internal static class ContainmentReview
                 containment.Rulings.Values.Where(ruling => ruling.IsQuarantine).Max(ruling => ruling.SinceUnixMs),
                 Message.Of(
                     "quarantine_server",
-                    $"They get only the quarantine server. If that is banned, it gets a new address at most once a week."
+                    $"Their only private server is the quarantine server. If that is banned, it gets a new address at most once a week."
                 ),
                 Message.Of("see_suspects", $"'nexaloak containment suspects' shows the evidence.")
             );

@@ -11,6 +11,8 @@ namespace NexaLoak.Orchestrator.Fleet.Containment;
 /// </summary>
 internal static class Disclosure
 {
+    private const int ServersForFailover = 2;
+
     /// <summary>Whether only some users may know a server. Voters never qualify: a DNS record lists them, and they cannot move.</summary>
     public static bool IsPrivate(FleetData fleet, FleetNode node) => fleet.Containment.IsOn && CanBePrivate(fleet, node);
 
@@ -22,8 +24,8 @@ internal static class Disclosure
     public static FleetData ToAnyone(FleetData fleet) => fleet.Containment.IsOn ? Only(fleet, node => !IsPrivate(fleet, node)) : fleet;
 
     /// <summary>
-    /// The view for one user. Of the public servers it has only entry servers, so that a censor who blocks what a subscription lists leaves
-    /// its URL working. It has no IPv6 addresses and no relays, which stay the same when a server gets a new address.
+    /// The servers that are assigned to one user, and the entry servers. The view has no IPv6 addresses and no relays, which stay the same
+    /// when a server gets a new address.
     /// </summary>
     public static FleetData ToUser(FleetData fleet, ulong user)
     {
@@ -44,6 +46,27 @@ internal static class Disclosure
             containment.At(node.Address).GivenTo(user) is not null
             && IsPrivate(fleet, node)
             && isQuarantined == (node.Name == containment.QuarantineServer);
+    }
+
+    /// <summary>
+    /// The view for a subscription: <see cref="ToUser"/>, filled up with public servers so that an app can fail over without an update.
+    /// That reveals nothing, because the subscription URL resolves to them.
+    /// </summary>
+    public static FleetData ToSubscription(FleetData fleet, ulong user)
+    {
+        FleetData own = ToUser(fleet, user);
+        int missing = fleet.Containment.IsOn ? ServersForFailover - own.Nodes.Values.Count(node => fleet.Server(node).Serves) : 0;
+        if (missing <= 0)
+        {
+            return own;
+        }
+
+        FleetNode[] shared = [.. fleet.Nodes.Values.Where(node => !IsPrivate(fleet, node) && fleet.Server(node).TakesDirectUsers)];
+        IEnumerable<KeyValuePair<string, FleetNode>> fallbacks =
+            from one in shared.Index()
+            orderby fleet.Bans.Of(one.Item) is not null, (user + (ulong)one.Index) % (ulong)shared.Length
+            select KeyValuePair.Create(one.Item.Name, one.Item);
+        return own with { Nodes = own.Nodes.AddRange(fallbacks.Take(missing)) };
     }
 
     /// <summary>Whether a kind of observer must not learn a server's address, because a third party may run it.</summary>

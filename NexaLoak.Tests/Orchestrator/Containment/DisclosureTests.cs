@@ -71,6 +71,35 @@ internal sealed partial class DisclosureTests
     }
 
     [Test]
+    public void A_user_with_fewer_than_two_private_servers_can_fail_over_to_a_public_one()
+    {
+        using var fleet = new LeakFleet(seed: 1, users: 12);
+        fleet.Enable();
+        FleetUser added = fleet.AddUsers(1);
+        AssertTwoServers(added, privateServers: 0);
+        fleet.Run(TimeSpan.FromMinutes(1));
+        AssertTwoServers(added, privateServers: 1);
+
+        FleetUser suspect = fleet.Fleet.Users.Users["u3"];
+        Array.ForEach(fleet.AddressesOf(suspect), fleet.Block);
+        fleet.Run(TimeSpan.FromMinutes(20));
+        AssertTwoServers(suspect, privateServers: 1);
+
+        void AssertTwoServers(FleetUser user, int privateServers)
+        {
+            fleet.World.Log.Exchange();
+            string[] own = fleet.AddressesOf(user);
+            Assert.That(own, Has.Length.EqualTo(privateServers));
+            foreach (string form in (string[])["links", "sing-box", "clash", "xray"])
+            {
+                HashSet<string> listed = AddressesIn(Fetch(fleet, user, form));
+                Assert.That(listed.Count(fleet.World.GivesPages), Is.EqualTo(2), form);
+                Assert.That(listed.Except(fleet.World.Log.Voters.Select(voter => voter.Addresses[0])), Is.EquivalentTo(own), form);
+            }
+        }
+    }
+
+    [Test]
     public void Only_public_servers_are_published_until_the_mode_is_switched_off()
     {
         using var fleet = new LeakFleet(seed: 1, users: 12);

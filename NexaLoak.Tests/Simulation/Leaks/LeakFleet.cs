@@ -20,7 +20,7 @@ internal sealed class LeakFleet : IDisposable
 
     private readonly OperatorApi _api;
     private readonly ServerAgents _agents;
-    private (FleetData? View, string[] Addresses) _listed = (null, []);
+    private (FleetData? State, string[] Servers, string[] Addresses) _listed = (null, [], []);
     private int _added;
 
     public LeakFleet(int seed, int users, bool hidesDomain = true, int spares = 0)
@@ -93,17 +93,10 @@ internal sealed class LeakFleet : IDisposable
     }
 
     /// <summary>The addresses in a user's subscription, in any order, without the cost of writing it.</summary>
-    public string[] AddressesOf(FleetUser user)
-    {
-        // Without the mode, all users share one view.
-        FleetData view = Disclosure.ToUser(Fleet, user.Number);
-        if (!ReferenceEquals(view, _listed.View))
-        {
-            _listed = (view, [.. ServerOrder.For(view, user, "", "", World.UnixMs).Select(server => server.Node.Address)]);
-        }
+    public string[] SubscriptionOf(FleetUser user) => List(Disclosure.ToSubscription(Fleet, user.Number), user);
 
-        return _listed.Addresses;
-    }
+    /// <summary>The same without the public servers that a user has as a fallback.</summary>
+    public string[] AddressesOf(FleetUser user) => List(Disclosure.ToUser(Fleet, user.Number), user);
 
     public void Block(string address)
     {
@@ -134,5 +127,20 @@ internal sealed class LeakFleet : IDisposable
         }
 
         Assert.That(World.Violation, Is.Null);
+    }
+
+    private string[] List(FleetData view, FleetUser user)
+    {
+        // Users with neighboring numbers mostly have the same servers.
+        if (!ReferenceEquals(Fleet, _listed.State) || !view.Nodes.Keys.SequenceEqual(_listed.Servers))
+        {
+            _listed = (
+                Fleet,
+                [.. view.Nodes.Keys],
+                [.. ServerOrder.For(view, user, "", "", World.UnixMs).Select(server => server.Node.Address)]
+            );
+        }
+
+        return _listed.Addresses;
     }
 }

@@ -41,6 +41,7 @@ internal sealed class LeakRun
             Install(user, isLeaker: index < scenario.Leakers, countsFrom: _world.Now);
         }
 
+        _apps.Sort((one, other) => one.User.Number.CompareTo(other.User.Number));
         for (int day = 0; day < days; day++)
         {
             int leaking = _random.Next(AccountsPerDay);
@@ -101,7 +102,7 @@ internal sealed class LeakRun
 
         var app = new App(user, countsFrom)
         {
-            Addresses = _fleet.AddressesOf(user),
+            Addresses = _fleet.SubscriptionOf(user),
             UpdatesAt = _world.Now + (_random.NextDouble() * UpdateInterval),
         };
         _apps.Add(app);
@@ -120,7 +121,7 @@ internal sealed class LeakRun
                 // A connected app updates through the tunnel.
                 if ((isUrlReachable || app.OfflineSince is null) && app.FetchedAfter != _world.Changes)
                 {
-                    (app.Addresses, app.FetchedAfter) = (_fleet.AddressesOf(app.User), _world.Changes);
+                    (app.Addresses, app.FetchedAfter) = (_fleet.SubscriptionOf(app.User), _world.Changes);
                     Check(app, at);
                 }
 
@@ -161,7 +162,7 @@ internal sealed class LeakRun
         (double min, double max) = _scenario.DelayHours;
         foreach ((FleetUser leaker, HashSet<string> known) in _leakers)
         {
-            IEnumerable<string> learned = _fleet.AddressesOf(leaker).Concat(_world.Records.Select(record => record.Address));
+            IEnumerable<string> learned = _fleet.SubscriptionOf(leaker).Concat(_world.Records.Select(record => record.Address));
             foreach (string address in learned.Where(known.Add).Where(_ => _random.NextDouble() < _scenario.BlockedShare))
             {
                 _world.After(TimeSpan.FromHours(min + ((max - min) * _random.NextDouble())), () => _fleet.Block(address));

@@ -13,7 +13,7 @@ internal sealed class ContainmentController(
     ILogger<ContainmentController> logger
 ) : LeaderController(raft, time, logger)
 {
-    // A new user has no server until the next pass.
+    // A new user has no private server until the next pass.
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(250);
 
     // A plan reads all users, so it is repeated only for new inputs, and for the passing of time.

@@ -19,7 +19,7 @@ const statuses: Record<Suspect["status"], string> = {
   cleared: t("cleared"),
 };
 const decisions = {
-  quarantine: { verb: t("Quarantine"), leadsTo: "quarantined", text: t("The user gets only the quarantine server.") },
+  quarantine: { verb: t("Quarantine"), leadsTo: "quarantined", text: t("The user gets no private server but the quarantine server.") },
   release: { verb: t("Release"), leadsTo: "cleared", text: t("Earlier bans no longer count against the user, but new ones do.") },
   trust: { verb: t("Trust"), leadsTo: "trusted", text: t("The fleet never suspects this user again.") },
 };

@@ -265,10 +265,10 @@ export const servers = {
     "سرور پس از سالم شدن به DNS برمی‌گردد.",
     "服务器状态正常后会重新加入 DNS。",
   ],
-  "The user gets only the quarantine server.": [
-    "Пользователь получит только карантинный сервер.",
-    "کاربر فقط سرور قرنطینه را دریافت می‌کند.",
-    "该用户只能获得隔离服务器。",
+  "The user gets no private server but the quarantine server.": [
+    "Из закрытых серверов пользователь получит только карантинный.",
+    "کاربر از سرورهای خصوصی فقط سرور قرنطینه را دریافت می‌کند.",
+    "该用户唯一的私有服务器将是隔离服务器。",
   ],
   "This replaces the token and the regions of the account {name}.": [
     "Токен и регионы аккаунта {name} будут заменены.",

@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Countries;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Users;
@@ -39,7 +40,8 @@ internal static class ServerOrder
             .. (serving.Length > 0 ? serving : all).OrderBy(server =>
                 fleet.Server(server.Node).Role == ServerRole.Entry
                     ? RankOfEntry(server, country)
-                    : Rank(server.Relays.Count > 0 ? ReachClass.Unknown : server.Obstacle)),
+                    : Rank(server.Relays.Count > 0 ? ReachClass.Unknown : server.Obstacle))
+                .ThenByDescending(server => Disclosure.IsPrivate(fleet, server.Node)),
         ];
     }
 

@@ -47,7 +47,7 @@ internal sealed class SubscriptionDesk(
             ?? PanelTokens.Find(fleet.Users, query.Token, secrets.Read, now);
         return user is null ? null
             : ServerAssignment.IsMeant(query) ? await assignment.FindAsync(user, query, cancellationToken).ConfigureAwait(false)
-            : SubscriptionForms.For(query) is { } form ? Write(Disclosure.ToUser(fleet, user.Number), user, query, form, now)
+            : SubscriptionForms.For(query) is { } form ? Write(Disclosure.ToSubscription(fleet, user.Number), user, query, form, now)
             : null;
     }
 
