@@ -13,11 +13,13 @@ internal static class AddressBudget
     /// <summary>How many more addresses the last 24 hours allow. Each move and each replacement server has used one.</summary>
     public static int Left(FleetData fleet, long nowUnixMs)
     {
-        int spent = fleet.Machines.Machines.Values.Sum(machine =>
-            machine.Stages.Count(stage => nowUnixMs - stage.UnixMs < TimeSpan.MillisecondsPerDay && IsNewAddress(machine, stage.Stage))
-        );
+        int spent = fleet.Machines.Machines.Values.SelectMany(SpentAt).Count(time => nowUnixMs - time < TimeSpan.MillisecondsPerDay);
         return Math.Max(0, (int)fleet.Containment.AddressesPerDay - spent);
     }
+
+    /// <summary>When a provisioned server has used an address of the budget.</summary>
+    public static IEnumerable<long> SpentAt(Machine machine) =>
+        machine.Stages.Where(stage => IsNewAddress(machine, stage.Stage)).Select(stage => stage.UnixMs);
 
     /// <summary>Whether a banned server may get a new address or a successor now; always while the mode is off.</summary>
     public static bool Allows(FleetData fleet, FleetNode node, long nowUnixMs)
@@ -28,12 +30,10 @@ internal static class AddressBudget
             return true;
         }
 
-        // The censor learns public and quarantine addresses at once, so they get only the first half of the budget.
         int left = Left(fleet, nowUnixMs);
-        bool isPlentiful = 2 * left > containment.AddressesPerDay;
         if (!Disclosure.IsPrivate(fleet, node))
         {
-            return isPlentiful;
+            return left > 0 && PublicRenewal.IsDue(fleet, nowUnixMs);
         }
 
         // A new address ends the ban, so the ban has to be recorded first.
@@ -48,6 +48,9 @@ internal static class AddressBudget
             .Rulings.Values.Where(ruling => ruling.IsQuarantine)
             .ToLookup(ruling => ruling.SinceUnixMs >= given.EndedUnixMs);
         bool isDue = !cameLater[false].Any() || cameLater[true].Any(ruling => ruling.Kind == RulingKind.QuarantinedByOperator);
+
+        // The censor learns its address at once, so it gets only the first half of the budget.
+        bool isPlentiful = 2 * left > containment.AddressesPerDay;
         return node.Name == containment.QuarantineServer
             ? isPlentiful && (isDue || nowUnixMs - given.EndedUnixMs >= QuarantineRenewalMs)
             : left > 0;

@@ -107,7 +107,15 @@ internal static class ContainmentReview
     /// <summary>The findings for the status; none while the mode is off.</summary>
     public static IEnumerable<Verdict> Findings(FleetData fleet, NodeView view) =>
         fleet.Containment.IsOn
-            ? [.. Problems(fleet), .. Unobserved(fleet), .. Waiting(fleet, view), .. Quarantine(fleet.Containment), .. PrivateSpares(fleet)]
+            ?
+            [
+                .. Problems(fleet),
+                .. Unobserved(fleet),
+                .. Waiting(fleet, view),
+                .. BlockedUrl(fleet),
+                .. Quarantine(fleet.Containment),
+                .. PrivateSpares(fleet),
+            ]
             : [];
 
     private static Verdict NeedsYou(Message problem, Message remedy) => new(VerdictLevel.NeedsYou, problem, 0, "", remedy);
@@ -139,6 +147,21 @@ internal static class ContainmentReview
                 OverdueProblem = problem,
                 Advice = remedy,
             }.At(view.NowUnixMs);
+    }
+
+    private static IEnumerable<Verdict> BlockedUrl(FleetData fleet)
+    {
+        FleetNode[] servers = [.. fleet.Nodes.Values.Where(node => PublicServerChoice.IsPublic(fleet, node))];
+        if (servers.Any(fleet.Bans.IsStanding) && !servers.Any(node => fleet.Server(node).AcceptsUsers))
+        {
+            yield return new Verdict(
+                VerdictLevel.NeedsYou,
+                Message.Of("public_servers_banned", $"The public servers are banned, so apps can update only through a tunnel"),
+                0,
+                Message.Of("public_renewal", $"A leaker finds new public addresses in DNS, so the fleet waits up to a day between them."),
+                Message.Of("send_links", $"If a user cannot connect, open their subscription URL from abroad, and send them its links.")
+            );
+        }
     }
 
     private static IEnumerable<Verdict> PrivateSpares(FleetData fleet)

@@ -229,16 +229,19 @@ internal sealed class ContainmentTests
 
     [Test]
     [Long]
-    public void Blocked_public_servers_get_public_successors()
+    public void Blocked_public_servers_get_one_public_successor_at_a_time()
     {
         using var fleet = new LeakFleet(seed: 1, users: 12);
         fleet.Enable();
         fleet.Run(TimeSpan.FromMinutes(5));
         string[] given = [.. fleet.Fleet.Containment.Addresses.Keys];
         fleet.World.Records.ConvertAll(record => record.Address).ForEach(fleet.Block);
-        fleet.Run(TimeSpan.FromHours(1));
+        List<Verdict> findings = [];
+        fleet.Run(TimeSpan.FromHours(1), afterStep: () => findings.AddRange(FindingsAt(fleet.Fleet, fleet.World.UnixMs)));
 
-        Assert.That(fleet.World.Records.Select(record => record.Address).Where(fleet.World.GivesPages), Is.Not.Empty);
+        Assert.That(findings.Select(finding => finding.Headline), Has.Some.Contains("only through a tunnel"));
+        Assert.That(FindingsAt(fleet.Fleet, fleet.World.UnixMs), Is.Empty);
+        Assert.That(fleet.World.Records.Select(record => record.Address).Where(fleet.World.GivesPages), Has.One.Items);
         Assert.That(fleet.World.Records.Select(record => record.Address).Intersect(given), Is.Empty);
         Assert.That(new SuspectReport(fleet.Fleet, fleet.World.UnixMs).Listed, Is.Empty);
     }
