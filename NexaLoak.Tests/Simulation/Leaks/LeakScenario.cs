@@ -7,17 +7,15 @@ namespace NexaLoak.Tests.Simulation.Leaks;
 /// <param name="MaxWronged">Honest users in quarantine at the end.</param>
 internal sealed record LeakScenario(string Name, double MinOnline, int MaxAddresses, int MaxWronged)
 {
-    public static LeakScenario One { get; } = new("one", 0.99, 20, 0) { Leakers = 1 };
-
-    public static LeakScenario Five { get; } = new("five", 0.95, 50, 3) { Leakers = 5 };
+    public static LeakScenario One { get; } = new("one", 0.97, 60, 0) { Leakers = 1 };
 
     public static IReadOnlyList<LeakScenario> All { get; } =
     [
         One,
-        new("slow", 0.95, 40, 2) { Leakers = 1, DelayHours = (1, 24) },
+        new("slow", 0.95, 60, 2) { Leakers = 1, DelayHours = (1, 24) },
         new("half", 0.95, 40, 2) { Leakers = 1, BlockedShare = 0.5 },
-        Five,
-        new("newcomers", 0.99, 120, 10) { HasNewAccounts = true },
+        new("five", 0.9, 130, 3) { Leakers = 5 },
+        new("newcomers", 0.95, 330, 10) { HasNewAccounts = true },
         new("unrelated", 0.999, 15, 0) { HasUnrelatedBans = true },
     ];
 

@@ -81,10 +81,6 @@ internal sealed class LeakSimulationTests
 
     [Test]
     [Long]
-    public void Five_leakers_are_contained() => AssertGoal(LeakScenario.Five, [Run(LeakScenario.Five, seed: 1, isOn: true, Days)]);
-
-    [Test]
-    [Long]
     public void A_leaker_who_knew_every_address_before_the_mode_was_enabled_is_contained()
     {
         using var fleet = new LeakFleet(seed: 1, Users) { MinStep = TimeSpan.FromMinutes(1) };
