@@ -79,8 +79,14 @@ internal sealed record FleetBans
             return near.Select(observer => observer.Servers[node.Name]).FirstOrDefault(reach => reach.IsCut || reach.IsOpen)?.Class ?? ReachClass.Ok;
         }
 
-        return Uses.GetValueOrDefault(node.Name)?.Networks.GetValueOrDefault(network) is { } use && use.Good > use.Stalled ? ReachClass.Ok : ReachClass.Unknown;
+        return Served(node).Any(use => use.Network == network) ? ReachClass.Ok : ReachClass.Unknown;
     }
+
+    /// <summary>The networks whose users get through to a server, by its own count of their connections.</summary>
+    public IEnumerable<NetworkUse> Served(FleetNode node) => Uses.GetValueOrDefault(node.Name)?.ServedSince(
+        Observers.Values.Max(observer => observer.Of(node) is { IsCut: true, BadRounds: > 0 } reach ? reach.SinceUnixMs : (long?)null)
+        ?? Of(node)?.SinceUnixMs
+        ?? 0) ?? [];
 
     /// <summary>The same without a server that has left the fleet.</summary>
     public FleetBans Without(string node) => this with

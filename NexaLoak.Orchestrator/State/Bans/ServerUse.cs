@@ -9,9 +9,15 @@ namespace NexaLoak.Orchestrator.Fleet.Bans;
 internal sealed record ServerUse(long SeenUnixMs, ImmutableSortedDictionary<string, NetworkUse> Networks)
 {
     private const long FreshMs = 300_000;
+    private const uint UsualPauseSeconds = 60;
 
     /// <summary>Whether it still says something: a server tells anew every minute.</summary>
     public bool IsFresh(long nowUnixMs) => nowUnixMs - SeenUnixMs < FreshMs;
+
+    /// <summary>The networks whose users get through. Traffic that ended before a block was found does not contradict it.</summary>
+    public IEnumerable<NetworkUse> ServedSince(long blockUnixMs) => Networks.Values.Where(use =>
+        use.Good > use.Stalled
+        && (use.SilentSeconds < UsualPauseSeconds || SeenUnixMs - (use.SilentSeconds * TimeSpan.MillisecondsPerSecond) > blockUnixMs));
 
     /// <summary>What a snapshot holds of it.</summary>
     public ServerUseRecord ToRecord(string node) => new() { Node = node, SeenUnixMs = SeenUnixMs, Networks = { Networks.Values } };

@@ -107,6 +107,24 @@ public sealed class ConnectionVerdictTests
         Assert.That(census.Count(), Is.Empty);
     }
 
+    [TestCase(5u, false)]
+    [TestCase(180u, true)]
+    public void Traffic_from_before_a_block_keeps_a_server_neither_in_DNS_nor_in_subscriptions(uint silentSeconds, bool isBanned)
+    {
+        var census = new ConnectionCensus(NetworkTable.None);
+        census.Add([new TcpConnection(IPEndPoint.Parse("10.1.2.3:5000")) { Confirmed = 400_000, SilentMs = silentSeconds * 1_000 }], 0);
+        var fleet = new BannedFleet();
+        Tell(fleet, 2, [.. Enumerable.Range(7, 3).Select(number => new NetworkUse(census.Count().Single()) { Network = $"AS{number}" })]);
+
+        for (int round = 0; round < 3; round++)
+        {
+            fleet.Round(["AS1", "AS2"], 2);
+        }
+
+        Assert.That(fleet.Banned.Any(), Is.EqualTo(isBanned));
+        Assert.That(fleet.Fleet.Bans.Between("AS7", "", fleet.Fleet.Nodes["n2"]), Is.EqualTo(isBanned ? ReachClass.Unknown : ReachClass.Ok));
+    }
+
     private static IReadOnlyList<ReachRound> Look(BannedFleet fleet, long later = 0) => ConnectionSource.Look(
         fleet.Fleet, [.. fleet.Fleet.Nodes.Values.Select(node => new ReachTarget(node.Name, node.Address, node.ServicePort))], FleetBuilder.Time + later);
 

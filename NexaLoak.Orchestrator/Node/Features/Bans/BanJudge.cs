@@ -98,7 +98,7 @@ internal static class BanJudge
         bool comparesPrefixes = cut.Any(network => network.Network.Contains('/'));
         IEnumerable<NetworkUse> served =
             fleet.Bans.Uses.GetValueOrDefault(node.Name) is { } uses && uses.IsFresh(nowUnixMs)
-                ? uses.Networks.Values.Where(use => use.Good > use.Stalled && (comparesPrefixes || !use.Network.Contains('/')))
+                ? fleet.Bans.Served(node).Where(use => comparesPrefixes || !use.Network.Contains('/'))
                 : [];
         Dictionary<string, string> countries = tested
             .Select(network => (network.Network, network.Country))

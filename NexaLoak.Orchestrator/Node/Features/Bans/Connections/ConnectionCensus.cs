@@ -10,10 +10,12 @@ internal sealed class ConnectionCensus(NetworkTable networks)
     private const long WindowMs = 600_000;
 
     private readonly Dictionary<IPEndPoint, Seen> _seen = [];
+    private long _nowMs;
 
     /// <summary>Takes in what there is now.</summary>
     public void Add(IEnumerable<TcpConnection> connections, long nowMs)
     {
+        _nowMs = nowMs;
         foreach (TcpConnection connection in connections)
         {
             if (!_seen.TryGetValue(connection.Remote, out Seen? seen))
@@ -23,6 +25,7 @@ internal sealed class ConnectionCensus(NetworkTable networks)
 
             // One that has come through was not frozen, whatever it looked like before.
             seen.LastMs = nowMs;
+            seen.HeardMs = nowMs - connection.SilentMs;
             seen.IsOpen |= !connection.IsHalfOpen;
             seen.IsGood |= connection.IsGood;
             seen.IsStalled = !seen.IsGood && (connection.IsStalled || (seen.IsStalled && connection.Backoff > 0));
@@ -46,6 +49,8 @@ internal sealed class ConnectionCensus(NetworkTable networks)
                 Stalled = (uint)network.Count(known => known.Value.IsStalled),
                 Good = (uint)network.Count(known => known.Value.IsGood),
                 HalfOpen = (uint)network.Count(known => !known.Value.IsOpen),
+                SilentSeconds = network.Where(known => known.Value.IsGood)
+                    .Min(known => (uint?)((_nowMs - known.Value.HeardMs) / TimeSpan.MillisecondsPerSecond)) ?? 0,
             })
             .OrderByDescending(network => network.Clients + network.HalfOpen)
             .ThenBy(network => network.Network, StringComparer.Ordinal)
@@ -55,6 +60,7 @@ internal sealed class ConnectionCensus(NetworkTable networks)
     private sealed class Seen
     {
         public long LastMs;
+        public long HeardMs;
         public bool IsOpen;
         public bool IsGood;
         public bool IsStalled;
