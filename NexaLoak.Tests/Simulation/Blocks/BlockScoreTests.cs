@@ -40,6 +40,19 @@ internal sealed class BlockScoreTests
         Assert.That(score[BlockScore.Unblocked], Is.AtLeast(0.999));
     }
 
+    [Long]
+    [TestCase(5035)]
+    [TestCase(5094)]
+    public void A_block_that_ends_during_a_round_bans_no_server(int seed)
+    {
+        var campaign = CensorCampaign.Draw(seed, Days);
+        using var run = new BlockRun(BlockScenario.For(campaign, Setup.GlobalpingAndProvider));
+
+        Play(campaign, run);
+
+        Assert.That(run.World.Violation, Is.Null, run.Timeline);
+    }
+
     private static void Play(CensorCampaign campaign, BlockRun run)
     {
         World world = run.World;

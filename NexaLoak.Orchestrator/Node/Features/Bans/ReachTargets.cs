@@ -21,6 +21,7 @@ internal static class ReachTargets
     private const string OtherPort = " on port 22";
     private const string OtherName = " under another name";
     private const string WithoutTls = " without TLS";
+    private const string Again = " again";
 
     /// <summary>The servers whose addresses a source learns.</summary>
     public static IEnumerable<FleetNode> Servers(FleetData fleet, IReachSource source) =>
@@ -115,7 +116,7 @@ internal static class ReachTargets
             };
         }
 
-        foreach (ReachTarget target in otherPorts)
+        foreach (ReachTarget target in otherPorts.Concat(source is ISharedSource ? Repeats(fleet, observers, failing) : []))
         {
             yield return target;
         }
@@ -158,7 +159,8 @@ internal static class ReachTargets
         {
             ReachClass[] name = [.. results[sight.Node + OtherName]];
             ReachClass[] port = results[sight.Node + WithoutTls].Contains(ReachClass.Ok) ? [] : [.. results[sight.Node + OtherPort]];
-            return sight.Reach != ReachClass.Dark ? sight
+            return results[sight.Node + Again].Contains(ReachClass.Ok) ? With(ReachClass.Ok, "")
+                : sight.Reach != ReachClass.Dark ? sight
                 : name.Any(reach => reach is ReachClass.Ok or ReachClass.Frozen) ? With(ReachClass.Name, "another name works")
                 : port.Contains(ReachClass.Ok) ? With(ReachClass.Port, "the VPN port is blocked, port 22 is open")
                 // Without the comparison, the round would turn a blocked name or port into a blocked address.
@@ -167,6 +169,25 @@ internal static class ReachTargets
 
             ReachSight With(ReachClass reach, string evidence) => new(sight) { Reach = reach, Evidence = evidence };
         }
+    }
+
+    // A shared service tests one target after another. If a block ends meanwhile, the first servers would look blocked on their own.
+    private static IEnumerable<ReachTarget> Repeats(FleetData fleet, Observer[] observers, (ReachTarget Target, FleetNode Node)[] failing)
+    {
+        return from one in failing
+            where !fleet.Bans.IsStanding(one.Node)
+            select one.Target with
+            {
+                Node = one.Node.Name + Again,
+                IsNeeded = seen =>
+                    seen.SkipWhile(sight => sight.Node != one.Node.Name || sight.Reach is ReachClass.Ok or ReachClass.Unknown)
+                        .Any(sight => sight.Reach == ReachClass.Ok && observers.Any(observer => HadFailed(observer, sight.Node))),
+            };
+
+        static bool HadFailed(Observer observer, string target) =>
+            target.StartsWith(Control, StringComparison.Ordinal)
+                ? Finds(observer, ReachClass.Port)
+                : observer.Servers.GetValueOrDefault(target) is { BadRounds: > 0 };
     }
 
     private static bool Finds(Observer observer, ReachClass filter) => observer.Servers.Values.Any(reach => reach.Class == filter);

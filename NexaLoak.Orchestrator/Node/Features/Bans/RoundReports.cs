@@ -13,7 +13,9 @@ internal static class RoundReports
     public static ReportReach? Of(FleetData fleet, IReachSource source, PlannedRound planned, ReachRound round)
     {
         Observer? known = fleet.Bans.Observers.GetValueOrDefault(round.Observer);
-        IPEndPoint[] controls = [.. ReachTargets.ReachedControls(round.Sights)];
+
+        // A control that has only just come back may have shared the servers' block a moment ago.
+        IPEndPoint[] controls = known is { HasReachedControl: false } ? [] : [.. ReachTargets.ReachedControls(round.Sights)];
         ReachSight[] sights =
         [
             .. from sight in ReachTargets.SightsOf(round, known)
