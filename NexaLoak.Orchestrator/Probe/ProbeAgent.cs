@@ -28,6 +28,7 @@ internal sealed class ProbeAgent(ProbeToken token, TimeSpan every, TextWriter ou
     private readonly SpeedCheck _speed = new();
     private readonly NameCheck _names = new(Dns.GetHostAddressesAsync);
     private string _otherName = PageAddress.OtherName;
+    private IPEndPoint[]? _lastControls;
 
     // Older tokens contain the former defaults, which China blocks.
     private IReadOnlyList<string> Controls =>
@@ -39,6 +40,7 @@ internal sealed class ProbeAgent(ProbeToken token, TimeSpan every, TextWriter ou
     public async Task<(IReadOnlyList<ReachSight> Sights, bool IsReported)> TryAllAsync(CancellationToken cancellationToken)
     {
         using ECDsa key = token.OpenKey();
+        string lastName = Page.Name;
         await FindAsync(key, cancellationToken);
         var sights = new ConcurrentBag<ReachSight>();
         var check = new TransferCheck(Page, _otherName);
@@ -50,6 +52,10 @@ internal sealed class ProbeAgent(ProbeToken token, TimeSpan every, TextWriter ou
             sights.Add(new ReachSight { Node = server.Key, Address = server.Value.Address.ToString(), Reach = reach, Evidence = evidence });
         });
         IPEndPoint[] controls = await TryControlsAsync(cancellationToken);
+
+        // A control that has only just come back may have shared the servers' block a moment ago.
+        IEnumerable<IPEndPoint> steady = controls.Intersect(_lastControls ?? controls);
+        _lastControls = controls;
         var round = new ProbeRound
         {
             Sights = { sights.OrderBy(sight => sight.Node, StringComparer.Ordinal).Select(ComparePort) },
@@ -68,11 +74,11 @@ internal sealed class ProbeAgent(ProbeToken token, TimeSpan every, TextWriter ou
             await output.WriteLineAsync("No control target answers. This network is shut down, or the fleet needs other 'controls'.");
         }
 
-        round.Warnings = await FindWarningsAsync(round.Sights, cancellationToken);
+        round.Warnings = await FindWarningsAsync(round.Sights, isNameNew: Page.Name != lastName, cancellationToken);
         return (round.Sights, await ReportAsync(key, round, cancellationToken));
 
         ReachSight ComparePort(ReachSight sight) =>
-            OutsideCheck.ComparePort(sight, (_known.GetValueOrDefault(sight.Node) ?? _private[sight.Node]).Port, controls);
+            OutsideCheck.ComparePort(sight, (_known.GetValueOrDefault(sight.Node) ?? _private[sight.Node]).Port, steady);
     }
 
     // One on the servers' port comes first, because it also shows whether that port is blocked everywhere.
@@ -90,7 +96,7 @@ internal sealed class ProbeAgent(ProbeToken token, TimeSpan every, TextWriter ou
         return [];
     }
 
-    private async Task<ProbeWarnings> FindWarningsAsync(IEnumerable<ReachSight> sights, CancellationToken cancellationToken)
+    private async Task<ProbeWarnings> FindWarningsAsync(IEnumerable<ReachSight> sights, bool isNameNew, CancellationToken cancellationToken)
     {
         var warnings = new ProbeWarnings();
         string[] reached = [.. sights.Where(sight => sight.Reach == ReachClass.Ok).Select(sight => sight.Node).Where(_known.ContainsKey)];
@@ -103,7 +109,8 @@ internal sealed class ProbeAgent(ProbeToken token, TimeSpan every, TextWriter ou
             }
         }
 
-        if (reached.Length > 0 && await _names.IsPoisonedAsync(Page.Name, _known.Values, cancellationToken))
+        // A resolver may still remember that a new name did not exist.
+        if (reached.Length > 0 && !isNameNew && await _names.IsPoisonedAsync(Page.Name, _known.Values, cancellationToken))
         {
             warnings.PoisonedName = Page.Name;
             await output.WriteLineAsync($"{Page.Name} appears poisoned: DNS here gives none of the servers' addresses.");
@@ -139,6 +146,7 @@ internal sealed class ProbeAgent(ProbeToken token, TimeSpan every, TextWriter ou
             ?? _channel.Names;
         _otherName =
             lists.Where(work => work.OtherName.Length > 0).GroupBy(work => work.OtherName).MaxBy(same => same.Count())?.Key ?? _otherName;
+        _channel.ReservePort = lists.GroupBy(work => (int)work.ReservePort).MaxBy(same => same.Count())?.Key ?? _channel.ReservePort;
         if (lists.Count > 0 && lists.TrueForAll(work => work.IsRestricted))
         {
             await output.WriteLineAsync(

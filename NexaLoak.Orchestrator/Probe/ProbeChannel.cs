@@ -16,6 +16,9 @@ internal sealed class ProbeChannel(IEnumerable<string> names)
     /// <summary>The fleet's names, the main one first.</summary>
     public IReadOnlyList<string> Names { get; set; } = [.. names.Distinct()];
 
+    /// <summary>The port to try if a server's own does not open; 0 for none.</summary>
+    public int ReservePort { get; set; }
+
     /// <summary>The response of a server with the fleet's certificate; <c>null</c> if none is reached.</summary>
     public async Task<PageAnswer?> AskAsync(
         IPEndPoint server,
@@ -30,7 +33,9 @@ internal sealed class ProbeChannel(IEnumerable<string> names)
         {
             if (await PageConnection.ConnectAsync(server, cancellationToken) is not { } socket)
             {
-                return null;
+                return ReservePort == 0 || ReservePort == server.Port
+                    ? null
+                    : await AskAsync(new IPEndPoint(server.Address, ReservePort), page, method, purpose, body, cancellationToken);
             }
 
             // A CDN finds the origin by the Host header.

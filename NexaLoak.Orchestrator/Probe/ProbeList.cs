@@ -18,6 +18,7 @@ internal static class ProbeList
             {
                 IsRestricted = sent.IsRestricted,
                 OtherName = DomainName.TryParse(sent.OtherName, out string other) ? other : "",
+                ReservePort = sent.ReservePort <= ushort.MaxValue ? sent.ReservePort : 0,
             };
             list.Servers.AddRange(sent.Servers.Where(IsValid).Take(FleetLimits.Nodes));
             list.PrivateServers.AddRange(sent.PrivateServers.Where(IsValid).Take(FleetLimits.Nodes));

@@ -12,6 +12,9 @@ internal interface IServedPort
     /// <summary>The port that probes use instead, because only it has the page; <c>null</c> for none.</summary>
     (int Port, bool IsTls)? OtherPagePort => null;
 
+    /// <summary>A second public port with the page; <c>null</c> for none.</summary>
+    int? ReservePagePort => null;
+
     /// <summary>The name of the other site that REALITY imitates on this port; <c>null</c> for none.</summary>
     string? ForeignName => null;
 

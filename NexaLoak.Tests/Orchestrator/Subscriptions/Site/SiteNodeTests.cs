@@ -1,10 +1,12 @@
 using System.Net;
+using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using Microsoft.AspNetCore.Builder;
 using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Features.Bans.Page;
 using NexaLoak.Orchestrator.Probe;
 using NexaLoak.Tests.Orchestrator.Vpn;
 using NUnit.Framework;
@@ -159,6 +161,20 @@ internal sealed class SiteNodeTests : VpnNodeTests
 
         string token = (await RunAsync("ban", "probe", "home")).Output[0];
         await Eventually.HoldsAsync(() => ReachesAsync(token), "a probe reaches the server, and reports it");
+        await AssertReservePortIsUsedAsync(token);
+    }
+
+    private static async Task AssertReservePortIsUsedAsync(string text)
+    {
+        Assert.That(ProbeToken.TryParse(text, out ProbeToken? token), Is.True);
+        using var blocked = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        blocked.Bind(new IPEndPoint(IPAddress.Loopback, 0));
+        var channel = new ProbeChannel(["localhost"]) { ReservePort = token!.Port };
+        var page = new PageAddress("localhost", token.Page, token.IsTls, token.Pin);
+
+        PageAnswer? answer = await channel.AskAsync((IPEndPoint)blocked.LocalEndPoint!, page, "GET", ObserversPage.Work, default, default);
+
+        Assert.That(answer?.Status, Is.EqualTo(200));
     }
 
     private async Task AssertBrandedAsync(HttpClient app, string path)

@@ -115,6 +115,7 @@ internal sealed class ObserversPage(FleetState state, FleetProposer proposer, No
         var work = new ProbeWork { IsRestricted = !isAgent, Names = { isAgent ? NamesOf(fleet, self.Domain) : [] } };
         var route = TestRoute.For(Observer.Probe, fleet, served, self.Domain);
         work.OtherName = isAgent ? route.OtherName : "";
+        work.ReservePort = isAgent ? (uint)(served?.ReservePagePort ?? 0) : 0;
         ILookup<bool, ProbeTarget> byPrivacy = fleet.Nodes.Values
             .Where(node => fleet.Server(node) is { IsLeaving: false, HasPublicAddress: true })
             .Where(node => isAgent || (node.Name == self.Name && fleet.Published.ContainsKey(node.Address)))

@@ -20,6 +20,12 @@ internal sealed class ServedPort(FleetState state, VpnSettings settings) : IServ
             : null;
 
     /// <inheritdoc/>
+    public int? ReservePagePort =>
+        Own() is { } own
+            ? All()?.FirstOrDefault(one => one is { Port: > 0, IsPublic: true } && one.Port != own.Port && one.IsTls == own.IsTls)?.Port
+            : null;
+
+    /// <inheritdoc/>
     public string? ForeignName => Own()?.ForeignName;
 
     /// <inheritdoc/>
