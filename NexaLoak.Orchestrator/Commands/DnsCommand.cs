@@ -103,7 +103,7 @@ internal static class DnsCommand
             : $"{name.Name} is {role}. A new name is used once DNS shows it and the certificate covers it; 'nexaloak status' shows the "
                 + "progress.";
         string impact = name.Impact is null
-            ? "\nThe links and subscription URLs that users hold keep working."
+            ? "\nThe links and subscription URLs that users hold keep working wherever their name is not blocked."
             : ImpactText.Describe(name.Impact);
         return result + impact + string.Concat((name.Warnings ?? []).Select(text => $"\nWarning: {text}"));
     }

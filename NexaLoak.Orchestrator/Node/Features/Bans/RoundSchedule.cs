@@ -20,6 +20,7 @@ internal sealed class RoundSchedule(ISharedSource source)
     private Dictionary<Retest, int> _rounds = [];
     private TimeSpan? _lastAt;
     private TimeSpan? _lastFullAt;
+    private string? _testedName;
 
     /// <summary>Whether routine rounds wait until the quota resets.</summary>
     public static bool SavesQuota(ISharedSource source) => source.QuotaLeft < LeftForRoutine;
@@ -42,7 +43,8 @@ internal sealed class RoundSchedule(ISharedSource source)
         [
             .. _rounds.Keys.Where(one => _rounds[one] < one.MaxRounds && (one.IsUrgent || source.QuotaLeft >= LeftForMinorRetests)),
         ];
-        bool isRoutine = !(uptime - _lastFullAt < plan.IntervalOf(source, fleet)) && !SavesQuota(source);
+        string name = fleet.MainName(configured: "");
+        bool isRoutine = (name != _testedName || !(uptime - _lastFullAt < plan.IntervalOf(source, fleet))) && !SavesQuota(source);
         if (servers.Length == 0 || (!isRoutine && due.Length == 0))
         {
             return null;
@@ -53,6 +55,7 @@ internal sealed class RoundSchedule(ISharedSource source)
             isRoutine || due.Any(NeedsAllServers) || observers.Any(one => one is { HasReachedControl: false, BlindSinceUnixMs: 0 });
         FleetNode[] tested = isFull ? servers : Array.FindAll(servers, IsRetested);
         bool triesOtherNetworks = due.Any(one => one.Reason == Retest.Kind.LostUsers && _rounds[one] > 0);
+        _testedName = isRoutine ? name : _testedName;
         Array.ForEach(due, one => _rounds[one]++);
         (_lastAt, _lastFullAt) = (uptime, tested.Length == servers.Length ? uptime : _lastFullAt);
         return new PlannedRound(tested, tested.Length < servers.Length, Array.FindAll(observers, IsKept));
