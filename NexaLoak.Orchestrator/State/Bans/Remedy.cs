@@ -34,7 +34,8 @@ internal sealed record Remedy(Message Cause, string Name, Message Advice)
             Message.Of("cause_freeze", $"connections stalled by DPI"),
             "a relay",
             Message.Of("advice_freeze",
-                $"Relay users through a server that they reach with 'nexaloak relay serve NAME', or use a server at another provider.")
+                $"Relay users through a server that they reach with 'nexaloak relay serve NAME', or use a server at another provider. "
+                    + $"Users who have a Hysteria2 entry can try it meanwhile: apps do not leave a stalled entry by themselves.")
         )
         {
             Bans = true,

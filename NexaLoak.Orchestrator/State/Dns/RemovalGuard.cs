@@ -9,6 +9,9 @@ namespace NexaLoak.Orchestrator.Fleet.Dns;
 /// </summary>
 internal static class RemovalGuard
 {
+    /// <summary>Why banned servers stay in DNS. The finding for their ban says so, and has the remedy.</summary>
+    public const string KeepsBanned = "Removing the banned servers would leave no working address in DNS.";
+
     /// <summary>Whether one of the remaining servers is known to work.</summary>
     /// <param name="fleet">The state.</param>
     /// <param name="remaining">The servers that users would be left with.</param>

@@ -100,6 +100,18 @@ internal sealed class SpareAddressTests
     }
 
     [Test]
+    public void A_spare_that_failed_does_not_count_as_left()
+    {
+        Add("n1", Near);
+        Add("n1", Far);
+        Report("n1", Far, answers: false);
+
+        BanAndMove("n1");
+
+        Assert.That(SpareAddressFindings.RecentMoves(Fleet, Later).Single().Text, Does.EndWith("has 0 left."));
+    }
+
+    [Test]
     public void A_server_that_loses_its_spare_is_banned_again_until_the_spare_is_back([Values] bool wasSecond)
     {
         Add("n1", Near);

@@ -54,8 +54,22 @@ internal sealed class GlobalpingRepairTests
 
         run.Run(2 * Hour);
 
-        Assert.That(StatusOf(run), Does.Contain(cause), run.Timeline);
+        Assert.That(StatusOf(run).Split('\n'), Has.One.Contain(cause), run.Timeline);
         Assert.That((run.World.Records.Count, run.World.Fleet.Machines.Machines.Count), Is.EqualTo((3, 0)), run.Timeline);
+    }
+
+    [Test]
+    public void While_the_only_server_is_retested_and_replaced_the_status_is_neither_well_nor_asks_for_help()
+    {
+        using var run = new BlockRun(Usual with { Servers = 1 });
+        Begin(run, BlockKind.Address);
+
+        run.Run(Hour, () => run.World.Fleet.Bans.Observers.Values.All(observer => observer.Servers["own1"].BadRounds > 0));
+        Assert.That(StatusOf(run), Does.Contain("own1 has failed the observers' last test. Nothing to do."));
+
+        run.Run(Hour, () => run.World.Fleet.Domain.Frozen.Length > 0);
+        Assert.That(run.World.Fleet.Domain.Frozen, Is.Not.Empty);
+        Assert.That(StatusOf(run), Does.Contain("own1 is banned").And.Not.Contain("suspended"));
     }
 
     [Test]

@@ -51,7 +51,7 @@ internal static class DomainPlanner
         FleetData fallback = fleet with { Bans = fleet.Bans with { Bans = fleet.Bans.Bans.RemoveRange(unconfirmed) } };
         DomainPlan plan = PlanRecords(fallback, content, context);
         return plan.Frozen.Length == 0 && RemovalGuard.IsSatisfied(fallback, fleet.Nodes.Values)
-            ? plan with { Frozen = "Removing the banned servers would leave no working address in DNS." }
+            ? plan with { Frozen = RemovalGuard.KeepsBanned }
             : plan;
     }
 

@@ -19,8 +19,13 @@ internal static class Alarms
         ImmutableArray<ServerSummary> servers = ServerReview.Fresh(fleet, view);
         return
         [
-            .. servers.Select(server => (server.Name, Text: Describe(fleet, view, server))).Where(server => server.Text is not null)
-                .Select(server => new Alarm($"server/{server.Name}", server.Name, server.Text!)),
+            .. servers.Select(server => (server.Name, server.State, Text: Describe(fleet, view, server)))
+                .Where(server => server.Text is not null)
+                .Select(server => new Alarm($"server/{server.Name}", server.Name, server.Text!)
+                {
+                    Topic = server.State == ServerState.Banned ? "servers_banned" : null,
+                    Subjects = [server.Name],
+                }),
             .. fleet.Vitals.Where(server => server.Value.DiskFreeMib is > 0 and < LeastDiskMib).Select(server => Full(server.Key, server.Value)),
             .. certificateEndsUnixMs != 0
                 && certificateEndsUnixMs - view.NowUnixMs < DomainHealthFindings.ExpiryWarningMs(certificateLifetimeMs)
@@ -49,7 +54,7 @@ internal static class Alarms
     private static string? TopicOf(Message problem) => problem.Code switch
     {
         "overdue" => TopicOf(problem.Args!["problem"]),
-        "ban_suspected" or "network_blocked" or "blocked_for_some" => "servers_banned",
+        "ban_suspected" or "network_blocked" or "path_observed" or "blocked_for_some" => "servers_banned",
         var code => code,
     };
 

@@ -22,7 +22,7 @@ internal static class BanFindings
         [
             .. from node in fleet.Nodes.Values
             let ban = fleet.Bans.Of(node)
-            where ban is not null && !SpareAddressPlanner.Repairs(fleet, node, nowUnixMs)
+            where ban is not null && !SpareAddressPlanner.Repairs(fleet, node, nowUnixMs) && !IsRenewedWeekly(fleet, node)
             select (node, ban),
         ];
         IReadOnlyList<NetworkDiagnosis> networks = Diagnosis.Of(fleet, nowUnixMs);
@@ -38,7 +38,8 @@ internal static class BanFindings
                 .Where(network => network.Outage != BlockCause.None)
                 .GroupBy(network => network.Outage)
                 .Select(group => Isolated(group.Key, [.. group], networks, nowUnixMs)),
-            .. networks.Where(network => network.IsCurrent).SelectMany(network => Unbanned(fleet, network, nowUnixMs)),
+            .. Unbanned(fleet, networks, nowUnixMs),
+            .. Unconfirmed(fleet, networks, nowUnixMs),
             .. OfFewUsers(fleet, networks),
             .. SpareAddressFindings.Of(fleet, nowUnixMs),
         ];
@@ -80,6 +81,14 @@ internal static class BanFindings
             DescribeIpv6(fleet, stays[false]));
     }
 
+    // The finding for the quarantine says so. The usual advice would buy the leaker another address.
+    private static bool IsRenewedWeekly(FleetData fleet, FleetNode node) =>
+        fleet is { Containment: { IsOn: true, QuarantinedUsers: > 0 }, Machines.Limits: not null }
+        && node.Name == fleet.Containment.QuarantineServer;
+
+    private static string WhyNotReplaced(FleetData fleet, FleetNode node, long nowUnixMs) =>
+        fleet.Machines.Limits is null ? "" : MachineGates.WhyNotOrder(fleet, new OrderMachine { Replaces = node.Name }, nowUnixMs) ?? "";
+
     private static bool IsHandled(FleetData fleet, FleetNode node, Ban ban, long nowUnixMs) =>
         fleet.Server(node).RunsEngine
         && Remedy.For(ban.Cause).Replaces
@@ -93,7 +102,7 @@ internal static class BanFindings
         bool isManual = servers[0].Ban is { IsConfirmed: true, Networks.IsEmpty: true };
         string[] relayed = [.. servers.Where(server => fleet.Relays.OpenTo(server.Node).Any()).Select(server => server.Node.Name)];
         Message meanwhile =
-            !isHandled ? ""
+            !isHandled ? WhyNotReplaced(fleet, servers[0].Node, nowUnixMs)
             : relayed.Length > 0 ? Message.Of("reached_by_relays", $"Users reach {Message.List(relayed):servers} through relays.")
             : servers.TrueForAll(server => ReplacedServers.HasSuccessor(fleet, server.Node)) ?
                 Message.Of("replacement_serves", $"A replacement serves the users.")
@@ -157,22 +166,44 @@ internal static class BanFindings
     }
 
     // Blocks that no ban shows: those of a name or port, and of all servers in a network with few users.
-    private static IEnumerable<Verdict> Unbanned(FleetData fleet, NetworkDiagnosis network, long nowUnixMs) =>
+    private static IEnumerable<Verdict> Unbanned(FleetData fleet, IEnumerable<NetworkDiagnosis> networks, long nowUnixMs) =>
+        from network in networks
+        where network.IsCurrent
         from server in network.Servers
         let node = fleet.Nodes[server.Key]
         where server.Value.IsBlocked && Diagnosis.IsTested(fleet, node) && !fleet.Machines.IsTested(node.Name)
         where !Remedy.For(server.Value.Cause).Bans || (network.IsCutOff && fleet.Bans.Of(node) is null)
-        group (Node: node, server.Value.Reach) by server.Value.Cause into blocked
+        group (Node: node, network.Network, server.Value.Reach) by server.Value.Cause into blocked
+        let places = Message.List([.. blocked.Select(one => one.Network).Distinct()])
         let remedy = Remedy.For(blocked.Key)
         let isHandled = remedy.Replaces && fleet.Machines.Limits is not null && BanRepairs.IsUnderWay(fleet, blocked.First().Node)
         select new Verdict(
             VerdictLevel.NeedsYou,
-            Message.Of("network_blocked", $"Users in {network.Network:network} cannot connect because of {remedy.Cause:cause}"),
+            remedy.Bans
+                ? Message.Of("network_blocked", $"Users in {places:network} cannot connect because of {remedy.Cause:cause}")
+                : Message.Of("path_observed", $"Users in {places:networks} need a reserve path because of {remedy.Cause:cause}"),
             blocked.Min(one => one.Reach.SinceUnixMs),
             isHandled ?
                 Message.Of("tests_address", $"The fleet tests a new address.") : Message.Of("dns_unchanged", $"DNS stays unchanged."),
             remedy.Advice
         ).WaitIf(isHandled, nowUnixMs);
+
+    // A ban takes several rounds, and meanwhile not all is well.
+    private static IEnumerable<Verdict> Unconfirmed(FleetData fleet, IEnumerable<NetworkDiagnosis> networks, long nowUnixMs) =>
+        from network in networks
+        where network.IsCurrent
+        from server in network.Servers
+        let node = fleet.Nodes[server.Key]
+        where fleet.Bans.Of(node) is null && fleet.Server(node).Serves
+        group server.Value.Reach by node.Name into tests
+        where tests.All(reach => reach is { IsCut: false, BadRounds: > 0 }) && tests.Sum(reach => reach.BadRounds) > 1
+        select new Verdict(
+            VerdictLevel.NeedsYou,
+            Message.Of("fails_observers", $"{tests.Key:server} has failed the observers' last test"),
+            tests.Max(reach => reach.SinceUnixMs),
+            Message.Of("retests_first", $"The fleet repeats the test before it acts."),
+            Message.Of("see_ban_list", $"'nexaloak ban list' shows the results, and 'nexaloak ban confirm NAME' treats them as a ban.")
+        ).WaitIf(isHandled: true, nowUnixMs);
 
     // A server that is blocked for a minority of the users is not banned, but they do notice.
     private static IEnumerable<Verdict> OfFewUsers(FleetData fleet, IEnumerable<NetworkDiagnosis> networks) =>

@@ -5,6 +5,7 @@ using NexaLoak.Orchestrator.Fleet.Dns.Operations;
 using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Membership.Addresses;
+using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
@@ -49,7 +50,7 @@ internal static class DomainFindings
             yield return Ipv6Unreachable(fleet, unreachable);
         }
 
-        if (fleet.Domain.Frozen.Length > 0)
+        if (fleet.Domain.Frozen.Length > 0 && (fleet.Domain.Frozen != RemovalGuard.KeepsBanned || DrainedResort(fleet) is not null))
         {
             yield return new Verdict(
                 VerdictLevel.NeedsYou,
@@ -76,9 +77,12 @@ internal static class DomainFindings
         }
     }
 
-    private static Message HowToResume(FleetData fleet) => fleet.Nodes.Values
+    private static FleetNode? DrainedResort(FleetData fleet) => fleet.Nodes.Values
         .Where(node => fleet.Server(node).IsLeaving ? Removals.IsPaused(fleet, node) : Removals.IsLastResort(fleet, node))
-        .MinBy(node => fleet.Server(node).IsLeaving) is { } drained
+        .MinBy(node => fleet.Server(node).IsLeaving);
+
+    private static Message HowToResume(FleetData fleet) =>
+        DrainedResort(fleet) is { } drained
             ? Message.Of("undrain_working", $"A drained server works. To send users to it, run 'nexaloak undrain {drained.Name:server}'.")
             : Message.Of("resume_dns", $"Fix the cause to resume DNS updates.");
 

@@ -1,4 +1,3 @@
-using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Protos;
 

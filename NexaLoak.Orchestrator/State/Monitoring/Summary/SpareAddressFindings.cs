@@ -23,10 +23,11 @@ internal static class SpareAddressFindings
     public static IEnumerable<Alarm> RecentMoves(FleetData fleet, long nowUnixMs) =>
         from spare in fleet.Bans.Spares.Values
         where spare.State == SpareState.InUse && nowUnixMs - spare.SinceUnixMs < TimeSpan.MillisecondsPerHour
+        let left = fleet.Bans.SparesOf(spare.Server).Count(other => other.State != SpareState.Unreachable)
         select new Alarm(
             $"spare/{spare.Server}/{spare.SinceUnixMs}",
             spare.Server,
-            $"{spare.Server} has moved to a spare address in the last hour, and has {fleet.Bans.SparesOf(spare.Server).Count()} left."
+            $"{spare.Server} has moved to a spare address in the last hour, and has {left} left."
         );
 
     private static Wait Moving(FleetData fleet, SpareAddress spare) =>

@@ -1,4 +1,3 @@
-using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet.Bans;
 
 namespace NexaLoak.Orchestrator.Fleet.Monitoring.Summary;

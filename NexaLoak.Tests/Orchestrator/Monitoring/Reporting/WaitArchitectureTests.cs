@@ -43,6 +43,7 @@ internal sealed class WaitArchitectureTests
             "CapacityFindings", // A failed change of address is shown for an hour.
             "ContainmentReview", // A quarantine is deliberate.
             "ContainmentReview", // So is a private server without a vote. A lost voter has a finding of its own.
+            "InterferenceFindings", // Blocked control targets harm no user. An outage has a finding of its own.
             "SeizureFindings", // A grace period ends at the time that the operator chose.
         ];
 
