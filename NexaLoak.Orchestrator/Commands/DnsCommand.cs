@@ -101,7 +101,7 @@ internal static class DnsCommand
         string result = isDryRun
             ? $"{name.Name} would be {role}. Nothing was changed."
             : $"{name.Name} is {role}. A new name is used once DNS shows it and the certificate covers it; 'nexaloak status' shows the "
-                + "progress.";
+                + (name.State == "primary" ? "progress. Until then, 'nexaloak users show' gives the old URLs." : "progress.");
         string impact = name.Impact is null
             ? "\nThe links and subscription URLs that users hold keep working wherever their name is not blocked."
             : ImpactText.Describe(name.Impact);
