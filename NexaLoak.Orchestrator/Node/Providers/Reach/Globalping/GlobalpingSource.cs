@@ -171,7 +171,7 @@ internal sealed class GlobalpingSource : ISharedSource
         }
     }
 
-    private JsonObject Request(ReachTarget server, bool isPage, Pass pass)
+    private static JsonObject Request(ReachTarget server, bool isPage, Pass pass)
     {
         JsonNode places = pass.FirstId is { } id ? JsonValue.Create(id) : pass.Panel.ToLocations();
         var page = new JsonObject { ["method"] = "GET", ["host"] = server.Domain, ["path"] = $"/{server.Page}" };
