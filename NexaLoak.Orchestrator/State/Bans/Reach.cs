@@ -5,6 +5,9 @@ namespace NexaLoak.Orchestrator.Fleet.Bans;
 /// <summary>How one observer reaches one server, round by round. A single bad round is no news, and a single good one does not make up for many.</summary>
 internal sealed record Reach
 {
+    /// <summary>How many equal rounds in one network decide whether a provisioned server is kept.</summary>
+    public const uint RoundsForNewServer = 2;
+
     // All nodes apply these alike, so a change of one is a change of the protocol.
     private const uint RoundsUntilOpen = 2;
     private const uint RoundsUntilCut = 3;

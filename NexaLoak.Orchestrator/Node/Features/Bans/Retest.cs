@@ -1,4 +1,3 @@
-using NexaLoak.Orchestrator.Features.Provisioning;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Bans;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
@@ -69,7 +68,7 @@ internal sealed record Retest(string Address, Retest.Kind Reason, long SinceUnix
             var reach when reach?.Address != node.Address => Kind.Untested,
             { IsCut: false, BadRounds: > 0 } => Kind.Failure,
             { IsCut: true, GoodRounds: > 0 } => Kind.Recovery,
-            { GoodRounds: > 0 and < InsideCheck.EnoughRounds } when fleet.Machines.IsTested(node.Name) => Kind.Untested,
+            { GoodRounds: > 0 and < Reach.RoundsForNewServer } when fleet.Machines.IsTested(node.Name) => Kind.Untested,
             _ => null,
         };
 }

@@ -13,9 +13,7 @@ namespace NexaLoak.Orchestrator.Features.Provisioning;
 /// <param name="Text">Who says so, or what is missing.</param>
 internal sealed record InsideCheck(bool? IsFit, string Text)
 {
-    /// <summary>How many equal rounds decide in one network.</summary>
-    public const uint EnoughRounds = 2;
-
+    private const uint EnoughRounds = Reach.RoundsForNewServer;
     private const double Most = 0.6;
     private const long SilenceMs = 15 * TimeSpan.MillisecondsPerMinute;
 
