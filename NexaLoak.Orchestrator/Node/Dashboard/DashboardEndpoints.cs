@@ -15,6 +15,9 @@ internal static class DashboardEndpoints
     private const string Policy = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:; "
         + "require-trusted-types-for 'script'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
+    // Scripts and styles run under the page's policy. Their own only counts if one is opened directly.
+    private const string PartPolicy = "default-src 'none'; frame-ancestors 'none'";
+
     private const string Prefix = "Dashboard/";
     private const string Page = Prefix + "page.html";
 
@@ -41,7 +44,7 @@ internal static class DashboardEndpoints
         bool acceptsGzip = context.Request.GetTypedHeaders().AcceptEncoding.Any(coding => coding.Value == "gzip" && coding.Quality != 0);
         byte[] content = Read(resource, isCompressed: acceptsGzip);
         IHeaderDictionary headers = context.Response.Headers;
-        headers.ContentSecurityPolicy = Policy;
+        headers.ContentSecurityPolicy = resource == Page ? Policy : PartPolicy;
         headers.XContentTypeOptions = "nosniff";
         headers["Referrer-Policy"] = "no-referrer";
         headers.CacheControl = "no-cache";
