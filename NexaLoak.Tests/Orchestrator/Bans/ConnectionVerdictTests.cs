@@ -122,7 +122,8 @@ public sealed class ConnectionVerdictTests
         }
 
         Assert.That(fleet.Banned.Any(), Is.EqualTo(isBanned));
-        Assert.That(fleet.Fleet.Bans.Between("AS7", "", fleet.Fleet.Nodes["n2"]), Is.EqualTo(isBanned ? ReachClass.Unknown : ReachClass.Ok));
+        Assert.That(fleet.Fleet.Bans.Between("AS7", "", fleet.Fleet.Nodes["n2"]),
+            Is.EqualTo(isBanned ? ReachClass.Unknown : ReachClass.Ok));
     }
 
     private static IReadOnlyList<ReachRound> Look(BannedFleet fleet, long later = 0) => ConnectionSource.Look(

@@ -150,7 +150,8 @@ internal sealed class ObserversPage(FleetState state, FleetProposer proposer, No
             : StatusCodes.Status503ServiceUnavailable;
     }
 
-    private static ProbeTarget Server(ReachTarget target) => new() { Node = target.Node, Address = target.Address, Port = (uint)target.Port };
+    private static ProbeTarget Server(ReachTarget target) =>
+        new() { Node = target.Node, Address = target.Address, Port = (uint)target.Port };
 
     private static Task WriteAsync(HttpContext context, byte[] body)
     {

@@ -6,7 +6,7 @@ using Place = NexaLoak.Orchestrator.Providers.Reach.Globalping.GlobalpingMeasure
 namespace NexaLoak.Orchestrator.Providers.Reach.Globalping;
 
 /// <summary>
-/// The networks that one round asks for. Globalping draws probes anew for each measurement, but a verdict needs several rounds from the
+/// The networks that one round asks for. Globalping draws new probes for each measurement, but a verdict needs several rounds from the
 /// same networks. So a round names the networks of the last one, and leaves only the vacant places to Globalping.
 /// </summary>
 internal sealed class GlobalpingPanel(GlobalpingOptions options, IEnumerable<Observer> kept)

@@ -9,7 +9,7 @@ using ProbeResult = NexaLoak.Orchestrator.Providers.Reach.Globalping.GlobalpingM
 namespace NexaLoak.Orchestrator.Providers.Reach.Globalping;
 
 /// <summary>
-/// Volunteers' probes at <c>globalping.io</c>, in home and mobile networks. They load the observers' page, or only connect if there is none.
+/// Volunteers' probes at <c>globalping.io</c>, in home and mobile networks. They load the observers' page, or only connect without one.
 /// </summary>
 internal sealed class GlobalpingSource : ISharedSource
 {
