@@ -1,0 +1,8 @@
+services:
+  marzban:
+    image: gozargah/marzban:latest
+    network_mode: host
+    env_file: .env
+    volumes:
+      - /var/lib/marzban:/var/lib/marzban
+    restart: always
