@@ -9,6 +9,7 @@ using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Secrets;
+using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Orchestrator.Recovery;
 using NexaLoak.Orchestrator.Remote;
@@ -195,10 +196,12 @@ internal static class SnapshotCommand
                 ["cluster"] = backup.Cluster, ["time"] = DateTimeOffset.FromUnixTimeMilliseconds(backup.TimeUnixMs), ["node"] = backup.Node, ["version"] = backup.Version, ["index"] = backup.State.AppliedIndex,
                 ["servers"] = new JsonArray([.. fleet.Nodes.Keys.Select(name => (JsonNode)name)]), ["voters"] = new JsonArray([.. voters.Select(name => (JsonNode)name)]),
                 ["users"] = fleet.Users.Users.Count, ["secrets"] = new JsonArray([.. fleet.Secrets.Secrets.Keys.Select(name => (JsonNode)name)]),
+                ["geoFiles"] = new JsonArray([.. fleet.Vpn.Inputs.Files.Select(file => (JsonNode)file.Name)]),
             }.ToJsonString()
             : string.Create(
                 CultureInfo.InvariantCulture,
-                $"Fleet {backup.Cluster}, {Words.Moment(backup.TimeUnixMs)}, made by {backup.Node} with version {backup.Version}\n{fleet.Nodes.Count} servers: {Words.List([.. fleet.Nodes.Keys])}; {Words.List(voters)} voted\n{fleet.Users.Users.Count} users; {fleet.Secrets.Secrets.Count} secrets"));
+                $"Fleet {backup.Cluster}, {Words.Moment(backup.TimeUnixMs)}, made by {backup.Node} with version {backup.Version}\n{fleet.Nodes.Count} servers: {Words.List([.. fleet.Nodes.Keys])}; {Words.List(voters)} voted\n{fleet.Users.Users.Count} users; {fleet.Secrets.Secrets.Count} secrets")
+                + $"\n{GeoAdvice.MissingFromBackup(fleet)}".TrimEnd());
         return 0;
     }
 
@@ -242,6 +245,11 @@ internal static class SnapshotCommand
         steps.Add(fleet.Engine.Distributes(fleet.Engine.Name)
             ? $"Nobody is served until {name} has the engine, which the backup lacks. {EngineText.HowToInstall(fleet.Engine.Name)}"
             : $"Install the VPN engine on {name}, if it has none.");
+        if (GeoAdvice.MissingFromBackup(fleet) is { } missing)
+        {
+            steps.Add($"{missing} Nobody is served until you {GeoAdvice.Supply}");
+        }
+
         steps.Add($"Once {name} serves, delete {folder} here: it contains the fleet's secrets.");
         steps.AddRange(RestoreAdvice.Of(backup, directory, [.. fleet.Membership.Unconfirmed], CommandKinds.AwaitsFinish(fleet)));
         await arguments.InvocationConfiguration.Output.WriteLineAsync(

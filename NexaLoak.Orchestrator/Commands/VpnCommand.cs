@@ -6,6 +6,7 @@ using NexaLoak.Orchestrator.Compatibility.ApiV1;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
+using NexaLoak.Orchestrator.Features.Vpn.Geo;
 
 namespace NexaLoak.Orchestrator.Commands;
 
@@ -14,7 +15,7 @@ internal static class VpnCommand
 {
     private static readonly Argument<string> Document = new("FILE")
     {
-        Description = "The VPN config template, in the JSON format of V2Ray or Xray.",
+        Description = "The VPN config template, in the JSON format of V2Ray or Xray. Geo files that it names are taken from its directory.",
     };
 
     private static readonly Argument<string> Server = new("SERVER") { Description = "The server's name, as in 'nexaloak status'." };
@@ -78,16 +79,29 @@ internal static class VpnCommand
         string text = DocumentFile.Read(file);
 
         // The node checks it once more; here the messages name the file.
-        OperatorDocument.ParseNew(text, file);
+        string[] names = GeoNames.In(text, file);
         return await LocalNode.AskAsync(arguments, async node =>
         {
-            await ImpactOptions.ConfirmAsync(arguments, PreviewAsync, cancellationToken);
-            return await node.PostAsync(V1Url.Of("vpn", ImpactOptions.ToParameters(arguments)), text, cancellationToken);
+            var request = new VpnTemplateRequest(text)
+            {
+                Force = ImpactOptions.IsForced(arguments),
+                Files = await GeoUploads.SendAsync(node, names, Path.GetDirectoryName(Path.GetFullPath(file))!, cancellationToken),
+            };
+            await ImpactOptions.ConfirmAsync(arguments, async () => (await SendAsync(isDryRun: true)).Impact, cancellationToken);
 
-            async Task<AccessImpact?> PreviewAsync() =>
-                (await node.CallAsync(VpnOperations.SetTemplate, new VpnTemplateRequest(text), cancellationToken, isDryRun: true)).Impact;
+            // Nodes of earlier versions have only the v1 route.
+            return request.Files is null
+                ? await node.PostAsync(V1Url.Of("vpn", ImpactOptions.ToParameters(arguments)), text, cancellationToken)
+                : Describe(await SendAsync(arguments.GetValue(ImpactOptions.DryRun)), arguments);
+
+            Task<VpnTemplateUpdateResponse> SendAsync(bool isDryRun) =>
+                node.CallAsync(VpnOperations.SetTemplate, request, cancellationToken, isDryRun);
         });
     }
+
+    private static string Describe(VpnTemplateUpdateResponse update, ParseResult arguments) => arguments.GetValue(LocalNode.Json)
+        ? JsonSerializer.Serialize(update, VpnOperations.SetTemplate.ResponseType!)
+        : VpnV1.Describe(update, arguments.GetValue(ImpactOptions.DryRun));
 
     private static Task<int> RollBackAsync(ParseResult arguments, CancellationToken cancellationToken) =>
         LocalNode.AskAsync(arguments, async node =>
@@ -95,8 +109,7 @@ internal static class VpnCommand
             bool isDryRun = arguments.GetValue(ImpactOptions.DryRun);
             var request = new ForceRequest { Force = ImpactOptions.IsForced(arguments) };
             await ImpactOptions.ConfirmAsync(arguments, async () => (await SendAsync(isDryRun: true)).Impact, cancellationToken);
-            VpnTemplateUpdateResponse update = await SendAsync(isDryRun);
-            return node.WantsJson ? JsonSerializer.Serialize(update, VpnOperations.RollBack.ResponseType!) : VpnV1.Describe(update, isDryRun);
+            return Describe(await SendAsync(isDryRun), arguments);
 
             Task<VpnTemplateUpdateResponse> SendAsync(bool isDryRun) => node.CallAsync(VpnOperations.RollBack, request, cancellationToken, isDryRun);
         });

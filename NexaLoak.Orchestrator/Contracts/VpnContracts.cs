@@ -5,12 +5,30 @@ namespace NexaLoak.Orchestrator.Contracts;
 
 internal sealed record VpnTemplateResponse(
     ulong Version,
-    [property: Description("The text as it was set, including comments.")] string Content,
+    [property: Description("The text as it was set, including comments, but with its private values sealed.")] string Content,
     string Author,
     DateTimeOffset UpdatedAt
 );
 
-internal sealed record VpnTemplateRequest([property: Sensitive, Description("The text of the file.")] string Content) : ForceRequest;
+internal sealed record VpnTemplateRequest([property: Sensitive, Description("The text of the file.")] string Content) : ForceRequest
+{
+    [Description("New or changed geo files that its rules name. See uploadVpnFile.")]
+    public IReadOnlyList<VpnFile>? Files { get; init; }
+}
+
+internal sealed record VpnFile([property: Description("As in the rules, such as geosite_IR.dat.")] string Name, string Sha256);
+
+internal sealed record VpnFileResponse(string Sha256);
+
+internal sealed record LinkTestRequest(
+    [property: Sensitive, Description("Up to 20 share links or subscription URLs. Each goes to this server, whatever its host.")]
+        IReadOnlyList<string> Links
+);
+
+internal sealed record LinkTestResponse(
+    [property: Description("For each link: works, fails, untested, or for a URL with an invalid certificate, untrusted.")]
+        IReadOnlyList<string> Results
+);
 
 internal sealed record VpnTemplateUpdateResponse(
     ulong Version,
@@ -22,7 +40,8 @@ internal sealed record VpnTemplateUpdateResponse(
     [property: Description("The warnings of the engine's config test.")] IReadOnlyList<string>? EngineWarnings = null,
     [property: Description("Servers that changes do not reach for now.")] IReadOnlyList<string>? UnreachedServers = null,
     [property: Description("Null if no user is affected.")] AccessImpact? Impact = null,
-    [property: Description("Names the firewall rules that would each stop all users. Null for none.")] string? SharedRules = null
+    [property: Description("Names the firewall rules that would each stop all users. Null for none.")] string? SharedRules = null,
+    [property: Description("What the fleet delivers with it: sealed values and geo files.")] IReadOnlyList<string>? Notes = null
 );
 
 internal sealed record VpnRolloutResponse(
@@ -88,6 +107,9 @@ internal sealed record EngineInstallation(
 [JsonSerializable(typeof(EmptyRequest))]
 [JsonSerializable(typeof(NameRequest))]
 [JsonSerializable(typeof(ForceRequest))]
+[JsonSerializable(typeof(VpnFileResponse))]
+[JsonSerializable(typeof(LinkTestRequest))]
+[JsonSerializable(typeof(LinkTestResponse))]
 [JsonSerializable(typeof(VpnTemplateRequest))]
 [JsonSerializable(typeof(EnginePinRequest))]
 [JsonSerializable(typeof(VpnTemplateResponse))]

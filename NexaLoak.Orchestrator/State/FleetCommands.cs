@@ -1,6 +1,7 @@
 using NexaLoak.Orchestrator.Fleet.Access;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Secrets.Exposure;
+using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Fleet.Webhooks;
 using NexaLoak.Orchestrator.Protos;
 
@@ -28,7 +29,10 @@ internal static class FleetCommands
         }
 
         return RequestCommands.ApplyOnce(fleet, command, () =>
-            WebhookCommands.Observe(fleet, Leaks.Observe(fleet, CarryOut(fleet, command, committedTerm), command), command));
+        {
+            Transition done = RuleTags.Observe(fleet, CarryOut(fleet, command, committedTerm));
+            return WebhookCommands.Observe(fleet, Leaks.Observe(fleet, done, command), command);
+        });
     }
 
     private static Transition CarryOut(FleetData fleet, Command command, ulong committedTerm)

@@ -22,6 +22,9 @@ internal sealed record FleetSecrets
     public ImmutableSortedDictionary<string, SealedSecret> Secrets { get; init; } =
         ImmutableSortedDictionary.Create<string, SealedSecret>(StringComparer.Ordinal);
 
+    /// <summary>The next version, with these secrets.</summary>
+    public FleetSecrets With(ImmutableSortedDictionary<string, SealedSecret> all) => this with { Version = Version + 1, Secrets = all };
+
     /// <summary>What a snapshot holds of it; <c>null</c> for <see cref="None"/>.</summary>
     public SecretsRecord? ToRecord()
     {

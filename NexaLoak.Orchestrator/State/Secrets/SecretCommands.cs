@@ -75,5 +75,5 @@ internal static class SecretCommands
     }
 
     private static Transition Changed(FleetData fleet, ImmutableSortedDictionary<string, SealedSecret> secrets) =>
-        Transition.Accepted(fleet with { Secrets = fleet.Secrets with { Version = fleet.Secrets.Version + 1, Secrets = secrets } });
+        Transition.Accepted(fleet with { Secrets = fleet.Secrets.With(secrets) });
 }

@@ -21,6 +21,9 @@ internal static class SecretNames
     /// <summary>The fleet's REALITY private key. Exit nodes get it too. An operator's secret cannot have this name.</summary>
     public const string RealityKey = "reality_key";
 
+    /// <summary>Prefix of the secret with one VPN config's private values. An operator's secret cannot have it.</summary>
+    public const string VpnValuesPrefix = "vpn_values_";
+
     /// <summary>Where the fleet rents servers, with the tokens for that.</summary>
     public const string Clouds = "clouds";
 
@@ -50,6 +53,9 @@ internal static class SecretNames
 
     /// <summary>The name of the <see cref="AuthorityPrefix"/> record for a server.</summary>
     public static string AuthorityOn(string server) => string.Concat((AuthorityPrefix + server).Take(FleetLimits.NameLength));
+
+    /// <summary>Whether it has the <see cref="VpnValuesPrefix"/>.</summary>
+    public static bool HoldsVpnValues(string name) => name.StartsWith(VpnValuesPrefix, StringComparison.Ordinal);
 
     /// <summary>Whether it holds keys by which another panel signed subscription URLs, one on each line.</summary>
     public static bool IsPanelKey(string name) => name == Marzban || name.StartsWith("panel-", StringComparison.Ordinal);

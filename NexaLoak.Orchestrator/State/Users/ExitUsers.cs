@@ -6,6 +6,8 @@ namespace NexaLoak.Orchestrator.Fleet.Users;
 /// <summary>What exit nodes learn about users: whom to let in, and not who that is.</summary>
 internal static class ExitUsers
 {
+    private const int ResetModulus = 65_521;
+
     /// <summary>A user as an exit node knows it.</summary>
     public static FleetUser Anonymize(FleetUser user) =>
         user with
@@ -18,7 +20,9 @@ internal static class ExitUsers
             ResetDays = 0,
             ResetDayOfMonth = 0,
             UsedBytes = 0,
-            CountedFromUnixMs = 0,
+
+            // This shows a reset, but not when the user was added.
+            CountedFromUnixMs = user.CountedFromUnixMs % ResetModulus,
 
             // A signed token contains the name.
             PanelToken = user.HasSignedTokens

@@ -47,6 +47,9 @@ internal sealed record FleetUser
     /// <summary>The groups that the user belongs to, in ascending order, with commas between them.</summary>
     public string Groups { get; init; } = "";
 
+    /// <summary>The <see cref="Users.RuleTags"/> of the names by which routing rules mean this user, with commas between them.</summary>
+    public string RuleTags { get; init; } = "";
+
     /// <summary>From how many addresses the user may be connected at the same time; 0 for any number.</summary>
     public uint Devices { get; init; }
 
@@ -149,6 +152,7 @@ internal sealed record FleetUser
         LastToken = LastToken,
         LastIdUntilUnixMs = LastIdUntilUnixMs,
         Groups = Groups,
+        RuleTags = RuleTags,
         Devices = Devices,
         HoldMs = HoldMs,
         QuotaBytes = QuotaBytes,
@@ -184,6 +188,7 @@ internal sealed record FleetUser
         LastToken = record.LastToken,
         LastIdUntilUnixMs = record.LastIdUntilUnixMs,
         Groups = record.Groups,
+        RuleTags = record.RuleTags,
         Devices = record.Devices,
         HoldMs = record.HoldMs,
         QuotaBytes = record.QuotaBytes,

@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Security.Cryptography;
 using System.Text;
 using Google.Protobuf;
 using NexaLoak.Orchestrator.Protos;
@@ -11,8 +10,6 @@ internal sealed record FleetUsers
 {
     /// <summary>How the names begin by which the engines know the fleet's users.</summary>
     public const string LabelPrefix = "nexaloak-user-";
-
-    private const int DigestDigits = 8;
 
     private readonly UserIndex _names = new((user, add) => add(Hash(UserNames.Fold(user.Name))), (one, other) => one.Name == other.Name);
     private readonly UserIndex _credentials =
@@ -90,9 +87,9 @@ internal sealed record FleetUsers
     /// <summary>The same, one by one.</summary>
     public IEnumerable<KeyValuePair<string, ServedUser>> EnumerateServed(long nowUnixMs) => Users.Values.SelectMany(user => ServedAs(user, nowUnixMs));
 
-    /// <summary>Whether <see cref="Served"/> has a label.</summary>
-    public bool Serves(string label, long nowUnixMs) =>
-        ServedAs(ByNumber.GetValueOrDefault(NumberIn(label)), nowUnixMs).Any(served => served.Key == label);
+    /// <summary>The credentials that are let in for the user who has or had a label.</summary>
+    public IEnumerable<ServedUser> ServedFor(string label, long nowUnixMs) =>
+        ServedAs(ByNumber.GetValueOrDefault(NumberIn(label)), nowUnixMs).Select(served => served.Value);
 
     /// <summary>How <see cref="Served"/> differs from that of another version and time. A label that has gone has no user.</summary>
     public IEnumerable<(string Label, ServedUser? Added)> AccessChangesSince(FleetUsers known, long knownUnixMs, long nowUnixMs)
@@ -195,9 +192,6 @@ internal sealed record FleetUsers
             : nowUnixMs < user.LastIdUntilUnixMs && user.LastId != user.Id ? [Entry(user, user.Id), Entry(user, user.LastId)]
             : [Entry(user, user.Id)];
 
-        static KeyValuePair<string, ServedUser> Entry(FleetUser user, string id) => new(LabelOf(user, id), new ServedUser(id, user));
+        static KeyValuePair<string, ServedUser> Entry(FleetUser user, string id) => new(UserLabel.Of(new(id, user)), new ServedUser(id, user));
     }
-
-    private static string LabelOf(FleetUser user, string id) =>
-        string.Create(CultureInfo.InvariantCulture, $"{LabelPrefix}{user.Number}-{Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(new ServedUser(id, user).Credentials + user.Groups)))[..DigestDigits]}");
 }

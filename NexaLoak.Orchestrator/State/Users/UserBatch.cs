@@ -71,7 +71,7 @@ internal sealed class UserBatch(FleetData fleet, long nowUnixMs)
             }
         }
 
-        _saved[user.Name] = user;
+        _saved[user.Name] = user with { RuleTags = before?.RuleTags ?? "" };
         return null;
     }
 

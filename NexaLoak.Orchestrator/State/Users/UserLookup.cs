@@ -5,9 +5,11 @@ internal static class UserLookup
 {
     private const int MaxSuggestions = 5;
 
-    /// <summary>The user with exactly this name, or else the only one with another spelling of it; <c>null</c> for none.</summary>
+    /// <summary>The user with exactly this name or label, or else the only one with another spelling; <c>null</c> for none.</summary>
     public static FleetUser? Find(FleetUsers users, string name) =>
-        users.Users.GetValueOrDefault(name) ?? (Similar(users, name) is [{ NeedsExactName: false } only] ? only : null);
+        users.Users.GetValueOrDefault(name)
+        ?? users.ByNumber.GetValueOrDefault(FleetUsers.NumberIn(name))
+        ?? (Similar(users, name) is [{ NeedsExactName: false } only] ? only : null);
 
     /// <summary>The same, for a user who must exist.</summary>
     /// <exception cref="OperatorException">There is no such user, or the name is ambiguous.</exception>

@@ -21,6 +21,9 @@ internal static class VpnCommandTable
             FromVoter(Kind.ForceVpnConfiguration, (fleet, command, origin) =>
                 AfterVpnChange(fleet, VpnCommands.Set(fleet, command.ForceVpnConfiguration, origin, isForced: true))
             ),
+            FromVoter(Kind.SetVpnRevision, (fleet, command, origin) =>
+                AfterVpnChange(fleet, RevisionInputs.Set(fleet, command.SetVpnRevision, origin))
+            ),
             FromVoter(Kind.ReportClosedPorts, (fleet, command, _) => PathCommands.Report(fleet, command.ReportClosedPorts)),
             FromAnyServer(
                 Kind.ReportPathUse,
@@ -105,11 +108,12 @@ internal static class VpnCommandTable
         FleetData next = transition.Fleet;
 
         // Earlier versions would lose the previous template from their snapshots.
-        if (before.Vpn.Version > 0 && next.Vpn.Text != before.Vpn.Text && CommandKinds.IsAgreed(next, Kind.ForceVpnConfiguration))
+        if (before.Vpn.Version > 0 && !next.Vpn.HasContentOf(before.Vpn) && CommandKinds.IsAgreed(next, Kind.ForceVpnConfiguration))
         {
             next = next with { VpnRollout = next.VpnRollout with { PreviousDocument = before.Vpn } };
         }
 
+        next = RevisionInputs.WithoutUnusedValues(next);
         bool isSame = before.Nodes.Keys.All(server => next.DocumentOn(server) == before.DocumentOn(server));
         return transition with { Fleet = isSame ? next : ServiceCommands.ForgetAnswers(next) };
     }

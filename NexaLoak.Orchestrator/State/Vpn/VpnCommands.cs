@@ -10,8 +10,10 @@ namespace NexaLoak.Orchestrator.Fleet.Vpn;
 internal static class VpnCommands
 {
     /// <summary>An operator sets the document. What it says is checked by the node that he asked: all versions must judge alike here, so only its size counts.</summary>
-    public static Transition Set(FleetData fleet, SetVpnConfiguration set, CommandOrigin origin, bool isForced = false)
+    public static Transition Set(
+        FleetData fleet, SetVpnConfiguration set, CommandOrigin origin, bool isForced = false, ConfigInputs? inputs = null)
     {
+        inputs ??= VpnDocument.None.Inputs;
         if (set.Document.Length == 0 || Encoding.UTF8.GetByteCount(set.Document) > VpnDocument.MaxBytes)
         {
             return Transition.Invalid(fleet, $"A VPN config must be 1 to {VpnDocument.MaxBytes} bytes.");
@@ -22,7 +24,7 @@ internal static class VpnCommands
             return Transition.Refused(fleet, "The author's name is too long, or not on one line.");
         }
 
-        if (set.Document == fleet.LatestDocument.Text)
+        if (set.Document == fleet.LatestDocument.Text && inputs.Equals(fleet.LatestDocument.Inputs))
         {
             return Transition.Accepted(fleet);
         }
@@ -37,6 +39,7 @@ internal static class VpnCommands
         {
             Version = fleet.LastDocumentVersion + 1,
             Text = set.Document,
+            Inputs = inputs,
             Names = fleet.LatestDocument.Version > 0 ? fleet.LatestDocument.Names : FirstNames(fleet, set.Domain),
             Author = set.Author,
             Node = fleet.NodeByRaftId(origin.Proposer)?.Name ?? "",

@@ -14,8 +14,11 @@ internal sealed record VpnDocument
     /// <summary>1 for the first document, and one more for each that differs from the last; 0 before the first.</summary>
     public ulong Version { get; init; }
 
-    /// <summary>As the operator wrote it, comments included.</summary>
+    /// <summary>As the operator wrote it, comments included, but with placeholders for its private values.</summary>
     public string Text { get; init; } = "";
+
+    /// <summary>What it needs besides its text. It is shared between states: change only a clone.</summary>
+    public ConfigInputs Inputs { get; init; } = new();
 
     /// <summary>The names that servers accept with it, the main one first. While it is empty, each server uses its configured name.</summary>
     public IReadOnlyList<string> Names { get; init; } = [];
@@ -35,6 +38,9 @@ internal sealed record VpnDocument
     /// <summary><see cref="Names"/>, or else the configured name.</summary>
     public IReadOnlyList<string> NamesOr(string configured) => Names.Count > 0 ? Names : [configured];
 
+    /// <summary>Whether both have the same text and inputs.</summary>
+    public bool HasContentOf(VpnDocument other) => Text == other.Text && Inputs.Equals(other.Inputs);
+
     /// <summary>What a snapshot holds of it; <c>null</c> before the first one.</summary>
     public VpnRecord? ToRecord() => Version == 0 ? null : new VpnRecord
     {
@@ -45,6 +51,7 @@ internal sealed record VpnDocument
         Node = Node,
         SetUnixMs = SetUnixMs,
         IsForced = IsForced,
+        Inputs = Inputs.CalculateSize() == 0 ? null : Inputs,
     };
 
     /// <summary>The document that <see cref="ToRecord"/> was called on.</summary>
@@ -57,5 +64,6 @@ internal sealed record VpnDocument
         Node = record.Node,
         SetUnixMs = record.SetUnixMs,
         IsForced = record.IsForced,
+        Inputs = record.Inputs ?? None.Inputs,
     };
 }

@@ -1,4 +1,5 @@
 using Google.Protobuf;
+using NexaLoak.Orchestrator.Features;
 using NexaLoak.Orchestrator.Features.ControlChannel.Voter;
 using NexaLoak.Orchestrator.Features.Dns;
 using NexaLoak.Orchestrator.Features.Edge;
@@ -11,6 +12,7 @@ using NexaLoak.Orchestrator.Fleet.Health;
 using NexaLoak.Orchestrator.Fleet.Membership;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Fleet.Provisioning;
+using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
 using NexaLoak.Tests.Orchestrator.Fuzzing;
@@ -57,14 +59,13 @@ internal sealed class EntryServerTests
     [TestCase("n3", true)]
     public void Only_an_exit_is_sent_users_keys_and_the_config(string server, bool isSent)
     {
-        Send(KeyLog.Set(RealityKey.Generate()));
         var view = new FleetView(1, Fleet with { Vpn = Fleet.Vpn with { Version = 1, Text = "the template" } });
 
         SessionNews news = Feed(server).Next(view)!;
 
         string sent = news.ToByteString().ToString(System.Text.Encoding.Latin1);
-        Assert.That(((string[])[Uuid, "the certificate", "the template"]).Select(sent.Contains), Has.All.EqualTo(isSent));
-        Assert.That(news.RealityKey.Length > 0, Is.EqualTo(isSent));
+        string[] parts = [Uuid, "the certificate", "the template", "the key", "the values"];
+        Assert.That(parts.Select(sent.Contains), Has.All.EqualTo(isSent));
     }
 
     [Test]
@@ -78,8 +79,8 @@ internal sealed class EntryServerTests
         Send(SetEntry("n3", isEntry: false));
         SessionNews with = feed.Next(_log.State.View)!;
 
-        Assert.That((without.Users.Removed.Count, without.DomainTls), Is.EqualTo((1, "")));
-        Assert.That((with.Users.Saved.Count, with.DomainTls), Is.EqualTo((1, "the certificate")));
+        Assert.That((without.Users.Removed.Count, without.Secrets.Count, without.DomainTls), Is.EqualTo((1, 0, "")));
+        Assert.That((with.Users.Saved.Count, with.Secrets[SecretNames.DomainTls]), Is.EqualTo((1, "the certificate")));
     }
 
     [Test]
@@ -257,8 +258,18 @@ internal sealed class EntryServerTests
             SetEntry = new SetEntry { Name = name, IsEntry = isEntry },
         };
 
-    private ExtractFeed Feed(string server) =>
-        new(server, new FakeRaft(_log), new FakeCertificate { Pem = "the certificate" }, new KeyLog(_log));
+    private ExtractFeed Feed(string server) => new(server, new FakeRaft(_log), new AllSecrets());
 
     private void Send(Command command) => Assert.That(_log.Send(command).Reason, Is.Empty);
+
+    private sealed class AllSecrets : IRevisionSecrets
+    {
+        public IReadOnlyDictionary<string, string> On(string server, FleetData? fleet = null) =>
+            new Dictionary<string, string>
+            {
+                [SecretNames.DomainTls] = "the certificate",
+                [SecretNames.RealityKey] = "the key",
+                ["vpn_values_1"] = "the values",
+            };
+    }
 }

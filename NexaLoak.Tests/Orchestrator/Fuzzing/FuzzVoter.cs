@@ -15,7 +15,7 @@ using NexaLoak.Tests.Orchestrator.Vpn;
 namespace NexaLoak.Tests.Orchestrator.Fuzzing;
 
 /// <summary>The parts of a voter that turn a VPN config into engine configs and subscriptions. It starts no engine.</summary>
-internal sealed class FuzzVoter : IRealityKey, IDisposable
+internal sealed class FuzzVoter : IRevisionSecrets, IDisposable
 {
     public const string PanelKey = "the key";
 
@@ -44,7 +44,7 @@ internal sealed class FuzzVoter : IRealityKey, IDisposable
         };
         var shelf = new EngineShelf(Settings, site, _launcher, fleet.State);
         var certificate = new CertificateFile(site, new FakeCertificate { Pem = "PEM" });
-        Configurator = new VpnConfigurator(Settings, site, _launcher, shelf, certificate, fleet.Time, Adopted, reality: this);
+        Configurator = new VpnConfigurator(Settings, site, _launcher, shelf, certificate, fleet.Time, Adopted, secrets: this);
         Impact = new ImpactCheck(Settings, site, Configurator, fleet.Time);
         var ways = new ServerWays(Configurator, FuzzFleet.Self, fleet.Time);
         var requests = new FleetRequests(fleet.State, new FleetProposer(fleet.Raft, fleet.Time), fleet.Time);
@@ -63,7 +63,8 @@ internal sealed class FuzzVoter : IRealityKey, IDisposable
 
     public PendingFetches Fetches { get; } = new();
 
-    public string KeyOn(string server) => Key;
+    public IReadOnlyDictionary<string, string> On(string server, FleetData? fleet = null) =>
+        new Dictionary<string, string> { [SecretNames.RealityKey] = Key };
 
     /// <summary>The response to a subscription request; <c>null</c> if there is no such subscription.</summary>
     public Subscription? Subscribe(SubscriptionQuery query)

@@ -129,7 +129,7 @@ public sealed class VpnConfigFuzzTests
         voter.Configurator.RequireSmallFiles(document);
         fleet.Reset(state => state with { Vpn = state.Vpn with { Text = text } });
         FleetData state = fleet.Fleet;
-        _ = (PrivateValues.Strip(text), document.Uses(Placeholders.Reality), document.With(Placeholders.Reality, "KEY"));
+        _ = (PrivateValues.Strip(text), document.Uses(Placeholders.Reality), document.With([new(Placeholders.Reality, "KEY")]));
         _ = PublicPorts.Of(document, voter.Settings.Port, "10.0.0.1").ToList();
         JsonObject filled = voter.Configurator.Fill(document, state);
         _ = (InboundPorts.WarnUnlessServed(filled, voter.Settings.Port), RealityKey.In(filled).ToList());

@@ -235,7 +235,7 @@ internal sealed class LeaksTests
     {
         var log = new FakeLog();
         AddUser("anna");
-        var feed = new ExtractFeed("n4", new FakeRaft(log), new FakeCertificate(), new KeyLog(log));
+        var feed = new ExtractFeed("n4", new FakeRaft(log), new KeyLog(log));
         Assert.That(feed.Next(new FleetView(1, _fleet))!.Extract.Users.Users, Has.Count.EqualTo(1));
 
         Send(KeyLog.Seize("n4"));

@@ -2,6 +2,7 @@ using FsCheck;
 using FsCheck.Fluent;
 using Google.Protobuf;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
+using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Tests.Orchestrator.State;
@@ -217,7 +218,7 @@ internal static class CommandGenerator
         };
 
     private static Gen<Command> Vpn() =>
-        from kind in Gen.Choose(0, 7)
+        from kind in Gen.Choose(0, 8)
         from version in Small
         from text in Text
         from server in Name
@@ -237,6 +238,15 @@ internal static class CommandGenerator
             },
             5 => new Command { ReportEngines = new ReportEngines { Names = { $"V{version}" }, Failed = server, Error = text } },
             6 => new Command { ForceVpnConfiguration = new SetVpnConfiguration { Document = text, Replaces = version } },
+            7 => new Command
+            {
+                SetVpnRevision = new SetVpnRevision
+                {
+                    Config = new SetVpnConfiguration { Document = text, Replaces = version },
+                    Inputs = new ConfigInputs { Values = $"{SecretNames.VpnValuesPrefix}{version}", Users = { server } },
+                    Sealed = ByteString.CopyFromUtf8(text),
+                },
+            },
             _ => new Command { PinEngine = new PinEngine { Name = $"V{version}", Tried = server.Length > 0 ? "V5" : "", Server = server } },
         };
 

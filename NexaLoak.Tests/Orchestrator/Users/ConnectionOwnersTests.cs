@@ -175,6 +175,8 @@ public sealed class ConnectionOwnersTests
         public (int Ended, int Shared) Disconnect(IReadOnlyCollection<UserConnection> connections) =>
             Error is null ? (Open.RemoveAll(connections.Contains), 0) : throw Error;
 
+        public int DisconnectAll() => throw new NotSupportedException();
+
         public void DropUdpFrom(IReadOnlyCollection<IPAddress> addresses) => throw new NotSupportedException();
 
         public IReadOnlyList<DeviceUse> DevicesOf(Func<ulong, bool> isMeant) => throw new NotSupportedException();

@@ -282,6 +282,24 @@ public sealed class EngineLimitTests
         Assert.That(await engine.CountAsync(), Is.EqualTo(Long + Short).Within(4).Percent);
     }
 
+    [TestCase(false)]
+    [TestCase(true)]
+    public async Task A_restart_charges_an_open_download_that_other_traffic_has_hidden(bool usesDataPlane)
+    {
+        const int Bytes = 8 << 20;
+        await using var engine = LimitedEngine.Of(EngineKind.Xray, usesDataPlane);
+        await engine.StartAsync(Inbound(Public, Reality, Vision));
+        Stream open = await engine.ConnectAsync(1, 11, RealityClient, Vision);
+        Stream other = await engine.ConnectAsync(1, 11, RealityClient, Vision);
+        Assert.That(await SizedReplies.TryGetAsync(open, Bytes) && await SizedReplies.TryGetAsync(other, Bytes), Is.True);
+        await other.DisposeAsync();
+        await Eventually.HoldsAsync(async () => await engine.CountedByEngineAsync() >= Bytes, "the engine counts the closed one");
+
+        await engine.RestartAsync();
+
+        Assert.That(await engine.CountAsync(), Is.EqualTo(2 * Bytes).Within(1).Percent);
+    }
+
     // User 1 connects from two addresses and user 2 from a third. Then the first device is refused, and then user 1 loses access.
     private static async Task ExpectAsync(LimitedEngine engine, string client, int devices, string flow = "")
     {

@@ -72,7 +72,9 @@ public sealed class HysteriaLimitTests
 
         IReadOnlyList<OnlineUser> online = await engine.Running.ListOnlineAsync(CancellationToken.None);
         Assert.That(
-            online.Select(user => $"{FleetUsers.NumberIn(user.Label)} {user.Address} {LimitedEngine.Users.Serves(user.Label, 0)}"),
+            online.Select(user =>
+                $"{FleetUsers.NumberIn(user.Label)} {user.Address} {LimitedEngine.Users.Served(0).ContainsKey(user.Label)}"
+            ),
             Is.EquivalentTo(["1 127.0.0.11 True", "2 127.0.0.12 True"])
         );
 

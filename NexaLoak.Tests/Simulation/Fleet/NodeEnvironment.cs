@@ -117,7 +117,7 @@ internal static class NodeEnvironment
             .Use<IMemberAddresses>(_ => new MemberAddresses(network))
             .Use<IWayCheck>(_ => network)
             .Use<IPackageSource>(_ => network);
-        return isVoter ? services : services.Use<IDomainCertificate>(_ => server.Delivered).Use<IRealityKey>(_ => server.Delivered);
+        return isVoter ? services : services.Use<IDomainCertificate>(_ => server.Delivered).Use<IRevisionSecrets>(_ => server.Delivered);
     }
 
     public static IServiceCollection ReplaceMachine(this IServiceCollection services, Server server)

@@ -67,7 +67,7 @@ internal sealed partial class NameRollout(
     // The operator is alerted, and can force the change, or dismiss it for another try.
     private static bool WasRolledBack(FleetData fleet, string[] names) =>
         fleet.VpnRollout is { Rollback: not null, Document: { } failed }
-        && failed.Text == fleet.Vpn.Text
+        && failed.HasContentOf(fleet.Vpn)
         && failed.Names.SequenceEqual(names);
 
     // Without the fleet's certificate, TLS is up to the operator's config.

@@ -4,6 +4,7 @@ using Google.Protobuf;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Fleet.Secrets.Exposure;
+using NexaLoak.Orchestrator.Fleet.Vpn;
 
 namespace NexaLoak.Orchestrator.Features.Secrets;
 
@@ -39,6 +40,10 @@ internal static class SecretFingerprints
                 .Concat(Fingerprints.FieldsOf(text, "url", "upload").SelectMany(KeysInUrl)),
             SecretNames.ManageApi => text.Split('\n').Where(line => line is [' ', .., '"']).Select(line => line.Split(':', 2)[^1]),
             _ when SecretNames.IsPanelKey(name) => text.Split('\n', StringSplitOptions.RemoveEmptyEntries),
+            _ when SecretNames.HoldsVpnValues(name) => ValueBundle
+                .Read(text)
+                .Select(value => value.Value)
+                .Where(value => !value.StartsWith("-----", StringComparison.Ordinal) || value.Contains('\n', StringComparison.Ordinal)),
             _ => [text],
         };
 

@@ -15,7 +15,7 @@ internal static class SecretServices
         .AddSingleton<IFleetSecrets, FleetSecretBox>()
         .AddSingleton<IDomainCertificate>(all => all.GetRequiredService<SecretStore>())
         .AddSingleton<ISecretSealer, FleetSecretBox>()
-        .AddSingleton<IRealityKey>(all => all.GetRequiredService<SecretStore>())
+        .AddSingleton<IRevisionSecrets>(all => all.GetRequiredService<SecretStore>())
         .AddSingleton<IStateKeyBoxes>(all => all.GetRequiredService<SecretStore>())
         .AddController<FleetTokenMarker>()
         .AddController<StateKeyController>()

@@ -10,23 +10,19 @@ using NexaLoak.Orchestrator.Sealing;
 namespace NexaLoak.Orchestrator.Features.Secrets;
 
 /// <summary>Reads the fleet's secrets on a server that votes, and seals new ones. In clear they are in its memory only. Thread-safe.</summary>
-internal sealed class SecretStore(FleetState state, SealKey sealKey, NodeDescription self) : IDomainCertificate, IRealityKey, IStateKeyBoxes
+internal sealed class SecretStore(FleetState state, SealKey sealKey, NodeDescription self) : IDomainCertificate, IRevisionSecrets, IStateKeyBoxes
 {
     private StateKey? _key;
 
     /// <inheritdoc/>
-    public string Pem => PemOn(state.View.Fleet, self.Name);
+    public string Pem => ReadOn(state.View.Fleet, SecretNames.DomainTls, self.Name);
 
     /// <inheritdoc/>
-    public string PemOn(FleetData fleet, string server) => Read(fleet.Secrets, RevisionSecrets.On(fleet, SecretNames.DomainTls, server)) ?? "";
-
-    /// <inheritdoc/>
-    public string KeyOn(string server)
+    public IReadOnlyDictionary<string, string> On(string server, FleetData? fleet = null)
     {
-        FleetData fleet = state.View.Fleet;
-        return RevisionSecrets.IsInUse(fleet, SecretNames.RealityKey)
-            ? Read(fleet.Secrets, RevisionSecrets.On(fleet, SecretNames.RealityKey, server)) ?? ""
-            : "";
+        fleet ??= state.View.Fleet;
+        return RevisionSecrets.Delivered(fleet).Select(name => KeyValuePair.Create(name, ReadOn(fleet, name, server)))
+            .Where(secret => secret.Value.Length > 0).ToDictionary();
     }
 
     /// <summary>The public key that this server's boxes must be sealed for.</summary>
@@ -64,6 +60,8 @@ internal sealed class SecretStore(FleetState state, SealKey sealKey, NodeDescrip
 
     /// <summary>Whether the fleet stores a secret, even if this server cannot read it.</summary>
     public bool Has(string name) => state.View.Fleet.Secrets.Secrets.ContainsKey(name);
+
+    private string ReadOn(FleetData fleet, string name, string server) => Read(fleet.Secrets, RevisionSecrets.On(fleet, name, server)) ?? "";
 
     private string? Read(FleetSecrets secrets, string name)
     {

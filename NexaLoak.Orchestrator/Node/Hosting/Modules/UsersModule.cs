@@ -21,7 +21,8 @@ internal sealed class UsersModule : IFeatureModule
                 StartOrder.DeviceLimits
             );
             node.OnVoters(services =>
-                services.AddSingleton<IStatusSource>(all => new UserAccessCensus(all.GetRequiredService<ImpactCheck>().Stable))
+                services
+                    .AddSingleton<IStatusSource>(all => new UserAccessCensus(all.GetRequiredService<ImpactCheck>().Stable))
             );
         }
     }

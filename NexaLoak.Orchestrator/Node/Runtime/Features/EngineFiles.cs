@@ -4,7 +4,7 @@ using NexaLoak.Orchestrator.Fleet.Vpn;
 
 namespace NexaLoak.Orchestrator.Features;
 
-/// <summary>The engine files that the fleet distributes, in this server's data directory. A file's name is its SHA-256.</summary>
+/// <summary>The engines and geo files that the fleet distributes, in the data directory. A file's name is its SHA-256.</summary>
 internal sealed class EngineFiles(string dataDirectory)
 {
     // An upload is stored before the state names it.
@@ -17,6 +17,53 @@ internal sealed class EngineFiles(string dataDirectory)
     {
         await using var content = new FileStream(file, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
         return Convert.ToHexStringLower(await SHA256.HashDataAsync(content, cancellationToken));
+    }
+
+    /// <summary>Writes a new file, and returns its SHA-256.</summary>
+    /// <exception cref="OperatorException">It is too large.</exception>
+    public static async Task<string> WriteAsync(Stream content, string file, CancellationToken cancellationToken)
+    {
+        await using (FileStream target = PrivateFile.Open(file, FileMode.CreateNew))
+        {
+            byte[] buffer = new byte[64 << 10];
+            for (int read; (read = await content.ReadAsync(buffer, cancellationToken)) > 0; )
+            {
+                if (target.Position + read > EngineBuild.MaxBytes)
+                {
+                    throw OperatorException.Invalid(
+                        $"The file has more than {EngineBuild.MaxBytes >> 20} MiB. Check that it is the right one."
+                    );
+                }
+
+                await target.WriteAsync(buffer.AsMemory(0, read), cancellationToken);
+            }
+
+            DiskSync.SyncFile(target);
+        }
+
+        return await HashAsync(file, cancellationToken);
+    }
+
+    /// <summary>Stores a file, and returns its SHA-256.</summary>
+    /// <exception cref="OperatorException">It is too large, or the disk is full.</exception>
+    public async Task<string> AddAsync(Stream content, CancellationToken cancellationToken)
+    {
+        PrivateFile.CreateFolder(_folder);
+        string draft = Path.Combine(_folder, $"{Guid.NewGuid():N}.part");
+        try
+        {
+            string hash = await WriteAsync(content, draft, cancellationToken);
+            Add(draft, hash);
+            return hash;
+        }
+        catch (IOException error) when (error is not BadHttpRequestException)
+        {
+            throw new OperatorException($"The file cannot be stored in {_folder}: {error.Message} Check the disk, and try again.", error);
+        }
+        finally
+        {
+            File.Delete(draft);
+        }
     }
 
     /// <summary>Where a file is, or would be.</summary>
@@ -42,24 +89,24 @@ internal sealed class EngineFiles(string dataDirectory)
 
     /// <summary>Gets a file from the voters unless an intact one is here. An interrupted download goes on where it stopped.</summary>
     /// <exception cref="OperatorException">No voter has sent it.</exception>
-    public async Task ProvideAsync(EngineBuild build, IPackageSource source, CancellationToken cancellationToken)
+    public async Task ProvideAsync(string hash, long size, IPackageSource source, CancellationToken cancellationToken)
     {
-        if (Has(build.Hash) && await HashAsync(PathOf(build.Hash), cancellationToken) == build.Hash)
+        if (Has(hash) && await HashAsync(PathOf(hash), cancellationToken) == hash)
         {
             return;
         }
 
         PrivateFile.CreateFolder(_folder);
-        File.Delete(PathOf(build.Hash));
-        string part = $"{PathOf(build.Hash)}.part";
+        File.Delete(PathOf(hash));
+        string part = $"{PathOf(hash)}.part";
         await using (var target = new FileStream(part, FileMode.OpenOrCreate, FileAccess.ReadWrite))
         {
-            await source.ResumeAsync(build.Hash, build.Size, target, cancellationToken);
+            await source.ResumeAsync(hash, size, target, cancellationToken);
             await target.FlushAsync(cancellationToken);
             DiskSync.SyncFile(target);
         }
 
-        Add(part, build.Hash);
+        Add(part, hash);
     }
 
     /// <summary>Deletes what belongs to none of the hashes, unless it is recent.</summary>

@@ -1,5 +1,3 @@
-using NexaLoak.Orchestrator.Fleet;
-
 namespace NexaLoak.Orchestrator.Features;
 
 /// <summary>The certificates of the users' names, and their private keys, as this server has them. Thread-safe.</summary>
@@ -7,7 +5,4 @@ internal interface IDomainCertificate
 {
     /// <summary>A <see cref="CertificateBundle"/>; empty while the fleet has none, or this server can't read it.</summary>
     string Pem { get; }
-
-    /// <summary>What another server should use. It differs from <see cref="Pem"/> only on a voter, during a rollout.</summary>
-    string PemOn(FleetData fleet, string server) => Pem;
 }

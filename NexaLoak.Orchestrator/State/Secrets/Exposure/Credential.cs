@@ -25,12 +25,12 @@ internal sealed record Credential(string Name, string Remedy, long SinceUnixMs, 
     public static IEnumerable<Credential> In(FleetData fleet) =>
         [
             .. fleet
-                .Secrets.Secrets.Where(secret => secret.Value.Fingerprint.Length == 0)
+                .Secrets.Secrets.Where(secret => secret.Value.Fingerprint.Length == 0 && !SecretNames.HoldsVpnValues(secret.Key))
                 .Select(secret => secret.Key)
                 .Union([SecretNames.Cloudflare])
                 .Select(name => OfSecret(fleet, name)),
-            Of(fleet.Vpn),
-            Of(fleet.LatestDocument),
+            Of(fleet, fleet.Vpn),
+            Of(fleet, fleet.LatestDocument),
             .. fleet.Mesh.IsOn
                 ? [new("the mesh's keys", "'nexaloak mesh off', then 'on'", 0, [Fingerprints.Of(fleet.Mesh.Keys.Secret.ToBase64())])]
                 : (Credential[])[],
@@ -72,13 +72,16 @@ internal sealed record Credential(string Name, string Remedy, long SinceUnixMs, 
         );
     }
 
-    /// <summary>What is written into a VPN config.</summary>
-    public static Credential Of(VpnDocument config) =>
+    /// <summary>What is written into a VPN config, or sealed with it.</summary>
+    public static Credential Of(FleetData fleet, VpnDocument config) =>
         new(
             "the keys and passwords in the VPN config",
             "'nexaloak vpn set FILE'",
             0,
-            [.. Fingerprints.FieldsOf(config.Text, VpnFields).Select(Fingerprints.Of)],
+            [
+                .. Fingerprints.FieldsOf(config.Text, VpnFields).Select(Fingerprints.Of),
+                .. config.Inputs.Values.Length > 0 ? OfSecret(fleet, config.Inputs.Values).Values : [],
+            ],
             AllExitNodes
         );
 

@@ -49,7 +49,8 @@ internal static class Leaks
     {
         IEnumerable<ulong> held = Credential
             .In(fleet)
-            .Append(Credential.Of(fleet.VpnRollout.PreviousDocument ?? VpnDocument.None))
+            .Append(Credential.Of(fleet, fleet.VpnRollout.PreviousDocument ?? VpnDocument.None))
+            .Concat(fleet.LiveDocuments.Where(config => config.Inputs.Values.Length > 0).Select(config => Credential.Of(fleet, config)))
             .Where(credential => credential.WasOn(server))
             .SelectMany(credential => credential.Values)
             .Concat(server.WasVoter ? fleet.Leaks.History : [])

@@ -115,6 +115,6 @@ internal static class RealityKeyCommands
     private static FleetData WithSecrets(FleetData fleet, ImmutableSortedDictionary<string, SealedSecret> secrets) =>
         fleet with
         {
-            Secrets = fleet.Secrets with { Version = fleet.Secrets.Version + 1, Secrets = secrets },
+            Secrets = fleet.Secrets.With(secrets),
         };
 }

@@ -16,6 +16,12 @@ internal sealed partial record FleetData
     /// <summary>The config template that was set last, unless it was rolled back.</summary>
     public VpnDocument LatestDocument => VpnRollout.QueuedDocument ?? (VpnRollout.IsActive ? VpnRollout.Document : null) ?? Vpn;
 
+    /// <summary>The templates that servers run or may be asked to run, the newest first.</summary>
+    public IEnumerable<VpnDocument> LiveDocuments => new[] { VpnRollout.QueuedDocument, VpnRollout.Document, Vpn }.OfType<VpnDocument>();
+
+    /// <summary>Those, and the one that a rollback returns to.</summary>
+    public IEnumerable<VpnDocument> KeptDocuments => LiveDocuments.Append(VpnRollout.PreviousDocument ?? VpnDocument.None);
+
     /// <summary>The highest version that a template ever had. A version that was rolled back is not reused.</summary>
     public ulong LastDocumentVersion => Math.Max(Vpn.Version, VpnRollout.LastVersion);
 

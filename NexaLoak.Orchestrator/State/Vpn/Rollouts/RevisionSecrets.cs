@@ -49,6 +49,13 @@ internal static class RevisionSecrets
     public static string On(FleetData fleet, string name, string server) =>
         fleet.VpnRollout.RunsCandidate(server) && fleet.Secrets.Secrets.ContainsKey(name + Candidate) ? name + Candidate : name;
 
+    /// <summary>The names of the secrets that every server with an engine gets.</summary>
+    public static IEnumerable<string> Delivered(FleetData fleet) =>
+        fleet
+            .LiveDocuments.Select(document => document.Inputs.Values)
+            .Union([SecretNames.DomainTls, IsInUse(fleet, SecretNames.RealityKey) ? SecretNames.RealityKey : ""])
+            .Where(fleet.Secrets.Secrets.ContainsKey);
+
     /// <summary>The stored name of the value that was set last, unless it was rolled back.</summary>
     public static string Latest(FleetData fleet, string name) =>
         fleet.Secrets.Secrets.ContainsKey(name + Queued) ? name + Queued
@@ -66,7 +73,7 @@ internal static class RevisionSecrets
         {
             ImmutableSortedDictionary<string, SealedSecret> all = fleet.Secrets.Secrets;
             all = (to is null ? all : all.SetItem(name + to, all[name + from])).Remove(name + from);
-            fleet = fleet with { Secrets = fleet.Secrets with { Version = fleet.Secrets.Version + 1, Secrets = all } };
+            fleet = fleet with { Secrets = fleet.Secrets.With(all) };
         }
 
         return fleet;

@@ -124,7 +124,7 @@ internal static class VpnRevisions
     private static FleetEngine Settled(FleetData fleet) => fleet.Engine with { Requested = QueuedEngine(fleet) };
 
     private static bool ChangesOnlyNames(FleetData fleet, VpnDocument document) =>
-        document.Text == fleet.Vpn.Text && !document.Names.SequenceEqual(fleet.Vpn.Names);
+        document.HasContentOf(fleet.Vpn) && !document.Names.SequenceEqual(fleet.Vpn.Names);
 
     private static string Describe(FleetData fleet, VpnDocument? document) =>
         document is null ? ""

@@ -27,7 +27,7 @@ public sealed class ServerConfigurationTests
     {
         string docs = await File.ReadAllTextAsync(Path.Combine(Repository.Root, "docs", "guides/vpn-config.md"));
         string document = docs.Split("```json\n")[example + 1].Split("```")[0];
-        OperatorDocument template = OperatorDocument.Parse(document, "docs/guides/vpn-config.md").With(Placeholders.Reality, "KEY");
+        OperatorDocument template = OperatorDocument.Parse(document, "docs/guides/vpn-config.md").With([new(Placeholders.Reality, "KEY")]);
         using var folder = new TempDirectory();
         using var launcher = new ChildLauncher();
         var site = new VpnSite("n1", IPAddress.Parse("203.0.113.1"), folder.Path, "/data", []) { Machine = () => [], Page = "/data/page.sock", UsersSocket = "/data/users.sock", GateSocket = "/data/gate.sock" };

@@ -10,7 +10,7 @@ using NexaLoak.Tests.Orchestrator.State;
 namespace NexaLoak.Tests.Orchestrator.Vpn.Keys;
 
 /// <summary>Sets and reads the REALITY key of a fake log, in which it is stored in clear.</summary>
-internal sealed class KeyLog(FakeLog log) : IRealityKey, IFleetSecrets
+internal sealed class KeyLog(FakeLog log) : IRevisionSecrets, IFleetSecrets
 {
     public static Command Set(RealityKey key, bool onlyIfAbsent = false) =>
         new()
@@ -41,6 +41,12 @@ internal sealed class KeyLog(FakeLog log) : IRealityKey, IFleetSecrets
             """;
 
     public string KeyOn(string server) => Read(RevisionSecrets.On(log.State.View.Fleet, SecretNames.RealityKey, server)) ?? "";
+
+    public IReadOnlyDictionary<string, string> On(string server, FleetData? fleet = null)
+    {
+        fleet ??= log.State.View.Fleet;
+        return RevisionSecrets.Delivered(fleet).ToDictionary(name => name, name => Read(RevisionSecrets.On(fleet, name, server))!);
+    }
 
     public string? Read(string name) => log.State.View.Fleet.Secrets.Secrets.GetValueOrDefault(name)?.Sealed.ToStringUtf8();
 

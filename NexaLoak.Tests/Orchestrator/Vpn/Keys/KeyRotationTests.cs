@@ -1,5 +1,6 @@
 using System.Net;
 using System.Runtime.Versioning;
+using NexaLoak.Orchestrator.Features.ControlChannel;
 using NexaLoak.Orchestrator.Features.ControlChannel.Voter;
 using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
@@ -116,7 +117,7 @@ public sealed class KeyRotationTests
             new EngineShelf(settings, site, launcher, _log.State),
             new CertificateFile(site, new FakeCertificate()),
             TimeProvider.System,
-            reality: new KeyLog(_log)
+            secrets: new KeyLog(_log)
         );
         OperatorDocument template = OperatorDocument.Parse(Fleet.Vpn.Text, "test");
         string[] expected = [Second.PrivateKey, First.PrivateKey, First.PrivateKey];
@@ -210,7 +211,7 @@ public sealed class KeyRotationTests
     }
 
     private string SentTo(string server) =>
-        new ExtractFeed(server, new FakeRaft(_log), new FakeCertificate(), new KeyLog(_log)).Next(_log.State.View)!.RealityKey;
+        SessionSecrets.Read(new ExtractFeed(server, new FakeRaft(_log), new KeyLog(_log)).Next(_log.State.View)!)[SecretNames.RealityKey];
 
     private void ReportLocal(int server, RealityKey key, ulong version = 1) =>
         _log.Require(

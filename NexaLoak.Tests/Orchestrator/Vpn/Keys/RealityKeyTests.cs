@@ -27,9 +27,9 @@ public sealed class RealityKeyTests
     public void Anything_else_is_no_key(string text) => Assert.That(RealityKey.Parse(text), Is.Null);
 
     [TestCase("\"ab\"", "\"${reality}\"", "only as the whole value")]
-    [TestCase("${reality}", "x${reality}", "vpn key import")]
-    [TestCase("${reality}", Private, "vpn key import")]
-    [TestCase("privateKey", "mldsa65Seed", "${file:NAME}")]
+    [TestCase("${reality}", "x${reality}", "must be the whole value")]
+    [TestCase("${reality}", Private, "so that it can be sealed")]
+    [TestCase("privateKey", "mldsa65Seed", "Write only the key")]
     public void A_template_has_the_fleet_key_only_as_a_private_key(string part, string replacement, string refusal) =>
         Assert.That(
             () => OperatorDocument.Parse(KeyLog.Template().Replace(part, replacement, StringComparison.Ordinal), "test"),

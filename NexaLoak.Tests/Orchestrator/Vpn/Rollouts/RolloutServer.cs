@@ -106,7 +106,7 @@ internal sealed class RolloutServer : IEndToEndCheck, IHeldLinkCheck, IDomainCer
             .AddSingleton<IEndToEndCheck>(this)
             .AddSingleton<IHeldLinkCheck>(this)
             .AddSingleton<IDomainCertificate>(this)
-            .AddSingleton<IRealityKey>(new KeyLog(_log))
+            .AddSingleton<IRevisionSecrets>(new KeyLog(_log))
             .AddSingleton<IRaft>(raft)
             .AddSingleton(_log.State)
             .AddSingleton(_time)

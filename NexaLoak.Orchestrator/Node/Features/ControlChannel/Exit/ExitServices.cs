@@ -14,7 +14,7 @@ internal static class ExitServices
         .AddSingleton<FleetState>()
         .AddSingleton(all => CreateCluster(all, raftId))
         .AddSingleton<IRaft>(all => all.GetRequiredService<RemoteCluster>())
-        .AddSingleton<IRealityKey>(all => all.GetRequiredService<RemoteCluster>())
+        .AddSingleton<IRevisionSecrets>(all => all.GetRequiredService<RemoteCluster>())
         .AddSingleton<IDomainCertificate>(all => all.GetRequiredService<RemoteCluster>())
         .AddController<SessionController>()
         .AddController<BootstrapController>()

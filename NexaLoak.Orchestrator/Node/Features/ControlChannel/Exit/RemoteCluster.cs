@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
 using Raft.Core.Consensus;
@@ -14,7 +15,7 @@ namespace NexaLoak.Orchestrator.Features.ControlChannel.Exit;
 /// the difference. Thread-safe.
 /// </summary>
 internal sealed class RemoteCluster(ulong raftId, FleetState state, VoterList voters, TimeProvider time)
-    : IRaft, IDomainCertificate, IRealityKey
+    : IRaft, IDomainCertificate, IRevisionSecrets
 {
     // A voter says something every two seconds.
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(8);
@@ -25,6 +26,7 @@ internal sealed class RemoteCluster(ulong raftId, FleetState state, VoterList vo
     private VoterSession? _main;
     private VpnRecord? _document;
     private SessionNews _news = new();
+    private volatile IReadOnlyDictionary<string, string> _secrets = new Dictionary<string, string>();
     private ulong _count;
     private bool _hasExtract;
     private long? _heard;
@@ -40,16 +42,7 @@ internal sealed class RemoteCluster(ulong raftId, FleetState state, VoterList vo
     public CancellationToken LeadershipToken { get; } = new(canceled: true);
 
     /// <inheritdoc/>
-    public string Pem
-    {
-        get
-        {
-            lock (_gate)
-            {
-                return _news.DomainTls;
-            }
-        }
-    }
+    public string Pem => _secrets.GetValueOrDefault(SecretNames.DomainTls, "");
 
     /// <summary>Whether the node knows its users: from a voter, or from its own last run.</summary>
     public bool HasState
@@ -94,13 +87,7 @@ internal sealed class RemoteCluster(ulong raftId, FleetState state, VoterList vo
     }
 
     /// <inheritdoc/>
-    public string KeyOn(string server)
-    {
-        lock (_gate)
-        {
-            return _news.RealityKey;
-        }
-    }
+    public IReadOnlyDictionary<string, string> On(string server, FleetData? fleet = null) => _secrets;
 
     /// <summary>Starts with the users of the node's last run. Must be called before any session.</summary>
     public void Resume(FleetUsers users)
@@ -124,7 +111,7 @@ internal sealed class RemoteCluster(ulong raftId, FleetState state, VoterList vo
 
             // The list of voters and a promotion are taken only from a session. The barrier waits for the lock, and so for the state.
             _isBootstrapped = true;
-            _news = new SessionNews { DomainTls = news.DomainTls, RealityKey = news.RealityKey };
+            _secrets = SessionSecrets.Read(news);
             news.Extract.AppliedIndex = ++_count;
             state.Show(news.Extract, new ReceivedUsers().Take(news, FleetUsers.None));
             return true;
@@ -181,7 +168,7 @@ internal sealed class RemoteCluster(ulong raftId, FleetState state, VoterList vo
             _document = news.KeepsDocument ? _document : news.Extract.Vpn;
             news.Extract.Vpn = _document;
             news.Extract.AppliedIndex = ++_count;
-            _news = news;
+            (_news, _secrets) = (news, SessionSecrets.Read(news));
         }
 
         state.Show(news.Extract, users);

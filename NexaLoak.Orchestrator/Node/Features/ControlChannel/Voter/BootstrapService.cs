@@ -12,8 +12,7 @@ namespace NexaLoak.Orchestrator.Features.ControlChannel.Voter;
 internal sealed partial class BootstrapService(
     LinkSite site,
     FleetState state,
-    IDomainCertificate certificate,
-    IRealityKey reality,
+    IRevisionSecrets secrets,
     IRaft raft,
     ILogger<BootstrapService> logger
 )
@@ -46,7 +45,7 @@ internal sealed partial class BootstrapService(
         }
 
         LogServed(exit.Name);
-        return new ExtractFeed(exit.Name, raft, certificate, reality).Next(view)!;
+        return new ExtractFeed(exit.Name, raft, secrets).Next(view)!;
     }
 
     [LoggerMessage(LogLevel.Warning, "Sent the VPN config, the users and the keys to {Server} without confirmation by a majority.")]

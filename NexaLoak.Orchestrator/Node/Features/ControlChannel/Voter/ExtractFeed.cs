@@ -10,7 +10,7 @@ using Raft.Core.Node;
 namespace NexaLoak.Orchestrator.Features.ControlChannel.Voter;
 
 /// <summary>Finds what one server has not heard yet. The document of the VPN services and their users, by far the largest parts, go out only when they have changed.</summary>
-internal sealed class ExtractFeed(string server, IRaft raft, IDomainCertificate certificate, IRealityKey reality)
+internal sealed class ExtractFeed(string server, IRaft raft, IRevisionSecrets secrets)
 {
     // Small enough to cross a slow link before the exit node takes its voter for lost.
     private const int UsersPerPart = 500;
@@ -90,7 +90,6 @@ internal sealed class ExtractFeed(string server, IRaft raft, IDomainCertificate 
         (_seen, _term) = (view.AppliedIndex, status.Term);
         FleetData fleet = view.Fleet;
         FleetData extract = Extract.For(fleet with { Users = FleetUsers.None }, server);
-        bool isDenied = IsDeniedSecrets(fleet);
         Roster roster = RosterIn(fleet);
         var news = new SessionNews
         {
@@ -98,11 +97,14 @@ internal sealed class ExtractFeed(string server, IRaft raft, IDomainCertificate 
             KeepsDocument = true,
             Leader = status.Leader.Value,
             Term = status.Term,
-            DomainTls = isDenied ? "" : certificate.PemOn(fleet, server),
-            RealityKey = isDenied ? "" : reality.KeyOn(server),
             Certificate = roster.Certificate,
             Voters = { roster.Voters },
         };
+        if (!IsDeniedSecrets(fleet))
+        {
+            SessionSecrets.Write(news, secrets.On(server, fleet), fleet);
+        }
+
         byte[] bytes = news.ToByteArray();
         bool isNewDocument = _document != extract.Vpn;
         if (!isNewDocument && _users == fleet.Users && _sent.AsSpan().SequenceEqual(bytes))

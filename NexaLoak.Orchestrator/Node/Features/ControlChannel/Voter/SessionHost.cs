@@ -10,8 +10,8 @@ namespace NexaLoak.Orchestrator.Features.ControlChannel.Voter;
 
 /// <summary>Serves the sessions of servers that don't vote: tells each what concerns it, and passes on what it reports about itself and what it watches.</summary>
 internal sealed class SessionHost(
-    FleetState state, FleetProposer proposer, Contacts contacts, MajorityWatch majority, LogWishes logs, IDomainCertificate certificate,
-    IRealityKey reality, IRaft raft, TimeProvider time)
+    FleetState state, FleetProposer proposer, Contacts contacts, MajorityWatch majority, LogWishes logs, IRevisionSecrets secrets,
+    IRaft raft, TimeProvider time)
 {
     // Whatever happens in between is told together.
     private static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(250);
@@ -25,7 +25,7 @@ internal sealed class SessionHost(
     {
         string server = await FindAsync(key, end);
         using var round = CancellationTokenSource.CreateLinkedTokenSource(end);
-        var feed = new ExtractFeed(server, raft, certificate, reality);
+        var feed = new ExtractFeed(server, raft, secrets);
         var wish = new Wish();
         Task reading = ReadAsync(server, key, reports, wish, round.Token);
         try

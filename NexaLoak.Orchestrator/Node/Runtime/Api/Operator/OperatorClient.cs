@@ -71,6 +71,16 @@ internal sealed class OperatorClient : IDisposable
         where TResponse : class =>
         operation.ReadResponse(await SendAsync(OperationMessages.CreateRequest(operation, request, isDryRun), cancellationToken));
 
+    /// <summary>Runs an operation of API v2 whose body is a file.</summary>
+    public async Task<TResponse> UploadAsync<TRequest, TResponse>(
+        ApiOperation<TRequest, TResponse> operation, TRequest request, string file, CancellationToken cancellationToken)
+        where TRequest : class
+        where TResponse : class
+    {
+        using HttpRequestMessage message = OperationMessages.CreateRequest(operation, request, isDryRun: false);
+        return operation.ReadResponse(await PostFileAsync(message.RequestUri!.OriginalString, file, cancellationToken));
+    }
+
     /// <summary>Posts to a v1 route, and returns the answer's JSON form whatever <see cref="WantsJson"/> says.</summary>
     public Task<string> PostForJsonAsync(string path, CancellationToken cancellationToken) =>
         SendAsync(new HttpRequestMessage(HttpMethod.Post, path) { Headers = { Accept = { new("application/json") } } }, cancellationToken);

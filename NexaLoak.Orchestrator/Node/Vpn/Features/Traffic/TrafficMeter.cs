@@ -13,6 +13,8 @@ internal sealed class TrafficMeter(VpnSite site, TrafficBook book, TimeProvider 
     private const string Service = "v2ray.core.app.stats.command.StatsService";
     private const int ManyCounters = 20_000;
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ClosingStep = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan MaxClosingTime = TimeSpan.FromMilliseconds(500);
 
     private readonly SemaphoreSlim _turn = new(1);
 
@@ -61,10 +63,13 @@ internal sealed class TrafficMeter(VpnSite site, TrafficBook book, TimeProvider 
 
     /// <summary>Notes down what has passed since the last time.</summary>
     /// <returns>False when the engine does not tell.</returns>
-    public Task<bool> ReadAsync(CancellationToken cancellationToken) => ReadAsync(ending: null, cancellationToken);
+    public Task<bool> ReadAsync(CancellationToken cancellationToken) => ReadAsync(ending: null, closeConnections: null, cancellationToken);
 
     /// <summary>Reads an engine for the last time, and ends it before that is saved: what passed while the disk takes its time would count for nobody.</summary>
-    public Task EndAsync(IAsyncDisposable engine) => ReadAsync(engine, CancellationToken.None);
+    /// <param name="engine">Ends the engine.</param>
+    /// <param name="closeConnections">Ends its connections, and tells whether there were any. Only then does Xray count a spliced one.</param>
+    public Task EndAsync(IAsyncDisposable engine, Func<bool>? closeConnections = null) =>
+        ReadAsync(engine, closeConnections, CancellationToken.None);
 
     /// <inheritdoc/>
     public void Dispose()
@@ -73,7 +78,7 @@ internal sealed class TrafficMeter(VpnSite site, TrafficBook book, TimeProvider 
         _turn.Dispose();
     }
 
-    private async Task<bool> ReadAsync(IAsyncDisposable? ending, CancellationToken cancellationToken)
+    private async Task<bool> ReadAsync(IAsyncDisposable? ending, Func<bool>? closeConnections, CancellationToken cancellationToken)
     {
         await _turn.WaitAsync(cancellationToken);
         try
@@ -84,7 +89,8 @@ internal sealed class TrafficMeter(VpnSite site, TrafficBook book, TimeProvider 
             {
                 // Measured before the engine's counters and marked after them, so that nothing it has counted passes for spliced.
                 written = _sockets?.Measure() ?? [];
-                answer = await AskAsync(cancellationToken);
+                bool isClosing = _sockets is not null && closeConnections?.Invoke() is true;
+                answer = await (isClosing ? AskUntilStableAsync(cancellationToken) : AskAsync(cancellationToken));
             }
 
             if (answer is null || _last is null)
@@ -126,6 +132,27 @@ internal sealed class TrafficMeter(VpnSite site, TrafficBook book, TimeProvider 
         SavedDownloads downloads = _sockets.Save();
         downloads.Advances.Add(advances);
         return ByteString.CopyFrom([.. counters.Span, .. new SavedCounters { Downloads = downloads }.ToByteArray()]);
+    }
+
+    private async Task<EngineCounters.Reading?> AskUntilStableAsync(CancellationToken cancellationToken)
+    {
+        EngineCounters.Reading? last = await AskAsync(cancellationToken);
+
+        // The engine is another process, and closes its connections in real time.
+        TimeProvider real = TimeProvider.System;
+        for (long began = real.GetTimestamp(); last is not null && real.GetElapsedTime(began) < MaxClosingTime;)
+        {
+            await Task.Delay(ClosingStep, real, cancellationToken);
+            EngineCounters.Reading? next = await AskAsync(cancellationToken);
+            if (next is null || !next.Changed.Except(last.Changed).Any())
+            {
+                break;
+            }
+
+            last = next;
+        }
+
+        return last;
     }
 
     private async Task<EngineCounters.Reading?> AskAsync(CancellationToken cancellationToken)

@@ -24,7 +24,8 @@ internal sealed partial record AccessEntry(UserConnection Connection, string Inb
         Accepted().Match(line) is { Success: true } match
         && IPEndPoint.TryParse(match.Groups["client"].ValueSpan, out IPEndPoint? client)
         && !client.Address.Equals(IPAddress.Any)
-            ? new AccessEntry(new UserConnection(match.Groups["label"].Value, client), match.Groups["inbound"].Value, time)
+        && match.Groups["inbound"].Value is var inbound
+            ? new AccessEntry(new UserConnection(match.Groups["label"].Value, client) { Inbound = inbound }, inbound, time)
             {
                 IsDatagram = match.Groups["udp"].Success,
                 IsProbe = match.Groups["target"].ValueSpan.StartsWith(ProbeTarget),

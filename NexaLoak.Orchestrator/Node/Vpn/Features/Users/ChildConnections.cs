@@ -103,6 +103,10 @@ internal sealed class ChildConnections : IEngineConnections
     }
 
     /// <inheritdoc/>
+    public int DisconnectAll() =>
+        ReadTable("tcp") is [_, ..] open ? EngineSockets.Break(_engine.Pid, open.Select(socket => socket.Inode).ToHashSet()) : 0;
+
+    /// <inheritdoc/>
     public void DropUdpFrom(IReadOnlyCollection<IPAddress> addresses)
     {
         lock (_gate)

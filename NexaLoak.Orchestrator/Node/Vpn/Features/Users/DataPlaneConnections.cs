@@ -59,6 +59,19 @@ internal sealed class DataPlaneConnections(DataPlaneClient dataPlane) : IEngineC
     }
 
     /// <inheritdoc/>
+    public int DisconnectAll() =>
+        dataPlane
+            .Send(
+                new()
+                {
+                    Action = DataPlaneAction.EndConnections,
+                    Program = DataPlaneClient.Engine,
+                    EndsAll = true,
+                }
+            )
+            .EndedConnections;
+
+    /// <inheritdoc/>
     public void DropUdpFrom(IReadOnlyCollection<IPAddress> addresses) =>
         dataPlane.Send(
             new DataPlaneRequest
@@ -71,7 +84,10 @@ internal sealed class DataPlaneConnections(DataPlaneClient dataPlane) : IEngineC
 
     private static IEnumerable<UserConnection> ConnectionsIn(DataPlaneReply reply) =>
         reply
-            .Connections.Select(client => new UserConnection(client.Value, IPEndPoint.Parse(client.Key)))
+            .Connections.Select(client => new UserConnection(client.Value, IPEndPoint.Parse(client.Key))
+            {
+                Inbound = reply.Inbounds.GetValueOrDefault(client.Key, ""),
+            })
             .Concat(reply.FurtherConnections.Select(one => new UserConnection(one.Label, IPEndPoint.Parse(one.Client))));
 
     private DataPlaneReply List(bool devices) =>

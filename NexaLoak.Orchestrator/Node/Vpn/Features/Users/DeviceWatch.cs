@@ -35,10 +35,9 @@ internal sealed class DeviceWatch(
     {
         sessions.EndRevoked();
         IReadOnlyList<OnlineUser> online = await ListOnlineAsync(cancellationToken);
-        if (running.Applied is { } applied)
+        if (running is { Applied: not null, Access: { } access })
         {
-            long now = Time.GetUtcNow().ToUnixTimeMilliseconds();
-            sessions.DropUdpFrom(_lingering.Update(online, label => applied.Serves(label, now), Time.GetElapsedTime(_start)));
+            sessions.DropUdpFrom(_lingering.Update(online, label => access.AllowsQuic(label), Time.GetElapsedTime(_start)));
         }
 
         if (sessions.TakeError() is { } error)

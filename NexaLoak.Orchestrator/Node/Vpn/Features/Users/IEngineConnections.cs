@@ -13,6 +13,9 @@ internal interface IEngineConnections
     /// <returns>How many sockets were closed, and how many of them may have carried other connections too.</returns>
     (int Ended, int Shared) Disconnect(IReadOnlyCollection<UserConnection> connections);
 
+    /// <summary>Ends all of the engine's TCP connections, to clients and to destinations, and returns their number.</summary>
+    int DisconnectAll();
+
     /// <summary>Drops the UDP packets from all ports of these addresses, until their QUIC connections have timed out.</summary>
     void DropUdpFrom(IReadOnlyCollection<IPAddress> addresses);
 

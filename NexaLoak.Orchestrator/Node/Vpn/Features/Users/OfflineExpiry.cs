@@ -26,6 +26,15 @@ internal sealed class OfflineExpiry(IServiceHost host, RunningUsers running, IRa
                 .Users.Values.Where(user => user.IsExpired(nowUnixMs) || (user.LastId.Length > 0 && nowUnixMs >= user.LastIdUntilUnixMs))
                 .Select(user => user.Number),
         ];
+
+        // The labels of an earlier version have another form.
+        labels = labels
+            .Select(label =>
+                users.ServedFor(label, nowUnixMs).FirstOrDefault(one => label == UserLabel.Released(one)) is { } same
+                    ? UserLabel.Of(same)
+                    : label
+            )
+            .ToHashSet();
         if (!labels.Any(label => !served.ContainsKey(label) && expired.Contains(FleetUsers.NumberIn(label))))
         {
             return null;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.ComponentModel;
 using System.Net;
+using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Processes;
 using NexaLoak.Orchestrator.Protos;
 
@@ -14,6 +15,13 @@ internal sealed partial class OpenSessions(TimeProvider time, ILogger<OpenSessio
     private volatile IEngineConnections? _connections;
     private bool _isRefusing;
     private Exception? _error;
+
+    /// <summary>Which connections with a revoked label stay open, because their user has lost nothing.</summary>
+    public Func<UserConnection, bool> Keeps
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    } = _ => false;
 
     /// <summary>The latest failure to list or close connections since the previous call; <c>null</c> if there was none.</summary>
     public Exception? TakeError() => Interlocked.Exchange(ref _error, null);
@@ -69,16 +77,30 @@ internal sealed partial class OpenSessions(TimeProvider time, ILogger<OpenSessio
     {
         if (!_revoked.IsEmpty)
         {
-            End(connection => _revoked.ContainsKey(connection.Label));
+            End(connection => _revoked.ContainsKey(connection.Label) && !Keeps(connection));
         }
     }
 
     /// <summary>Revokes the labels of all connected users but these.</summary>
     public void EndAllExcept(IReadOnlySet<string> labels)
     {
-        foreach (UserConnection connection in End(connection => !labels.Contains(connection.Label)))
+        // Until the node knows the fleet's users, only the labels show who has kept their credentials.
+        HashSet<string> stems = [.. labels.Select(UserLabel.StemOf)];
+        Keeps = connection => stems.Contains(UserLabel.StemOf(connection.Label));
+        Revoke(List().Select(connection => connection.Label).Where(label => !labels.Contains(label)));
+    }
+
+    /// <summary>Ends all of the engine's TCP connections, and returns whether there were any.</summary>
+    public bool EndAll()
+    {
+        try
         {
-            _revoked[connection.Label] = true;
+            return _connections?.DisconnectAll() > 0;
+        }
+        catch (Exception error) when (error is Win32Exception or IOException or UnauthorizedAccessException or OperatorException)
+        {
+            LogNotCounted(error.Message);
+            return false;
         }
     }
 
@@ -111,12 +133,11 @@ internal sealed partial class OpenSessions(TimeProvider time, ILogger<OpenSessio
         }
     }
 
-    private IReadOnlyList<UserConnection> End(Func<UserConnection, bool> isMeant)
+    private void End(Func<UserConnection, bool> isMeant)
     {
-        IReadOnlyList<UserConnection> meant = [];
         try
         {
-            if (_connections is { } connections && (meant = connections.Find(isMeant)).Count > 0)
+            if (_connections is { } connections && connections.Find(isMeant) is [_, ..] meant)
             {
                 (int ended, int shared) = connections.Disconnect(meant);
                 if (ended > 0)
@@ -135,8 +156,6 @@ internal sealed partial class OpenSessions(TimeProvider time, ILogger<OpenSessio
             Volatile.Write(ref _error, error);
             LogNotEnded(error.Message);
         }
-
-        return meant;
     }
 
     [LoggerMessage(LogLevel.Information, "Closed {Count} open connections of users who no longer have access.")]
@@ -152,6 +171,9 @@ internal sealed partial class OpenSessions(TimeProvider time, ILogger<OpenSessio
 
     [LoggerMessage(LogLevel.Warning, "Failed to close the connections of users who no longer have access: {Reason}")]
     private partial void LogNotEnded(string reason);
+
+    [LoggerMessage(LogLevel.Warning, "Failed to close the engine's connections, so a part of the open downloads is not counted: {Reason}")]
+    private partial void LogNotCounted(string reason);
 
     [LoggerMessage(LogLevel.Warning, "Failed to list the users' connections, so open downloads count only when they end: {Reason}")]
     private partial void LogNotListed(string reason);

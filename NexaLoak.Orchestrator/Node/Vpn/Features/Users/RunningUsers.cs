@@ -28,6 +28,9 @@ internal sealed partial class RunningUsers(VpnSettings settings, VpnSite site, I
     /// <summary>The users that the engine has; <c>null</c> after a failed update.</summary>
     public FleetUsers? Applied => _done;
 
+    /// <summary>Which connections those users may keep; <c>null</c> before the first update.</summary>
+    public KeptAccess? Access { get; private set; }
+
     /// <summary>The service runs by another configuration.</summary>
     public void LookAnew() => _done = null;
 
@@ -54,6 +57,9 @@ internal sealed partial class RunningUsers(VpnSettings settings, VpnSite site, I
                 .. (known is null ? CompareWithFile(users, now) : users.AccessChangesSince(known, _doneAtUnixMs, now))
                     .SelectMany(user => user.Added is null ? Removals(inbounds, user.Label) : Additions(inbounds, user.Label, user.Added)),
             ];
+            var kept = new KeptAccess(_root, users, now);
+            sessions.Keeps = connection => kept.Allows(connection.Label, connection.Inbound);
+            Access = kept;
             if (changes.Length > 0)
             {
                 await ChangeAsync(settings.EngineOf(_root), changes, file => UserLists.Write(file, _root, users.EnumerateServed(now)), stopping);

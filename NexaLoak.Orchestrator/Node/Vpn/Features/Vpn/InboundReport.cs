@@ -76,7 +76,8 @@ internal sealed class InboundReport(JsonObject root, string address, string doma
 
     private static VpnFeature Unless(string? reason) => new(reason is null, reason?.TrimEnd('.'));
 
-    private static string Summary(ClientServer server) =>
+    /// <summary>A link in a few words.</summary>
+    public static string Summary(ClientServer server) =>
         string.Create(
             CultureInfo.InvariantCulture,
             $"{(server.Protocol == "hysteria" ? "hysteria2, udp" : $"{server.Protocol}, {server.Network}")}, "

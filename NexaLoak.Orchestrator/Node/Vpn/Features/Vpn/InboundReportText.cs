@@ -12,6 +12,7 @@ internal static class InboundReportText
         string.Concat(
             (update.Inbounds ?? [])
                 .SelectMany(Describe)
+                .Concat(update.Notes ?? [])
                 .Concat((update.EngineWarnings ?? []).Select(warning => $"Engine warning: {warning}"))
                 .Concat(update.Warning is null ? [] : [$"Warning: {update.Warning}"])
                 .Concat(update.SharedRules is null ? [] : [update.SharedRules])

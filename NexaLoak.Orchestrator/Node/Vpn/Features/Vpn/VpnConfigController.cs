@@ -2,6 +2,7 @@ using System.Text;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
+using NexaLoak.Orchestrator.Features.Vpn.Geo;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
@@ -237,6 +238,7 @@ internal sealed partial class VpnConfigController(
         AdminCertificate = configurator.AdminCertificateIn(fleet),
         Engine = configurator.Engines.Kind,
         Stock = string.Join(',', fleet.Engine.StockOf(site.Node).Names),
+        AwaitsFiles = !new GeoFolder(site).HasFilesOf(fleet.DocumentOn(site.Node)),
         Users = fleet.Users,
         IsOnTrial = fleet.VpnRollout.Steps.GetValueOrDefault(site.Node) is { Phase: VpnStepPhase.Testing },
         UsersAtStart = site.UsersSocket.Length > 0 ? 0 : _served.Of(fleet.Users, Time.GetUtcNow().ToUnixTimeMilliseconds()),
@@ -251,7 +253,7 @@ internal sealed partial class VpnConfigController(
     private async Task WaitForOtherAsync(WantedService known, CancellationToken stopping)
     {
         using var round = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-        Task again = Task.Delay(Again, Time, round.Token);
+        Task again = Task.Delay(known.AwaitsFiles ? Settling : Again, Time, round.Token);
         FleetView view = state.View;
         bool isReverted = known.IsOnTrial && _revertedRollout == view.Fleet.VpnRollout.Number;
         Task woken = isReverted ? again : Task.WhenAny(again, trial.Rejected.WaitAsync(round.Token));
@@ -273,6 +275,7 @@ internal sealed partial class VpnConfigController(
         try
         {
             OperatorDocument parsed = OperatorDocument.Parse(document.Text, $"version {document.Version} of the VPN config");
+            parsed = parsed with { Inputs = document.Inputs };
             IReadOnlyList<string> inside = await ChooseInsideAsync(parsed, wanted, fleet, stopping);
             EngineConfiguration configuration = configurator.Prepare(parsed, inside, fleet);
             string engine = await configurator.TestAsync(configuration, stopping);

@@ -10,11 +10,13 @@ using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Users.Links;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Features.Vpn.Geo;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Containment;
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
+using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Processes;
@@ -24,7 +26,7 @@ namespace NexaLoak.Orchestrator.Features.Vpn;
 /// <summary>Makes the configuration of this server's service out of the fleet's document, and asks the engine what it thinks of it.</summary>
 internal sealed class VpnConfigurator(
     VpnSettings settings, VpnSite site, ChildLauncher launcher, EngineShelf engines, CertificateFile certificate, TimeProvider time,
-    AdoptedConfiguration? adopted = null, IRealityKey? reality = null, AdminCertificate? admin = null)
+    AdoptedConfiguration? adopted = null, IRevisionSecrets? secrets = null, AdminCertificate? admin = null)
 {
     private const int MostFileBytes = 64 << 10;
     private const int MaxIncludedLength = 128 << 10;
@@ -40,7 +42,7 @@ internal sealed class VpnConfigurator(
     public TimeSpan StartupTime { get; private set; }
 
     /// <summary>The fleet's REALITY key as this server should run it; empty while no template uses one.</summary>
-    public string RealityKey => reality?.KeyOn(site.Node) ?? "";
+    public string RealityKey => secrets?.On(site.Node).GetValueOrDefault(SecretNames.RealityKey) ?? "";
 
     /// <summary>Knows the kind of engine that configurations are for. It may differ from <c>vpn.engine</c>.</summary>
     public EngineShelf Engines => engines;
@@ -128,6 +130,9 @@ internal sealed class VpnConfigurator(
         string[] seats = [.. UserSeat.In(root).Select(seat => seat.Inbound).Distinct()];
         PageFallback.Add(root, fleet.Bans.Page, site.Page);
         settings.MarkEngine(root, kind);
+        GeoFolder.Mark(root, settings.Run is VpnRun.Child ? document.Inputs.Files : []);
+        UserRules.Translate(root, document.Inputs.Users, kind);
+        Sniffing.Adapt(root, kind);
         ConfigurationMerger.Merge(root, inside, kind is EngineKind.Xray ? new FinalRulesGuard() : new SecondPassGuard(Site()), route);
         CheckAccess.Add(root, site.CheckUser());
         if (seats.Length > 0 && site.UsersSocket.Length > 0)
@@ -204,7 +209,7 @@ internal sealed class VpnConfigurator(
     public void RequireSmallFiles(OperatorDocument document)
     {
         int left = MaxIncludedLength;
-        foreach (string name in Placeholders.In(document.ToJson().ToJsonString()))
+        foreach (string name in document.PlaceholderNames)
         {
             if (Placeholders.IsContentOfFile($"${{{name}}}") && (left -= Value(name).Length) < 0)
             {
@@ -227,6 +232,7 @@ internal sealed class VpnConfigurator(
     {
         Engine engine = await engines.ChooseAsync(settings.EngineOf(configuration.WithoutUsers), cancellationToken);
         EngineKinds.RequireFeatures(engine, configuration.WithoutUsers);
+        engine = new GeoFolder(site).Attach(engine, configuration.WithoutUsers);
         string file = Path.Combine(site.DataDirectory, $"vpn-test-{Guid.NewGuid():N}.json");
         try
         {
@@ -269,10 +275,16 @@ internal sealed class VpnConfigurator(
         Placeholders.Tls => certificate.Provide(),
         Placeholders.Reality => RealityKeyOn(site.Node),
         _ when Placeholders.GroupIn(name) is not null => $"${{{name}}}",
+        _ when Placeholders.IsSealed(name) => FindSealed(name)
+            ?? throw new OperatorException("This server has not received the VPN config's private values yet. Check 'nexaloak status'."),
         _ => ReadFile(Path.Combine(site.Folder, name[Placeholders.FilePrefix.Length..])),
     };
 
-    private string RealityKeyOn(string server) => reality?.KeyOn(server) is { Length: > 0 } key
+    /// <summary>The private value of the stable or a pending config for a placeholder; <c>null</c> if this server lacks it.</summary>
+    public string? FindSealed(string name) => secrets?.On(site.Node).Where(secret => SecretNames.HoldsVpnValues(secret.Key))
+        .SelectMany(secret => ValueBundle.Read(secret.Value)).FirstOrDefault(value => value.Key == name).Value;
+
+    private string RealityKeyOn(string server) => secrets?.On(server).GetValueOrDefault(SecretNames.RealityKey) is { Length: > 0 } key
         ? key
         : throw new OperatorException(
             "The VPN config uses ${reality}, and this server does not have the fleet's REALITY key. Check 'nexaloak vpn key' on a voter.");

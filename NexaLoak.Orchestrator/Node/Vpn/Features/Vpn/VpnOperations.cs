@@ -2,6 +2,7 @@ using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Fleet.Access;
+using NexaLoak.Orchestrator.Fleet.Vpn;
 
 namespace NexaLoak.Orchestrator.Features.Vpn;
 
@@ -41,6 +42,19 @@ internal static class VpnOperations
         }
     );
 
+    public static readonly ApiOperation<EmptyRequest, VpnFileResponse> UploadFile = new(
+        Json,
+        "uploadVpnFile",
+        "POST /vpn/files",
+        Scopes.Admin,
+        "Upload a geo file. This server keeps it for an hour, for a setVpnTemplate that names it.",
+        async (_, context) =>
+            new VpnFileResponse(await context.Get<EngineFiles>().AddAsync(context.Http.Request.Body, context.Cancellation))
+    )
+    {
+        MaxUploadBytes = EngineBuild.MaxBytes,
+    };
+
     public static readonly ApiOperation<ForceRequest, VpnTemplateUpdateResponse> RollBack = new(
         Json,
         "rollBackVpnTemplate",
@@ -74,5 +88,6 @@ internal static class VpnOperations
     );
 
     /// <summary>Adds the routes.</summary>
-    public static void MapVpn(this IEndpointRouteBuilder routes) => routes.MapOperations(GetTemplate, SetTemplate, GetConfig, GetStatus);
+    public static void MapVpn(this IEndpointRouteBuilder routes) =>
+        routes.MapOperations(GetTemplate, SetTemplate, UploadFile, GetConfig, GetStatus);
 }

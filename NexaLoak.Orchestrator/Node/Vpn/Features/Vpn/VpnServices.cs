@@ -1,6 +1,8 @@
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Features.Subscriptions.Site;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Features.Vpn.Geo;
 using NexaLoak.Orchestrator.Features.Vpn.Impact;
 using NexaLoak.Orchestrator.Features.Vpn.Keys;
 using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
@@ -30,6 +32,8 @@ internal static class VpnServices
             .AddSingleton<VpnReporter>()
             .AddSingleton<IVpnReporter>(all => all.GetRequiredService<VpnReporter>())
             .AddSingleton<ImpactCheck>()
+            .AddSingleton<GeoFileFinder>()
+            .AddSingleton<DraftReader>()
             .AddSingleton<VpnTemplateService>()
             .AddSingleton<IServedPort, ServedPort>()
             .AddSingleton<ServedConfiguration>();

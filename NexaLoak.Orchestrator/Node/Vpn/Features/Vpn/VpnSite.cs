@@ -52,4 +52,8 @@ internal sealed record VpnSite(string Node, IPAddress Address, string Folder, st
 
     /// <summary>Reads the addresses of the machine itself: it may get more at any time.</summary>
     public Func<IReadOnlyList<IPAddress>> Machine { get; init; } = InsideAddresses.OfThisMachine;
+
+    /// <summary>Where this server reaches its own ports. Behind a cloud's NAT, that is not its public address.</summary>
+    public IPAddress ReachableAs(string address) =>
+        IPAddress.Parse(address) is var own && (IPAddress.IsLoopback(own) || Machine().Contains(own)) ? own : IPAddress.Loopback;
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Google.Protobuf;
 using NexaLoak.Orchestrator.Api;
 using NexaLoak.Orchestrator.Api.Pipeline;
 using NexaLoak.Orchestrator.Contracts;
@@ -28,7 +29,9 @@ internal sealed class VpnTemplateService(
     FleetUpdates updates,
     NodeDescription self,
     ImpactCheck impact,
-    RealityKeyService? keys = null
+    DraftReader drafts,
+    RealityKeyService? keys = null,
+    ISecretSealer? sealer = null
 )
 {
     private const int Tries = 5;
@@ -48,7 +51,7 @@ internal sealed class VpnTemplateService(
     {
         FleetData fleet = await updates.ReadAsync(cancellationToken);
         VpnDocument latest = fleet.LatestDocument;
-        if (latest.Text != fleet.Vpn.Text || fleet.VpnRollout.Rollback?.Inputs.Contains(VpnRevisions.ConfigInput) is true)
+        if (!latest.HasContentOf(fleet.Vpn) || fleet.VpnRollout.Rollback?.Inputs.Contains(VpnRevisions.ConfigInput) is true)
         {
             throw new OperatorException(
                 $"The last change of the VPN config has not become stable. To keep version {fleet.Vpn.Version}, "
@@ -56,9 +59,11 @@ internal sealed class VpnTemplateService(
             );
         }
 
-        string previous = fleet.VpnRollout.PreviousDocument?.Text
+        VpnDocument previous = fleet.VpnRollout.PreviousDocument
             ?? throw new OperatorException("The fleet has no earlier VPN config. Set one with 'nexaloak vpn set FILE'.");
-        return await SetAsync(new VpnTemplateRequest(previous) { Force = force }, author, latest.Version, cancellationToken);
+        VpnFile[] files = [.. previous.Inputs.Files.Select(file => new VpnFile(file.Name, file.Hash))];
+        var request = new VpnTemplateRequest(previous.Text) { Force = force, Files = files };
+        return await SetAsync(request, author, latest.Version, cancellationToken);
     }
 
     /// <summary>Sets a template, once this node's engine has accepted it.</summary>
@@ -74,18 +79,23 @@ internal sealed class VpnTemplateService(
         CancellationToken cancellationToken
     )
     {
-        string text = request.Content;
-        OperatorDocument document = OperatorException.Validate(() => OperatorDocument.ParseNew(text, "the VPN config"));
+        ConfigDraft draft = await drafts.ReadAsync(request, requests.Fleet, cancellationToken);
+        (string text, OperatorDocument document) = (draft.Stored.Text, draft.Parsed);
         bool usesFleetKey = document.Uses(Placeholders.Reality);
 
         // The test does not need the fleet's key, so a refused template or a dry run creates none.
-        document = usesFleetKey ? document.With(Placeholders.Reality, RealityKey.Generate().PrivateKey) : document;
+        document = usesFleetKey ? document.With([new(Placeholders.Reality, RealityKey.Generate().PrivateKey)]) : document;
         VpnTemplateUpdateResponse result =
             settings.Run is VpnRun.Elsewhere ? DescribeUntested(document) : await TestAsync(document, cancellationToken);
+        result = result with { Warning = JoinWarnings([result.Warning, .. draft.Warnings]), Notes = [.. draft.Notes] };
 
         // A voter that lags may not know the users yet.
         FleetData fleet = FleetRequests.IsDryRun || self.IsExit ? requests.Fleet : await updates.ReadAsync(cancellationToken);
-        AccessSetup next = impact.Latest(fleet) with { Template = text };
+        AccessSetup next = impact.Latest(fleet) with
+        {
+            Template = text,
+            Value = name => draft.Values.GetValueOrDefault(name) ?? configurator.Value(name),
+        };
         result = result with { SharedRules = PathReview.SharedRules(OfferedPaths.Of(next), next.Names) };
         if (fleet.LatestDocument.Text != text)
         {
@@ -100,7 +110,7 @@ internal sealed class VpnTemplateService(
         // The command is not simulated, so that an exit node, which accepts no commands, can test a template with its engine.
         if (FleetRequests.IsDryRun)
         {
-            bool differs = requests.Fleet.LatestDocument.Text != text;
+            bool differs = !requests.Fleet.LatestDocument.HasContentOf(draft.Stored);
             ulong number = differs ? requests.Fleet.LastDocumentVersion + 1 : requests.Fleet.LatestDocument.Version;
             return result with { Version = number, Changed = differs, RollingOut = differs && VpnRevisions.NeedRollout(requests.Fleet) };
         }
@@ -127,6 +137,11 @@ internal sealed class VpnTemplateService(
             await requests.WaitForAgreementAsync(Command.KindOneofCase.ReportStranger, cancellationToken);
         }
 
+        if (draft.HasInputs || UserRules.HasGroups(root))
+        {
+            await requests.WaitForAgreementAsync(Command.KindOneofCase.SetVpnRevision, cancellationToken);
+        }
+
         if (usesFleetKey)
         {
             // An exit node has no key service, and is referred to a voter here.
@@ -136,11 +151,15 @@ internal sealed class VpnTemplateService(
 
         await WaitForProbePageAsync(cancellationToken);
 
-        bool isCurrent = fleet.LatestDocument.Text == text;
-        ulong version = isCurrent ? fleet.LatestDocument.Version : await ProposeAsync(request, author, basedOn, cancellationToken);
+        bool isCurrent = fleet.LatestDocument.HasContentOf(draft.Stored);
+        ulong version = isCurrent
+            ? fleet.LatestDocument.Version
+            : await ProposeAsync(draft, request.Force, author, basedOn, cancellationToken);
         result = result with { UnreachedServers = UnreachedServers.In(fleet) };
         return result with { Version = version, Changed = !isCurrent, RollingOut = version > requests.Fleet.Vpn.Version };
     }
+
+    private static string? JoinWarnings(string?[] warnings) => string.Join(" Also, ", warnings.OfType<string>()).NullIfEmpty();
 
     private static bool NeedsThisVersion(JsonObject inbound) =>
         (FleetOptions.Find(inbound, "reserve") ?? FleetOptions.Find(inbound, "site")) is not null || HysteriaInbounds.IsForUsers(inbound);
@@ -163,7 +182,7 @@ internal sealed class VpnTemplateService(
             InboundPorts.WarnUnlessServed(root, settings.Port).NullIfEmpty(),
             site.RunsEdgeProxy && inbounds.Any(inbound => inbound.HasUsers) ? InboundLimits.BehindEdgeProxy : null,
         ];
-        string? warning = string.Join(" Also, ", cautions.OfType<string>()).NullIfEmpty();
+        string? warning = JoinWarnings(cautions);
         return new VpnTemplateUpdateResponse(Version: 0, Changed: false, engine, warning, RollingOut: false, inbounds, warnings);
     }
 
@@ -201,7 +220,13 @@ internal sealed class VpnTemplateService(
     }
 
     // This node may not know the newest version when it is asked. Once the fleet has refused, it does.
-    private async Task<ulong> ProposeAsync(VpnTemplateRequest request, string author, ulong? basedOn, CancellationToken cancellationToken)
+    private async Task<ulong> ProposeAsync(
+        ConfigDraft draft,
+        bool? force,
+        string author,
+        ulong? basedOn,
+        CancellationToken cancellationToken
+    )
     {
         for (int tries = 1; ; tries++)
         {
@@ -210,22 +235,42 @@ internal sealed class VpnTemplateService(
             {
                 var set = new SetVpnConfiguration
                 {
-                    Document = request.Content,
+                    Document = draft.Stored.Text,
                     Author = FleetRules.ToText(author),
                     Replaces = known,
                     Domain = self.Domain,
                 };
-                bool isForced = request.Force is true && CommandKinds.IsAgreed(requests.Fleet, Command.KindOneofCase.ForceVpnConfiguration);
-                await requests.SendAsync(
-                    isForced ? new Command { ForceVpnConfiguration = set } : new Command { SetVpnConfiguration = set },
-                    cancellationToken
-                );
+                bool isForced = force is true && CommandKinds.IsAgreed(requests.Fleet, Command.KindOneofCase.ForceVpnConfiguration);
+                await SendAsync(draft, set, isForced, cancellationToken);
                 return requests.Fleet.LatestDocument.Version;
             }
             catch (OperatorException) when (basedOn is null && tries < Tries && requests.Fleet.LatestDocument.Version != known)
             {
                 // A newer version was on its way here.
             }
+        }
+    }
+
+    private Task SendAsync(ConfigDraft draft, SetVpnConfiguration set, bool isForced, CancellationToken cancellationToken)
+    {
+        ConfigInputs inputs = draft.Stored.Inputs;
+        return draft.Values.Count > 0
+            ? sealer!.SendSealedAsync(inputs.Values, ValueBundle.Write(draft.Values), ToCommand, cancellationToken)
+            : requests.SendAsync(ToCommand(keyNumber: 0, ByteString.Empty), cancellationToken);
+
+        Command ToCommand(ulong keyNumber, ByteString values)
+        {
+            var revision = new SetVpnRevision
+            {
+                Config = set,
+                IsForced = isForced,
+                Inputs = inputs,
+                Sealed = values,
+                KeyNumber = keyNumber,
+            };
+            return draft.HasInputs ? new Command { SetVpnRevision = revision }
+                : isForced ? new Command { ForceVpnConfiguration = set }
+                : new Command { SetVpnConfiguration = set };
         }
     }
 }

@@ -33,6 +33,9 @@ internal sealed record WantedService(ulong Version, IReadOnlyList<string> Inside
     /// <summary>The engine versions on this server. A new one is a reason to retry a configuration that was refused.</summary>
     public string Stock { get; init; } = "";
 
+    /// <summary>Whether a geo file has yet to arrive.</summary>
+    public bool AwaitsFiles { get; init; }
+
     /// <summary>The fleet's users.</summary>
     public FleetUsers Users { get; init; } = FleetUsers.None;
 
@@ -59,5 +62,5 @@ internal sealed record WantedService(ulong Version, IReadOnlyList<string> Inside
 
     /// <summary>True when nothing differs.</summary>
     public bool IsSameAs(WantedService other) => Covers(other) && other.Covers(this) && ReferenceEquals(Users, other.Users)
-        && Stock == other.Stock && IsOnTrial == other.IsOnTrial;
+        && Stock == other.Stock && AwaitsFiles == other.AwaitsFiles && IsOnTrial == other.IsOnTrial;
 }

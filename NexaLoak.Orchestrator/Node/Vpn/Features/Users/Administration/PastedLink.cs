@@ -38,7 +38,8 @@ internal static class PastedLink
         return [password, password.Split(':')[^1]];
     }
 
-    private static string? FromBase64(string text) =>
+    /// <summary>Decodes either alphabet, with or without padding; <c>null</c> if the text is not Base64.</summary>
+    public static string? FromBase64(string text) =>
         text.TrimEnd('=').Replace('+', '-').Replace('/', '_') is var urlSafe && Base64Url.IsValid(urlSafe)
             ? Encoding.UTF8.GetString(Base64Url.DecodeFromChars(urlSafe))
             : null;

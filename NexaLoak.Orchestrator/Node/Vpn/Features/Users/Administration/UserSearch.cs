@@ -15,7 +15,7 @@ internal sealed class UserSearch
     private readonly HashSet<ulong> _owners;
     private readonly List<char> _buffer = [];
 
-    /// <param name="text">Part of a name or a note, a credential, or a link.</param>
+    /// <param name="text">Part of a name or a note, a credential, a link, or a line of the access log.</param>
     /// <param name="findOwners">Finds the users who have a credential or a subscription token.</param>
     public UserSearch(string text, Func<string, IEnumerable<FleetUser>> findOwners)
     {
@@ -28,6 +28,7 @@ internal sealed class UserSearch
                 .SelectMany(secret => Guid.TryParse(secret, out Guid id) ? [secret, id.ToString()] : (string[])[secret])
                 .SelectMany(findOwners)
                 .Select(user => user.Number),
+            .. text.Split(' ').Select(FleetUsers.NumberIn),
         ];
     }
 

@@ -35,7 +35,7 @@ internal sealed partial class DocumentRules(string source, string text, JsonLine
         int key = text.IndexOf("PRIVATE KEY-----", StringComparison.Ordinal);
         if (key >= 0)
         {
-            throw new OperatorException($"{source} line {text.AsSpan(0, key).Count('\n') + 1}: {KeyInDocument} Write \"keyFile\": \"${{folder}}/NAME\".");
+            throw new OperatorException($"{source} line {text.AsSpan(0, key).Count('\n') + 1}: {KeyInDocument}");
         }
 
         CheckObject(root, "$");
@@ -44,10 +44,7 @@ internal sealed partial class DocumentRules(string source, string text, JsonLine
     }
 
     private const string KeyInDocument =
-        "a private key does not belong in the VPN config, which every node stores. Put it in a file next to nexaloak.json on each server.";
-
-    private const string RealityKeyInDocument = "a private key does not belong in the VPN config. "
-        + "Import it with 'nexaloak vpn key import', and write \"${reality}\" here.";
+        "a private key must be the whole value of its setting, so that it can be sealed. Write only the key there, and none in a comment.";
 
     private static string Unknown(string name) => $"'${{{name}}}' is not known. {Placeholders.Rule}";
 
@@ -111,9 +108,9 @@ internal sealed partial class DocumentRules(string source, string text, JsonLine
                 continue;
             }
 
-            if (IsSecret(field, path) && !Texts(field.Value).All(value => value.Length == 0 || Placeholders.IsContentOfFile(value)))
+            if (PrivateValues.IsKey(field.Name, path) && !Texts(field.Value).All(HasNoKey))
             {
-                throw Error(at, isRealityKey ? RealityKeyInDocument : $"{KeyInDocument} Write \"${{file:NAME}}\" here.");
+                throw Error(at, KeyInDocument);
             }
 
             if (field.Name.Equals("users", StringComparison.OrdinalIgnoreCase)
@@ -150,14 +147,13 @@ internal sealed partial class DocumentRules(string source, string text, JsonLine
                 && (value.GetString() != $"${{{user}}}" || !Client().IsMatch(path)):
                 throw Error(
                     path,
-                    $"${{{user}}} stands for the fleet's users. Write it only as the whole id, password or auth of an inbound's client.");
+                    $"${{{user}}} stands for the fleet's users. Write it only as the whole id, password or auth of an inbound's client, "
+                        + "or as a \"user\" of a routing rule.");
         }
     }
 
-    // "key" is a private one only in a certificate, and "decryption" only when it is not "none".
-    private static bool IsSecret(JsonProperty field, string path) => PrivateValues.IsPrivateKey(field.Name)
-        || (field.Name.Equals("key", StringComparison.OrdinalIgnoreCase) && path.Contains(".certificates[", StringComparison.OrdinalIgnoreCase))
-        || (field.Name.Equals("decryption", StringComparison.OrdinalIgnoreCase) && !Texts(field.Value).Contains("none"));
+    private static bool HasNoKey(string value) =>
+        value is "" or "none" || Placeholders.IsContentOfFile(value) || Placeholders.IsSealed(Placeholders.Whole(value));
 
     private static IEnumerable<string> Texts(JsonElement value) => value.ValueKind switch
     {
@@ -166,7 +162,9 @@ internal sealed partial class DocumentRules(string source, string text, JsonLine
         _ => [],
     };
 
-    [GeneratedRegex(@"\A\$\.inbounds\[\d+\]\.settings\.(clients|users)\[\d+\]\.(id|password|auth)\z", RegexOptions.IgnoreCase)]
+    [GeneratedRegex(
+        @"\A\$\.(inbounds\[\d+\]\.settings\.(clients|users)\[\d+\]\.(id|password|auth)|routing\.rules\[\d+\]\.user(\[\d+\])?)\z",
+        RegexOptions.IgnoreCase)]
     private static partial Regex Client();
 
     private OperatorException Error(string path, string causeAndRemedy) => new($"{source} line {lines.Find(path)}, {path}: {causeAndRemedy}");

@@ -18,8 +18,19 @@ internal static partial class LocalResources
         return In(Parse(next)).FirstOrDefault(value => !known.Contains(Identify(value)))?.GetPath();
     }
 
+    /// <summary>The files that each server must have before it can run a config.</summary>
+    public static IEnumerable<string> RequiredFiles(JsonObject root) =>
+        In(root)
+            .Select(Identify)
+            .SelectMany(found =>
+                Certificate().IsMatch(found.Setting)
+                    ? [found.Value]
+                    : Placeholders.In(found.Value).Select(name => $"${{{name}}}").Where(Placeholders.IsContentOfFile)
+            )
+            .Distinct();
+
     private static JsonObject Parse(string text) =>
-        OperatorException.Validate(() => OperatorDocument.Parse(text, "the VPN config")).ToJson();
+        OperatorException.Validate(() => OperatorDocument.Parse(new SealedText(text).Text, "the VPN config")).ToJson();
 
     // Inbounds may be reordered.
     private static (string Setting, string Value) Identify(JsonNode value) => (Index().Replace(value.GetPath(), ""), value.ToString());

@@ -3,11 +3,12 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Fleet.Vpn;
+using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Documents;
 
 /// <summary>The operator's part of the services' configuration: a text, known to be JSON that <see cref="DocumentRules"/> lets pass.</summary>
-internal sealed class OperatorDocument
+internal sealed record OperatorDocument
 {
     /// <summary>What V2Ray and Xray take besides JSON, once <see cref="HashComments"/> are gone.</summary>
     public static readonly JsonDocumentOptions Syntax = new() { CommentHandling = JsonCommentHandling.Skip, AllowTrailingCommas = true };
@@ -21,6 +22,12 @@ internal sealed class OperatorDocument
     private readonly JsonElement _root;
 
     private OperatorDocument(JsonElement root) => _root = root;
+
+    /// <summary>What it needs besides its text.</summary>
+    public ConfigInputs Inputs { get; init; } = VpnDocument.None.Inputs;
+
+    /// <summary>The name of each placeholder in its values. Comments do not count.</summary>
+    public IEnumerable<string> PlaceholderNames => Placeholders.In(JsonObject.Create(_root, Keys)!.ToJsonString());
 
     /// <summary>Reads a text.</summary>
     /// <param name="text">The document.</param>
@@ -68,11 +75,19 @@ internal sealed class OperatorDocument
     }
 
     /// <summary>Whether a value has the placeholder. Comments do not count.</summary>
-    public bool Uses(string placeholder) => Placeholders.In(ToJson().ToJsonString()).Contains(placeholder);
+    public bool Uses(string placeholder) => PlaceholderNames.Contains(placeholder);
 
-    /// <summary>A copy in which one placeholder is filled in.</summary>
-    public OperatorDocument With(string placeholder, string value) =>
-        new(JsonElement.Parse(ToJson().ToJsonString().Replace($"${{{placeholder}}}", value, StringComparison.Ordinal)));
+    /// <summary>A copy in which some placeholders that are whole values are filled in.</summary>
+    public OperatorDocument With(IEnumerable<KeyValuePair<string, string>> values)
+    {
+        var json = new StringBuilder(ToJson().ToJsonString());
+        foreach ((string placeholder, string value) in values)
+        {
+            json.Replace($"${{{placeholder}}}", JsonEncodedText.Encode(value).Value);
+        }
+
+        return new OperatorDocument(JsonElement.Parse(json.ToString())) { Inputs = Inputs };
+    }
 
     private static string Explain(string text, JsonException error)
     {

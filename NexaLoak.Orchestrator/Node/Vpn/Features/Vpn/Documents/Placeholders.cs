@@ -15,6 +15,9 @@ internal static partial class Placeholders
     /// <summary>Where a node puts the content of one of its own files: <c>${file:NAME}</c>.</summary>
     public const string FilePrefix = "file:";
 
+    /// <summary>A private value that the fleet has taken out of the config: <c>${sealed:ID}</c>.</summary>
+    public const string SealedPrefix = "sealed:";
+
     /// <summary>Where a node names a file with the certificate and the key of the service's domain: <c>${tls}</c>.</summary>
     public const string Tls = "tls";
 
@@ -43,7 +46,7 @@ internal static partial class Placeholders
 
     /// <summary>Whether a name is one that <see cref="Rule"/> lists.</summary>
     public static bool IsKnown(string name) =>
-        name is "node" or "address" or Port or "folder" or Tls or Site or Domain or Reality
+        name is "node" or "address" or Port or "folder" or Tls or Site or Domain or Reality || IsSealed(name)
         || GroupIn(name) is not null || (name.StartsWith(FilePrefix, StringComparison.Ordinal) && IsFile(name));
 
     /// <summary>
@@ -54,8 +57,14 @@ internal static partial class Placeholders
         : name.StartsWith(UserPrefix, StringComparison.Ordinal) && FleetRules.IsName(name[UserPrefix.Length..]) ? name[UserPrefix.Length..]
         : null;
 
+    /// <summary>Whether a name has the <see cref="SealedPrefix"/>.</summary>
+    public static bool IsSealed(string name) => name.StartsWith(SealedPrefix, StringComparison.Ordinal);
+
+    /// <summary>The name of the placeholder that is the whole of a string; empty if there is none.</summary>
+    public static string Whole(string text) => In(text).FirstOrDefault(name => text == $"${{{name}}}") ?? "";
+
     /// <summary>True for a string that is the content of a file, and nothing else.</summary>
-    public static bool IsContentOfFile(string text) => Placeholder().Match(text) is { Success: true } match && match.Length == text.Length && IsFile(match.Groups[1].Value);
+    public static bool IsContentOfFile(string text) => IsFile(Whole(text));
 
     /// <summary>Puts values in the place of all placeholders below a node.</summary>
     /// <param name="node">An object or array.</param>

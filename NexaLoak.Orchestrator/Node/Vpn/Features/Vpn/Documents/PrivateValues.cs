@@ -15,20 +15,30 @@ internal static class PrivateValues
     private static readonly HashSet<string> Words =
         new(StringComparer.OrdinalIgnoreCase) { "key", "decryption", "password", "pass", "psk", "preSharedKey", "secret", "seed", "token", "auth" };
 
-    /// <summary>True for a key that always holds a private one.</summary>
-    public static bool IsPrivateKey(string name) => Keys.Contains(name);
+    /// <summary>Whether a field holds a private key.</summary>
+    /// <param name="name">Its name.</param>
+    /// <param name="path">The JSON path of its object.</param>
+    public static bool IsKey(string name, string path) => Keys.Contains(name)
+        || name.Equals("decryption", StringComparison.OrdinalIgnoreCase)
+        || (name.Equals("key", StringComparison.OrdinalIgnoreCase) && path.Contains(".certificates[", StringComparison.OrdinalIgnoreCase));
+
+    /// <summary>Whether a field holds a credential of an outbound, which no link needs.</summary>
+    public static bool IsOutboundCredential(string name, string path) =>
+        path.StartsWith("$.outbounds", StringComparison.OrdinalIgnoreCase)
+        && (Words.Contains(name) || name.Equals("id", StringComparison.OrdinalIgnoreCase));
 
     /// <summary>A configuration for people: without what it holds in secret, and without comments.</summary>
     /// <exception cref="JsonException">It is not JSON.</exception>
     public static string Strip(string configuration) =>
-        Strip(JsonElement.Parse(HashComments.Blank(configuration), OperatorDocument.Syntax), isSecret: false)?.ToJsonString(ReadableJson.Options) ?? "";
+        Strip(JsonElement.Parse(HashComments.Blank(configuration), OperatorDocument.Syntax), "$", isSecret: false)
+            ?.ToJsonString(ReadableJson.Options) ?? "";
 
     /// <summary>Takes out of a message what a configuration holds in secret.</summary>
     public static string Hide(string message, string configuration)
     {
         try
         {
-            return Find(JsonElement.Parse(configuration), isSecret: false)
+            return Find(JsonElement.Parse(configuration), "$", isSecret: false)
                 .Where(value => value.Length >= ShortestSecret)
                 .OrderByDescending(value => value.Length)
                 .Aggregate(message, (text, value) => text.Replace(value, Hidden, StringComparison.Ordinal));
@@ -39,9 +49,9 @@ internal static class PrivateValues
         }
     }
 
-    private static bool IsSecret(string name) => Keys.Contains(name) || Words.Contains(name);
+    private static bool IsSecret(string name, string path) => Keys.Contains(name) || Words.Contains(name) || IsOutboundCredential(name, path);
 
-    private static JsonNode? Strip(JsonElement value, bool isSecret)
+    private static JsonNode? Strip(JsonElement value, string path, bool isSecret)
     {
         switch (value.ValueKind)
         {
@@ -49,12 +59,12 @@ internal static class PrivateValues
                 var fields = new JsonObject();
                 foreach (JsonProperty field in value.EnumerateObject())
                 {
-                    fields[field.Name] = Strip(field.Value, IsSecret(field.Name));
+                    fields[field.Name] = Strip(field.Value, $"{path}.{field.Name}", IsSecret(field.Name, path));
                 }
 
                 return fields;
             case JsonValueKind.Array:
-                return new JsonArray([.. value.EnumerateArray().Select(item => Strip(item, isSecret))]);
+                return new JsonArray([.. value.EnumerateArray().Select(item => Strip(item, path, isSecret))]);
             case JsonValueKind.String when isSecret && value.GetString() is not ("" or "none"):
                 return Hidden;
             default:
@@ -62,10 +72,11 @@ internal static class PrivateValues
         }
     }
 
-    private static IEnumerable<string> Find(JsonElement value, bool isSecret) => value.ValueKind switch
+    private static IEnumerable<string> Find(JsonElement value, string path, bool isSecret) => value.ValueKind switch
     {
-        JsonValueKind.Object => value.EnumerateObject().SelectMany(field => Find(field.Value, IsSecret(field.Name))),
-        JsonValueKind.Array => value.EnumerateArray().SelectMany(item => Find(item, isSecret)),
+        JsonValueKind.Object =>
+            value.EnumerateObject().SelectMany(field => Find(field.Value, $"{path}.{field.Name}", IsSecret(field.Name, path))),
+        JsonValueKind.Array => value.EnumerateArray().SelectMany(item => Find(item, path, isSecret)),
         JsonValueKind.String when isSecret => value.GetString()!.Split('\n', StringSplitOptions.TrimEntries),
         _ => [],
     };

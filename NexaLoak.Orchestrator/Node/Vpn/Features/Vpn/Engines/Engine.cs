@@ -13,6 +13,19 @@ internal sealed record Engine(string Program, EngineKind Kind, Version Version)
     /// <summary>Where it was installed, when that is somewhere else; else empty.</summary>
     public string Home { get; init; } = "";
 
+    /// <summary>The directory with all of its geo files, if the VPN config carries any; else empty.</summary>
+    public string Assets { get; init; } = "";
+
+    /// <summary>The variable that names the directory of its geo files.</summary>
+    public string AssetVariable => $"{Kind.ToString().ToUpperInvariant()}_LOCATION_ASSET";
+
+    /// <summary>Where it looks for geo files by itself, in that order.</summary>
+    public IEnumerable<string> AssetFolders =>
+    [
+        Environment.GetEnvironmentVariable(AssetVariable) ?? (Home.Length > 0 ? Home : Path.GetDirectoryName(Program)!),
+        .. ((string[])["/usr/local/share", "/usr/share", "/opt/share"]).Select(share => $"{share}/{Kind.ToString().ToLowerInvariant()}"),
+    ];
+
     /// <summary>For people: "V2Ray 4.34.0".</summary>
     public string Name => $"{Kind} {Version}";
 
@@ -33,10 +46,13 @@ internal sealed record Engine(string Program, EngineKind Kind, Version Version)
         : HasCommands ? [Program, "test", "-c", file]
         : [Program, "-test", "-config", file]);
 
-    private IReadOnlyList<string> WithHome(IReadOnlyList<string> command) => Home.Length == 0 ? command :
+    private IReadOnlyList<string> WithHome(IReadOnlyList<string> command) => Home.Length + Assets.Length == 0 ? command :
     [
         "/usr/bin/env",
-        .. Companions.Where(one => Environment.GetEnvironmentVariable(one.Variable) is null && File.Exists(Path.Combine(Home, one.File))).Select(one => $"{one.Variable}={Home}"),
+        .. Companions.Where(_ => Home.Length > 0)
+            .Where(one => Environment.GetEnvironmentVariable(one.Variable) is null && File.Exists(Path.Combine(Home, one.File)))
+            .Select(one => $"{one.Variable}={Home}"),
+        .. Assets.Length > 0 ? [$"{AssetVariable}={Assets}"] : (string[])[],
         .. command,
     ];
 }

@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.IO.Compression;
 using System.Runtime.InteropServices;
 using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Engines;
 
@@ -11,9 +12,6 @@ internal static class EngineArchive
     private const long MaxUnpackedBytes = 512 << 20;
     private const int MachineOffset = 18;
     private const string Remedy = "Use the xray or v2ray program, or the zip of a release, for Linux on amd64 or arm64.";
-
-    // V2Ray 4 reads its config through v2ctl. Only these names are ever written, whatever else a zip holds.
-    private static readonly string[] Companions = ["v2ctl", "geoip.dat", "geosite.dat", "geoip-only-cn-private.dat"];
 
     /// <summary>This machine's Debian architecture.</summary>
     public static string OwnArchitecture { get; } =
@@ -41,7 +39,7 @@ internal static class EngineArchive
             ZipArchiveEntry main = zip.GetEntry("xray")
                 ?? zip.GetEntry("v2ray")
                 ?? throw OperatorException.Invalid($"The zip has no file xray or v2ray at its top level. {Remedy}");
-            ZipArchiveEntry[] entries = [main, .. Companions.Select(zip.GetEntry).OfType<ZipArchiveEntry>()];
+            ZipArchiveEntry[] entries = [main, .. zip.Entries.Where(IsCompanion).DistinctBy(entry => entry.FullName)];
             if (entries.Sum(entry => Math.Min(entry.Length, MaxUnpackedBytes + 1)) > MaxUnpackedBytes)
             {
                 throw OperatorException.Invalid($"The zip unpacks to more than {MaxUnpackedBytes >> 20} MiB. {Remedy}");
@@ -75,6 +73,9 @@ internal static class EngineArchive
             _ => throw OperatorException.Invalid($"The file is not a program that the servers can run. {Remedy}"),
         };
     }
+
+    // V2Ray 4 reads its config through v2ctl. No such name leads out of the directory.
+    private static bool IsCompanion(ZipArchiveEntry entry) => entry.FullName == "v2ctl" || RevisionInputs.IsFileName(entry.FullName);
 
     private static byte[] Head(string file)
     {

@@ -1,3 +1,6 @@
+using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Geo;
+using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Processes;
@@ -7,8 +10,8 @@ using Raft.Core.Node;
 namespace NexaLoak.Orchestrator.Features.Vpn.Engines;
 
 /// <summary>
-/// Gets the stable and the requested engine version for this server, and reports what it has. A voter also keeps every file of the fleet,
-/// for the others.
+/// Gets the stable and the requested engine version and the geo files for this server, and reports its engines. A voter also keeps every
+/// file of the fleet, for the others.
 /// </summary>
 internal sealed partial class EngineDownloader(
     VpnSettings settings,
@@ -21,7 +24,8 @@ internal sealed partial class EngineDownloader(
     FleetState state,
     FleetProposer proposer,
     TimeProvider time,
-    ILogger<EngineDownloader> logger
+    ILogger<EngineDownloader> logger,
+    IServiceHost? host = null
 ) : Controller(time, logger)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
@@ -29,7 +33,8 @@ internal sealed partial class EngineDownloader(
 
     private readonly UnpackedEngines _unpacked = new(site.EngineFolder);
     private readonly HashSet<string> _verified = [];
-    private readonly Dictionary<EngineBuild, (string Error, long At, bool HadFile)> _failures = [];
+    private readonly Dictionary<string, (string Error, long At, bool HadFile)> _failures = [];
+    private (DateTime Written, string[] Hashes) _inUse = (default, []);
 
     /// <inheritdoc/>
     protected override Trigger Trigger =>
@@ -45,7 +50,8 @@ internal sealed partial class EngineDownloader(
         }
 
         FleetEngine engine = fleet.Engine;
-        string[] hashes = [.. engine.Builds.Select(build => build.Hash)];
+        GeoFile[] geoFiles = [.. fleet.KeptDocuments.SelectMany(document => document.Inputs.Files)];
+        string[] hashes = [.. engine.Builds.Select(build => build.Hash), .. geoFiles.Select(file => file.Hash), .. GeoFilesInUse()];
         files.KeepOnly(hashes, TimeProvider.System.GetUtcNow());
         _unpacked.KeepOnly([.. engine.Builds.Select(build => build.Name), shelf.Last()]);
         if (settings.Run is not VpnRun.Elsewhere)
@@ -53,12 +59,28 @@ internal sealed partial class EngineDownloader(
             await InstallAsync(engine, cancellationToken);
         }
 
-        foreach (
-            EngineBuild build in engine.Builds.Where(build => !site.IsExit && !(_verified.Contains(build.Hash) && files.Has(build.Hash)))
-        )
+        foreach (GeoFile file in geoFiles.Where(file => !IsHere(file.Hash)))
+        {
+            await TryAsync(file.Hash, file.Name, () => DownloadAsync(file.Hash, file.Size, cancellationToken));
+        }
+
+        foreach (EngineBuild build in engine.Builds.Where(build => !site.IsExit && !IsHere(build.Hash)))
         {
             await TryAsync(build, () => DownloadAsync(build, cancellationToken));
         }
+    }
+
+    private bool IsHere(string hash) => _verified.Contains(hash) && files.Has(hash);
+
+    // A server that has refused the fleet's config still needs the files of its own.
+    private string[] GeoFilesInUse()
+    {
+        if (host is not null && File.Exists(host.File) && File.GetLastWriteTimeUtc(host.File) is var written && written != _inUse.Written)
+        {
+            _inUse = (written, [.. GeoFolder.MarkedIn(UserLists.ReadFile(host.File)).Values]);
+        }
+
+        return _inUse.Hashes;
     }
 
     private async Task InstallAsync(FleetEngine engine, CancellationToken cancellationToken)
@@ -110,8 +132,7 @@ internal sealed partial class EngineDownloader(
     {
         try
         {
-            await files.ProvideAsync(build, source, cancellationToken);
-            _verified.Add(build.Hash);
+            await DownloadAsync(build.Hash, build.Size, cancellationToken);
         }
         catch (OperatorException error)
         {
@@ -120,13 +141,22 @@ internal sealed partial class EngineDownloader(
         }
     }
 
-    private async Task<string?> TryAsync(EngineBuild build, Func<Task> work)
+    private async Task DownloadAsync(string hash, long size, CancellationToken cancellationToken)
+    {
+        await files.ProvideAsync(hash, size, source, cancellationToken);
+        _verified.Add(hash);
+    }
+
+    private Task<string?> TryAsync(EngineBuild build, Func<Task> work) =>
+        TryAsync(build.Hash, $"{build.Name} for {build.Architecture}", work);
+
+    private async Task<string?> TryAsync(string hash, string title, Func<Task> work)
     {
         // An operator who supplies the missing file need not wait for the next attempt.
         if (
-            _failures.TryGetValue(build, out (string Error, long At, bool HadFile) last)
+            _failures.TryGetValue(hash, out (string Error, long At, bool HadFile) last)
             && Time.GetElapsedTime(last.At) < RetryDelay
-            && last.HadFile == files.Has(build.Hash)
+            && last.HadFile == files.Has(hash)
         )
         {
             return last.Error;
@@ -135,17 +165,17 @@ internal sealed partial class EngineDownloader(
         try
         {
             await work();
-            _failures.Remove(build);
+            _failures.Remove(hash);
             return null;
         }
         catch (Exception error) when (error is OperatorException or IOException or UnauthorizedAccessException)
         {
             if (error.Message != last.Error)
             {
-                LogFailed(build.Name, build.Architecture, error.Message);
+                LogFailed(title, error.Message);
             }
 
-            _failures[build] = (error.Message, Time.GetTimestamp(), files.Has(build.Hash));
+            _failures[hash] = (error.Message, Time.GetTimestamp(), files.Has(hash));
             return error.Message;
         }
     }
@@ -153,6 +183,6 @@ internal sealed partial class EngineDownloader(
     [LoggerMessage(LogLevel.Information, "Received and verified {Engine}.")]
     private partial void LogInstalled(string engine);
 
-    [LoggerMessage(LogLevel.Warning, "Failed to get {Engine} for {Architecture}: {Reason}")]
-    private partial void LogFailed(string engine, string architecture, string reason);
+    [LoggerMessage(LogLevel.Warning, "Failed to get {File}: {Reason}")]
+    private partial void LogFailed(string file, string reason);
 }

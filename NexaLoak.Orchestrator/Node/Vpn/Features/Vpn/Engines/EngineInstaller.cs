@@ -32,7 +32,8 @@ internal sealed class EngineInstaller(
             async scratch =>
             {
                 string file = Path.Combine(scratch, "upload");
-                return [await InspectAsync(file, await StoreAsync(content, file, cancellationToken), declared, cancellationToken)];
+                string hash = await EngineFiles.WriteAsync(content, file, cancellationToken);
+                return [await InspectAsync(file, hash, declared, cancellationToken)];
             },
             request.Force,
             cancellationToken
@@ -64,29 +65,6 @@ internal sealed class EngineInstaller(
             : throw OperatorException.Invalid($"'{FleetRules.ToText(version)}' is not a version. Write three numbers, such as 26.7.28.");
     }
 
-    private static async Task<string> StoreAsync(Stream content, string file, CancellationToken cancellationToken)
-    {
-        await using (FileStream target = PrivateFile.Open(file, FileMode.CreateNew))
-        {
-            byte[] buffer = new byte[64 << 10];
-            for (int read; (read = await content.ReadAsync(buffer, cancellationToken)) > 0; )
-            {
-                if (target.Position + read > EngineBuild.MaxBytes)
-                {
-                    throw OperatorException.Invalid(
-                        $"The file has more than {EngineBuild.MaxBytes >> 20} MiB. Check that it is an engine."
-                    );
-                }
-
-                await target.WriteAsync(buffer.AsMemory(0, read), cancellationToken);
-            }
-
-            DiskSync.SyncFile(target);
-        }
-
-        return await EngineFiles.HashAsync(file, cancellationToken);
-    }
-
     private async Task<List<Received>> DownloadAsync(
         EngineRelease release,
         EngineKind kind,
@@ -108,7 +86,7 @@ internal sealed class EngineInstaller(
             await release.DownloadAsync(
                 name.Split(' ')[1],
                 architecture,
-                async content => hash = await StoreAsync(content, file, timeout.Token),
+                async content => hash = await EngineFiles.WriteAsync(content, file, timeout.Token),
                 timeout.Token
             );
             received.Add(await InspectAsync(file, hash, name, cancellationToken));

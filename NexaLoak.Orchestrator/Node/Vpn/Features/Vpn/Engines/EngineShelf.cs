@@ -1,5 +1,6 @@
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Vpn.Geo;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Processes;
@@ -105,7 +106,7 @@ internal sealed class EngineShelf(VpnSettings settings, VpnSite site, ChildLaunc
             Keep(engine);
         }
 
-        return _running = engine;
+        return new GeoFolder(site).Attach(_running = engine, configuration);
     }
 
     /// <summary>The service runs by this engine since before the node started.</summary>

@@ -23,8 +23,7 @@ internal static class PresetReserves
         [{
           "tag": "reserve", "port": 0, "protocol": "vless", "nexaloak": { "reserve": true },
           "settings": { "clients": [{ "id": "${user}", "flow": "xtls-rprx-vision" }], "decryption": "none" },
-          "streamSettings": { "network": "raw", "security": "reality" },
-          "sniffing": { "enabled": true }
+          "streamSettings": { "network": "raw", "security": "reality" }
         }, {
           "tag": "hysteria2", "port": 0, "protocol": "hysteria", "nexaloak": { "reserve": true },
           "settings": { "version": 2, "clients": [{ "auth": "${user}" }] },
@@ -32,10 +31,12 @@ internal static class PresetReserves
             "network": "hysteria", "hysteriaSettings": { "version": 2 }, "security": "tls",
             "tlsSettings": { "alpn": ["h3"], "certificates": [{ "certificateFile": "${tls}", "keyFile": "${tls}" }] },
             "finalmask": { "udp": [{ "type": "salamander", "settings": {} }] }
-          },
-          "sniffing": { "enabled": true }
+          }
         }]
         """;
+
+    /// <summary>Their port in a fleet with this VPN port.</summary>
+    public static int PortBeside(int vpnPort) => vpnPort == Port ? OtherPort : Port;
 
     /// <summary>Appends them to the preset's inbounds, of which the first has REALITY.</summary>
     public static void AddTo(JsonArray inbounds, RealityOptions options, int vpnPort)
@@ -50,7 +51,7 @@ internal static class PresetReserves
         );
         foreach (JsonNode reserve in reserves)
         {
-            reserve["port"] = vpnPort == Port ? OtherPort : Port;
+            reserve["port"] = PortBeside(vpnPort);
             inbounds.Add(reserve);
         }
 

@@ -12,7 +12,6 @@ internal static class PresetTemplates
     private const string OwnOptions = "nexaloak";
     private const int HttpsPort = 443;
 
-    // Sniffing only tells the rules the protocol. Without destOverride it never changes a destination.
     private const string TlsInbounds = """
         [{
           "tag": "users", "port": "${port}", "protocol": "vless",
@@ -20,8 +19,7 @@ internal static class PresetTemplates
           "streamSettings": {
             "network": "tcp", "security": "tls",
             "tlsSettings": { "alpn": ["h2", "http/1.1"], "certificates": [{ "certificateFile": "${tls}", "keyFile": "${tls}" }] }
-          },
-          "sniffing": { "enabled": true }
+          }
         }]
         """;
 
@@ -33,13 +31,11 @@ internal static class PresetTemplates
             "clients": [{ "id": "${user}", "flow": "xtls-rprx-vision" }], "decryption": "none",
             "fallbacks": [{ "dest": "@xhttp-${node}-${port}", "xver": 1 }]
           },
-          "streamSettings": { "network": "raw", "security": "reality" },
-          "sniffing": { "enabled": true }
+          "streamSettings": { "network": "raw", "security": "reality" }
         }, {
           "tag": "xhttp", "listen": "@xhttp-${node}-${port}", "protocol": "vless",
           "settings": { "clients": [{ "id": "${user}" }], "decryption": "none" },
-          "streamSettings": { "network": "xhttp", "sockopt": { "acceptProxyProtocol": true } },
-          "sniffing": { "enabled": true }
+          "streamSettings": { "network": "xhttp", "sockopt": { "acceptProxyProtocol": true } }
         }]
         """;
 
@@ -53,8 +49,7 @@ internal static class PresetTemplates
           "streamSettings": {
             "network": "raw", "security": "tls", "sockopt": { "acceptProxyProtocol": true },
             "tlsSettings": { "alpn": ["h2", "http/1.1"], "certificates": [{ "certificateFile": "${tls}", "keyFile": "${tls}" }] }
-          },
-          "sniffing": { "enabled": true }
+          }
         }
         """;
 
@@ -119,6 +114,11 @@ internal static class PresetTemplates
     {
         JsonObject root = JsonNode.Parse(Egress)!.AsObject();
         root.Insert(0, "inbounds", inbounds);
+        foreach (JsonNode? inbound in inbounds.AsArray())
+        {
+            inbound!["sniffing"] = Sniffing.ForRouting();
+        }
+
         if (current[OwnOptions] is { } options)
         {
             root[OwnOptions] = options.DeepClone();

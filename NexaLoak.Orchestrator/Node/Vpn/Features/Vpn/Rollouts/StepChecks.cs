@@ -31,10 +31,8 @@ internal sealed class StepChecks(
     /// <summary>Runs all checks once.</summary>
     public async Task<CheckResults> RunAsync(CancellationToken cancellationToken)
     {
-        // A server behind a cloud's NAT may not reach its own public address.
         FleetData fleet = state.View.Fleet;
-        var address = IPAddress.Parse(configurator.AddressIn(fleet));
-        address = IPAddress.IsLoopback(address) || site.Machine().Contains(address) ? address : IPAddress.Loopback;
+        IPAddress address = site.ReachableAs(configurator.AddressIn(fleet));
         string port = await CheckPortAsync(new IPEndPoint(address, settings.Port), cancellationToken);
         Task<IReadOnlyList<EndToEndResult>> held = CheckHeldAsync(fleet, address, cancellationToken);
         IReadOnlyList<EndToEndResult> own = endToEnd is null ? [] : await endToEnd.RunAsync(cancellationToken);

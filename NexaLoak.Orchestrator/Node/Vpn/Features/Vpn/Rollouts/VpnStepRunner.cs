@@ -1,6 +1,8 @@
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Features.Vpn.Geo;
 using NexaLoak.Orchestrator.Features.Vpn.Running;
 using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Protos;
 using Raft.Core.Node;
@@ -48,7 +50,7 @@ internal sealed class VpnStepRunner(
         VpnRollout rollout = state.View.Fleet.VpnRollout;
         switch (raft.Status.IsReady ? rollout.Steps.GetValueOrDefault(site.Node)?.Phase : null)
         {
-            case VpnStepPhase.Selected:
+            case VpnStepPhase.Selected when new GeoFolder(site).HasFilesOf(rollout.Document ?? VpnDocument.None):
                 await UpdateAsync(rollout, cancellationToken);
                 break;
             case VpnStepPhase.Testing:

@@ -68,7 +68,7 @@ internal sealed class ChildHost(
         if (_process is { } process)
         {
             _process = null;
-            await meter.EndAsync(process);
+            await meter.EndAsync(process, sessions.EndAll);
         }
     }
 }

@@ -122,7 +122,7 @@ internal sealed class DataPlaneHost(
     /// <inheritdoc/>
     public async Task StopAsync(CancellationToken cancellationToken)
     {
-        await meter.EndAsync(new Stopper(dataPlane));
+        await meter.EndAsync(new Stopper(dataPlane), sessions.EndAll);
         Forget();
     }
 

@@ -46,9 +46,14 @@ internal sealed class DataPlaneProgram : IAsyncDisposable
     public DataPlaneReply ListConnections()
     {
         var reply = new DataPlaneReply();
-        foreach ((string label, IPEndPoint client) in _connections.Find(_ => true))
+        foreach (UserConnection connection in _connections.Find(_ => true))
         {
-            if (!reply.Connections.TryAdd(client.ToString(), label))
+            (string label, IPEndPoint client) = connection;
+            if (reply.Connections.TryAdd(client.ToString(), label))
+            {
+                reply.Inbounds[client.ToString()] = connection.Inbound;
+            }
+            else
             {
                 reply.FurtherConnections.Add(new DataPlaneConnection { Client = client.ToString(), Label = label });
             }
@@ -63,6 +68,11 @@ internal sealed class DataPlaneProgram : IAsyncDisposable
     /// <summary>Ends the connections that a request names.</summary>
     public DataPlaneReply EndConnections(DataPlaneRequest request)
     {
+        if (request.EndsAll)
+        {
+            return new DataPlaneReply { EndedConnections = _connections.DisconnectAll() };
+        }
+
         if (request.Refused is { } refused)
         {
             _connections.Refuse(refused.Devices.Select(one => (one.User, one.Device)).ToHashSet());
