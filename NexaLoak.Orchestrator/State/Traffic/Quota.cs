@@ -45,18 +45,20 @@ internal static class Quota
 
     /// <summary>
     /// Whether a server should report traffic at once: it is a quarter or more of what a user has left. Up to four servers then hold back
-    /// less than the rest of a quota together.
+    /// less than the rest of a quota together. Traffic is also urgent just before a scheduled reset, so that it counts in its own period.
     /// </summary>
     public static bool IsUrgent(FleetData fleet, TrafficPart uncounted, long nowUnixMs)
     {
         const int Servers = 4;
+        const long ResetLeadMs = 10_000;
         ulong number = 0;
         foreach ((ulong step, ulong moreUp, ulong moreDown) in uncounted.Users.Zip(uncounted.UsersUp, uncounted.UsersDown))
         {
             if (fleet.Users.ByNumber.GetValueOrDefault(number += step) is { QuotaBytes: > 0 } user)
             {
                 (ulong up, ulong down) = Used(user, fleet.Traffic, nowUnixMs);
-                if (up + down + (Servers * (moreUp + moreDown)) >= user.QuotaBytes)
+                if (NextReset(user, nowUnixMs) - nowUnixMs is > 0 and <= ResetLeadMs
+                    || up + down + (Servers * (moreUp + moreDown)) >= user.QuotaBytes)
                 {
                     return true;
                 }

@@ -1,6 +1,7 @@
 using NexaLoak.Orchestrator.Fleet.Membership.Nodes;
 using NexaLoak.Orchestrator.Fleet.Membership.Versions;
 using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Traffic;
@@ -80,7 +81,7 @@ internal static class TrafficCommands
                     }
 
                     users[number] = isGuarded
-                        ? Count(counted, user, hour, passed, nowUnixMs)
+                        ? Count(counted, user, hour, passed, part.IsBeforeReset && RevisionInputs.IsEnabled(fleet), nowUnixMs)
                         : CountUnguarded(counted, user, hour, passed, nowUnixMs);
                     named[number] = activates && (passed.Up > 0 || passed.Down > 0) ? user.Activated(nowUnixMs) : user;
                 }
@@ -108,7 +109,7 @@ internal static class TrafficCommands
             isGuarded ? history.Record(hour, count, now, ServerTraffic.Hours) : history.Add(hour, count, ServerTraffic.Hours);
     }
 
-    private static UserTraffic Count(UserTraffic before, FleetUser user, long hour, UsageShare passed, long nowUnixMs)
+    private static UserTraffic Count(UserTraffic before, FleetUser user, long hour, UsageShare passed, bool isBeforeReset, long nowUnixMs)
     {
         long today = nowUnixMs / TimeSpan.MillisecondsPerDay;
         UserTraffic counted = before with
@@ -119,7 +120,7 @@ internal static class TrafficCommands
         // Traffic from before a reset does not count. A reset in the future comes from a wrong clock, and must not stop the counting.
         long endUnixMs = Math.Min(nowUnixMs, ((hour + 1) * TimeSpan.MillisecondsPerHour) - 1);
         long period = Quota.PeriodAt(user, endUnixMs);
-        return endUnixMs < user.CountedFromUnixMs && user.CountedFromUnixMs <= nowUnixMs
+        return isBeforeReset || (endUnixMs < user.CountedFromUnixMs && user.CountedFromUnixMs <= nowUnixMs)
             ? counted
             : counted.Add(period, isPresent: period == Quota.PeriodAt(user, nowUnixMs), passed);
     }

@@ -52,6 +52,7 @@ internal static class ExemptControllers
             .. Because(
                 "It reads counters of the engine or the kernel. UserModel and ServerAgents report traffic and load.",
                 typeof(TrafficReporter),
+                typeof(ResetWatch),
                 typeof(DeviceWatch),
                 typeof(PathUseReporter),
                 typeof(LoadReporter),

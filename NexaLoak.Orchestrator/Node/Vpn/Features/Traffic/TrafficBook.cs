@@ -12,7 +12,7 @@ internal sealed class TrafficBook
 {
     private readonly Lock _gate = new();
     private readonly Action<byte[]> _save;
-    private readonly SortedDictionary<uint, TrafficHour> _open = [];
+    private readonly SortedDictionary<(uint Hour, bool IsBeforeReset), TrafficHour> _open = [];
     private ulong _epoch;
     private ulong _number;
     private ReportTraffic? _sent;
@@ -31,7 +31,7 @@ internal sealed class TrafficBook
         (_epoch, _number, _sent) = (record.Epoch == 0 ? epoch : record.Epoch, record.Number, record.Sent);
         foreach (TrafficPart part in record.Open)
         {
-            HourOf(part.Hour).Add(part);
+            HourOf((part.Hour, part.IsBeforeReset)).Add(part);
         }
     }
 
@@ -48,13 +48,29 @@ internal sealed class TrafficBook
         lock (_gate)
         {
             _isRest = false;
-            TrafficHour open = HourOf(hour);
+            TrafficHour open = HourOf((hour, false));
             foreach ((ulong user, ulong up, ulong down) in passed)
             {
                 open.Add(user, up, down);
             }
 
             Save();
+        }
+    }
+
+    /// <summary>The usage of these users was reset, so what has passed until now must not count against their quotas.</summary>
+    public void Reset(IReadOnlyCollection<ulong> users)
+    {
+        lock (_gate)
+        {
+            foreach (((uint hour, _), TrafficHour open) in _open.Where(slot => !slot.Key.IsBeforeReset).ToArray())
+            {
+                if (open.Split(users) is { IsEmpty: false } earlier)
+                {
+                    HourOf((hour, true)).Add(earlier.ToPart(default, int.MaxValue));
+                    Save();
+                }
+            }
         }
     }
 
@@ -71,7 +87,7 @@ internal sealed class TrafficBook
                 sum.Add(part);
             }
 
-            return sum.ToPart(hour: 0, int.MaxValue);
+            return sum.ToPart(default, int.MaxValue);
         }
     }
 
@@ -103,7 +119,7 @@ internal sealed class TrafficBook
             if (_sent is null && _open.Count > 0)
             {
                 _sent = Renumber(new ReportTraffic { Continues = _isRest, Parts = { Take() } });
-                _isRest = _open.Count == 1 && _open.ContainsKey(_sent.Parts[^1].Hour);
+                _isRest = _open.Count == 1 && _open.ContainsKey((_sent.Parts[^1].Hour, false));
                 Save();
             }
 
@@ -123,7 +139,7 @@ internal sealed class TrafficBook
         int room = TrafficCommands.MostUsers;
         for (int parts = 0; parts < TrafficCommands.MostParts && room > 0 && _open.Count > 0; parts++)
         {
-            (uint hour, TrafficHour open) = _open.First();
+            ((uint, bool) hour, TrafficHour open) = _open.First();
             yield return open.Take(hour, ref room);
             if (open.IsEmpty)
             {
@@ -132,7 +148,8 @@ internal sealed class TrafficBook
         }
     }
 
-    private TrafficHour HourOf(uint hour) => _open.TryGetValue(hour, out TrafficHour? open) ? open : _open[hour] = new TrafficHour();
+    private TrafficHour HourOf((uint, bool) hour) =>
+        _open.TryGetValue(hour, out TrafficHour? open) ? open : _open[hour] = new TrafficHour();
 
     private void Save()
     {

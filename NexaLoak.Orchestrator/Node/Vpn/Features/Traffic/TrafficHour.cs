@@ -36,10 +36,25 @@ internal sealed class TrafficHour
         }
     }
 
-    /// <summary>Takes out as many users as there is room for, and the sums with the first of them.</summary>
-    public TrafficPart Take(uint hour, ref int room)
+    /// <summary>Takes out some users. The sums stay here.</summary>
+    public TrafficHour Split(IEnumerable<ulong> users)
     {
-        TrafficPart part = ToPart(hour, room);
+        var taken = new TrafficHour();
+        foreach (ulong user in users)
+        {
+            if (_users.Remove(user, out (ulong Up, ulong Down) passed))
+            {
+                taken._users[user] = passed;
+            }
+        }
+
+        return taken;
+    }
+
+    /// <summary>Takes out as many users as there is room for, and the sums with the first of them.</summary>
+    public TrafficPart Take((uint Hour, bool IsBeforeReset) slot, ref int room)
+    {
+        TrafficPart part = ToPart(slot, room);
         (_up, _down) = (0, 0);
         ulong user = 0;
         foreach (ulong step in part.Users)
@@ -52,9 +67,9 @@ internal sealed class TrafficHour
     }
 
     /// <summary>The sums, and the users with the lowest numbers.</summary>
-    public TrafficPart ToPart(uint hour, int maxUsers)
+    public TrafficPart ToPart((uint Hour, bool IsBeforeReset) slot, int maxUsers)
     {
-        var part = new TrafficPart { Hour = hour, Up = _up, Down = _down };
+        var part = new TrafficPart { Hour = slot.Hour, IsBeforeReset = slot.IsBeforeReset, Up = _up, Down = _down };
         ulong[] users = [.. _users.Keys];
         Array.Sort(users);
         ulong last = 0;

@@ -12,6 +12,7 @@ internal static class TrafficServices
         .AddSingleton(all => Open(
             all.GetRequiredService<VpnSite>().TrafficFile, all.GetRequiredService<AuxiliaryFiles>(), all.GetRequiredService<TimeProvider>()))
         .AddSingleton<TrafficMeter>()
+        .AddController<ResetWatch>()
         .AddController<TrafficReporter>();
 
     private static TrafficBook Open(string file, AuxiliaryFiles files, TimeProvider time)
