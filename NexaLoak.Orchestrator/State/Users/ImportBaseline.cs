@@ -8,8 +8,11 @@ namespace NexaLoak.Orchestrator.Fleet.Users;
 /// <param name="Settings">A hash of each setting.</param>
 internal readonly record struct ImportBaseline(ulong User, ImmutableArray<uint> Settings)
 {
+    /// <summary>The keys of the user's links in <see cref="FleetData.PanelLinks"/>.</summary>
+    public ImmutableArray<uint> Links { get; init; } = [];
+
     /// <summary>Reads a snapshot's record.</summary>
-    public static ImportBaseline From(ImportBaselineRecord record) => new(record.User, [.. record.Settings]);
+    public static ImportBaseline From(ImportBaselineRecord record) => new(record.User, [.. record.Settings]) { Links = [.. record.Links] };
 
     /// <summary>The record for a snapshot.</summary>
     public ImportBaselineRecord ToRecord(ulong key) =>
@@ -18,5 +21,6 @@ internal readonly record struct ImportBaseline(ulong User, ImmutableArray<uint> 
             Key = key,
             User = User,
             Settings = { Settings },
+            Links = { Links },
         };
 }

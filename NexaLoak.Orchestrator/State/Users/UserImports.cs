@@ -2,6 +2,7 @@ using System.Buffers.Binary;
 using System.Security.Cryptography;
 using Google.Protobuf;
 using NexaLoak.Orchestrator.Fleet.Traffic;
+using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Fleet.Users;
@@ -11,6 +12,15 @@ internal static class UserImports
 {
     /// <summary>The reason for a refusal that a new plan resolves.</summary>
     public const string Outdated = "A user was changed during the import. Run the import again.";
+
+    /// <summary>The most links of other panels that the fleet remembers.</summary>
+    public const int MaxLinks = 256;
+
+    /// <summary>The most of them for one user.</summary>
+    public const int MaxLinksPerUser = 32;
+
+    /// <summary>The longest of them.</summary>
+    public const int MaxLinkLength = 4_096;
 
     private const int MaxSettings = 16;
     private const int MaxBaselines = 3 * UserCommands.MostUsers;
@@ -29,6 +39,7 @@ internal static class UserImports
             return Transition.Invalid(fleet, "An imported user is malformed, or there are too many.");
         }
 
+        bool hasLinks = RevisionInputs.IsEnabled(fleet);
         var batch = new UserBatch(fleet, origin.TimeUnixMs);
         Dictionary<ulong, ImportBaseline> baselines = [];
         Dictionary<ulong, UserTraffic> traffic = [];
@@ -46,7 +57,10 @@ internal static class UserImports
                 return Transition.Refused(fleet, Outdated);
             }
 
-            baselines[entry.Baseline.Key] = new ImportBaseline(user.Number, [.. entry.Baseline.Settings]);
+            baselines[entry.Baseline.Key] = new ImportBaseline(user.Number, [.. entry.Baseline.Settings])
+            {
+                Links = hasLinks ? [.. entry.Baseline.Links.Take(MaxLinksPerUser)] : [],
+            };
             if (known is null && (entry.SeenUnixMs > 0 || entry.Days is not null))
             {
                 traffic[user.Number] = UserTraffic.None with { SeenUnixMs = entry.SeenUnixMs, Days = History.From(entry.Days) };
@@ -60,6 +74,7 @@ internal static class UserImports
                 next with
                 {
                     ImportBaselines = Bounded(next.ImportBaselines.SetItems(baselines), next.Users),
+                    PanelLinks = next.PanelLinks.SetItems(hasLinks ? NewLinks(next, import, origin.TimeUnixMs) : []),
                     Traffic = next.Traffic with { Users = next.Traffic.Users.SetItems(traffic) },
                 }
             );
@@ -72,6 +87,12 @@ internal static class UserImports
     /// <summary>Adds the baselines of a snapshot to those of a state.</summary>
     public static PagedMap<ulong, ImportBaseline> Decode(FleetData fleet, IEnumerable<ImportBaselineRecord> records) =>
         fleet.ImportBaselines.SetItems(records.Select(record => KeyValuePair.Create(record.Key, ImportBaseline.From(record))));
+
+    private static IEnumerable<KeyValuePair<uint, PanelLinkRecord>> NewLinks(FleetData fleet, ImportUsers import, long nowUnixMs) =>
+        import
+            .Links.Where(link => link.Text.Length <= MaxLinkLength && !fleet.PanelLinks.ContainsKey(link.Id))
+            .Take(MaxLinks - fleet.PanelLinks.Count)
+            .Select(link => KeyValuePair.Create(link.Id, new PanelLinkRecord(link) { ImportedUnixMs = nowUnixMs }));
 
     private static bool IsValid(ImportedUser entry) =>
         entry is { User: not null, Baseline.Settings.Count: <= MaxSettings }

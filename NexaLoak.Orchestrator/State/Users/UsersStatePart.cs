@@ -12,6 +12,7 @@ internal sealed class UsersStatePart : IStatePart
         snapshot.Users = fleet.Users.ToRecord();
         snapshot.Devices = fleet.Devices.ToRecord();
         snapshot.ImportBaselines.AddRange(UserImports.Encode(fleet));
+        snapshot.PanelLinks.AddRange(fleet.PanelLinks.Values);
     }
 
     /// <inheritdoc/>
@@ -21,6 +22,7 @@ internal sealed class UsersStatePart : IStatePart
             Users = FleetUsers.From(snapshot.Users),
             Devices = FleetDevices.From(snapshot.Devices),
             ImportBaselines = UserImports.Decode(fleet, snapshot.ImportBaselines),
+            PanelLinks = FleetData.Empty.PanelLinks.AddRange(snapshot.PanelLinks.Select(link => KeyValuePair.Create(link.Id, link))),
         };
 
     /// <inheritdoc/>

@@ -23,6 +23,7 @@ internal sealed class UsersModule : IFeatureModule
             node.OnVoters(services =>
                 services
                     .AddSingleton<IStatusSource>(all => new UserAccessCensus(all.GetRequiredService<ImpactCheck>().Stable))
+                    .AddSingleton<IStatusSource>(all => new OldLinkCensus(all.GetRequiredService<ImpactCheck>().Stable))
             );
         }
     }

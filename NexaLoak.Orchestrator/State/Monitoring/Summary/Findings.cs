@@ -68,6 +68,7 @@ internal static class Findings
         .. MeshReview.Of(fleet), .. OldVersions(fleet, view), .. ControllerFindings.Of(fleet, view),
         .. ContainmentReview.Findings(fleet, view),
         .. VpnFindings.UsersWithoutLink(view),
+            .. VpnFindings.BrokenPanelLinks(view),
         .. view.BlockedPath is { } blocked ? [blocked] : (Verdict[])[],
         .. SecretFindings.Of(fleet, view),
         .. UserLossFindings.Of(fleet, view.NowUnixMs),

@@ -83,6 +83,9 @@ internal sealed record NodeView
     /// <summary>How many active users the VPN config gives no link, and why the first of them has none.</summary>
     public (int Count, string Reason) UsersWithoutLink { get; init; } = (0, "");
 
+    /// <summary>How many imported users hold only links that do not work, and why one of those does not.</summary>
+    public (int Count, string Reason) UsersWithBrokenLinks { get; init; } = (0, "");
+
     /// <summary>The finding that users have moved to reserves, which needs the VPN config's links; <c>null</c> if they have not.</summary>
     public Verdict? BlockedPath { get; init; }
 

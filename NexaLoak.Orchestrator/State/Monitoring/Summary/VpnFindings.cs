@@ -80,6 +80,17 @@ internal static class VpnFindings
                 + $"disable them, or correct the config with 'nexaloak vpn set'.")),
     ];
 
+    /// <summary>The finding for imported users whose links from their panel do not work.</summary>
+    public static IEnumerable<Verdict> BrokenPanelLinks(NodeView view) => view.UsersWithBrokenLinks is not ( > 0 and var count, var why) ? [] :
+    [
+        new Verdict(
+            VerdictLevel.NeedsYou,
+            Message.Of("old_links_broken", $"The old links of imported users do not work"),
+            0,
+            Message.Of("count_old_links", $"Imported users without a working link who have not connected yet: {count:count}. {why:reason}"),
+            Message.Of("keep_old_links", $"Add the panel's inbounds with 'nexaloak vpn set', or send these users their new links.")),
+    ];
+
     /// <summary>The remedy for a VPN service that an operator has stopped.</summary>
     public static Message StartService(string server) =>
         Message.Of("start_vpn", $"An operator has stopped the VPN service of {server:server}: run 'nexaloak vpn start {server:server}'.");

@@ -28,7 +28,7 @@ internal sealed class JsonUserList(string file)
     /// <summary>Whether a list was found, even an empty one.</summary>
     public bool HasList { get; private set; }
 
-    /// <summary>The strings and numbers outside the lists, by property name.</summary>
+    /// <summary>The simple values outside the lists, by property name. A null is empty.</summary>
     public Dictionary<string, string> Fields { get; } = [];
 
     /// <summary>The items. They can be enumerated once.</summary>
@@ -102,7 +102,14 @@ internal sealed class JsonUserList(string file)
         _isInList =
             reader.TokenType == JsonTokenType.StartArray && (reader.CurrentDepth == 0 || _property is "users" or "clients" or "items");
         HasList |= _isInList;
-        if (reader.TokenType is JsonTokenType.String or JsonTokenType.Number)
+        if (
+            reader.TokenType
+            is JsonTokenType.String
+                or JsonTokenType.Number
+                or JsonTokenType.True
+                or JsonTokenType.False
+                or JsonTokenType.Null
+        )
         {
             Fields[_property] = JsonElement.ParseValue(ref reader).ToString();
         }

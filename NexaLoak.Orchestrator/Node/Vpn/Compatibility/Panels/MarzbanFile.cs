@@ -1,4 +1,6 @@
 using System.Text.Json;
+using NexaLoak.Orchestrator.Features.Users.Links;
+using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet.Users;
 using NexaLoak.Orchestrator.Protos;
 
@@ -7,15 +9,18 @@ namespace NexaLoak.Orchestrator.Compatibility.Panels;
 /// <summary>The users of Marzban and of its successor PasarGuard. Their databases and responses share most field names.</summary>
 internal static class MarzbanFile
 {
+    /// <summary>What a user loses whom the panel keeps off some inbounds.</summary>
+    public const string Exclusions = "the exclusion from some inbounds: use groups instead";
+
     private const int MaxInbounds = 1_000;
     private const string NextPlan = "the next plan";
     private const string NoInbound = "the user is excluded from all inbounds";
-    private const string Exclusions = "the exclusion from some inbounds: use groups instead";
 
     /// <summary>Reads a user of <c>/api/users</c>.</summary>
     public static PanelUser ReadResponse(JsonElement row, long nowUnixMs) => PanelUser.Read(row.Exact("username"), user =>
     {
-        PanelInbound[] proxies = ReadSettings(user, row, keyId: "");
+        PanelInbound[] proxies = ReadSettings(user, row, row.Field("admin"), keyId: "");
+        user.Links = [.. row.List("links").Select(link => PanelLinks.WithoutUser(ShareLink.Parse(link.ToString()))).Distinct()];
         ReadReset(user, row, lastResetUnixMs: 0, nowUnixMs);
         user.SetGroups(row.List("group_names") is { Length: > 0 } names
             ? names.Select(name => name.ToString())
@@ -41,7 +46,7 @@ internal static class MarzbanFile
     });
 
     /// <summary>Reads the users of a database.</summary>
-    public static IEnumerable<PanelUser> ReadDatabase(PanelDatabase database, string keyId, long nowUnixMs)
+    public static IEnumerable<PanelUser> ReadDatabase(PanelDatabase database, PanelLinks links, string keyId, long nowUnixMs)
     {
         PasarGuardAccess? pasarGuard = database.Has("users", "proxy_settings") ? new(database) : null;
         string[] tags = [.. database.Rows("inbounds").Take(MaxInbounds).Select(inbound => inbound.Exact("tag"))];
@@ -49,12 +54,12 @@ internal static class MarzbanFile
         {
             IEnumerable<JsonElement> Related(string table) => database.Rows(table, "user_id", row.Exact("id"));
 
-            PanelInbound[] proxies = ReadSettings(user, row, keyId);
+            PanelInbound[] proxies = ReadSettings(user, row, database.Row("admins", "id", row.Exact("admin_id")), keyId);
             ReadReset(user, row, Related("user_usage_logs").Select(log => log.Time("reset_at")).DefaultIfEmpty().Max(), nowUnixMs);
             user.Lose(Related("next_plans").Any(), NextPlan);
             if (pasarGuard is null)
             {
-                ReadProxies(user, database, [.. Related("proxies")], tags);
+                ReadProxies(user, database, [.. Related("proxies")], tags, links);
             }
             else
             {
@@ -64,7 +69,7 @@ internal static class MarzbanFile
     }
 
     // Marzban serves a user on every inbound of the user's protocols, except for excluded ones. Its database has only the inbounds' tags.
-    private static void ReadProxies(PanelUser user, PanelDatabase database, JsonElement[] rows, string[] tags)
+    private static void ReadProxies(PanelUser user, PanelDatabase database, JsonElement[] rows, string[] tags, PanelLinks links)
     {
         PanelInbound[] proxies =
         [
@@ -77,11 +82,24 @@ internal static class MarzbanFile
         ];
         bool hasInbound = excluded.Length == 0 || tags.Length == 0 || tags.Except(excluded).Any();
         PanelInbound.Grant(user, hasInbound ? proxies : [], NoInbound);
+        if (links.Inbounds.Count > 0)
+        {
+            user.Inbounds =
+            [
+                .. from proxy in user.Inbounds
+                   from inbound in links.Inbounds
+                   where CheckAccess.ProtocolOf(inbound) == proxy.Protocol
+                   let tag = $"{inbound["tag"]}"
+                   where !excluded.Contains(tag) && (tags.Length == 0 || tags.Contains(tag))
+                   select proxy with { Tag = tag },
+            ];
+        }
+
         user.Lose(hasInbound && excluded.Length > 0, Exclusions);
     }
 
     // Returns the protocols whose settings the row itself has.
-    private static PanelInbound[] ReadSettings(PanelUser user, JsonElement row, string keyId)
+    private static PanelInbound[] ReadSettings(PanelUser user, JsonElement row, JsonElement admin, string keyId)
     {
         UserRecord record = user.Record;
         string status = row.Keyword("status");
@@ -93,7 +111,7 @@ internal static class MarzbanFile
         (record.AddedUnixMs, user.SeenUnixMs) = (row.Time("created_at"), row.Time("online_at"));
         record.Devices = row.Amount("device_limit");
         user.SetHardwareLimit(row.Amount("hwid_limit"));
-        user.SetNote(row.Exact("note"));
+        user.SetNote(row.Exact("note"), ("admin", admin.Exact("username")));
         user.Lose(record.HoldMs > 0 && row.Time("on_hold_timeout") > 0, "the on-hold timeout: the time starts at the first connection");
         user.Lose(row.Signed("auto_delete_in_days") > 0, "the automatic deletion");
 

@@ -14,7 +14,7 @@ internal sealed class PanelDatabase : IDisposable
     [
         .. "users jwt proxies inbounds exclude_inbounds_association user_usage_logs next_plans users_services".Split(' '),
         .. "admins admin_roles groups users_groups_association inbounds_groups_association core_configs".Split(' '),
-        .. "clients client_inbounds client_traffics".Split(' '),
+        .. "clients client_inbounds client_traffics inbound_fallbacks".Split(' '),
         .. "user_traffic internal_squads internal_squad_members internal_squad_inbounds config_profile_inbounds".Split(' '),
     ];
 
@@ -152,10 +152,19 @@ internal sealed class PanelDatabase : IDisposable
         }
     }
 
+    /// <summary>The whole first cell of a query.</summary>
+    public ReadOnlySpan<byte> Cell(string sql, params string[] values)
+    {
+        using var cell = new MemoryStream();
+        CopyCell(cell, sql, values);
+        return cell.GetBuffer().AsSpan(0, (int)cell.Length);
+    }
+
     /// <inheritdoc/>
     public void Dispose() => _connection.Dispose();
 
-    private static void LoadLibrary()
+    /// <exception cref="OperatorException">The system has no SQLite.</exception>
+    public static void LoadLibrary()
     {
         lock (Loading)
         {
@@ -168,7 +177,7 @@ internal sealed class PanelDatabase : IDisposable
             if (!NativeLibrary.TryLoad(OperatingSystem.IsMacOS() ? "libsqlite3.dylib" : "libsqlite3.so.0", out nint library))
             {
                 throw new OperatorException(
-                    "Reading a database needs SQLite, which this voter lacks. Run 'apt install libsqlite3-0' on it, and import again."
+                    $"Reading a database needs SQLite, which {Environment.MachineName} lacks. Run 'apt install libsqlite3-0' there."
                 );
             }
 

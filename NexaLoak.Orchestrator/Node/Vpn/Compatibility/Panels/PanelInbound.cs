@@ -12,6 +12,9 @@ namespace NexaLoak.Orchestrator.Compatibility.Panels;
 /// <param name="AllowsVision">False if the inbound has no flow for any user, so that it says nothing about this one.</param>
 internal sealed record PanelInbound(string Protocol, string? Flow = null, string Cipher = "", bool AllowsVision = true)
 {
+    /// <summary>The inbound's tag; empty if it is unknown.</summary>
+    public string Tag { get; init; } = "";
+
     /// <summary>Whether the fleet has the protocol.</summary>
     public bool IsSupported => Protocol is "vless" or "vmess" or "trojan" or "shadowsocks";
 
@@ -31,6 +34,7 @@ internal sealed record PanelInbound(string Protocol, string? Flow = null, string
     /// <param name="whyNone">Why there are none.</param>
     public static void Grant(PanelUser user, IReadOnlyCollection<PanelInbound> inbounds, string whyNone)
     {
+        user.Inbounds = inbounds;
         if (inbounds.Count == 0)
         {
             user.KeepOut(whyNone);
@@ -58,8 +62,8 @@ internal sealed record PanelInbound(string Protocol, string? Flow = null, string
         ).Text;
     }
 
-    // The suffix -udp443 concerns only the app.
-    private static string? ToFlow(string flow) =>
+    /// <summary>A flow as <see cref="LinkSettings"/> has it; <c>null</c> for an unknown one. Only the app needs -udp443.</summary>
+    public static string? ToFlow(string flow) =>
         flow switch
         {
             "" or LinkSettings.NoFlow => LinkSettings.NoFlow,

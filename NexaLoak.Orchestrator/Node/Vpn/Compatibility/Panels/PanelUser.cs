@@ -17,6 +17,12 @@ internal sealed class PanelUser
     /// <summary>The credentials of the user's links.</summary>
     public PanelCredentials Credentials { get; } = new();
 
+    /// <summary>The inbounds on which the panel serves the user.</summary>
+    public IReadOnlyCollection<PanelInbound> Inbounds { get; set; } = [];
+
+    /// <summary>The user's links in the panel, without credentials. An empty one stands for those that the file lacks.</summary>
+    public IReadOnlyList<string> Links { get; set; } = [];
+
     /// <summary>When the user was last online; 0 if unknown.</summary>
     public long SeenUnixMs { get; set; }
 

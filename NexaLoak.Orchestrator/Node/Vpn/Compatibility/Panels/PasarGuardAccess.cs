@@ -49,6 +49,10 @@ internal sealed class PasarGuardAccess(PanelDatabase database)
         }
     }
 
+    /// <summary>The engine's config in a row of <c>core_configs</c>.</summary>
+    public static JsonElement ConfigOf(JsonElement core, PanelDatabase database) =>
+        JsonElement.Parse(database.Cell("SELECT config FROM core_configs WHERE id = ?", core.Exact("id")));
+
     // Returns null if the database has no core configs, so that the protocols are unknown.
     private static Dictionary<string, PanelInbound>? ReadCores(PanelDatabase database)
     {
@@ -56,9 +60,7 @@ internal sealed class PasarGuardAccess(PanelDatabase database)
         foreach (JsonElement core in database.Rows("core_configs"))
         {
             inbounds ??= [];
-            using var text = new MemoryStream();
-            database.CopyCell(text, "SELECT config FROM core_configs WHERE id = ?", core.Exact("id"));
-            JsonElement config = JsonElement.Parse(text.ToArray());
+            JsonElement config = ConfigOf(core, database);
             if (config.Exact("interface_name") is { Length: > 0 } name)
             {
                 inbounds[name] = new PanelInbound("wireguard");
@@ -74,7 +76,10 @@ internal sealed class PasarGuardAccess(PanelDatabase database)
                     settings.Keyword("flow"),
                     settings.Keyword("method"),
                     allowsVision
-                );
+                )
+                {
+                    Tag = inbound.Exact("tag"),
+                };
             }
         }
 

@@ -67,7 +67,10 @@ internal static class RemnawaveFile
                 settings.Has("flow") ? settings.Keyword("flow") : LinkSettings.Vision,
                 settings.Keyword("method") is ['2', ..] cipher ? cipher : "chacha20-ietf-poly1305",
                 PanelInbound.CarriesVision(inbound)
-            ),
+            )
+            {
+                Tag = inbound.Nested("raw_inbound").Exact("tag"),
+            },
         ];
 
     private static void Read(PanelUser user, JsonElement row, JsonElement counters, long nowUnixMs)

@@ -45,6 +45,13 @@ internal sealed record SignedToken(string Name, string UserId, long Seconds, str
         }
     }
 
+    /// <summary>The token that Marzban would issue for a user.</summary>
+    public static string Issue(string name, long seconds, string key)
+    {
+        string payload = Base64Url.EncodeToString(Encoding.UTF8.GetBytes(FormattableString.Invariant($"{name},{seconds}")));
+        return payload + Base64Url.EncodeToString(SHA256.HashData(Encoding.UTF8.GetBytes(payload + key)))[..ShortSignatureLength];
+    }
+
     /// <summary>Compares secrets in constant time.</summary>
     public static bool AreEqual(string expected, string given) =>
         CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes(expected), Encoding.UTF8.GetBytes(given));

@@ -23,7 +23,10 @@ internal sealed record XuiEntry(JsonElement Client, JsonElement Inbound, string 
             Inbound.Flag("disableFlow") == true ? "" : Flow,
             Inbound.Keyword("method"),
             Inbound.Flag("allowsVision") != false
-        ));
+        )
+        {
+            Tag = Inbound.Exact("tag"),
+        });
 
     /// <summary>The UUID or password for a protocol.</summary>
     public string Credential(string protocol) => protocol is "vless" or "vmess" ? Uuid : Client.Exact("password");

@@ -56,7 +56,7 @@ internal static class XuiFile
         using TextReader text = TextFile.Open(file);
         JsonElement root = JsonElement.Parse(text.ReadToEnd(), new JsonDocumentOptions { AllowTrailingCommas = true, CommentHandling = JsonCommentHandling.Skip });
         root = root.Field("obj") is { ValueKind: JsonValueKind.Array or JsonValueKind.Object } content ? content : root;
-        string[] fields = ["remark", "settings", "streamSettings", "disableFlow", .. XuiUser.InboundFields];
+        string[] fields = ["remark", "settings", "streamSettings", "disableFlow", "tag", "port", "listen", .. XuiUser.InboundFields];
         string[] counters = ["email", "enable", "up", "down", "expiryTime", "lastOnline"];
         PanelDatabase database = scratch.CreateDatabase();
         database.Create("inbounds", ["id", .. fields.Select(JsonNamingPolicy.SnakeCaseLower.ConvertName)]);
@@ -128,6 +128,7 @@ internal static class XuiFile
             var summary = new JsonObject
             {
                 ["clients"] = count,
+                ["tag"] = XuiInbounds.TagOf(inbound),
                 ["method"] = list.Fields.GetValueOrDefault("method"),
                 ["allowsVision"] = PanelInbound.CarriesVision(inbound.Nested("streamSettings")),
                 ["disableFlow"] = inbound.Exact("disableFlow"),

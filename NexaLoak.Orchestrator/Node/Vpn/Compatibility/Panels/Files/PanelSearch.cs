@@ -20,9 +20,9 @@ internal static class PanelSearch
         : database.Has("inbounds", "settings") ? Xui
         : null;
 
-    /// <summary>The file with the users, and its database if it is one or a dump of one.</summary>
+    /// <summary>The file with the users, its database if it is one or a dump of one, and the other files of its archive.</summary>
     /// <exception cref="InvalidDataException">There is none, or there are several.</exception>
-    public static (FoundFile File, PanelDatabase? Database) Find(string upload, ScratchSpace scratch)
+    public static (FoundFile File, PanelDatabase? Database, List<FoundFile> Others) Find(string upload, ScratchSpace scratch)
     {
         List<FoundFile> pending = [new("", upload, FileKinds.Of(FileKinds.HeadOf(upload)).Kind)];
         for (int rank = FoundFile.Chosen; rank <= FoundFile.InDirectory; rank++)
@@ -50,13 +50,13 @@ internal static class PanelSearch
 
             if (found.Count > 0)
             {
-                return found is [var only] ? only : throw Several(found.Select(source => source.File));
+                return found is [var only] ? (only.File, only.Database, pending) : throw Several(found.Select(source => source.File));
             }
         }
 
         return pending switch
         {
-            [var list] => (list, null),
+            [var list] => (list, null, []),
             [] => throw new InvalidDataException("It is an archive without a panel's database or SQL dump."),
             _ => throw new InvalidDataException("It is an archive without a panel's database or SQL dump. Unpack it, and import one file."),
         };

@@ -22,8 +22,11 @@ internal static class TransportReader
     };
 
     /// <summary>The transport's name in links.</summary>
-    public static string NetworkOf(JsonObject inbound) =>
-        StreamOf(inbound).Text("network")?.ToLowerInvariant() switch
+    public static string NetworkOf(JsonObject inbound) => NameOf(StreamOf(inbound).Text("network"));
+
+    /// <summary>The name in links for any spelling of a transport.</summary>
+    public static string NameOf(string? network) =>
+        network?.ToLowerInvariant() switch
         {
             null or "" or "raw" => "tcp",
             "websocket" => "ws",

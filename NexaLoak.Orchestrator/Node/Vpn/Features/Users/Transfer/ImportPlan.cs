@@ -3,6 +3,7 @@ using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Traffic;
 using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
 using NexaLoak.Orchestrator.Protos;
 
 namespace NexaLoak.Orchestrator.Features.Users.Transfer;
@@ -15,12 +16,21 @@ internal sealed class ImportPlan(FleetData fleet, UserImportRequest options, lon
     private readonly HashSet<string> _panelTokens = [];
     private readonly bool _isEnabled = UserAdministration.IsEnabled(fleet);
     private readonly List<ImportedUser> _entries = [];
+    private readonly Dictionary<string, PanelLinkRecord> _links = [];
     private int _added;
 
     /// <summary>The command; <c>null</c> if nothing changes. Until an upgrade is finished, it is one that older servers know.</summary>
     public Command? ToCommand() =>
         _entries.Count == 0 ? null
-        : LinkSettings.IsEnabled(fleet) ? new Command { ImportUsersWithLinkSettings = new ImportUsers { Users = { _entries } } }
+        : LinkSettings.IsEnabled(fleet)
+            ? new Command
+            {
+                ImportUsersWithLinkSettings = new ImportUsers
+                {
+                    Users = { _entries },
+                    Links = { _links.Values.Where(link => link.Text.Length > 0) },
+                },
+            }
         : _isEnabled ? new Command { ImportUsers = new ImportUsers { Users = { _entries } } }
         : new Command
         {
@@ -62,7 +72,7 @@ internal sealed class ImportPlan(FleetData fleet, UserImportRequest options, lon
                     : fleet.Users.ByNumber.GetValueOrDefault(baseline?.User ?? 0) ?? named;
             if (local is not null && (baseline?.User == local.Number || IsSamePerson(user, local)))
             {
-                return Merge(user, file, local, baseline?.User == local.Number ? baseline.Value.Settings : []);
+                return Merge(user, file, local, baseline?.User == local.Number ? baseline.Value : new ImportBaseline(local.Number, []));
             }
 
             if (baseline is not null && !options.Overwrite)
@@ -170,7 +180,12 @@ internal sealed class ImportPlan(FleetData fleet, UserImportRequest options, lon
                 User = file,
                 SeenUnixMs = Math.Min(user.SeenUnixMs, nowUnixMs),
                 Days = user.Days,
-                Baseline = new() { Key = KeyOf(user, file), Settings = { settings } },
+                Baseline = new()
+                {
+                    Key = KeyOf(user, file),
+                    Settings = { settings },
+                    Links = { LinksOf(user) },
+                },
             }
         );
         bool needsKey =
@@ -183,7 +198,7 @@ internal sealed class ImportPlan(FleetData fleet, UserImportRequest options, lon
         return new(file.Name, "added", [.. user.Credentials.Protocols, .. kept], user.Lost, notes);
     }
 
-    private ImportedUserResponse Merge(PanelUser user, UserRecord file, FleetUser local, IReadOnlyList<uint> baseline)
+    private ImportedUserResponse Merge(PanelUser user, UserRecord file, FleetUser local, ImportBaseline baseline)
     {
         user.Row?.Align(file, local);
         foreach (ImportSetting setting in user.Omitted)
@@ -207,8 +222,12 @@ internal sealed class ImportPlan(FleetData fleet, UserImportRequest options, lon
             file.PanelToken = SignedSubscription.WithName(file.PanelToken, SignedSubscription.NameOf(FleetUser.From(file)));
         }
 
-        ImportMerge merge = ImportMerge.Of(file, local.ToRecord(), baseline, options);
-        if (_isEnabled && (merge.Applied.Count > 0 || (!user.IsExported && !merge.Baseline.SequenceEqual(baseline))))
+        ImportMerge merge = ImportMerge.Of(file, local.ToRecord(), baseline.Settings, options);
+
+        // A file that describes no link leaves those that an earlier one has.
+        uint[] links = user.Links.Any(link => link.Length > 0) ? LinksOf(user) : [.. baseline.Links];
+        bool isNewBaseline = !merge.Baseline.SequenceEqual(baseline.Settings) || !links.SequenceEqual(baseline.Links);
+        if (_isEnabled && (merge.Applied.Count > 0 || (!user.IsExported && isNewBaseline)))
         {
             if ((UserCommands.IsValid(merge.Record) ? Claim(merge.Record) : "the UUID is also a subscription token") is { } conflict)
             {
@@ -220,7 +239,12 @@ internal sealed class ImportPlan(FleetData fleet, UserImportRequest options, lon
                 {
                     User = merge.Record,
                     Version = UserImports.VersionOf(local),
-                    Baseline = new() { Key = KeyOf(user, file), Settings = { merge.Baseline } },
+                    Baseline = new()
+                    {
+                        Key = KeyOf(user, file),
+                        Settings = { merge.Baseline },
+                        Links = { links },
+                    },
                 }
             );
         }
@@ -228,6 +252,15 @@ internal sealed class ImportPlan(FleetData fleet, UserImportRequest options, lon
         _names.Add(local.Name);
         return new(local.Name, merge.Applied.Count > 0 ? "updated" : "unchanged", merge.Applied, [.. user.Lost, .. merge.Pending], []);
     }
+
+    private uint[] LinksOf(PanelUser user) =>
+        [
+            .. user
+                .Links.Take(RevisionInputs.IsEnabled(fleet) ? UserImports.MaxLinksPerUser : 0)
+                .Select(text =>
+                    (_links.GetValueOrDefault(text) ?? (_links[text] = new() { Id = (uint)ImportSetting.Hash(text), Text = text })).Id
+                ),
+        ];
 
     // Returns the reason if another user has one of the credentials or tokens.
     private string? Claim(UserRecord user)

@@ -49,12 +49,12 @@ internal sealed class ImportReport(bool listsAll)
     }
 
     /// <summary>The whole report.</summary>
-    public UserImportResponse ToResponse(PanelFile file)
+    public UserImportResponse ToResponse(PanelFile file, OldLinkTally links)
     {
-        bool lacksPages = file.StatedCount > file.Count;
+        bool lacksPages = file.MissingPages is not null;
         (bool Applies, string Text)[] warnings =
         [
-            (lacksPages, $"The file has only {file.Count} of the panel's {file.StatedCount} users. Import the other pages too."),
+            (lacksPages, file.MissingPages ?? ""),
             (LacksKey, "Old subscription URLs need the panel's signing key. Store it with 'nexaloak secrets set marzban --file FILE'."),
         ];
         return new(
@@ -63,7 +63,7 @@ internal sealed class ImportReport(bool listsAll)
             _updated,
             [.. _users.Where(user => user.Result == "skipped").Select(user => user.Name)],
             Complete: !lacksPages && _users.All(user => user.Lost.Count == 0),
-            [.. file.Warnings, .. warnings.Where(warning => warning.Applies).Select(warning => warning.Text)],
+            [.. file.Warnings, .. warnings.Where(warning => warning.Applies).Select(warning => warning.Text), .. links.Warnings()],
             _users
         );
     }

@@ -28,6 +28,7 @@ internal sealed class UserImport(FleetUpdates updates, FleetRequests requests, I
         await SaveKeysAsync(file, cancellationToken);
         AccessSetup before = check.Latest(requests.Fleet);
         var report = new ImportReport(listsAll: FleetRequests.IsDryRun);
+        var links = new OldLinkTally(before, NowUnixMs);
         bool hasKey = file.Keys.Count > 0 || secrets.Read(SecretNames.Marzban) is not null;
         foreach (PanelUser[] batch in file.Users.Chunk(UserCommands.MostAtOnce))
         {
@@ -39,11 +40,21 @@ internal sealed class UserImport(FleetUpdates updates, FleetRequests requests, I
                     "links with the Vision flow, until the fleet runs Xray"
                 )
             );
-            Array.ForEach(await SaveAsync(batch, options, cancellationToken), report.Add);
+            foreach ((PanelUser user, ImportedUserResponse result) in batch.Zip(await SaveAsync(batch, options, cancellationToken)))
+            {
+                report.Add(result);
+                if (
+                    result.Result is not ("skipped" or "removed")
+                    && requests.Fleet.Users.Users.TryGetValue(result.Name, out FleetUser? saved)
+                )
+                {
+                    links.Add(user.Links, saved);
+                }
+            }
         }
 
         // The file is read and applied in batches, so the impact is known only now. A dry run shows it in advance.
-        UserImportResponse response = report.ToResponse(file);
+        UserImportResponse response = report.ToResponse(file, links);
         return ImpactCalculator.Compare(before, before with { Users = requests.Fleet.Users }, NowUnixMs) is { } impact
             ? response with
             {

@@ -31,11 +31,16 @@ internal sealed record AccessOffer(IReadOnlyList<OfferedLink[]> Inbounds, IReadO
     private bool IsBlocked => ClientRules.Any(rule => rule.BlocksEveryone);
 
     /// <summary>Derives it; <c>null</c> if this node cannot read the template, or a file that it names.</summary>
-    public static AccessOffer? Of(AccessSetup setup)
+    public static AccessOffer? Of(AccessSetup setup, bool withoutProxies = false)
     {
         try
         {
             JsonObject root = setup.Template.Length == 0 ? [] : Fill(setup);
+            if (withoutProxies)
+            {
+                FleetOptions.Remove(root);
+            }
+
             var parser = new InboundParser(root, setup.Address, setup.Names[0], setup.Engine);
             IEnumerable<WebPort> ports = setup.ServesSubscriptions ? WebPort.In(root, setup.Port, setup.Address) : [];
             return new AccessOffer(

@@ -1,4 +1,5 @@
 using NexaLoak.Orchestrator.Features.Users.Links;
+using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Users;
 
 namespace NexaLoak.Orchestrator.Features.Vpn.Impact;
@@ -25,6 +26,12 @@ internal sealed record AccessSetup(string Template, IReadOnlyList<string> Names,
 
     /// <summary>Whether any server has an IPv6 address that users are given.</summary>
     public bool HasIpv6 { get; init; }
+
+    /// <summary>The addresses of all servers.</summary>
+    public IEnumerable<string> Addresses { get; init; } = [];
+
+    /// <summary>The links that imported users got from their panels.</summary>
+    public ImportedLinks Imported { get; init; } = new(FleetData.Empty);
 
     /// <summary>The address of the server that stands for all.</summary>
     public required string Address { get; init; }

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using System.Text.RegularExpressions;
+using NexaLoak.Orchestrator.Features.Users;
 using NexaLoak.Orchestrator.Features.Vpn.Merging;
 using NexaLoak.Orchestrator.Fleet.Users;
 
@@ -11,9 +11,7 @@ namespace NexaLoak.Orchestrator.Features.Vpn.Impact;
 /// <param name="BlocksEveryone">Whether it sends all users of the fleet to a blackhole.</param>
 internal sealed record ClientRule(string Text, string Condition, bool BlocksEveryone)
 {
-    private const string Pattern = "regexp:";
-
-    // The engine knows the fleet's users by labels of this form, so only a pattern can name them.
+    // The engine knows the fleet's users by labels of this form.
     private const string Label = $"{FleetUsers.LabelPrefix}1-0123abcd";
 
     private static readonly string[] ClientKeys = ["user", "source", "sourceIP", "sourcePort"];
@@ -28,22 +26,8 @@ internal sealed record ClientRule(string Text, string Condition, bool BlocksEver
         select new ClientRule(
             $"{rule.ToJsonString()}{outbound?.ToJsonString()}",
             condition,
-            outbound is not null
-                && CheckAccess.ProtocolOf(outbound) == "blackhole"
-                && rule.All(setting => setting.Key is "type" or "user" or "outboundTag" or "ruleTag")
+            UserRules.Blocks(rule, root) && rule.All(setting => setting.Key is "type" or "user" or "outboundTag" or "ruleTag")
         );
 
-    private static bool MatchesLabel(string user)
-    {
-        try
-        {
-            return user.StartsWith(Pattern, StringComparison.Ordinal)
-                && Regex.IsMatch(Label, user[Pattern.Length..], RegexOptions.NonBacktracking);
-        }
-        catch (Exception error) when (error is ArgumentException or NotSupportedException)
-        {
-            // The engine has another syntax, in which the pattern may be valid.
-            return true;
-        }
-    }
+    private static bool MatchesLabel(string user) => user == "${user}" || UserRules.MatchesPattern(user, Label);
 }

@@ -14,6 +14,8 @@ internal sealed class ImpactCalculator(AccessSetup before, AccessOffer held, Acc
     private const long UpdateWindowMs = 24 * TimeSpan.MillisecondsPerHour;
 
     private readonly List<string> _reasons = [];
+    private readonly OldLinkCheck _oldBefore = new(before);
+    private readonly OldLinkCheck _oldAfter = new(after);
 
     private enum Outcome
     {
@@ -52,9 +54,9 @@ internal sealed class ImpactCalculator(AccessSetup before, AccessOffer held, Acc
         {
             if (held.For(old) is { Length: > 0 } links)
             {
-                Outcome outcome = Evaluate(links, old, next);
+                (Outcome outcome, bool isUncertain) = WithPanelLinks(Evaluate(links, old, next), old, next);
                 counts[(int)outcome] += users;
-                atRisk += outcome is not Outcome.LosesAccess && Explain(Risks(links, old, next)) > 0 ? users : 0;
+                atRisk += isUncertain || (outcome is not Outcome.LosesAccess && Explain(Risks(links, old, next)) > 0) ? users : 0;
             }
         }
 
@@ -76,14 +78,17 @@ internal sealed class ImpactCalculator(AccessSetup before, AccessOffer held, Acc
     // Users with the same groups and unchanged credentials fare alike, so one stands for all. Any other user is a cohort of one.
     private List<(FleetUser Old, FleetUser Next, int Users)> Cohorts()
     {
-        Dictionary<(string, string, string, bool, ulong), (FleetUser Old, FleetUser Next, int Users)> cohorts = [];
+        Dictionary<(string, string, string, bool, ulong, (string, bool, bool)), (FleetUser Old, FleetUser Next, int Users)> cohorts = [];
         foreach (FleetUser old in before.Users.Users.Values.Where(user => user.IsServed(nowUnixMs)))
         {
             FleetUser? next = ReferenceEquals(before.Users, after.Users) ? old : after.Users.ByNumber.GetValueOrDefault(old.Number);
             if (next is not null && next.IsServed(nowUnixMs))
             {
                 ulong changed = CredentialsOf(old) == CredentialsOf(next) && old.LinkSettings == next.LinkSettings ? 0 : old.Number;
-                var key = (old.Groups, next.Groups, old.LinkSettings.Text, HoldsFormerName(old), changed);
+                (string, bool, bool) imported = before.Imported.KeyOf(old) is [_, ..] panelLinks
+                    ? (panelLinks, before.Imported.HasFetched(old), before.Imported.HasArrived(old))
+                    : default;
+                var key = (old.Groups, next.Groups, old.LinkSettings.Text, HoldsFormerName(old), changed, imported);
                 cohorts[key] = (old, next, cohorts.GetValueOrDefault(key).Users + 1);
             }
         }
@@ -131,6 +136,33 @@ internal sealed class ImpactCalculator(AccessSetup before, AccessOffer held, Acc
             : !offered.SubscriptionPorts.Contains(held.SubscriptionPorts[0])
                 ? $"Subscriptions move from port {held.SubscriptionPorts[0]} to {offered.SubscriptionPorts[0]}, so users need new URLs."
             : WhyNameIsLost();
+    }
+
+    // An imported user holds the panel's links, and may or may not have the fleet's too.
+    private (Outcome Outcome, bool IsUncertain) WithPanelLinks(Outcome own, FleetUser old, FleetUser next)
+    {
+        ImportedLinks imported = before.Imported;
+        if (imported.KeyOf(old).Length == 0 || old.Id != next.Id || offered.For(next).Length == 0 || !after.Names.Contains(before.Names[0]))
+        {
+            return (own, false);
+        }
+
+        string[] links = [.. imported.Of(old).Select(link => link.Text)];
+        string[] working = Array.FindAll(links, link => _oldBefore.WhyRejected(link, old) is null);
+        bool losesSome = Explain(working.Select(link => _oldAfter.WhyRejected(link, next))) > 0;
+        bool keepsOne = links.Any(link => _oldAfter.WhyRejected(link, next) is null);
+        if (working.Length == 0 && !imported.HasArrived(old))
+        {
+            return (Outcome.Unaffected, own is not Outcome.Unaffected && !keepsOne);
+        }
+
+        return own switch
+        {
+            Outcome.MustUpdate or Outcome.LosesAccess => (own, false),
+            _ when losesSome && !keepsOne && !imported.HasFetched(old) => (Outcome.LosesAccess, false),
+            Outcome.Unaffected when losesSome => (Outcome.LosesSomeLinks, false),
+            _ => (own, false),
+        };
     }
 
     private bool HoldsFormerName(FleetUser user) =>

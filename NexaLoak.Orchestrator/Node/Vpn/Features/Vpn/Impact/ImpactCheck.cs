@@ -138,6 +138,8 @@ internal sealed class ImpactCheck(
         {
             ChangedUnixMs = Math.Max(document.SetUnixMs, fleet.Secrets.Secrets.GetValueOrDefault(keyName)?.SetUnixMs ?? 0),
             NeededReserves = [.. ReserveDemand.In(fleet).Users.Keys],
+            Addresses = fleet.Nodes.Values.Select(node => node.Address).Concat(fleet.Ipv6.Values),
+            Imported = new ImportedLinks(fleet),
             HasIpv6 = !fleet.Ipv6.IsEmpty,
             HasAdminUrl = fleet.Names.Admin.Length > 0,
             Address = configurator.AddressIn(fleet),

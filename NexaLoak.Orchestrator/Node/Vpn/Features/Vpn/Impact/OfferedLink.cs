@@ -41,17 +41,18 @@ internal sealed record OfferedLink(string Inbound, string Group, ClientServer? S
     /// <summary>Why the inbound rejects a client with another link; <c>null</c> if it accepts it. The text quotes no secret.</summary>
     /// <param name="held">That link.</param>
     /// <param name="names">The fleet's names, which all lead to the servers and are in their certificate.</param>
-    public string? WhyRejected(ClientServer held, IReadOnlyList<string> names)
-    {
-        if (Server is not { } own)
-        {
-            return $"it has no link, because {Refusal}";
-        }
+    public string? WhyRejected(ClientServer held, IReadOnlyList<string> names) =>
+        Server is null ? $"it has no link, because {Refusal}"
+        : DifferenceFrom(held, names) is { } changed ? $"its {changed} changes"
+        : null;
 
+    /// <summary>The first setting for which an inbound that has a link rejects another one; <c>null</c> for none.</summary>
+    public string? DifferenceFrom(ClientServer held, IReadOnlyList<string> names)
+    {
+        ClientServer own = Server!;
         bool isXhttp = own.Network == "xhttp";
         bool acceptsAnyMode = own.Network == "grpc" || (isXhttp && own.Mode is "" or "auto");
-        string? changed =
-            (held.Protocol, held.Cipher, held.AlterId) != (own.Protocol, own.Cipher, own.AlterId) ? "protocol"
+        return (held.Protocol, held.Cipher, held.AlterId) != (own.Protocol, own.Cipher, own.AlterId) ? "protocol"
             : held.HasFixedHost != own.HasFixedHost || !IsSameName(held.Host, own.Host) ? "address"
             : held.Port != own.Port && !Ports.Any(range => range.First <= held.Port && held.Port <= range.Last) ? "port"
             : (held.Network, held.IsDatagram, held.HeaderType) != (own.Network, own.IsDatagram, own.HeaderType) ? "transport"
@@ -67,7 +68,6 @@ internal sealed record OfferedLink(string Inbound, string Group, ClientServer? S
             : held.SalamanderPassword != own.SalamanderPassword ? "obfuscation"
             : (held.Seed, held.FinalMask, held.Extra) != (own.Seed, own.FinalMask, own.Extra) ? "transport configuration"
             : null;
-        return changed is null ? null : $"its {changed} changes";
 
         bool IsSameName(string one, string other) => one == other || (names.Contains(one) && names.Contains(other));
         string PathOf(ClientServer link) => isXhttp ? link.BarePath.Trim('/') : link.BarePath.TrimStart('/');

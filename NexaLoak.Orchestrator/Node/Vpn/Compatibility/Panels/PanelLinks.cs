@@ -1,0 +1,115 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Compatibility.Panels.Files;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Users;
+using NexaLoak.Orchestrator.Features.Users.Links;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
+using NexaLoak.Orchestrator.Features.Vpn.Impact;
+using NexaLoak.Orchestrator.Features.Vpn.Keys;
+using NexaLoak.Orchestrator.Features.Vpn.Merging;
+using NexaLoak.Orchestrator.Fleet.Users;
+
+namespace NexaLoak.Orchestrator.Compatibility.Panels;
+
+/// <summary>Derives the links that a panel gave to its users from its inbounds. Not thread-safe.</summary>
+internal sealed class PanelLinks
+{
+    private readonly Dictionary<string, ClientServer> _byTag = [];
+    private readonly Dictionary<PanelInbound, string> _texts = [];
+
+    /// <param name="inbounds">The panel's inbounds, as in an engine's config. If one is malformed, the links stay unknown.</param>
+    public PanelLinks(IEnumerable<JsonObject> inbounds)
+    {
+        try
+        {
+            JsonObject[] all = [.. inbounds.Take(UserImports.MaxLinks).Select(inbound => inbound.DeepClone().AsObject())];
+            var root = new JsonObject(OperatorDocument.Keys) { ["inbounds"] = new JsonArray(all) };
+            InboundAliases.Resolve(root);
+            Array.ForEach(all, inbound => Add(inbound, root));
+            Inbounds = all;
+        }
+        catch (Exception error) when (IsMalformed(error))
+        {
+            _byTag.Clear();
+        }
+    }
+
+    /// <summary>The inbounds; none if the file does not have them.</summary>
+    public IReadOnlyList<JsonObject> Inbounds { get; } = [];
+
+    /// <summary>Whether an error comes from reading settings of an unexpected form.</summary>
+    public static bool IsMalformed(Exception error) =>
+        error is JsonException or FormatException or ArgumentException or InvalidOperationException or InvalidDataException;
+
+    /// <summary>Reads a part of an engine's config; an empty object for an empty text.</summary>
+    public static JsonObject ParseObject(string text) =>
+        JsonNode.Parse(HashComments.Blank(text.Trim().NullIfEmpty() ?? "{}"), OperatorDocument.Keys, OperatorDocument.Syntax)?.AsObject()
+        ?? [];
+
+    /// <summary>The links of a database. Marzban has its inbounds in a file of their own.</summary>
+    public static PanelLinks In(PanelDatabase database, IEnumerable<string> configs) =>
+        new(
+            PanelSearch.PanelOf(database) switch
+            {
+                PanelSearch.Xui => database.Rows("inbounds").Select(row => XuiInbounds.Read(row, database)),
+                PanelSearch.Remnawave => database.Rows("config_profile_inbounds").Select(row => ParseObject(row.Exact("raw_inbound"))),
+                _ when database.Has("core_configs") => InboundsOf(
+                    database.Rows("core_configs").Select(core => PasarGuardAccess.ConfigOf(core, database).GetRawText())
+                ),
+                _ => InboundsOf(configs),
+            }
+        );
+
+    /// <summary>A link as the fleet stores it; empty for none.</summary>
+    public static string WithoutUser(ClientServer? link) =>
+        link is not null && ClientLinks.Of(link with { Id = "0", Title = "" }) is { Length: <= UserImports.MaxLinkLength } text ? text : "";
+
+    /// <summary>The client of a VPN config's inbound that stands for the users of a group, or for all.</summary>
+    public static JsonObject SeatFor(JsonObject inbound, string group = "")
+    {
+        string protocol = CheckAccess.ProtocolOf(inbound);
+        string cipher = (inbound["settings"] as JsonObject)?.Text("method") ?? "";
+        return new JsonObject
+        {
+            [protocol is "vless" or "vmess" ? "id" : "password"] = group.Length == 0 ? "${user}" : $"${{user:{group}}}",
+        }.With("method", protocol == "shadowsocks" ? ShadowsocksCiphers.Find(cipher)?.Name ?? "chacha20-ietf-poly1305" : "");
+    }
+
+    /// <summary>A user's link for an inbound, as <see cref="OldLinkCheck"/> reads it; <c>null</c> if it is unknown.</summary>
+    public ClientServer? Of(PanelInbound access) =>
+        _byTag
+            .GetValueOrDefault(access.Tag)
+            ?.With(new LinkSettings(PanelInbound.ToFlow(access.Flow ?? "") ?? "", ShadowsocksCiphers.Find(access.Cipher)?.Name ?? ""));
+
+    /// <summary>Sets the links of a panel's user, unless the file has listed them.</summary>
+    public PanelUser AddTo(PanelUser user)
+    {
+        if (user is { IsExported: false, Row: null, Links: [] })
+        {
+            IEnumerable<string> texts = user.Inbounds.Select(one => _texts.GetValueOrDefault(one) ?? (_texts[one] = WithoutUser(Of(one))));
+            user.Links = [.. texts.Distinct().DefaultIfEmpty("")];
+        }
+
+        return user;
+    }
+
+    private static IEnumerable<JsonObject> InboundsOf(IEnumerable<string> configs) =>
+        configs.SelectMany(config => ParseObject(config)["inbounds"] as JsonArray ?? []).OfType<JsonObject>();
+
+    private void Add(JsonObject inbound, JsonObject root)
+    {
+        var parser = new InboundParser(root, OldLinkCheck.AnyHost, OldLinkCheck.AnyHost, ServerEngine.LatestXray);
+        if (parser.ForApp(inbound, SeatFor(inbound), id: "").Server is { } link && inbound.Text("tag") is { Length: > 0 } tag)
+        {
+            // The panels draw a name and a short ID for each link.
+            _byTag[tag] = RealityKey.SettingsOf(inbound)?.List("shortIds") is { } ids
+                ? link with
+                {
+                    ServerName = string.Join(',', link.AcceptedNames),
+                    ShortId = string.Join(',', ids),
+                }
+                : link;
+        }
+    }
+}
