@@ -12,6 +12,7 @@ using NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
 using NexaLoak.Orchestrator.Recovery;
 using NexaLoak.Orchestrator.Remote;
 using NexaLoak.Orchestrator.Up;
+using NexaLoak.Orchestrator.Up.Panels;
 using NexaLoak.Orchestrator.Up.Preflight;
 using NexaLoak.Orchestrator.Up.Stages;
 
@@ -78,6 +79,19 @@ internal static class UpCommand
         HelpName = "IP",
     };
 
+    private static readonly Option<int?> VpnPort = new("--vpn-port")
+    {
+        Description = $"The TCP port of a new fleet's VPN and subscriptions. By default {FleetPorts.Vpn}.",
+        HelpName = "PORT",
+    };
+
+    private static readonly Option<bool> ReplacePanel = new(PanelPlan.Option)
+    {
+        Description = "Replace 3x-ui or Marzban on the first server without asking. The fleet keeps its users, config and links.",
+    };
+
+    private static readonly Option<bool> Force = new("--force") { Description = "Replace the panel even if the checks report losses." };
+
     private static readonly Option<bool> NoPortCheck = new("--no-port-check") { Description = "Do not test the ports of new servers." };
 
     private static readonly Option<string?> Identity = FileOption("--identity", "The SSH private key. By default as for ssh.");
@@ -122,6 +136,15 @@ internal static class UpCommand
         Address.Validators.Add(static result =>
             CheckedOption.Require(result, FleetRules.IsAddress, "is not an IPv4 address, such as 203.0.113.7.")
         );
+        VpnPort.Validators.Add(static result =>
+            CheckedOption.Require(
+                result,
+                typed =>
+                    ushort.TryParse(typed, out ushort port)
+                    && (int)port is not (0 or FleetPorts.Raft or FleetPorts.Fleet or FleetPorts.Api),
+                $"is not a free port. Use 1 to 65535, except for {FleetPorts.Raft}, {FleetPorts.Fleet} and {FleetPorts.Api}."
+            )
+        );
         Observe.Validators.Add(static result =>
             CheckedOption.Require(result, typed => ObserverOffer.ConfigFor(typed) is not null, "is not a country code, such as IR.")
         );
@@ -137,7 +160,10 @@ internal static class UpCommand
 
     public static Command Build()
     {
-        var command = new Command("up", "Create a fleet on empty servers over SSH, or add servers to it. Run it again to resume.")
+        var command = new Command(
+            "up",
+            "Create a fleet over SSH, on empty servers or in place of a panel, or add servers. Run it again to resume."
+        )
         {
             Servers,
             Domain,
@@ -146,6 +172,9 @@ internal static class UpCommand
             Restore,
             RecoveryFiles,
             DryRun,
+            ReplacePanel,
+            Force,
+            VpnPort,
             User,
             Preset,
             Observe,
@@ -169,6 +198,7 @@ internal static class UpCommand
         return command.WithExamples(
             "nexaloak up root@203.0.113.1 root@203.0.113.2 root@203.0.113.3 --domain vpn.example.com",
             "nexaloak up localhost --domain vpn.example.com",
+            "nexaloak up root@203.0.113.5 --domain panel.example.com --replace-panel",
             "nexaloak up admin@203.0.113.4:2222 --domain vpn.example.com --dry-run",
             "nexaloak up root@203.0.113.7 --restore fleet.backup --recovery-file recovery.pem"
         );
@@ -176,9 +206,11 @@ internal static class UpCommand
 
     private static async Task<int> RunAsync(ParseResult arguments, CancellationToken cancellationToken)
     {
+        DirectoryInfo? scratch = null;
         try
         {
-            return await SetUpAsync(arguments, cancellationToken);
+            scratch = Directory.CreateTempSubdirectory("nexaloak-up-");
+            return await SetUpAsync(arguments, scratch.FullName, cancellationToken);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -187,11 +219,15 @@ internal static class UpCommand
                 error
             );
         }
+        finally
+        {
+            scratch?.Delete(recursive: true);
+        }
     }
 
-    private static async Task<int> SetUpAsync(ParseResult arguments, CancellationToken cancellationToken)
+    private static async Task<int> SetUpAsync(ParseResult arguments, string scratch, CancellationToken cancellationToken)
     {
-        UpRequest request = await ReadRequestAsync(arguments, cancellationToken);
+        UpRequest request = await ReadRequestAsync(arguments, cancellationToken) with { Scratch = scratch };
         var progress = new UpProgress(arguments.InvocationConfiguration.Output);
         using var exclusive = new UpLock(FleetProfile.ConfigDirectory);
         using var connections = new FleetConnections(progress);
@@ -201,6 +237,11 @@ internal static class UpCommand
             progress.Line("All checks passed, and nothing was changed. Without --dry-run, the command would:");
             progress.Line(string.Join('\n', plan.Describe().Select(change => $"  - {change}")));
             return 0;
+        }
+
+        if (plan.Panel is { Content.Review: var review } panel)
+        {
+            await RequireConsentAsync(panel, needsForce: review.Losses.Count > 0 && !arguments.GetValue(Force), request, cancellationToken);
         }
 
         if (plan.NeedsCertificate && !arguments.GetValue(Agree) && !await AskConsentAsync(cancellationToken))
@@ -248,6 +289,9 @@ internal static class UpCommand
         {
             Keys = keys,
             Backup = backup,
+            BackupDirectory = backup is null ? "." : Path.GetDirectoryName(Path.GetFullPath(arguments.GetValue(Restore)!))!,
+            ReplacesPanel = arguments.GetValue(ReplacePanel) && !arguments.GetValue(DryRun),
+            VpnPort = arguments.GetValue(VpnPort),
             Token =
                 arguments.GetValue(TokenFile) is { } file
                     ? new CloudflareToken(await TextInput.ReadAsync(file, "the token", cancellationToken), file)
@@ -276,6 +320,24 @@ internal static class UpCommand
                 $"No key for the backup was found. With --recovery-file, name your copy of {RecoveryFile.Name}, "
                     + "or the key from 'nexaloak snapshot key'."
             );
+
+    private static async Task RequireConsentAsync(PanelPlan panel, bool needsForce, UpRequest request, CancellationToken cancellationToken)
+    {
+        if (request.ReplacesPanel && !needsForce)
+        {
+            return;
+        }
+
+        string subject = $"{panel.Service.Kind} on {panel.Server.Host}{(needsForce ? ", with the losses above" : "")}";
+        if (Console.IsInputRedirected)
+        {
+            throw new OperatorException(
+                $"Nothing was changed. To replace {subject}, use {PanelPlan.Option}{(needsForce ? " --force" : "")}."
+            );
+        }
+
+        await Confirmation.AskAsync($"Replace {subject}? Its customers are offline for a few seconds.", cancellationToken);
+    }
 
     private static async Task<bool> AskConsentAsync(CancellationToken cancellationToken)
     {

@@ -29,6 +29,12 @@ internal sealed class FleetDirectory(string location)
     /// <summary>The ID of the last backup that <c>up</c> has begun to install; <c>null</c> for none.</summary>
     public string? LastRestored => ReadList("restored").FirstOrDefault();
 
+    /// <summary>The panel of a takeover that is not finished, as <c>inspect.sh</c> prints it; <c>null</c> for none.</summary>
+    public string? PendingPanel => ReadList("panel").FirstOrDefault();
+
+    /// <summary>The users that this takeover has imported.</summary>
+    public IReadOnlyList<string> PanelUsers => ReadList("panel-users");
+
     /// <summary>Reads which fleet the directory is for; <c>null</c> if it is missing or empty.</summary>
     /// <exception cref="OperatorException">It holds something else.</exception>
     public FleetIdentity? Read()
@@ -41,7 +47,7 @@ internal sealed class FleetDirectory(string location)
         using ClusterCertificateAuthority authority = LoadAuthority();
         string file = PathOf(Founder, FleetFolder.ConfigurationFile);
         NodeSummary? founder = File.Exists(file) ? NodeSummary.Parse(file, TextFile.Decode(File.ReadAllBytes(file))) : null;
-        return new FleetIdentity(authority.ClusterId, founder?.Domain, founder?.Address);
+        return new FleetIdentity(authority.ClusterId, founder?.Domain, founder?.Address) { VpnPort = founder?.VpnPort };
     }
 
     /// <summary>Loads the CA with its key.</summary>
@@ -89,12 +95,14 @@ internal sealed class FleetDirectory(string location)
     /// <param name="token">The Cloudflare token.</param>
     /// <param name="hasAddress">Whether the server's public address is on one of its interfaces.</param>
     /// <param name="ipv6">Its IPv6 address; <c>null</c> for none.</param>
-    public string FounderFiles(string token, bool hasAddress, IPAddress? ipv6 = null)
+    /// <param name="vpnPort">The VPN port, which may differ from that of an earlier attempt.</param>
+    public string FounderFiles(string token, bool hasAddress, IPAddress? ipv6 = null, int vpnPort = FleetPorts.Vpn)
     {
         string[] copied = ["ca.crt", "node.crt", "node.key", "node.revocation"];
         Dictionary<string, byte[]> files = copied.ToDictionary(name => name, name => File.ReadAllBytes(PathOf(Founder, name)));
         JsonObject configuration = JsonObject.Create(ConfigurationSource.Read(PathOf(Founder, FleetFolder.ConfigurationFile)).Root)!;
         SetAddresses(configuration, hasAddress, ipv6);
+        configuration["vpn"]!["port"] = vpnPort;
         files[FleetFolder.TokenFile] = Encoding.UTF8.GetBytes($"{token}\n");
         files[FleetFolder.ConfigurationFile] = Encoding.UTF8.GetBytes($"{configuration}\n");
         return Pack(files);
@@ -137,6 +145,19 @@ internal sealed class FleetDirectory(string location)
         {
             PrivateFile.Write(PathOf("founded"), "");
         }
+    }
+
+    /// <summary>Records that a takeover begins.</summary>
+    public void MarkPanel(string description) => PrivateFile.Replace(PathOf("panel"), $"{description}\n");
+
+    /// <summary>Records the users that it imports.</summary>
+    public void MarkPanelUsers(IEnumerable<string> users) => AddToList("panel-users", users);
+
+    /// <summary>Records that no takeover is pending.</summary>
+    public void ForgetPanel()
+    {
+        File.Delete(PathOf("panel"));
+        File.Delete(PathOf("panel-users"));
     }
 
     /// <summary>Records that <c>up</c> has added a user.</summary>

@@ -6,4 +6,8 @@ namespace NexaLoak.Orchestrator.Up;
 /// <param name="Cluster">The cluster's ID.</param>
 /// <param name="Domain">The domain in the founder's files; <c>null</c> if the directory has none.</param>
 /// <param name="Founder">The founder's address; <c>null</c> likewise.</param>
-internal sealed record FleetIdentity(string Cluster, string? Domain, IPAddress? Founder);
+internal sealed record FleetIdentity(string Cluster, string? Domain, IPAddress? Founder)
+{
+    /// <summary>The VPN port in the founder's files; <c>null</c> likewise.</summary>
+    public int? VpnPort { get; init; }
+}

@@ -9,5 +9,5 @@ internal static class FleetPorts
     public const int Api = 7480;
 
     /// <summary>The ports that other machines connect to.</summary>
-    public static IReadOnlyList<int> Public { get; } = [Vpn, Raft, Fleet];
+    public static IReadOnlyList<int> Public(int vpn) => [vpn, Raft, Fleet];
 }

@@ -39,6 +39,11 @@ internal sealed class FleetSetUp(UpPlan plan, FleetConnections connections, UpPr
             string[] members = await new VoterStage(plan.Directory, progress).RunAsync(status, names, cancellationToken);
             status = await FleetRoles.WaitAsync(voter, members, cancellationToken);
             string recovery = await new BackupStage(plan, voter, progress).RunAsync(cancellationToken);
+            if (plan.Panel is not null)
+            {
+                plan.Directory.ForgetPanel();
+            }
+
             progress.Line($"Done. {FleetRoles.Describe(status.Servers!)}");
             PrintNextSteps(recovery, status);
             await ObserverOffer.RunAsync(plan.Request, status, voter, progress, cancellationToken);
@@ -119,6 +124,14 @@ internal sealed class FleetSetUp(UpPlan plan, FleetConnections connections, UpPr
         progress.Line("  nexaloak dashboard enable  serve it over HTTPS, for your phone");
         progress.Line("  nexaloak status            show the fleet");
         progress.Line("  nexaloak users add NAME    add a user");
+        if (plan.Panel is { Service: var panel })
+        {
+            progress.Line(
+                $"{panel.Kind} is stopped, with its web pages and bots, and its files are unchanged. To go back, run on its server:"
+            );
+            progress.Line($"  nexaloak vpn stop {FleetDirectory.Founder} && sleep 2 && {panel.HowToStart}");
+        }
+
         progress.Line(recovery);
         if (IsOnServer)
         {
@@ -142,9 +155,11 @@ internal sealed class FleetSetUp(UpPlan plan, FleetConnections connections, UpPr
             progress.Line(string.Join('\n', RestoreAdvice.Of(backup, plan.Directory.Location, exits, awaitsFinish)));
         }
 
-        if (plan.Servers is [{ IsNew: true, Facts.IsLocal: true, HasAddress: true }])
+        if (plan.Servers is [{ IsNew: true, Facts.IsLocal: true, HasAddress: true }] && plan.Panel is null)
         {
-            progress.Line($"If no app connects, allow TCP port {FleetPorts.Vpn} in the provider's firewall, which this server can't test.");
+            progress.Line(
+                $"If no app connects, allow TCP port {plan.Servers[0].VpnPort} in the provider's firewall, which this server can't test."
+            );
         }
     }
 }

@@ -11,6 +11,9 @@ internal sealed record NodeSummary(string Cluster, string Name, IPAddress Addres
     /// <summary>The Raft ID that the fleet has bound to its key. Unlike a name or an address, it never passes to another server.</summary>
     public ulong? RaftId { get; init; }
 
+    /// <summary>Its <c>vpn.port</c>; <c>null</c> for the default.</summary>
+    public int? VpnPort { get; init; }
+
     /// <summary>Reads a configuration.</summary>
     /// <param name="file">Where it is, for messages.</param>
     /// <param name="text">Its content.</param>
@@ -22,6 +25,10 @@ internal sealed record NodeSummary(string Cluster, string Name, IPAddress Addres
         return new NodeSummary(root.Text("cluster"), root.Text("node"), root.Address("address"), root.Section("dns").Domain("domain"))
         {
             RaftId = IdOf(source.Root, root.Text("node")),
+            VpnPort =
+                (JsonObject.Create(source.Root)!["vpn"] as JsonObject)?["port"] is JsonValue value && value.TryGetValue(out int port)
+                    ? port
+                    : null,
         };
     }
 

@@ -5,6 +5,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Configuration;
 using NexaLoak.Orchestrator.Features.Provisioning;
 using NexaLoak.Orchestrator.Fleet.Secrets;
@@ -18,6 +19,9 @@ namespace NexaLoak.Orchestrator.Up;
 internal sealed class ServerConnection(SshSession session) : IDisposable
 {
     private const int NoLeader = 3;
+
+    // An import of many users takes minutes.
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromMinutes(15);
 
     /// <summary>How the operator logs in.</summary>
     public SshTarget Target => session.Target;
@@ -43,10 +47,10 @@ internal sealed class ServerConnection(SshSession session) : IDisposable
         };
     }
 
-    /// <summary>Answers connections to the fleet's public ports with a text, until the process's standard input is closed.</summary>
-    public Task<PipedProcess> ListenAsync(string answer, CancellationToken cancellationToken) =>
+    /// <summary>Answers connections to some ports with a text, until the process's standard input is closed.</summary>
+    public Task<PipedProcess> ListenAsync(string answer, IEnumerable<int> ports, CancellationToken cancellationToken) =>
         session.StartAsRootAsync(
-            ServerScripts.Ports(["listen", SshConnection.Marker, answer, .. FleetPorts.Public.Select(port => $"{port}")]),
+            ServerScripts.Ports(["listen", SshConnection.Marker, answer, .. ports.Select(port => $"{port}")]),
             reason => $"{Host} failed to listen on the fleet's ports: {reason} To skip this test, add --no-port-check.",
             cancellationToken
         );
@@ -92,6 +96,10 @@ internal sealed class ServerConnection(SshSession session) : IDisposable
             await AskAsync([.. words.TakeWhile(IsBeforeSeparator), "--json", .. words.SkipWhile(IsBeforeSeparator)], cancellationToken)
         )!;
 
+    /// <summary>The names of the fleet's users.</summary>
+    public async Task<string[]> ListUsersAsync(CancellationToken cancellationToken) =>
+        [.. (await AskJsonAsync(["users", "list"], cancellationToken)).AsArray().Select(user => (string)user!["name"]!)];
+
     /// <summary>The node's status; <c>null</c> while it does not answer.</summary>
     public async Task<NodeStatus?> StatusAsync(CancellationToken cancellationToken)
     {
@@ -109,6 +117,13 @@ internal sealed class ServerConnection(SshSession session) : IDisposable
         await RunAsync($"store {Path.GetFileName(file)}", ServerScripts.Call(["receive", name, hash]), content, cancellationToken);
     }
 
+    /// <summary>Starts a script, and waits until it prints <see cref="SshConnection.Marker"/>.</summary>
+    public Task<PipedProcess> StartAsync(string task, string script, CancellationToken cancellationToken) =>
+        session.StartAsRootAsync(script, reason => $"{Host} failed to {task}: {UpProgress.Printable(reason)}", cancellationToken);
+
+    /// <summary>A client for the API of the server's node.</summary>
+    public OperatorClient OpenClient() => new(new Channel(session), RequestTimeout);
+
     /// <inheritdoc/>
     public void Dispose() => session.Dispose();
 
@@ -124,7 +139,8 @@ internal sealed class ServerConnection(SshSession session) : IDisposable
             .. words.SkipWhile(IsBeforeSeparator),
         ];
 
-    private async Task<string> RunAsync(string task, string script, Stream? input, CancellationToken cancellationToken)
+    /// <summary>Runs a script, and returns its output.</summary>
+    public async Task<string> RunAsync(string task, string script, Stream? input, CancellationToken cancellationToken)
     {
         SshResult result = await session.RunAsRootAsync(script, input, cancellationToken);
         return result.ExitCode == 0 ? result.Output : throw Failure(task, result);
@@ -154,5 +170,15 @@ internal sealed class ServerConnection(SshSession session) : IDisposable
             // Only a jump host may know the name. The server's own addresses decide then.
             return [];
         }
+    }
+
+    private sealed class Channel(SshSession session) : INodeChannel
+    {
+        public Task<string> OpenAsync(CancellationToken cancellationToken) => Task.FromResult(session.Target.ToString());
+
+        public SocketsHttpHandler CreateHandler() => NodeLogin.HandlerFor(() => (session, new FleetServer("", session.Target)));
+
+        /// <summary>The session stays open for the later stages.</summary>
+        public void Dispose() { }
     }
 }

@@ -20,6 +20,9 @@ internal static class ServerScripts
     /// <summary>A script that calls a function of <c>ports.sh</c>.</summary>
     public static string Ports(IEnumerable<string> words) => $"{Read(typeof(ServerScripts).Assembly, "ports.sh")}\n{Command(words)}\n";
 
+    /// <summary>A script that calls a function of <c>panel.sh</c>.</summary>
+    public static string Panel(IEnumerable<string> words) => $"{Read(typeof(ServerScripts).Assembly, "panel.sh")}\n{Command(words)}\n";
+
     /// <summary>A command line in which each word stays one word.</summary>
     public static string Command(IEnumerable<string> words) => string.Join(' ', words.Select(SshSession.Quote));
 

@@ -14,6 +14,18 @@ internal sealed record UpRequest(IReadOnlyList<SshTarget> Targets, string Domain
     /// <summary>The backup to restore.</summary>
     public OpenedBackup? Backup { get; init; }
 
+    /// <summary>The directory of that backup, where a restore looks for geo files.</summary>
+    public string BackupDirectory { get; init; } = ".";
+
+    /// <summary>A private directory on this machine that is deleted after the run.</summary>
+    public string Scratch { get; init; } = "";
+
+    /// <summary>Whether the operator has agreed in advance to replace a panel, and this is no dry run.</summary>
+    public bool ReplacesPanel { get; init; }
+
+    /// <summary>The TCP port of the VPN service.</summary>
+    public int? VpnPort { get; init; }
+
     /// <summary>The content of the recovery files that were named.</summary>
     public RecoveryFile Keys { get; init; } = RecoveryFile.Empty;
 

@@ -49,6 +49,16 @@ done
 cat /proc/[0-9]*/comm 2>/dev/null | grep -E '^(x-ui|xray.*|v2ray|sing-box|hysteria|outline-ss-serv|ss-?server|trojan.*)$' |
     grep -vx "$own" | sort -u | sed 's/^/process /'
 
+# The panels that 'up' can replace, as "panel KIND MANAGER NAME".
+for unit in x-ui marzban; do
+    if { systemctl -q is-active "$unit.service" || systemctl -q is-enabled "$unit.service"; } 2>/dev/null; then
+        echo "panel ${unit/x-ui/3x-ui} systemd $unit.service"
+    fi
+done
+timeout 20 docker ps --quiet 2>/dev/null | xargs -r docker inspect --format '{{.Config.Image}} {{.Name}}' |
+    sed -En 's#^(.*/)?(marzban|3x-ui)([:@][^ ]*)? /(.*)#panel \2 docker \4#p'
+[ ! -e /etc/nexaloak/panel-replaced ] || echo "panel-replaced yes"
+
 if command -v ufw >/dev/null && [[ "$(ufw status)" = "Status: active"* ]]; then
     echo "ufw yes"
     ufw show added | sed -En 's/^ufw (deny|reject) (in )?([0-9]+)(\/tcp)?( .*)?$/ufw-denies \3/p'

@@ -42,7 +42,7 @@ install_nexaloak() {
             fail "version $version is older than $previous, which this server ran. Name the fleet's package with --package."
     fi
     wait_for_first_boot
-    install_packages --no-remove "$uploads/nexaloak.deb"
+    install_packages --no-remove "$uploads/nexaloak.deb" libsqlite3-0
     rm -rf "$uploads"
 }
 
@@ -60,6 +60,10 @@ install_v2ray() {
     install_packages --no-remove v2ray
     disable_sample_v2ray
     rm "$pending"
+}
+
+install_sqlite() {
+    [[ "$(ldconfig -p)" = *libsqlite3.so.0* ]] || install_packages --no-remove libsqlite3-0
 }
 
 install_engine() {

@@ -126,6 +126,23 @@ public sealed class UpFaultTests
         await fleet.AssertCompleteAsync(subscription);
     }
 
+    [Test]
+    public async Task With_port_443_taken_the_fleet_and_its_later_servers_use_another()
+    {
+        await using World world = await UpFleet.StartWorldAsync();
+        UpFleet fleet = await UpFleet.BootAsync(world);
+        await fleet.PublishXrayAsync();
+        await fleet.Servers[0].RunAsync("systemd-run --socket-property=ListenStream=443 --socket-property=Accept=no sleep infinity");
+        string first = $"nexaloak up root@{fleet.Servers[0].Address} {UpFleet.Options}";
+        Assert.That((await fleet.Workstation.TryAsync(first)).ErrorText, Does.Contain("--vpn-port"));
+
+        Uri subscription = FirstFleet.SubscriptionIn(await fleet.Workstation.RunAsync($"{first} --vpn-port 8443"));
+        await fleet.Workstation.RunAsync(fleet.Command);
+
+        Assert.That(subscription.Port, Is.EqualTo(8443));
+        await fleet.AssertCompleteAsync(subscription);
+    }
+
     private static Task<string> AddAdminWithKeyAsync(Server server) =>
         server.RunAsync(
             """

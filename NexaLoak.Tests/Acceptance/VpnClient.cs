@@ -98,7 +98,7 @@ internal sealed class VpnClient : IDisposable
             return ConfigureReality(link, query, address, port);
         }
 
-        Assert.That((link.Scheme, query["type"]), Is.EqualTo(("vless", "tcp")), "the test client reads links for VLESS over TCP only");
+        Assert.That($"{link.Scheme} {query["type"]}", Is.AnyOf("vless tcp", "vless ws"), "the test client reads no other links");
         string alpn = query["alpn"] is { } names ? string.Join(',', names.Split(',').Select(name => $"\"{name}\"")) : "";
         return $$"""
             {
@@ -110,6 +110,7 @@ internal sealed class VpnClient : IDisposable
                   "users": [{ "id": "{{link.UserInfo}}", "encryption": "{{query["encryption"]}}", "flow": "{{query["flow"]}}" }]
                 }] },
                 "streamSettings": {
+                  "network": "{{query["type"]}}", "wsSettings": { "path": "{{query["path"]}}" },
                   "security": "{{query["security"]}}", "tlsSettings": { "serverName": "{{query["sni"] ?? link.Host}}", "alpn": [{{alpn}}] }
                 }
               }]

@@ -34,7 +34,7 @@ public sealed partial class ArchitectureTests
         ["Recovery"] = ["Configuration", "Features", "Fleet", "Hosting", "Sealing"],
         ["Remote"] = ["Api", "Configuration", "Fleet.Membership.Addresses", "Processes"],
         ["Hosting"] = ["Api", "Compatibility", "Configuration", "Dashboard", "Features", "Fleet", "Processes", "Providers", "Sealing"],
-        ["Up"] = ["Api", "Configuration", "Features", "Fleet", "Processes", "Providers", "Recovery", "Remote", "Sealing"],
+        ["Up"] = ["Api", "Compatibility.Panels", "Configuration", "Features", "Fleet", "Processes", "Providers", "Recovery", "Remote", "Sealing"],
         ["Demo.Emulators"] = ["Providers"],
         ["Demo"] = ["Api", "Configuration", "Features", "Processes", "Providers"],
         ["Doctor"] = ["Api", "Configuration", "Features", "Hosting", "Processes", "Providers"],

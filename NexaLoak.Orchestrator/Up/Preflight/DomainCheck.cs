@@ -1,3 +1,4 @@
+using System.Net;
 using NexaLoak.Orchestrator.Providers.Dns;
 using NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
 
@@ -70,15 +71,31 @@ internal sealed record DomainCheck(string Domain, Zone Zone, IReadOnlyList<DnsRe
     /// <summary>The highest Raft term in a cluster's records; 0 for none.</summary>
     public ulong LastTermOf(string cluster) => OwnersOf(cluster).MaxBy(owner => owner.Term)?.Term ?? 0;
 
+    /// <summary>The records that a person has made for some servers, and that the fleet can adopt.</summary>
+    public IEnumerable<DnsRecord> RecordsOf(IEnumerable<IPAddress> servers) =>
+        Records.Where(record =>
+            OwnerOf(record) is null && record.Type is "A" or "AAAA" && servers.Contains(IPAddress.Parse(record.Content))
+        );
+
     /// <summary>Refuses a name that leads somewhere else already.</summary>
     /// <param name="cluster">The cluster whose records are expected; <c>null</c> for none.</param>
+    /// <param name="servers">The addresses of the fleet's servers.</param>
     /// <exception cref="OperatorException">The name is in use.</exception>
-    public void RequireUnused(string? cluster)
+    public void RequireUnused(string? cluster, params IEnumerable<IPAddress> servers)
     {
-        DnsRecord? foreign = Records.FirstOrDefault(record =>
-            (record.Type is "A" or "AAAA" or "CNAME" || (record.Type == "NS" && Domain != Zone.Name))
-            && (cluster is null || OwnerOf(record) != cluster)
-        );
+        if (RecordsOf(servers).Any(record => record.Proxied == true))
+        {
+            throw new OperatorException(
+                $"{Domain} is behind Cloudflare's proxy, which the fleet would turn off. Choose another --domain, or turn it off yourself."
+            );
+        }
+
+        DnsRecord? foreign = Records
+            .Except(RecordsOf(servers))
+            .FirstOrDefault(record =>
+                (record.Type is "A" or "AAAA" or "CNAME" || (record.Type == "NS" && Domain != Zone.Name))
+                && (cluster is null || OwnerOf(record) != cluster)
+            );
         if (foreign is null)
         {
             return;

@@ -19,6 +19,12 @@ internal sealed record KnownFleet(string Directory, FleetIdentity? Identity, boo
     /// <summary>Whether this run may apply the preset that has reserves.</summary>
     public bool GetsReserves { get; init; }
 
+    /// <summary>The VPN port of new servers.</summary>
+    public int VpnPort { get; init; } = FleetPorts.Vpn;
+
+    /// <summary>The server whose panel this run replaces; <c>null</c> for none.</summary>
+    public ServerFacts? PanelServer { get; init; }
+
     /// <summary>Whether the first server gets the state of a backup.</summary>
     public bool IsToBeRestored { get; init; }
 }

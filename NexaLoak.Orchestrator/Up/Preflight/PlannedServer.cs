@@ -23,6 +23,15 @@ internal sealed record PlannedServer(ServerFacts Facts, string Name, IPAddress A
     /// <summary>The IPv6 address that a new server publishes; <c>null</c> for none.</summary>
     public IPAddress? Ipv6 { get; init; } = PublicAddress.Ipv6Of(Facts);
 
+    /// <summary>The VPN port that a new server gets.</summary>
+    public int VpnPort { get; init; } = FleetPorts.Vpn;
+
+    /// <summary>The ports that other machines connect to.</summary>
+    public IReadOnlyList<int> Ports => FleetPorts.Public(VpnPort);
+
+    /// <summary>Those on which a test can listen. A panel keeps the VPN port until the last moment.</summary>
+    public IEnumerable<int> FreePorts => Ports.Where(port => Facts.ListenerOn(port) is null);
+
     /// <summary>Whether it has a node that does not run.</summary>
     public bool IsStopped => !IsNew && !Facts.Has("active");
 

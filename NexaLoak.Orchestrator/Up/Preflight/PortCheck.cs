@@ -31,7 +31,7 @@ internal sealed class PortCheck(FleetConnections connections, UpProgress progres
         ServerConnection? neighbor = connections.NeighborOf(server.Facts.Host);
         string answer = RandomNumberGenerator.GetHexString(16);
         string[] arguments = [answer, .. PortResults.TargetsOf(server)];
-        await using PipedProcess listener = await connection.ListenAsync(answer, cancellationToken);
+        await using PipedProcess listener = await connection.ListenAsync(answer, server.FreePorts, cancellationToken);
 
         // Behind a provider's NAT, a connection to the machine's own public address does come from outside, but only over IPv4.
         string output =

@@ -13,8 +13,8 @@ internal sealed class PortResults(PlannedServer server, string output)
     /// <summary>The targets for <c>ports.sh</c>. Servers use IPv4 between each other.</summary>
     public static IEnumerable<string> TargetsOf(PlannedServer server) =>
         [
-            .. FleetPorts.Public.Select(port => $"{server.Address}/{port}"),
-            .. server.Ipv6 is null ? Array.Empty<string>() : [$"{server.Ipv6}/{FleetPorts.Vpn}"],
+            .. server.FreePorts.Select(port => $"{server.Address}/{port}"),
+            .. server.Ipv6 is null ? Array.Empty<string>() : [$"{server.Ipv6}/{server.FreePorts.First()}"],
         ];
 
     /// <summary>Returns the server without an IPv6 address that is closed, and what to tell the operator.</summary>
@@ -22,9 +22,9 @@ internal sealed class PortResults(PlannedServer server, string output)
     /// <exception cref="OperatorException">A port that it needs is closed.</exception>
     public (PlannedServer Server, string Report) Evaluate(bool isAlone)
     {
-        int[] closed = [.. FleetPorts.Public.Where(port => IsClosed($"{server.Address}/{port}"))];
+        int[] closed = [.. server.FreePorts.Where(port => IsClosed($"{server.Address}/{port}"))];
         string ports = $"TCP {(closed.Length == 1 ? "port" : "ports")} {string.Join(", ", closed)}";
-        if (closed.Any(port => port == FleetPorts.Vpn || !isAlone))
+        if (closed.Any(port => port == server.VpnPort || !isAlone))
         {
             throw new OperatorException(
                 $"Connections from outside to {server.Address} ({server.Facts.Host}) fail on {ports}. Allow them in the server's "
@@ -34,12 +34,13 @@ internal sealed class PortResults(PlannedServer server, string output)
 
         string ipv4 =
             closed.Length > 0 ? $"open {ports} before you add servers"
-            : !IsOpen($"{server.Address}/{FleetPorts.Vpn}") ? "the ports could not be tested"
+            : !IsOpen($"{server.Address}/{server.FreePorts.First()}") ? "the ports could not be tested"
             : isAlone && server is { Facts.IsLocal: true, HasAddress: true } ? "its own firewall passes the ports"
             : "the required ports are open";
-        string target = $"{server.Ipv6}/{FleetPorts.Vpn}";
+        string target = $"{server.Ipv6}/{server.FreePorts.First()}";
         return server.Ipv6 is null ? (server, ipv4)
-            : IsClosed(target) ? (server with { Ipv6 = null }, $"{ipv4}; {server.Ipv6} is left out, because connections to it fail")
+            : IsClosed(target) && !closed.Contains(server.FreePorts.First())
+                ? (server with { Ipv6 = null }, $"{ipv4}; {server.Ipv6} is left out, because connections to it fail")
             : (server, $"{ipv4}; it also gets {server.Ipv6}{(IsOpen(target) ? "" : ", which no other machine here can test")}");
     }
 

@@ -4,6 +4,7 @@ using NexaLoak.Orchestrator.Fleet.Secrets;
 using NexaLoak.Orchestrator.Providers.Dns.Cloudflare;
 using NexaLoak.Orchestrator.Recovery;
 using NexaLoak.Orchestrator.Remote;
+using NexaLoak.Orchestrator.Up.Panels;
 
 namespace NexaLoak.Orchestrator.Up.Preflight;
 
@@ -14,7 +15,7 @@ internal sealed class PreflightCheck(FleetConnections connections, UpProgress pr
     public const string TokenVariable = "CLOUDFLARE_API_TOKEN";
 
     /// <summary>Finds out what is left to do.</summary>
-    /// <exception cref="OperatorException">The first problem that was found.</exception>
+    /// <exception cref="OperatorException">The problems that were found.</exception>
     public async Task<UpPlan> RunAsync(UpRequest request, CancellationToken cancellationToken)
     {
         progress.Begin("check", $"checking {request.Domain} and {string.Join(", ", request.Targets)}");
@@ -23,10 +24,14 @@ internal sealed class PreflightCheck(FleetConnections connections, UpProgress pr
         (FleetDirectory directory, FleetProfile? profile) = FleetLocator.Find(request, clusters);
         OpenedBackup? backup = request.Backup;
         bool needsToken = backup is not null || (!directory.IsFounded && request.Cluster is null);
-        request = request with { Token = request.Token ?? (needsToken ? await AskTokenAsync(cancellationToken) : null) };
-        DomainCheck? domain = request.Token is null
-            ? null
-            : await DomainCheck.ReadAsync(new CloudflareOptions { Token = request.Token }, request.Domain, cancellationToken);
+        var obstacles = new Obstacles();
+        DomainCheck? domain = await obstacles.TryAsync(async () =>
+        {
+            request = request with { Token = request.Token ?? (needsToken ? await AskTokenAsync(cancellationToken) : null) };
+            return request.Token is null
+                ? null
+                : await DomainCheck.ReadAsync(new CloudflareOptions { Token = request.Token }, request.Domain, cancellationToken);
+        });
         if (directory.Read() is null && domain is not null && request.Cluster is null)
         {
             (directory, profile) = FleetLocator.Find(request, domain.Clusters);
@@ -51,11 +56,23 @@ internal sealed class PreflightCheck(FleetConnections connections, UpProgress pr
             RequireName(request.Domain, directory, identity, voter?.Status);
         }
 
+        PanelPlan? panel = await PanelPlan.FindAsync(request, facts, directory, connections, obstacles, cancellationToken);
+        panel?.Print(progress);
+        int? fleetPort = voter?.Status.Nodes.FirstOrDefault(node => node.Name == voter.Value.Status.Node)?.ServicePort
+            ?? facts.Select(server => server.Node?.VpnPort).FirstOrDefault(port => port is not null)
+            ?? (int?)backup?.Configuration["vpn"]?["port"];
+        if (fleetPort != (request.VpnPort ?? fleetPort) && fleetPort is not null)
+        {
+            obstacles.Add($"All servers share the fleet's name, and so its VPN port, {fleetPort}. Leave out --vpn-port.");
+        }
+
         bool isFounded = directory.IsFounded || domain?.HasRecordOf(identity?.Cluster) == true;
         var fleet = new KnownFleet(directory.Location, identity, isFounded, voter?.Status)
         {
             Profile = known,
-            GetsReserves = backup is null && voter?.Status.Vpn?.Document is null && request.Preset != "tls",
+            VpnPort = fleetPort ?? panel?.Content?.Conversion.VpnPort ?? request.VpnPort ?? identity?.VpnPort ?? FleetPorts.Vpn,
+            PanelServer = panel?.Server,
+            GetsReserves = backup is null && panel is null && voter?.Status.Vpn?.Document is null && request.Preset != "tls",
             UsedNames =
             [
                 .. directory.ServerNames,
@@ -65,15 +82,20 @@ internal sealed class PreflightCheck(FleetConnections connections, UpProgress pr
             ],
         };
         bool restores = backup is not null && RestoreCheck.IsDue(backup, facts, fleet, directory.LastRestored);
-        IReadOnlyList<PlannedServer> servers = ServerPlanner.Plan(facts, fleet with { IsToBeRestored = restores });
-        if (backup is null && servers.Any(server => server.Founds))
+        IReadOnlyList<PlannedServer> servers = [];
+        obstacles.Try(() => servers = ServerPlanner.Plan(facts, fleet with { IsToBeRestored = restores }));
+        if (backup is not null)
         {
-            domain!.RequireUnused(identity?.Cluster);
+            obstacles.Try(() => RestoreCheck.RequireGeoFiles(backup.Fleet, request.BackupDirectory));
+        }
+        else if (identity is null || servers.Any(server => server.Founds))
+        {
+            obstacles.Try(() => domain?.RequireUnused(identity?.Cluster, facts.SelectMany(server => server.AllAddresses)));
         }
 
         if (request.Engine is { } engine)
         {
-            RequireEngine(engine, servers);
+            obstacles.Try(() => RequireEngine(engine, servers));
         }
 
         var plan = new UpPlan
@@ -81,11 +103,14 @@ internal sealed class PreflightCheck(FleetConnections connections, UpProgress pr
             Request = request,
             Directory = directory,
             ProfileName = profile?.Domain ?? request.Domain,
-            NewZone = identity is null ? domain!.Zone.Name : null,
+            NewZone = identity is null ? domain?.Zone.Name : null,
             Domain = domain,
             Servers = servers,
             KnownServers = known,
-            Package = await ChoosePackageAsync(request, [.. servers.Where(server => server.NeedsInstallation)], cancellationToken),
+            Package = await obstacles.TryAsync(() =>
+                ChoosePackageAsync(request, [.. servers.Where(server => server.NeedsInstallation)], cancellationToken)
+            ),
+            Panel = panel,
             NeedsCertificate =
                 voter is { Status.Picture.Fresh: true, Connection: var connection }
                     ? (await connection.AskJsonAsync(["certificate"], cancellationToken))["expiresAt"] is null
@@ -97,7 +122,10 @@ internal sealed class PreflightCheck(FleetConnections connections, UpProgress pr
                     backup is not null ? backup.Fleet.Vpn.Version == 0 : voter is not null || !isFounded || directory.AddedUsers.Count == 0
                 ),
         };
-        return await new PortCheck(connections, progress).RunAsync(plan, hasUfw: false, cancellationToken);
+        var ports = new PortCheck(connections, progress);
+        UpPlan? tested = await obstacles.TryAsync<UpPlan>(async () => await ports.RunAsync(plan, hasUfw: false, cancellationToken));
+        obstacles.RequireNone();
+        return tested!;
 
         async Task<(ServerConnection, NodeStatus)?> FindVoterAsync()
         {

@@ -1,9 +1,11 @@
+using NexaLoak.Orchestrator.Features.Vpn.Geo;
+using NexaLoak.Orchestrator.Fleet;
 using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
 using NexaLoak.Orchestrator.Recovery;
 
 namespace NexaLoak.Orchestrator.Up.Preflight;
 
-/// <summary>The checks of <c>up --restore</c>: pure functions.</summary>
+/// <summary>The checks of <c>up --restore</c>.</summary>
 internal static class RestoreCheck
 {
     /// <summary>The name under which the fleet is restored: the requested one, or else the backup's main name.</summary>
@@ -15,6 +17,19 @@ internal static class RestoreCheck
             $"In {backup.Title}, the fleet serves {Words.List(backup.Names)}. "
                 + $"Leave out --domain, and run 'nexaloak dns use {requested}' after the restore."
         );
+
+    /// <summary>Refuses a restore after which the engine could not start. Its release brings the two standard files.</summary>
+    /// <exception cref="OperatorException">A geo file is not in the directory.</exception>
+    public static void RequireGeoFiles(FleetData backup, string directory)
+    {
+        IEnumerable<string> names = backup.Vpn.Inputs.Files.Select(file => file.Name);
+        if (names.Where(name => !GeoNames.IsStandard(name) && !File.Exists(Path.Combine(directory, name))).ToArray() is [_, ..] missing)
+        {
+            throw new OperatorException(
+                $"The VPN config needs {Words.List(missing)}, which the backup does not hold. Put the same or newer files in {directory}."
+            );
+        }
+    }
 
     /// <summary>Whether the backup has yet to be installed. Otherwise this run continues an earlier one.</summary>
     /// <param name="backup">The backup.</param>

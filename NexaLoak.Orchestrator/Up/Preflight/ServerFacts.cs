@@ -54,6 +54,10 @@ internal sealed class ServerFacts
     /// <summary>The addresses of its interfaces, that of the default route first.</summary>
     public IReadOnlyList<IPAddress> Interfaces => Addresses("address");
 
+    /// <summary>Every address that leads to it.</summary>
+    public IEnumerable<IPAddress> AllAddresses =>
+        Interfaces.Concat(Addresses("address6")).Concat(Resolved).Append(GivenAddress).OfType<IPAddress>();
+
     /// <summary>All values of a key that are IP addresses.</summary>
     public IReadOnlyList<IPAddress> Addresses(string key) =>
         [.. All(key).Select(text => IPAddress.TryParse(text, out IPAddress? address) ? address : null).OfType<IPAddress>()];

@@ -10,8 +10,7 @@ internal static class ServerPlanner
     /// <exception cref="OperatorException">A server can't be used.</exception>
     public static IReadOnlyList<PlannedServer> Plan(IReadOnlyList<ServerFacts> servers, KnownFleet fleet)
     {
-        Refuse(servers.Select(server => ProblemOf(server, fleet)));
-        Refuse([ServerRequirements.ClockProblemOf(servers)]);
+        Refuse([.. servers.Select(server => ProblemOf(server, fleet)), ServerRequirements.ClockProblemOf(servers)]);
         IPAddress[] addresses = [.. servers.Select(server => server.Node is null ? PublicAddress.Of(server) : Locate(server).Wanted)];
         Refuse(servers.Select((_, index) => Repetition(servers, addresses, index)));
 
@@ -24,7 +23,7 @@ internal static class ServerPlanner
             .. servers.Select(server => server.Node?.Name).OfType<string>(),
             .. (fleet.Status?.Nodes ?? []).Select(node => node.Name),
         ];
-        return [.. servers.Zip(addresses, Place)];
+        return [.. servers.Zip(addresses, Place).Select(server => server with { VpnPort = fleet.VpnPort })];
 
         (IPAddress Listed, IPAddress Wanted) Locate(ServerFacts member) => PublicAddress.OfMember(member, fleet.Status, fleet.Profile);
 
@@ -60,9 +59,9 @@ internal static class ServerPlanner
 
     private static void Refuse(IEnumerable<string?> problems)
     {
-        if (problems.FirstOrDefault(problem => problem is not null) is { } first)
+        if (problems.OfType<string>().ToArray() is [_, ..] found)
         {
-            throw new OperatorException(first);
+            throw new OperatorException(string.Join('\n', found));
         }
     }
 
@@ -71,7 +70,7 @@ internal static class ServerPlanner
         {
             _ when server.Has("busy") =>
                 $"Another 'nexaloak up' has been at work on {server.Host} for 15 minutes. Check there whether apt hangs.",
-            null => ServerRequirements.ProblemOf(server) ?? (fleet.GetsReserves ? ServerRequirements.TakenReserve(server) : null),
+            null => ServerRequirements.ProblemsOf(server, fleet),
             var node when node.Cluster != fleet.Identity?.Cluster =>
                 $"{server.Host} is already the node {node.Name} of the fleet {node.Cluster} for {node.Domain}, whose CA is not in "
                     + $"{fleet.Directory}. To extend that fleet, name its directory with --out, or add --recovery-file. "

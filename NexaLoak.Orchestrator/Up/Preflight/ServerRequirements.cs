@@ -1,5 +1,6 @@
 using System.Globalization;
 using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Contracts;
 using NexaLoak.Orchestrator.Features.Vpn.Presets;
 
 namespace NexaLoak.Orchestrator.Up.Preflight;
@@ -18,15 +19,27 @@ internal static class ServerRequirements
     private static readonly TimeSpan MaxClockSpread = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan MaxClockOffset = TimeSpan.FromMinutes(1);
 
-    /// <summary>The first problem of a server that is no node yet; <c>null</c> for none.</summary>
-    public static string? ProblemOf(ServerFacts server) => Platform(server) ?? Occupant(server) ?? Disk(server) ?? DeniedPort(server);
-
-    /// <summary>The problem if another program has the port of the preset's reserves; otherwise <c>null</c>.</summary>
-    public static string? TakenReserve(ServerFacts server) =>
-        (server.ListenerOn(PresetReserves.Port) ?? server.ListenerOn(PresetReserves.Port, isUdp: true)) is { } process
-            ? $"Port {PresetReserves.Port} on {server.Host} is in use by {(process.Length > 0 ? process : "another program")}, and the "
-                + "preset reality needs it for its reserves. Stop it or move it to another port, or add '--preset tls'."
-            : null;
+    /// <summary>The problems of a server that is no node yet, one on each line; <c>null</c> for none.</summary>
+    public static string? ProblemsOf(ServerFacts server, KnownFleet fleet)
+    {
+        bool hasPanel = server == fleet.PanelServer;
+        string? service = hasPanel ? null : OtherService(server, fleet.VpnPort);
+        string?[] problems =
+        [
+            Platform(server),
+            service,
+            .. FleetPorts
+                .Public(fleet.VpnPort)
+                .Append(FleetPorts.Api)
+                .Where(port => port != fleet.VpnPort || (!hasPanel && service is null))
+                .Select(port => TakenPort(server, port, fleet)),
+            fleet.GetsReserves && service is null ? TakenReserve(server, PresetReserves.PortBeside(fleet.VpnPort)) : null,
+            OldData(server),
+            Disk(server),
+            DeniedPort(server, fleet.VpnPort),
+        ];
+        return string.Join('\n', problems.OfType<string>()).NullIfEmpty();
+    }
 
     /// <summary>The problem of the server whose clock is furthest off; <c>null</c> for none.</summary>
     public static string? ClockProblemOf(IReadOnlyList<ServerFacts> servers)
@@ -55,36 +68,45 @@ internal static class ServerRequirements
             _ => server.One("os-like").Split(' ').Any(like => like is "debian" or "ubuntu"),
         };
 
-    private static string? Occupant(ServerFacts server)
+    private static string? OtherService(ServerFacts server, int vpnPort)
     {
+        const string Rule = "'nexaloak up' replaces only 3x-ui or Marzban, on the first server of a new fleet:";
         const string Migrate = "'nexaloak users import' takes over the users of Marzban, PasarGuard, 3x-ui and Remnawave.";
-        string ports = server.ListenerOn(FleetPorts.Vpn) is null ? "" : $", and port {FleetPorts.Vpn} is in use";
+        string ports = server.ListenerOn(vpnPort) is null ? "" : $", and port {vpnPort} is in use";
         if (server.One("service") is { Length: > 0 } unit)
         {
-            return $"{server.Host} already has the VPN service {unit}{ports}. 'nexaloak up' never replaces one: "
+            return $"{server.Host} already has the VPN service {unit}{ports}. {Rule} "
                 + $"use another server, or run 'systemctl disable --now {unit}' there. {Migrate}";
         }
 
-        if (server.One("process") is { Length: > 0 } program)
-        {
-            return $"{server.Host} already runs the VPN program {program}{ports}. 'nexaloak up' never replaces one: "
-                + $"use another server, or stop the panel, service or container that starts it. {Migrate}";
-        }
+        return server.One("process") is { Length: > 0 } program
+            ? $"{server.Host} already runs the VPN program {program}{ports}. {Rule} "
+                + $"use another server, or stop the panel, service or container that starts it. {Migrate}"
+            : null;
+    }
 
-        foreach (int port in FleetPorts.Public.Append(FleetPorts.Api))
-        {
-            if (server.ListenerOn(port) is { } process)
-            {
-                return $"TCP port {port} on {server.Host} is in use by {(process.Length > 0 ? process : "another program")}. "
-                    + "Stop it or move it to another port, or use another server.";
-            }
-        }
+    private static string? TakenPort(ServerFacts server, int port, KnownFleet fleet) =>
+        server.ListenerOn(port) is { } process
+            ? $"TCP port {port} on {server.Host} is in use by {process.NullIfEmpty() ?? "another program"}. "
+                + "Stop it or move it to another port, or use another server."
+                + (
+                    port == fleet.VpnPort && fleet is { IsFounded: false, PanelServer: null }
+                        ? " A new fleet can also take --vpn-port."
+                        : ""
+                )
+            : null;
 
-        return server.Has("old-data")
+    private static string? TakenReserve(ServerFacts server, int port) =>
+        (server.ListenerOn(port) ?? server.ListenerOn(port, isUdp: true)) is { } process
+            ? $"Port {port} on {server.Host} is in use by {process.NullIfEmpty() ?? "another program"}, and the "
+                + "preset reality needs it for its reserves. Stop it or move it to another port, or add '--preset tls'."
+            : null;
+
+    private static string? OldData(ServerFacts server) =>
+        server.Has("old-data")
             ? $"{server.Host} has the data of an earlier node in {server.One("old-data")}. "
                 + $"Copy any backups from {PackageLayout.DataDirectory}/backups, and then run '{Reset}' there."
             : null;
-    }
 
     private static string? Disk(ServerFacts server) =>
         Number(server.One("free-mib")) is long free and < MinFreeMiB
@@ -92,8 +114,8 @@ internal static class ServerRequirements
             : null;
 
     // Allowing the port would replace the operator's rule.
-    private static string? DeniedPort(ServerFacts server) =>
-        server.All("ufw-denies").FirstOrDefault(denied => FleetPorts.Public.Any(needed => Number(denied) == needed)) is { } port
+    private static string? DeniedPort(ServerFacts server, int vpnPort) =>
+        server.All("ufw-denies").FirstOrDefault(denied => FleetPorts.Public(vpnPort).Any(needed => Number(denied) == needed)) is { } port
             ? $"A ufw rule on {server.Host} denies TCP port {port}. Find it with 'ufw status numbered' there, and delete it."
             : null;
 

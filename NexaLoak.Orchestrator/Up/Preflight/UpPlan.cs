@@ -1,6 +1,8 @@
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
+using NexaLoak.Orchestrator.Fleet.Vpn;
 using NexaLoak.Orchestrator.Recovery;
 using NexaLoak.Orchestrator.Remote;
+using NexaLoak.Orchestrator.Up.Panels;
 using NexaLoak.Orchestrator.Up.Stages;
 
 namespace NexaLoak.Orchestrator.Up.Preflight;
@@ -38,6 +40,12 @@ internal sealed record UpPlan
     /// <summary>Whether it lacks a VPN config, as far as is known.</summary>
     public required bool NeedsConfig { get; init; }
 
+    /// <summary>The panel that the fleet replaces; <c>null</c> for none.</summary>
+    public PanelPlan? Panel { get; init; }
+
+    /// <summary>Whether the domain may have records for these servers that the fleet does not manage yet.</summary>
+    public bool AdoptsRecords => Domain?.RecordsOf(Servers.SelectMany(server => server.Facts.AllAddresses)).Any() ?? Panel is not null;
+
     /// <summary>The servers that have no node yet.</summary>
     public IEnumerable<PlannedServer> NewServers => Servers.Where(server => server.IsNew);
 
@@ -61,7 +69,7 @@ internal sealed record UpPlan
             [
                 server.NeedsInstallation && ServerPackage.IsNeededOn(server.Facts, Package) ? $"install nexaloak {Package!.Version}" : null,
                 server.IsNew ? "enable BBR" : null,
-                server.IsNew && server.Facts.Has("ufw") ? $"allow TCP ports {string.Join(", ", FleetPorts.Public)} in ufw" : null,
+                server.IsNew && server.Facts.Has("ufw") ? $"allow TCP ports {string.Join(", ", server.Ports)} in ufw" : null,
                 server.Founds ? (Request.Backup is { } backup ? $"restore {backup.Title} and the engine" : "found the fleet")
                 : server.IsNew ? "join the fleet"
                 : server.IsStopped ? "start its node"
@@ -77,7 +85,22 @@ internal sealed record UpPlan
             yield return $"get a certificate for {Request.Domain} from Let's Encrypt, which needs --agree";
         }
 
-        if (NeedsConfig)
+        if (Request.Backup is { Fleet: var saved } && GeoAdvice.MissingFromBackup(saved) is not null)
+        {
+            yield return $"give the fleet the geo files of its VPN config from {Request.BackupDirectory}";
+        }
+
+        if (Panel is { Service.Kind: var kind })
+        {
+            if (Panel.Content is not null)
+            {
+                yield return $"install {Request.Engine ?? $"Xray {TestedXray.Version}"}, and copy the users and config while {kind} serves";
+                yield return $"stop {kind}, take its ports, and test customers' links; if one fails, start it again ({PanelPlan.Option})";
+            }
+
+            yield return $"import the last changes in {kind}, and keep it from starting";
+        }
+        else if (NeedsConfig)
         {
             yield return (Request.Engine, Request.Preset) switch
             {
@@ -85,6 +108,11 @@ internal sealed record UpPlan
                 (null, var preset) => $"install Xray {TestedXray.Version}, and apply the preset {preset ?? "reality"}"
                     + (Request.AllowsV2Ray ? "; if the download fails, V2Ray with the preset tls" : ""),
             };
+        }
+
+        if (AdoptsRecords)
+        {
+            yield return $"adopt the records of {Request.Domain} that point to these servers";
         }
 
         yield return $"publish the servers at {Request.Domain}, add the first user if needed, and print the subscription";

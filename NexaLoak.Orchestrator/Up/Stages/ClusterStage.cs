@@ -122,6 +122,12 @@ internal sealed class ClusterStage(UpPlan plan, FleetConnections connections, Up
         }
 
         plan.Directory.Protect();
+        plan.Directory.ForgetPanel();
+        if (plan.Panel is { } panel)
+        {
+            plan.Directory.MarkPanel(panel.Service.Description);
+        }
+
         progress.Detail($"the fleet's CA is in {plan.Directory.Location}");
         string files;
         if (plan.Request.Backup is { } backup)
@@ -131,7 +137,7 @@ internal sealed class ClusterStage(UpPlan plan, FleetConnections connections, Up
         }
         else
         {
-            files = plan.Directory.FounderFiles(plan.Request.Token!.Value, founder.HasAddress, founder.Ipv6);
+            files = plan.Directory.FounderFiles(plan.Request.Token!.Value, founder.HasAddress, founder.Ipv6, founder.VpnPort);
         }
 
         await connections[founder.Facts.Host].StepAsync("start the first node", ["found"], files, cancellationToken);

@@ -26,8 +26,7 @@ internal sealed record FirstUser(string Name, Uri? Subscription)
     /// <summary>Adds the user if that is due, and reads the subscription; <c>null</c> if there is no such user.</summary>
     public static async Task<FirstUser?> EnsureAsync(UpPlan plan, ServerConnection voter, CancellationToken cancellationToken)
     {
-        JsonNode users = await voter.AskJsonAsync(["users", "list"], cancellationToken);
-        string[] existing = [.. users.AsArray().Select(user => (string)user!["name"]!)];
+        string[] existing = await voter.ListUsersAsync(cancellationToken);
         if (Choose(plan.Request.User, existing, plan.Directory.AddedUsers) is not var (name, isNew))
         {
             return null;

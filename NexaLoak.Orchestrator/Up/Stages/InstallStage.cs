@@ -51,7 +51,7 @@ internal sealed class InstallStage(UpPlan plan, FleetConnections connections, Up
             return;
         }
 
-        IEnumerable<string> ports = FleetPorts.Public.Select(port => port.ToString(CultureInfo.InvariantCulture));
+        IEnumerable<string> ports = server.Ports.Select(port => port.ToString(CultureInfo.InvariantCulture));
         await connection.StepAsync("change the network settings", ["prepare", .. ports], "", cancellationToken);
         progress.Detail($"{server.Name}: installed{(server.Facts.Has("ufw") ? $"; ufw allows TCP {string.Join(", ", ports)}" : "")}");
     }

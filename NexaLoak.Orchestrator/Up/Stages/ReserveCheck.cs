@@ -11,12 +11,12 @@ namespace NexaLoak.Orchestrator.Up.Stages;
 internal static class ReserveCheck
 {
     /// <summary>The ports of a server's reserves that do not answer, such as <c>2087/udp</c>.</summary>
-    public static async Task<string[]> ClosedPortsAsync(string[] links, string address, CancellationToken cancellationToken)
+    public static async Task<string[]> ClosedPortsAsync(string[] links, string address, int vpnPort, CancellationToken cancellationToken)
     {
         var probe = new ReserveProbe(TimeProvider.System);
         IEnumerable<Task<string?>> tests = links
             .Select(link => Uri.TryCreate(link, UriKind.Absolute, out Uri? url) ? url : null)
-            .Where(url => url?.Port == PresetReserves.Port && url.Host == address)
+            .Where(url => url?.Port == PresetReserves.PortBeside(vpnPort) && url.Host == address)
             .Select(url => EntryOf(url!))
             .DistinctBy(entry => entry.PortName)
             .Select(async entry => await probe.AnswersAsync(IPAddress.Parse(address), entry, cancellationToken) ? null : entry.PortName);

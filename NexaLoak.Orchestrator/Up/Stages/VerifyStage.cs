@@ -11,7 +11,7 @@ internal sealed class VerifyStage(UpPlan plan, ServerConnection voter, UpProgres
     private static readonly TimeSpan HealthTimeout = TimeSpan.FromMinutes(3);
     private static readonly TimeSpan SettlingTimeout = TimeSpan.FromSeconds(45);
 
-    private static string FirewallRemedy => $"Allow TCP ports {string.Join(", ", FleetPorts.Public)} in the provider's firewall.";
+    private string FirewallRemedy => $"Allow TCP ports {string.Join(", ", plan.Servers[0].Ports)} in the provider's firewall.";
 
     public async Task<(FirstUser? User, NodeStatus Status)> RunAsync(CancellationToken cancellationToken)
     {
@@ -20,6 +20,11 @@ internal sealed class VerifyStage(UpPlan plan, ServerConnection voter, UpProgres
 
         NodeStatus? status = await WaitAsync(status => status is not null && !Active(status).Any(IsFaulty), HealthTimeout);
         status = RequireServing(status);
+        if (plan.AdoptsRecords)
+        {
+            progress.Detail((await voter.AskAsync(["dns", "adopt"], cancellationToken)).Trim());
+        }
+
         status = RequireServing(await WaitAsync(status => status is not null && Active(status).All(IsSettled), SettlingTimeout));
         if (status.Domain.Addresses.Count == 0 && !status.Servers!.Any(server => server.Published))
         {
@@ -97,7 +102,7 @@ internal sealed class VerifyStage(UpPlan plan, ServerConnection voter, UpProgres
                 );
             }
 
-            if (await ReserveCheck.ClosedPortsAsync(links, server.Address, cancellationToken) is [_, ..] closed)
+            if (await ReserveCheck.ClosedPortsAsync(links, server.Address, plan.Servers[0].VpnPort, cancellationToken) is [_, ..] closed)
             {
                 progress.Detail(
                     $"This machine can't reach the reserves of {server.Id} on {string.Join(" and ", closed)}. Users need them during a "

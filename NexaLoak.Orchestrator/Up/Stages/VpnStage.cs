@@ -1,7 +1,11 @@
 using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Api.Operator;
 using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Vpn;
 using NexaLoak.Orchestrator.Features.Vpn.Engines;
 using NexaLoak.Orchestrator.Features.Vpn.Presets;
+using NexaLoak.Orchestrator.Fleet.Vpn;
+using NexaLoak.Orchestrator.Up.Panels;
 using NexaLoak.Orchestrator.Up.Preflight;
 
 namespace NexaLoak.Orchestrator.Up.Stages;
@@ -11,6 +15,12 @@ internal sealed class VpnStage(UpPlan plan, FleetConnections connections, Server
 {
     public async Task RunAsync(NodeStatus status, CancellationToken cancellationToken)
     {
+        if (plan.Panel is { } panel)
+        {
+            await ReplacePanelAsync(panel, cancellationToken);
+            return;
+        }
+
         bool hasConfig = status.Vpn?.Document is not null;
         progress.Begin("vpn", hasConfig ? "keeping the fleet's engine and VPN config" : "installing the engine and the VPN config");
         CurrentEngine engine = await CurrentEngine.ReadAsync(voter, cancellationToken);
@@ -45,7 +55,8 @@ internal sealed class VpnStage(UpPlan plan, FleetConnections connections, Server
         progress.Detail($"{(engine.IsDistributed ? engine.Name : "V2Ray")} runs the preset {preset}");
         if (preset == "reality")
         {
-            progress.Detail($"its reserves use TCP and UDP port {PresetReserves.Port}: open it if the hosting company has a firewall");
+            int port = PresetReserves.PortBeside(plan.Servers[0].VpnPort);
+            progress.Detail($"its reserves use TCP and UDP port {port}: open it if the hosting company has a firewall");
         }
 
         if (TestedXray.WarningFor(engine.Name) is { } warning)
@@ -54,7 +65,22 @@ internal sealed class VpnStage(UpPlan plan, FleetConnections connections, Server
         }
     }
 
-    // A backup names the engine, but lacks its files.
+    private async Task ReplacePanelAsync(PanelPlan panel, CancellationToken cancellationToken)
+    {
+        progress.Begin("vpn", $"replacing {panel.Service.Kind}");
+        if (
+            panel.Content is not null
+            && (plan.Request.Engine is not null || !(await CurrentEngine.ReadAsync(voter, cancellationToken)).IsDistributed)
+        )
+        {
+            await InstallEngineAsync(cancellationToken);
+        }
+
+        using OperatorClient node = panel.Service.Server.OpenClient();
+        await new PanelStage(panel, plan.Directory, node, progress).RunAsync(cancellationToken);
+    }
+
+    // A backup names the engine and the geo files, but lacks their content.
     private async Task ReinstallAsync(CancellationToken cancellationToken)
     {
         CurrentEngine engine = await CurrentEngine.ReadAsync(voter, cancellationToken);
@@ -78,6 +104,16 @@ internal sealed class VpnStage(UpPlan plan, FleetConnections connections, Server
         engine = await CurrentEngine.ReadAsync(voter, cancellationToken);
         await SupplyAsync(engine, [.. plan.Servers.Select(server => connections[server.Facts.Host])], cancellationToken);
         progress.Detail($"installed {engine.Name}");
+        using OperatorClient node = voter.OpenClient();
+        VpnDocument saved = plan.Request.Backup!.Fleet.Vpn;
+        if (
+            saved.Inputs.Files.Count > 0
+            && (await node.CallAsync(VpnOperations.GetTemplate, new(), cancellationToken)).Content == saved.Text
+        )
+        {
+            await ImmediateConfig.SetAsync(node, saved.Text, plan.Request.BackupDirectory, cancellationToken);
+            progress.Detail("the fleet has the geo files of its VPN config");
+        }
     }
 
     private async Task UploadAsync(string file, CancellationToken cancellationToken)
@@ -103,7 +139,8 @@ internal sealed class VpnStage(UpPlan plan, FleetConnections connections, Server
             if (!plan.Request.AllowsV2Ray)
             {
                 throw new OperatorException(
-                    $"{error.Message} Name Xray's zip with --engine, or add --allow-v2ray to use V2Ray, which has no REALITY.",
+                    $"{error.Message} Name Xray's zip with --engine"
+                        + (plan.Panel is null ? ", or add --allow-v2ray to use V2Ray, which has no REALITY." : "."),
                     error
                 );
             }

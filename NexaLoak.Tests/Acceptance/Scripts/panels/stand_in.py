@@ -68,6 +68,8 @@ def serve(port, chain, key, find_links):
             self.send_response(200 if links else 404)
             self.send_header("Content-Type", "text/plain; charset=utf-8")
             self.send_header("Content-Length", str(len(body)))
+            if links:
+                self.send_header("Subscription-Userinfo", "upload=0; download=0; total=0; expire=0")
             self.end_headers()
             self.wfile.write(body)
 

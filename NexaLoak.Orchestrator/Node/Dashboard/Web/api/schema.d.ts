@@ -186,9 +186,11 @@ export type Operations = {
   "POST /vpn/engine/file": { scope: "admin"; request: { version?: string; engine?: "xray" | "v2ray"; force?: boolean }; response: Engine };
   "POST /vpn/engine/release": { scope: "admin"; request: { version: string; engine?: "xray" | "v2ray" | null; baseUrl?: string | null;
     force?: boolean | null }; response: Engine };
+  "POST /vpn/files": { scope: "admin"; request: Record<string, never>; response: VpnFile };
   "GET /vpn/key": { scope: "admin"; request: Record<string, never>; response: RealityKey };
   "PUT /vpn/key": { scope: "admin"; request: { privateKey: string; force?: boolean | null }; response: RealityKeyUpdate };
   "POST /vpn/key/rotate": { scope: "admin"; request: { force?: boolean | null }; response: RealityKeyUpdate };
+  "POST /vpn/link-tests": { scope: "admin"; request: { links: ReadonlyArray<string> }; response: LinkTest };
   "GET /vpn/presets/{name}": { scope: "admin"; request: { name: "reality" | "tls"; target?: string; olderClients?: "allow" | "refuse";
     force?: boolean }; response: Preset };
   "POST /vpn/presets/{name}": { scope: "admin"; request: { name: "reality" | "tls"; target?: string | null;
@@ -199,7 +201,8 @@ export type Operations = {
   "POST /vpn/rollout/force": { scope: "admin"; request: Record<string, never>; response: VpnRollout };
   "GET /vpn/status": { scope: "admin"; request: Record<string, never>; response: VpnStatus };
   "GET /vpn/template": { scope: "admin"; request: Record<string, never>; response: VpnTemplate };
-  "PUT /vpn/template": { scope: "admin"; request: { content: string; force?: boolean | null }; response: VpnTemplateUpdate };
+  "PUT /vpn/template": { scope: "admin"; request: { content: string; files?: ReadonlyArray<{ name: string; sha256: string }> | null;
+    force?: boolean | null }; response: VpnTemplateUpdate };
   "GET /webhooks": { scope: "admin"; request: { limit?: number; cursor?: string }; response: WebhookPage };
   "PUT /webhooks/{name}": { scope: "admin"; request: { name: string; url: string; secret: string;
     usagePercents?: ReadonlyArray<number> | null; daysLeft?: ReadonlyArray<number> | null; events?: ReadonlyArray<string> | null };
@@ -295,6 +298,7 @@ export type ImportedUser = { name: string; result: "added" | "updated" | "unchan
 export type Incident = { number: number; occurredAt: string; kind: string; server: string; address: string; note: string | null };
 export type IncidentPage = { items: ReadonlyArray<Incident>; total: number; nextCursor: string | null };
 export type JoinToken = { token: string | null; name: string | null; address: string | null; expiresAt: string; command: string | null };
+export type LinkTest = { results: ReadonlyArray<string> };
 export type LiveAnnouncement = { number: number; at: string; text: string };
 export type LiveBan = { server: string; reach: string; since: string | null; evidence: string };
 export type LiveChange = { sign: string; address: string; server: string; why: string };
@@ -445,6 +449,7 @@ export type UserUsage = { name: string; lastSeenAt: string | null; totalBytes: n
 export type VerdictMessages = { headline: Message; doing: Message; you: Message };
 export type VpnConfig = { content: string };
 export type VpnFeature = { works: boolean; detail: string | null };
+export type VpnFile = { sha256: string };
 export type VpnInbound = { name: string; hasUsers: boolean; link: VpnFeature; subscription: VpnFeature; xray: VpnFeature;
     singBox: VpnFeature; clash: VpnFeature; quota: VpnFeature; devices: VpnFeature; disconnect: VpnFeature };
 export type VpnRollout = { change: string | null; progress: string | null; rolledBack: string | null; cause: string | null;
@@ -454,7 +459,8 @@ export type VpnStatus = { templateError: string | null };
 export type VpnTemplate = { version: number; content: string; author: string; updatedAt: string };
 export type VpnTemplateUpdate = { version: number; changed: boolean; testedBy: string | null; warning: string | null; rollingOut: boolean;
     inbounds: ReadonlyArray<VpnInbound> | null; engineWarnings: ReadonlyArray<string> | null;
-    unreachedServers: ReadonlyArray<string> | null; impact: AccessImpact | null; sharedRules: string | null };
+    unreachedServers: ReadonlyArray<string> | null; impact: AccessImpact | null; sharedRules: string | null;
+    notes: ReadonlyArray<string> | null };
 export type Webhook = { name: string; url: string; usagePercents: ReadonlyArray<number>; daysLeft: ReadonlyArray<number>;
     events: ReadonlyArray<string>; queued: number; dropped: number; error: string | null };
 export type WebhookPage = { items: ReadonlyArray<Webhook>; total: number; nextCursor: string | null };

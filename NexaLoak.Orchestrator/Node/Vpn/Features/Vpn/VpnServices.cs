@@ -34,6 +34,7 @@ internal static class VpnServices
             .AddSingleton<ImpactCheck>()
             .AddSingleton<GeoFileFinder>()
             .AddSingleton<DraftReader>()
+            .AddSingleton<LinkTest>()
             .AddSingleton<VpnTemplateService>()
             .AddSingleton<IServedPort, ServedPort>()
             .AddSingleton<ServedConfiguration>();

@@ -33,7 +33,9 @@ internal static class PathReview
 
         if (SharedRules(links.Where(link => servers.Any(node => !IsClosed(node, link))), NamesOf(fleet)) is { } shared)
         {
-            yield return links.Any(link => link.Server!.IsReserve) ? shared : $"{shared} 'nexaloak vpn preset reality' has reserves.";
+            yield return links.Any(link => link.Server!.IsReserve)
+                ? shared
+                : $"{shared} 'nexaloak vpn preset reality' has reserves, but replaces your config.";
         }
 
         if (

@@ -41,7 +41,7 @@ internal static class VpnRolloutOperations
     );
 
     /// <summary>Adds the routes.</summary>
-    public static void MapVpnRollout(this IEndpointRouteBuilder routes) => routes.MapOperations(Get, Force, Cancel);
+    public static void MapVpnRollout(this IEndpointRouteBuilder routes) => routes.MapOperations(Get, Force, Cancel, LinkTest.Operation);
 
     private static ApiOperation<EmptyRequest, VpnRolloutResponse> End(string verb, string summary, bool isForced) =>
         new(VpnOperations.Json, $"{verb}VpnRollout", $"POST /vpn/rollout/{verb}", Scopes.Admin, summary, async (_, context) =>

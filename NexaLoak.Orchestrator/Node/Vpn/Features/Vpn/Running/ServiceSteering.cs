@@ -13,6 +13,7 @@ internal sealed class ServiceSteering(
     private static readonly TimeSpan Look = TimeSpan.FromSeconds(1);
 
     private ulong? _starts;
+    private bool _wasStopped;
 
     /// <inheritdoc/>
     protected override Trigger Trigger => Trigger.OnChange(state, fleet => fleet, Look);
@@ -27,7 +28,9 @@ internal sealed class ServiceSteering(
         {
             ServiceVerdict own = known.Services.GetValueOrDefault(site.Node, ServiceVerdict.None);
             keeper.Hold(own.IsStopped);
-            if (own.Starts > _starts)
+
+            // Lifting a stop starts the service already.
+            if (own.Starts > _starts && !_wasStopped)
             {
                 using RestartDrain.Lease lease = await drain.BeginAsync(RestartDrain.DefaultTimeout, _ => true, cancellationToken);
 
@@ -37,7 +40,7 @@ internal sealed class ServiceSteering(
                 keeper.Restart();
             }
 
-            _starts = own.Starts;
+            (_starts, _wasStopped) = (own.Starts, own.IsStopped);
         }
     }
 }

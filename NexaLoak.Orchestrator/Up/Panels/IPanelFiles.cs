@@ -1,0 +1,11 @@
+namespace NexaLoak.Orchestrator.Up.Panels;
+
+/// <summary>Reads a panel's files, as the panel itself sees them.</summary>
+internal interface IPanelFiles
+{
+    /// <summary>The panel's environment as lines of <c>KEY=VALUE</c>, with its working directory as <c>PWD</c>.</summary>
+    Task<string> ReadEnvironmentAsync(CancellationToken cancellationToken);
+
+    /// <summary>Copies a file to this machine, with any write-ahead log beside it. A missing file becomes an empty one.</summary>
+    Task CopyAsync(string path, string target, CancellationToken cancellationToken);
+}

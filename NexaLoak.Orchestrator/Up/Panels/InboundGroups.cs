@@ -1,0 +1,73 @@
+using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Compatibility.Panels;
+using NexaLoak.Orchestrator.Features.Users.Links;
+using NexaLoak.Orchestrator.Features.Users.Transfer;
+using NexaLoak.Orchestrator.Features.Vpn.Merging;
+using NexaLoak.Orchestrator.Fleet;
+using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Protos;
+
+namespace NexaLoak.Orchestrator.Up.Panels;
+
+/// <summary>A panel gives each user some inbounds. In the fleet, an inbound that not all users have gets a group.</summary>
+internal static class InboundGroups
+{
+    /// <summary>Adds the client for the fleet's users to each inbound, and returns all groups of each user who needs another.</summary>
+    public static Dictionary<string, string> Assign(PanelSetup setup, IReadOnlyList<PanelUser> users)
+    {
+        // Older versions of 3x-ui have one client for each inbound of a customer, with the same UUID or subscription.
+        ILookup<string, string> tags = (
+            from user in users
+            from key in KeysOf(user)
+            from inbound in user.Inbounds
+            select (key, inbound.Tag)
+        ).ToLookup(one => one.key, one => one.Tag);
+        ILookup<string, PanelUser> members = (
+            from user in users
+            from tag in KeysOf(user).SelectMany(key => tags[key]).Distinct()
+            select (tag, user)
+        ).ToLookup(one => one.tag, one => one.user);
+
+        // New users have no group, and need an inbound too.
+        int everybody = setup.UserInbounds.SelectMany(MembersOf).Distinct().Count();
+        JsonObject? largest = setup.UserInbounds.MaxBy(inbound => MembersOf(inbound).Count());
+        Dictionary<string, string> groups = [];
+        foreach (JsonObject inbound in setup.UserInbounds)
+        {
+            PanelUser[] own = [.. MembersOf(inbound)];
+            string group = own.Length == everybody || inbound == largest ? "" : GroupOf(inbound);
+            AddSeat(inbound, group, own);
+            if (own.Length < everybody)
+            {
+                string who = group.Length == 0 ? "all users, so that new ones get a link" : $"the group {group}";
+                setup.Notes.Add($"The inbound {inbound["tag"]} has {own.Length} of {everybody} users. In the fleet it accepts {who}.");
+            }
+
+            foreach (UserRecord user in own.Where(_ => group.Length > 0).Select(user => user.Record))
+            {
+                groups[user.Name] = $"{groups.GetValueOrDefault(user.Name, user.Groups)},{group}".TrimStart(',');
+            }
+        }
+
+        return groups;
+
+        IEnumerable<PanelUser> MembersOf(JsonObject inbound) => members[$"{inbound["tag"]}"];
+    }
+
+    private static string[] KeysOf(PanelUser user) =>
+        user.Record.PanelToken is [not FleetUser.Signed, ..] token ? [user.Record.Id, token] : [user.Record.Id];
+
+    private static string GroupOf(JsonObject inbound) =>
+        $"{inbound["tag"]}".Replace(' ', '-').Replace('_', '-').ToLowerInvariant() is var name && FleetRules.IsName(name)
+            ? name
+            : $"inbound-{(uint)ImportSetting.Hash(name):x8}";
+
+    private static void AddSeat(JsonObject inbound, string group, PanelUser[] users)
+    {
+        string?[] flows = [.. users.SelectMany(user => user.Inbounds).Where(one => one.Tag == inbound.Text("tag")).Select(one => one.Flow)];
+        bool hasVision = 2 * flows.Count(flow => PanelInbound.ToFlow(flow ?? "") == LinkSettings.Vision) > flows.Length;
+        bool carriesVision = InboundParser.AllowsVision(inbound) || inbound.Part("settings").Text("decryption") is not (null or "none");
+        JsonNode seat = PanelLinks.SeatFor(inbound, group).With("flow", hasVision && carriesVision ? LinkSettings.Vision : "");
+        inbound.Part("settings").Items("clients").Add(seat);
+    }
+}

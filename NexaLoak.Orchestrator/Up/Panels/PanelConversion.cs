@@ -1,0 +1,105 @@
+using System.Text.Json.Nodes;
+using NexaLoak.Orchestrator.Compatibility.Panels;
+using NexaLoak.Orchestrator.Features.Users.Links;
+using NexaLoak.Orchestrator.Features.Vpn.Documents;
+using NexaLoak.Orchestrator.Features.Vpn.Geo;
+using NexaLoak.Orchestrator.Features.Vpn.Impact;
+using NexaLoak.Orchestrator.Features.Vpn.Keys;
+using NexaLoak.Orchestrator.Features.Vpn.Merging;
+using NexaLoak.Orchestrator.Fleet.Users;
+using NexaLoak.Orchestrator.Fleet.Vpn.Rollouts;
+using NexaLoak.Orchestrator.Up.Preflight;
+
+namespace NexaLoak.Orchestrator.Up.Panels;
+
+/// <summary>The VPN config that serves a panel's users as the panel does.</summary>
+/// <param name="Config">Its text, with private values.</param>
+/// <param name="FleetKey">The key that becomes the fleet's; <c>null</c> without REALITY.</param>
+/// <param name="GeoFiles">The names of its geo files, which are in the workspace.</param>
+/// <param name="VpnPort">The port by which servers test each other.</param>
+internal sealed record PanelConversion(string Config, string? FleetKey, string[] GeoFiles, int VpnPort)
+{
+    /// <summary>Converts the snapshot's setup in place.</summary>
+    /// <exception cref="OperatorException">The result is no valid VPN config.</exception>
+    public static async Task<PanelConversion> RunAsync(
+        PanelSnapshot snapshot,
+        PanelWorkspace panel,
+        ServerFacts server,
+        UpRequest request,
+        Obstacles obstacles,
+        CancellationToken cancellationToken
+    )
+    {
+        PanelSetup setup = snapshot.Setup;
+        if (setup.UserInbounds.Count == 0)
+        {
+            throw new OperatorException(
+                "The panel has no inbound that the fleet's users can use. Stop and disable it, and run 'up' again."
+            );
+        }
+
+        try
+        {
+            ServerSettings.Adapt(setup, snapshot.Users.Select(user => user.Record.Name));
+            PanelPorts.AddEndpoints(setup, [request.Domain, .. server.AllAddresses.Select(address => $"{address}")]);
+            PanelPorts.AddSubscriptions(setup, server);
+            await PanelCertificates.ReplaceAsync(setup, panel, request.Domain, obstacles, cancellationToken);
+        }
+        catch (Exception error) when (PanelLinks.IsMalformed(error))
+        {
+            throw new OperatorException($"The panel's Xray config cannot be read. {error.Message} Correct it in the panel.", error);
+        }
+
+        string[] geoFiles = GeoNames.In(setup.Config);
+        foreach (string name in geoFiles)
+        {
+            if (
+                !RevisionInputs.IsFileName(name)
+                || await panel.CopyAsync(Path.Combine(setup.AssetFolder, name), name, cancellationToken) is null
+            )
+            {
+                obstacles.Add(
+                    $"The panel's rules name {name}, which is no .dat file in its {setup.AssetFolder}. Add it, or remove the rule."
+                );
+            }
+        }
+
+        int[] ports = PanelPorts.Candidates(setup);
+        if (request.VpnPort is { } wanted && !ports.Contains(wanted))
+        {
+            obstacles.Add($"The panel does not serve on port {wanted}, and its links keep their ports. Leave out --vpn-port.");
+        }
+
+        string? key = UseFleetKey(setup);
+        string config = setup.Config.ToJsonString(ReadableJson.Options);
+        OperatorDocument.ParseNew(new SealedText(config).Text, "The panel's Xray config");
+        return new PanelConversion(config, key, geoFiles, request.VpnPort ?? ports[0]);
+    }
+
+    /// <summary>What the fleet will offer with it.</summary>
+    public AccessSetup ToAccess(string domain)
+    {
+        var text = new SealedText(Config);
+        Dictionary<string, string> values = text.Resolve(OperatorDocument.Parse(text.Text, "the VPN config"), _ => null);
+        return new AccessSetup(text.Text, [domain], FleetKey ?? "", ServerEngine.LatestXray, FleetUsers.None)
+        {
+            Address = OldLinkCheck.AnyHost,
+            Port = VpnPort,
+            ServesSubscriptions = true,
+            Value = name => values.GetValueOrDefault(name, $"${{{name}}}"),
+        };
+    }
+
+    // Only the fleet's key can be rotated with one command. Any others are sealed with the config.
+    private static string? UseFleetKey(PanelSetup setup)
+    {
+        JsonObject[] all = [.. setup.UserInbounds.Select(RealityKey.SettingsOf).OfType<JsonObject>()];
+        string? key = all.FirstOrDefault()?.Text("privateKey");
+        foreach (JsonObject reality in all.Where(reality => reality.Text("privateKey") == key))
+        {
+            reality["privateKey"] = "${reality}";
+        }
+
+        return key;
+    }
+}

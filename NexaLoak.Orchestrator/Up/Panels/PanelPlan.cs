@@ -1,0 +1,85 @@
+using NexaLoak.Orchestrator.Up.Preflight;
+
+namespace NexaLoak.Orchestrator.Up.Panels;
+
+/// <summary>The takeover of a panel on the server that founds the fleet.</summary>
+internal sealed record PanelPlan(PanelService Service, ServerFacts Server, PanelWorkspace Workspace)
+{
+    /// <summary>The option by which the operator agrees.</summary>
+    public const string Option = "--replace-panel";
+
+    private const int MaxLines = 30;
+
+    /// <summary>What the checks have read; <c>null</c> if an earlier run has taken the ports, or the panel cannot be read.</summary>
+    public (PanelSnapshot Snapshot, PanelConversion Conversion, PanelReview Review)? Content { get; private init; }
+
+    /// <summary>Finds the panel that this run replaces, and reads it; <c>null</c> for none.</summary>
+    /// <param name="request">The operator's request.</param>
+    /// <param name="servers">The named servers.</param>
+    /// <param name="directory">The fleet's directory, which records an unfinished takeover.</param>
+    /// <param name="connections">The logins.</param>
+    /// <param name="obstacles">Gets what prevents the takeover.</param>
+    /// <param name="cancellationToken">Ends the wait.</param>
+    public static async Task<PanelPlan?> FindAsync(
+        UpRequest request,
+        ServerFacts[] servers,
+        FleetDirectory directory,
+        FleetConnections connections,
+        Obstacles obstacles,
+        CancellationToken cancellationToken
+    )
+    {
+        ServerFacts server = Array.Find(servers, one => one.Node?.Name == FleetDirectory.Founder) ?? servers[0];
+        string? description =
+            server.Node is not null ? directory.PendingPanel
+            : !directory.IsFounded && request.Cluster is null && server.All("panel").ToArray() is [var only] ? only
+            : null;
+        if (description is null)
+        {
+            return null;
+        }
+
+        var service = new PanelService(connections[server.Host], description);
+        var plan = new PanelPlan(service, server, new PanelWorkspace(service, request.Scratch));
+        if (request.Preset is not null || request.AllowsV2Ray)
+        {
+            obstacles.Add($"A takeover keeps the config of {service.Kind}, which needs Xray. Leave out --preset and --allow-v2ray.");
+        }
+
+        if (server.IsLocal && request.ReplacesPanel)
+        {
+            await service.Server.StepAsync("install SQLite", ["install_sqlite"], "", cancellationToken);
+        }
+
+        return server.Has("panel-replaced") ? plan : await obstacles.TryAsync(ReadAsync) ?? plan;
+
+        async Task<PanelPlan?> ReadAsync()
+        {
+            PanelSnapshot snapshot = await plan.TakeSnapshotAsync(cancellationToken);
+            var conversion = await PanelConversion.RunAsync(snapshot, plan.Workspace, server, request, obstacles, cancellationToken);
+            var review = new PanelReview(snapshot, conversion, request.Domain, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds());
+            return plan with { Content = (snapshot, conversion, review) };
+        }
+    }
+
+    public Task<PanelSnapshot> TakeSnapshotAsync(CancellationToken cancellationToken) =>
+        PanelSnapshot.TakeAsync(Service.Kind, Workspace, Server, cancellationToken);
+
+    /// <summary>Prints what the fleet keeps and loses.</summary>
+    public void Print(UpProgress progress)
+    {
+        if (Content is not { Review: var review })
+        {
+            return;
+        }
+
+        progress.Detail($"{Server.Host} runs {Service.Kind}");
+        foreach ((string label, List<string> lines) in new[] { ("keeps", review.Kept), ("note", review.Notes), ("loses", review.Losses) })
+        {
+            foreach (string line in lines.Count > MaxLines ? lines.Take(MaxLines).Append($"and {lines.Count - MaxLines} more") : lines)
+            {
+                progress.Detail($"{label}: {line}");
+            }
+        }
+    }
+}

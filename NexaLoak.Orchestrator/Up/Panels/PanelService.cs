@@ -1,0 +1,69 @@
+using Microsoft.AspNetCore.Http.Extensions;
+using NexaLoak.Orchestrator.Compatibility.Panels.Files;
+using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Remote;
+
+namespace NexaLoak.Orchestrator.Up.Panels;
+
+/// <summary>A panel's unit or container on a server.</summary>
+/// <param name="Server">The server.</param>
+/// <param name="Description">As <c>inspect.sh</c> prints it: the kind, the manager and the name.</param>
+internal sealed record PanelService(ServerConnection Server, string Description) : IPanelFiles
+{
+    private const int BufferBytes = 64 << 10;
+
+    /// <summary><see cref="PanelSearch.Xui"/> or <see cref="PanelSearch.Marzban"/>.</summary>
+    public string Kind => Description.Split(' ')[0] == PanelSearch.Xui ? PanelSearch.Xui : PanelSearch.Marzban;
+
+    /// <summary>The commands that start it again after a takeover.</summary>
+    public string HowToStart =>
+        Manager == "docker"
+            ? $"docker update --restart=always {Name} && docker start {Name}"
+            : $"rm {PackageLayout.ConfigurationDirectory}/panel-replaced && systemctl enable --now {Name}";
+
+    private string Manager => Description.Split(' ')[1];
+
+    private string Name => Description.Split(' ')[2];
+
+    public Task<string> ReadEnvironmentAsync(CancellationToken cancellationToken) =>
+        Server.RunAsync($"read the settings of {Kind}", Script("print_environment"), input: null, cancellationToken);
+
+    public async Task CopyAsync(string path, string target, CancellationToken cancellationToken)
+    {
+        await using PipedProcess sender = await Server.StartAsync(
+            $"copy {path}",
+            Script("send", SshConnection.Marker, path),
+            cancellationToken
+        );
+        foreach (string file in (string[])[target, $"{target}-wal"])
+        {
+            await using FileStream content = PrivateFile.Open(file, FileMode.Create);
+            bool hasSize = long.TryParse((await sender.ReadUntilAsync("size", cancellationToken)).AfterMarker, out long size);
+            await StreamCopyOperation.CopyToAsync(sender, content, size, BufferBytes, cancellationToken);
+            if (!hasSize || content.Length != size)
+            {
+                throw OperatorException.Unavailable($"The connection to {Server.Host} was lost while {path} was copied. Try again.");
+            }
+        }
+
+        await sender.FinishAsync([], cancellationToken);
+    }
+
+    /// <summary>Keeps the node's engine stopped, and the panel running.</summary>
+    public Task GiveBackAsync(string node, CancellationToken cancellationToken) =>
+        Server.RunAsync($"start {Kind}", Script("give_back", node), input: null, cancellationToken);
+
+    /// <summary>Gives the ports to the node's engine. The server gives them back by itself, unless the test passes.</summary>
+    public async Task HandOverAsync(string node, Func<Task<bool>> test, CancellationToken cancellationToken)
+    {
+        string script = Script("hand_over", SshConnection.Marker, node);
+        await using PipedProcess handover = await Server.StartAsync($"take the ports of {Kind}", script, cancellationToken);
+        using var verdict = new MemoryStream(await test() ? "keep\n"u8.ToArray() : []);
+        if (await handover.FinishAsync([verdict], cancellationToken) is { ExitCode: not 0 } failed)
+        {
+            throw new OperatorException($"The handover on {Server.Host} did not end properly: {UpProgress.Printable(failed.Reason)}");
+        }
+    }
+
+    private string Script(params string[] words) => ServerScripts.Panel(["panel", Manager, Name, .. words]);
+}

@@ -1,0 +1,27 @@
+using System.Net;
+using NexaLoak.Orchestrator.Contracts;
+
+namespace NexaLoak.Orchestrator.Up.Panels;
+
+/// <summary>Where a panel serves subscriptions.</summary>
+/// <param name="Listen">Its address or Unix socket; empty for all addresses.</param>
+/// <param name="Port">Its port.</param>
+/// <param name="Certificate">The file of its certificate; empty without TLS.</param>
+/// <param name="Key">The file of that certificate's key.</param>
+/// <param name="Host">The host name in its URLs; empty if the panel does not store it.</param>
+/// <param name="Path">What precedes the token.</param>
+internal sealed record PanelSubscription(string Listen, int Port, string Certificate, string Key, string Host, string Path)
+{
+    public bool IsTls => Certificate.Length > 0 && Key.Length > 0;
+
+    /// <summary>The host name of a URL that the operator has set; empty for none.</summary>
+    public static string HostOf(string url) =>
+        Uri.TryCreate(url.Replace('*', 'a'), UriKind.Absolute, out Uri? parsed) ? parsed.IdnHost : "";
+
+    /// <summary>The URL at this listener, without the token.</summary>
+    public string Prefix(string domain)
+    {
+        string host = ServerSettings.IsLocal(Listen) ? $"{IPAddress.Loopback}" : Host.NullIfEmpty() ?? domain;
+        return new UriBuilder(IsTls ? "https" : "http", host, Port, $"{Path.Trim('/')}/").Uri.AbsoluteUri;
+    }
+}

@@ -1,0 +1,136 @@
+using NexaLoak.Orchestrator.Api;
+using NexaLoak.Orchestrator.Api.Operator;
+using NexaLoak.Orchestrator.Configuration;
+using NexaLoak.Orchestrator.Contracts;
+using NexaLoak.Orchestrator.Features.Users.Transfer;
+using NexaLoak.Orchestrator.Features.Vpn.Keys;
+using NexaLoak.Orchestrator.Features.Vpn.Rollouts;
+using NexaLoak.Orchestrator.Features.Vpn.Running;
+using NexaLoak.Orchestrator.Fleet.Monitoring.Summary;
+using NexaLoak.Orchestrator.Up.Panels;
+
+namespace NexaLoak.Orchestrator.Up.Stages;
+
+/// <summary>Gives the fleet a panel's users and config while the panel serves, then its ports, and then its last changes.</summary>
+internal sealed class PanelStage(PanelPlan panel, FleetDirectory directory, OperatorClient node, UpProgress progress)
+{
+    private const string Server = FleetDirectory.Founder;
+    private const int RetryMs = 250;
+
+    private static readonly TimeSpan ApplyTimeout = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(15);
+
+    private string Kind => panel.Service.Kind;
+
+    public async Task RunAsync(CancellationToken cancellationToken)
+    {
+        if (panel.Content is var (snapshot, conversion, review))
+        {
+            // After an interruption, the fleet may have the ports without having passed the test.
+            await panel.Service.GiveBackAsync(Server, cancellationToken);
+            await node.CallAsync(VpnServiceOperations.Stop, new NameRequest(Server), cancellationToken);
+            progress.Detail(ImportReport.Summary(await CopyUsersAsync(snapshot, cancellationToken), isDryRun: false));
+            await SetConfigAsync(conversion, cancellationToken);
+            await HandOverAsync(review.Probes, cancellationToken);
+        }
+
+        UserImportResponse last = await CopyUsersAsync(await panel.TakeSnapshotAsync(cancellationToken), cancellationToken);
+        progress.Detail($"the last changes in {Kind} are imported: {last.Imported} new and {last.Updated} changed users");
+    }
+
+    private Task<UserImportResponse> CopyUsersAsync(PanelSnapshot snapshot, CancellationToken cancellationToken) =>
+        PanelUsers.CopyAsync(snapshot, node, panel.Service.Server, directory, cancellationToken);
+
+    private async Task SetConfigAsync(PanelConversion conversion, CancellationToken cancellationToken)
+    {
+        if (conversion.FleetKey is { } key)
+        {
+            await node.CallAsync(RealityKeyOperations.Import, new RealityKeyRequest(key) { Force = true }, cancellationToken);
+        }
+
+        // A restore finds them beside the backups.
+        foreach (string name in conversion.GeoFiles)
+        {
+            AtomicFile.Copy(Path.Combine(panel.Workspace.Directory, name), Path.Combine(directory.Location, name));
+        }
+
+        VpnTemplateUpdateResponse update = await ImmediateConfig.SetAsync(node, conversion.Config, directory.Location, cancellationToken);
+        NodeStatus? status = await Polling.UntilAsync(
+            () => panel.Service.Server.StatusAsync(cancellationToken),
+            status => status?.Vpn?.DocumentVersion == update.Version,
+            ApplyTimeout,
+            cancellationToken
+        );
+        if (status?.Vpn?.DocumentVersion != update.Version)
+        {
+            throw new OperatorException($"{Server} has not applied the panel's config, so {Kind} keeps serving. {status?.Vpn?.Error}");
+        }
+
+        progress.Detail($"{update.TestedBy} accepts the config of {Kind}{(update.Warning is null ? "" : $", but {update.Warning}")}");
+    }
+
+    private async Task HandOverAsync(List<(string Name, string Link)> probes, CancellationToken cancellationToken)
+    {
+        string[] before = await TestAsync(probes, results => results.All(IsUsable), cancellationToken);
+        (string Name, string Link)[] working = [.. probes.Where((_, index) => IsUsable(before[index]))];
+        if (probes.Any(IsVpnLink) && !working.Any(IsVpnLink))
+        {
+            throw new OperatorException(
+                $"No customer's link loads a page through {Kind}, so a takeover could not be tested, and the panel keeps its ports. "
+                    + "Check that its Xray runs, and that the server reaches the Internet."
+            );
+        }
+
+        foreach ((string name, _) in probes.Except(working))
+        {
+            progress.Detail($"{name} is not tested, because that test does not pass with {Kind} either");
+        }
+
+        before = Array.FindAll(before, IsUsable);
+        string[] failed = [];
+        progress.Detail($"stopping {Kind}, and taking its ports");
+        await panel.Service.HandOverAsync(
+            Server,
+            async () => (failed = Worse(await TestAsync(working, results => Worse(results) is [], cancellationToken))) is [],
+            cancellationToken
+        );
+        if (failed.Length > 0)
+        {
+            throw new OperatorException(
+                $"The fleet failed the test of {Words.List(failed)}, so {Kind} serves again. "
+                    + $"'nexaloak logs {Server}' shows the engine's errors."
+            );
+        }
+
+        progress.Detail(
+            $"the fleet serves. Tested as a customer: {Words.List([.. working.Select(probe => probe.Name).DefaultIfEmpty("nothing")])}"
+        );
+
+        string[] Worse(string[] after) =>
+            [.. working.Where((_, index) => after[index] != LinkTest.Works && after[index] != before[index]).Select(probe => probe.Name)];
+
+        static bool IsUsable(string result) => result is LinkTest.Works or LinkTest.Untrusted;
+        static bool IsVpnLink((string, string Link) probe) => !probe.Link.StartsWith("http", StringComparison.Ordinal);
+    }
+
+    // Either engine may still be starting.
+    private Task<string[]> TestAsync(
+        IEnumerable<(string, string Link)> probes,
+        Predicate<string[]> isDone,
+        CancellationToken cancellationToken
+    )
+    {
+        return Polling.UntilAsync(TestOnceAsync, isDone, TestTimeout, cancellationToken, RetryMs);
+
+        async Task<string[]> TestOnceAsync()
+        {
+            List<string> results = [];
+            foreach (string[] links in probes.Select(probe => probe.Link).Chunk(LinkTest.MaxLinks))
+            {
+                results.AddRange((await node.CallAsync(LinkTest.Operation, new LinkTestRequest(links), cancellationToken)).Results);
+            }
+
+            return [.. results];
+        }
+    }
+}

@@ -1,0 +1,117 @@
+# shellcheck shell=bash
+# Reads, stops and starts the panel that 'nexaloak up' replaces. It runs as root, and never writes to the panel's files.
+set -euo pipefail
+export LC_ALL=C PATH="$PATH:/usr/sbin:/sbin"
+replaced=/etc/nexaloak/panel-replaced
+
+# panel MANAGER NAME FUNCTION ARGUMENT...: MANAGER is systemd or docker, and NAME the unit or the container.
+panel() {
+    manager="$1" name="$2"
+    "${@:3}"
+}
+
+unit_property() { systemctl show --property="$1" --value "$name"; }
+
+# Prints the panel's environment as lines of KEY=VALUE. The last one is PWD.
+print_environment() {
+    local pid
+    if [ "$manager" = docker ]; then
+        docker inspect --format '{{range .Config.Env}}{{println .}}{{end}}PWD={{.Config.WorkingDir}}' "$name"
+        return
+    fi
+    pid="$(unit_property MainPID)"
+    if [ "$pid" != 0 ]; then
+        tr '\0' '\n' <"/proc/$pid/environ"
+    else
+        unit_property Environment | xargs -r printf '%s\n'
+        unit_property EnvironmentFiles | while read -r file _; do [ ! -f "$file" ] || awk 1 "$file"; done
+    fi
+    echo "PWD=$(unit_property WorkingDirectory)"
+}
+
+# copy PATH TARGET: leaves an empty file if there is none.
+copy() {
+    : >"$2"
+    if [ "$manager" = docker ]; then
+        docker cp --follow-link "$name:$1" "$2" >/dev/null 2>"$work/error" ||
+            grep -qiE 'no such container:path|could not find the file' "$work/error" || { cat "$work/error" >&2; return 1; }
+    elif [ -f "$1" ]; then
+        cat "$1" >"$2"
+    fi
+}
+
+# send READY PATH: prints READY, and then a line "size N" and the content, for the file and for its write-ahead log.
+# A database is copied again if the panel has written to it meanwhile.
+send() {
+    local part deadline=$((SECONDS + 120))
+    work="$(mktemp -d -p /var/tmp)"
+    trap 'rm -rf "$work"' EXIT
+    while :; do
+        copy "$2" "$work/file"
+        : >"$work/log"
+        cmp -s -n 15 "$work/file" <<<"SQLite format 3" || break
+        copy "$2-wal" "$work/log"
+        copy "$2-journal" "$work/journal"
+        copy "$2" "$work/again"
+        if [ ! -s "$work/journal" ] && cmp -s "$work/file" "$work/again"; then break; fi
+        ((SECONDS < deadline)) || { echo "it is written to all the time, or has an unfinished transaction." >&2; exit 1; }
+        sleep 0.2
+    done
+    echo "$1"
+    for part in file log; do
+        stat -c 'size %s' "$work/$part"
+        cat "$work/$part"
+    done
+}
+
+# A panel stops its engine first, and may then wait ten seconds for open web requests.
+stop_panel() {
+    if [ "$manager" = docker ]; then
+        docker stop -t 2 "$name" >/dev/null
+    elif ! timeout 2 systemctl stop "$name"; then
+        systemctl kill --signal=KILL "$name" || true
+        systemctl stop "$name"
+    fi
+}
+
+engine_runs() { grep -qszx '/var/lib/nexaloak/vpn[.]json' /proc/[0-9]*/cmdline; }
+
+# give_back NODE: stops the fleet's engine, and starts the panel.
+give_back() {
+    local action=start deadline=$((SECONDS + 5))
+    # A panel that has started beside the engine, as after a reboot, lacks its ports.
+    if engine_runs; then action=restart; fi
+    timeout 10 nexaloak vpn stop "$1" --config /etc/nexaloak/nexaloak.json >/dev/null || deadline=0
+    while engine_runs && ((SECONDS < deadline)); do sleep 0.1; done
+    if engine_runs; then systemctl stop nexaloak nexaloak-data-plane; fi
+    "${manager/systemd/systemctl}" "$action" "$name" >/dev/null
+}
+
+# The renewal of a certificate restarts even a disabled unit, so the unit also gets a condition.
+keep_stopped() {
+    if [ "$manager" = docker ]; then
+        docker update --restart=no "$name" >/dev/null
+    else
+        mkdir -p "/etc/systemd/system/$name.d"
+        printf '[Unit]\nConditionPathExists=!%s\n' "$replaced" >"/etc/systemd/system/$name.d/nexaloak.conf"
+        systemctl -q disable "$name"
+    fi
+    touch "$replaced"
+    sync
+}
+
+# hand_over READY NODE: gives the ports to the fleet, and prints READY. Unless it then reads "keep", the panel gets them back.
+# That also holds if the operator's connection is lost.
+hand_over() {
+    local verdict=""
+    node="$2"
+    trap '' HUP INT PIPE
+    exec 9>/run/nexaloak-up.lock
+    flock 9
+    trap '[ -e "$replaced" ] || give_back "$node"' EXIT
+    stop_panel
+    nexaloak vpn start "$node" --config /etc/nexaloak/nexaloak.json >/dev/null
+    echo "$1"
+    read -r -t 120 verdict || true
+    if [ "$verdict" = keep ]; then keep_stopped; fi
+}

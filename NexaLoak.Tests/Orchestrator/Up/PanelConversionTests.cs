@@ -1,0 +1,82 @@
+using NexaLoak.Orchestrator;
+using NexaLoak.Orchestrator.Compatibility.Panels.Files;
+using NexaLoak.Orchestrator.Up.Panels;
+using NUnit.Framework;
+
+namespace NexaLoak.Tests.Orchestrator.Up;
+
+/// <summary>What a takeover makes of a panel's files.</summary>
+[Parallelizable(ParallelScope.All)]
+public sealed class PanelConversionTests
+{
+    [TestCase(PanelSearch.Xui, ":2096/sub/k3v9x2m7q1w8e5rt")]
+    [TestCase(PanelSearch.Marzban, ":8000/sub/")]
+    public async Task A_usual_panel_loses_nothing_and_each_kind_of_link_is_tested(string kind, string url)
+    {
+        using var panel = new SamplePanel(kind);
+
+        (_, PanelConversion conversion, PanelReview review) = await panel.ReadAsync();
+
+        Assert.That(review.Losses, Is.Empty);
+        Assert.That(conversion.VpnPort, Is.EqualTo(443));
+        Assert.That(conversion.GeoFiles, Does.Contain("geosite_IR.dat"));
+        Assert.That(
+            conversion.Config,
+            Does.Contain("wireguard").And.Contain("${reality}").And.Not.Contain("5f1c8a52").And.Not.Contain(".pem")
+        );
+        Assert.That(review.Probes.Select(probe => probe.Link), Has.One.Contains("=reality").And.One.Contains("=ws").And.One.Contains(url));
+    }
+
+    [Test]
+    public async Task An_inbound_that_a_user_did_not_have_stays_closed_to_that_user()
+    {
+        using var panel = new SamplePanel(PanelSearch.Marzban, "INSERT INTO exclude_inbounds_association VALUES(2, 'VLESS WS TLS');");
+
+        (PanelSnapshot snapshot, PanelConversion conversion, PanelReview review) = await panel.ReadAsync();
+
+        Assert.That(conversion.Config, Does.Contain("${user:vless-ws-tls}"));
+        Assert.That(snapshot.Groups.Keys, Is.EquivalentTo(["anna", "cora"]));
+        Assert.That(review.Losses, Is.Empty);
+    }
+
+    [Test]
+    public async Task An_inbound_on_another_server_is_a_loss()
+    {
+        using var panel = new SamplePanel(PanelSearch.Xui, "UPDATE inbounds SET node_id = 1 WHERE id = 2;");
+        Assert.That((await panel.ReadAsync()).Review.Losses, Has.One.Contains("on another server"));
+    }
+
+    [Test]
+    public void All_missing_files_are_reported_at_once()
+    {
+        using var panel = new SamplePanel(PanelSearch.Xui);
+        panel.Files.Remove("privkey.pem");
+        panel.Files.Remove("geosite_IR.dat");
+        Assert.That(Refusal(panel), Does.StartWith("2 problems").And.Contain("fullchain.pem").And.Contain("geosite_IR.dat"));
+    }
+
+    [TestCase("DROP TABLE inbounds;", int.MaxValue)]
+    [TestCase("UPDATE inbounds SET stream_settings = '{';", int.MaxValue)]
+    [TestCase("UPDATE settings SET value = '[]' WHERE key = 'xrayTemplateConfig';", int.MaxValue)]
+    [TestCase("INSERT INTO settings VALUES(9, 'subPort', 'many');", int.MaxValue)]
+    [TestCase("", 20_000)]
+    [TestCase("", 10)]
+    [TestCase("", 0)]
+    public void A_damaged_or_unknown_database_is_refused(string changes, int length)
+    {
+        using var panel = new SamplePanel(PanelSearch.Xui, changes);
+        panel.Files["x-ui.db"] = [.. panel.Files["x-ui.db"].Take(length)];
+        Assert.That(Refusal(panel), Does.Contain("/etc/x-ui/x-ui.db").And.Contain("backup"));
+    }
+
+    [Test]
+    public void A_database_server_is_refused_without_its_password()
+    {
+        using var panel = new SamplePanel(PanelSearch.Marzban);
+        panel.Files[".env"] = [.. panel.Files[".env"], .. "SQLALCHEMY_DATABASE_URL='mysql+pymysql://m:hunter2@127.0.0.1/m'"u8];
+        Assert.That(Refusal(panel), Does.Contain("users import").And.Not.Contain("hunter2"));
+    }
+
+    private static string Refusal(SamplePanel panel) =>
+        Assert.Throws<OperatorException>(() => panel.ReadAsync().GetAwaiter().GetResult())!.Message;
+}
