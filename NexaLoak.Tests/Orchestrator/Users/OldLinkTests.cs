@@ -46,8 +46,8 @@ public sealed class OldLinkTests
         fleet.Import(await File.ReadAllBytesAsync(snapshot.Archive), new() { Rename = true });
         AccessSetup unaware = conversion.ToAccess(SamplePanel.Domain) with { Users = fleet.Users };
 
-        Assert.That(ImpactOn(unaware), Is.Null);
-        Assert.That(ImpactOn(unaware with { Imported = new ImportedLinks(fleet.Inner.Fleet) }), Is.Not.Null);
+        Assert.That(ImpactOn(unaware)!.Reasons, Has.None.Contains("panel's links"));
+        Assert.That(ImpactOn(unaware with { Imported = new ImportedLinks(fleet.Inner.Fleet) })!.Reasons, Has.One.Contains("panel's links"));
 
         AccessImpact? ImpactOn(AccessSetup before) =>
             voter.Impact.Require(
